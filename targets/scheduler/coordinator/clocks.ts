@@ -1,6 +1,6 @@
 /**
- * What time it is, as most nodes see it: the median of their clocks. One that is wrong makes no job begin too
- * early. Workers say the time with every beat.
+ * What time it is, as most nodes see it: the latest time that a majority of all clocks has reached. A
+ * minority that is wrong makes no job begin too early. Workers say the time with every beat.
  */
 export interface ClocksOptions {
   /** How many nodes there are. */
@@ -30,7 +30,8 @@ export class Clocks {
     const atMs = monotonic();
     const fresh = [...this.#heard.values()].filter((heard) => atMs - heard.atMs <= freshMs);
     if (fresh.length <= nodes / 2) return null;
-    const ahead = fresh.map(({ aheadMs }) => aheadMs).sort((a, b) => a - b);
-    return atMs + ahead[(ahead.length - 1) >> 1]!;
+    const ahead = fresh.map(({ aheadMs }) => aheadMs).sort((a, b) => b - a);
+    // Not the median of those that are heard: of three out of five, two may be wrong.
+    return atMs + ahead[nodes >> 1]!;
   }
 }
