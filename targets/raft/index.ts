@@ -48,7 +48,11 @@ const raft: Target<Message> = {
   },
 };
 
+export type { BackupSink } from './backup/backup-client.ts';
+export { BackupReader } from './backup/backup-file.ts';
+export { BackupOpener, type OpenedBackup, Operator as BackupOperator } from './backup/operator.ts';
 export { Caller, laneOf } from './caller.ts';
+export { change, look, type Step as StoreStep, storeClient } from './clients/store-client.ts';
 export { CONFIG, type RaftConfig } from './consensus/config.ts';
 export type { GroupOptions, GroupOwner } from './consensus/core.ts';
 export { RaftGroup } from './consensus/group.ts';
@@ -58,5 +62,6 @@ export { RaftServer } from './server.ts';
 export { SessionMachine } from './session-machine.ts';
 export { SETTINGS as RAFT_SETTINGS } from './settings.ts';
 export type { StateMachine } from './state-machine.ts';
+export type { Comparison, Item, Operation as StoreOperation } from './store/protocol.ts';
 export { StoreServer } from './store-server.ts';
 export default raft;

@@ -33,7 +33,7 @@ export const PARTS: Parts = {
   machine: (state) => new SessionMachine(state, SESSIONS_MAX),
 };
 
-export interface ServerOptions extends Pick<GroupOptions, 'founders'> {
+export interface ServerOptions extends Pick<GroupOptions, 'founders' | 'mayBelong'> {
   /** What the group agrees on. */
   readonly state: StateMachine;
   readonly parts?: Parts;
@@ -52,12 +52,11 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
   #proposed = 0;
 
   constructor(env: Env<Message>, options: ServerOptions) {
-    const { state, parts = PARTS, config = configOf(env.settings), founders } = options;
+    const { state, parts = PARTS, config = configOf(env.settings), ...members } = options;
     this.#env = env;
     this.#config = config;
     this.#machine = parts.machine(new Replaceable(state));
-    const all = { machine: this.#machine, config, owner: this };
-    this.group = parts.group(env, founders === undefined ? all : { ...all, founders });
+    this.group = parts.group(env, { ...members, machine: this.#machine, config, owner: this });
     this.#copies = new Copies(env, this.group);
   }
 
@@ -67,7 +66,7 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
 
   onMessage(from: NodeId, message: Message): void {
     if (message.kind === 'request') this.#onRequest(from, message);
-    else if (message.kind !== 'reply' && this.#env.peers.includes(from)) this.group.onMessage(from, message);
+    else if (message.kind !== 'reply' && this.group.mayBelong(from)) this.group.onMessage(from, message);
   }
 
   onTurnEnd(): void {

@@ -18,6 +18,8 @@ export interface BackupSink {
   begin(): void;
   /** The bytes are valid for the call. */
   write(bytes: Uint8Array): void;
+  /** Calls back when it can take more; left out: it always can. */
+  whenReady?(more: () => void): void;
   /** It is complete; or what is wrong with what was asked for. */
   end(outcome: Extent | BadInputError): void;
 }
@@ -94,9 +96,15 @@ export class BackupClient {
     else {
       const copy = known ?? new Copy(wanted, range);
       if (!copy.take(place, range)) this.#startOver(wanted);
-      else if (range.next < range.end) this.#ask({ wanted, place: range.next, copy });
+      else if (range.next < range.end) this.#askOn({ wanted, place: range.next, copy });
       else copy.end();
     }
+  }
+
+  #askOn(step: Step): void {
+    const { sink } = step.wanted;
+    if (sink.whenReady === undefined) this.#ask(step);
+    else sink.whenReady(() => this.#ask(step));
   }
 
   /** With another node. */

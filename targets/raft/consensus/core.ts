@@ -29,6 +29,8 @@ export type RaftState = 'starting' | 'follower' | 'pre-candidate' | 'candidate' 
 export interface GroupOptions {
   /** Who belongs to the group when it begins; left out: all nodes. The others may join. */
   readonly founders?: readonly NodeId[];
+  /** Who may ever belong to it, where names are not known in advance; left out: all nodes. */
+  readonly mayBelong?: (node: NodeId) => boolean;
   readonly machine: StateMachine;
   readonly config: RaftConfig;
   readonly owner: GroupOwner;
@@ -53,6 +55,7 @@ export abstract class RaftCore implements WalOwner {
   protected readonly owner: GroupOwner;
   protected readonly machine: StateMachine;
   protected readonly members: MemberHistory;
+  readonly mayBelong: (node: NodeId) => boolean;
   protected state: RaftState = 'starting';
   protected term = 0;
   /** For whom this node voted in this term; empty: nobody yet. */
@@ -72,7 +75,9 @@ export abstract class RaftCore implements WalOwner {
   #timer: Timer | null = null;
   #deferred: Deferred[] = [];
 
-  constructor(env: Env<PeerMessage>, { machine, config, owner, founders = env.nodes }: GroupOptions) {
+  constructor(env: Env<PeerMessage>, options: GroupOptions) {
+    const { machine, config, owner, founders = env.nodes } = options;
+    this.mayBelong = options.mayBelong ?? ((node) => env.nodes.includes(node));
     this.env = env;
     this.config = config;
     this.owner = owner;

@@ -13,8 +13,8 @@ import { Transfer } from './transfer.ts';
 
 /**
  * `done`: it is committed. `impossible`: it cannot be. `outdated`: the members are others than those that the
- * change was meant for. `busy`: nothing was begun, as another change is under way. `deposed`: another leader
- * may complete it, or not.
+ * change was meant for. `busy`: nothing was begun, as another change is under way. `deposed`: nobody waits
+ * for it any more; it may be completed, or not.
  */
 export type ChangeOutcome = 'done' | 'impossible' | 'outdated' | 'busy' | 'deposed';
 
@@ -41,7 +41,11 @@ export abstract class Membership extends Transfer {
   settledMembers(): { readonly since: number; readonly members: Members } | null {
     const members = this.members.latest;
     const since = this.members.latestIndex;
-    return this.#change !== null || isJoint(members) || since > this.commitIndex ? null : { since, members };
+    // A learner that has died never catches up, and it must be possible to let it leave.
+    const isWaiting = this.#change?.joins === true && members.learners.includes(this.#change.node);
+    return (this.#change !== null && !isWaiting) || isJoint(members) || since > this.commitIndex
+      ? null
+      : { since, members };
   }
 
   /** Lets a node join the voters, or leave them. One change at a time; the last voter cannot leave. */
@@ -49,10 +53,11 @@ export abstract class Membership extends Transfer {
     const { node, joins, since } = change;
     const { voters } = this.members.latest;
     const isLast = !joins && voters.length === 1 && voters[0] === node;
-    if (isLast || !this.env.nodes.includes(node)) done('impossible');
+    if (isLast || !this.mayBelong(node)) done('impossible');
     else if (!this.knowsCommitted() || this.settledMembers() === null) done('busy');
     else if (since !== this.members.latestIndex) done('outdated');
     else {
+      this.#change?.done('deposed');
       this.#change = { ...change, done };
       this.#advance();
     }
