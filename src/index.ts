@@ -10,6 +10,7 @@ export * from './core/ended-nodes.ts';
 export * from './core/errors.ts';
 export * from './core/eventual.ts';
 export * from './core/evidence.ts';
+export { failpointNemesis } from './core/failpoint-nemesis.ts';
 export * from './core/fault-schedule.ts';
 export * from './core/faults.ts';
 export { FIGURES } from './core/figures.ts';

@@ -72,7 +72,8 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
   it('says what it is, what it needs, and what it strikes', () => {
     expect(nemesis.summary).toMatch(/\w+ \w+/);
     expect(nemesis.needs.length).toBeGreaterThan(0);
-    for (const need of nemesis.needs) expect(CAPABILITIES).toHaveProperty([need]);
+    for (const need of nemesis.needs)
+      expect([...Object.keys(CAPABILITIES), `failpoint.${nemesis.name}`]).toContain(need);
     expect(nemesis.faults.length).toBeGreaterThan(0);
     for (const { begin, end } of nemesis.faults) expect(begin).not.toBe(end);
     expect(Object.keys(nemesis.targets).length).toBeGreaterThan(0);

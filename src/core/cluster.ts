@@ -11,7 +11,10 @@ import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
 
-/** What a nemesis needs. A deployment offers it; `membership` and `disk.loss` are a matter of the target. */
+/**
+ * What a nemesis needs. A deployment offers it; `membership`, `disk.loss` and failpoints are a matter of the
+ * target.
+ */
 export type Capability =
   | 'net.partition'
   | 'net.shape'
@@ -24,7 +27,8 @@ export type Capability =
   | 'disk.power-failure'
   | 'disk.crash-point'
   | 'disk.loss'
-  | 'membership';
+  | 'membership'
+  | `failpoint.${string}`;
 
 /** A direction of traffic: from one node to another. */
 export interface Link {
@@ -179,6 +183,15 @@ export interface MemberFaults {
   readonly away: readonly NodeId[];
 }
 
+/** Places in a target's own code where something goes wrong on demand. */
+export interface FailpointFaults {
+  /**
+   * Lets the failpoint go wrong in this mode on these nodes; an empty one ends that. Counts how often it has
+   * struck since it was last set. Nodes that do not answer at once are told when they do.
+   */
+  set(name: string, nodes: readonly NodeId[], mode: string): Eventual<Effect>;
+}
+
 /** The groups of faults that a deployment can inject; one that is not there it cannot. */
 export interface Faults {
   readonly net?: NetFaults;
@@ -186,6 +199,7 @@ export interface Faults {
   readonly clock?: ClockFaults;
   readonly disk?: DiskFaults;
   readonly members?: MemberFaults;
+  readonly failpoints?: FailpointFaults;
 }
 
 /** One line of a node's log. */

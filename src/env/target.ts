@@ -19,6 +19,12 @@ export interface Placed {
   readonly settings: Settings;
 }
 
+/** How a failpoint of a node is to go wrong from now on; empty: not at all. */
+export interface FailpointOrder {
+  readonly node: NodeId;
+  readonly mode: string;
+}
+
 // biome-ignore lint/suspicious/noExplicitAny: each target has its own message type; only it looks inside.
 export interface Target<M = any> {
   readonly name: string;
@@ -45,6 +51,13 @@ export interface Target<M = any> {
    * name the members that it was made for.
    */
   readonly membership?: ClientFactory<M>;
+  /**
+   * Places in the program where something goes wrong on demand, each with a nemesis of its name (see
+   * `failpointNemesis`). The client takes many operations at once: `f` is the name, the value a
+   * `FailpointOrder`. It asks until the node answers, or a later order takes the place of this one, and gives
+   * how often the failpoint had struck under the order before.
+   */
+  readonly failpoints?: { readonly names: readonly string[]; readonly client: ClientFactory<M> };
   /**
    * A minority of the nodes may lose their disks and be started again without them, and nothing that was
    * acknowledged is lost by that.

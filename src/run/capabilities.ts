@@ -15,7 +15,7 @@ export interface Place {
 
 export function capabilitiesOf({ target, deployment }: Place): readonly Capability[] {
   if (isServerTarget(target)) return deployment.serverCapabilities ?? [];
-  const own: Capability[] = [];
+  const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
   if (target.survivesLostDisks) own.push('disk.loss');
   return [...deployment.capabilities, ...own];
@@ -40,7 +40,11 @@ export function checkCapabilities(nemesis: Nemesis, place: Place): void {
   const known = capabilitiesOf(place);
   const lacking = nemesis.needs.filter((need) => !known.includes(need));
   if (lacking.length === 0) return;
-  const reason = lacking.map((need) => OF_TARGETS[need]).find((each) => each !== undefined);
+  const reason = lacking
+    .map((need) =>
+      need.startsWith('failpoint.') ? `whose nodes can fail on demand (${need})` : OF_TARGETS[need],
+    )
+    .find((each) => each !== undefined);
   const what = isServerTarget(target) ? ` to a server like ${target.name}` : '';
   const sentence =
     reason !== undefined

@@ -16,7 +16,7 @@ import { RealTime } from '../../env/real/real-time.ts';
 import { isServerTarget } from '../../env/server-target.ts';
 import type { ClientFactory } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { memberFaults } from '../members/member-faults.ts';
+import { ownFaults } from '../members/member-faults.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
 import { loadableModules } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
@@ -52,7 +52,7 @@ export class RealCluster implements Cluster {
     this.faults = {
       ...site.faults,
       process: new NodeProcessFaults(nodeOf),
-      ...(isServerTarget(spec.target) ? {} : memberFaults(spec.target, this.#open.bind(this))),
+      ...(isServerTarget(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };
     this.#clientHost = {
       spec,

@@ -5,6 +5,7 @@ import type { Eventual } from '../../core/eventual.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Env } from '../../env/env.ts';
 import type { ClientFactory, Target } from '../../env/target.ts';
+import { failpointFaults } from './failpoint-faults.ts';
 import { type OpenClient, Operator, type Wish } from './operator.ts';
 
 /** The operator of one cluster, who comes when there is something to do. */
@@ -44,7 +45,8 @@ class Members<M> implements MemberFaults {
   }
 }
 
-/** What can be done to the members, where the target lets them change. */
-export function memberFaults({ membership }: Target, open: OpenClient): Pick<Faults, 'members'> {
-  return membership === undefined ? {} : { members: new Members(open, membership) };
+/** The faults that only the system itself can do, as far as the target has them. */
+export function ownFaults(target: Target, open: OpenClient): Pick<Faults, 'members' | 'failpoints'> {
+  const { membership } = target;
+  return { ...(membership && { members: new Members(open, membership) }), ...failpointFaults(target, open) };
 }

@@ -12,7 +12,7 @@ import { KIND } from '../../env/sim/trace.ts';
 import { SimWorld } from '../../env/sim/world.ts';
 import type { ClientFactory, Target } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { memberFaults } from '../members/member-faults.ts';
+import { ownFaults } from '../members/member-faults.ts';
 import { type SimFaults, simFaults } from './faults.ts';
 import { SimTime } from './time.ts';
 
@@ -48,7 +48,7 @@ export class SimCluster implements Cluster {
     this.time = new SimTime(this.world);
     this.faults = {
       ...simFaults(this.world, (node) => this.#boot(node)),
-      ...memberFaults(this.#target, this.#open.bind(this)),
+      ...ownFaults(this.#target, this.#open.bind(this)),
     };
     const nodeViews = () => this.nodes.map((node) => this.#view(node));
     this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });

@@ -179,7 +179,7 @@ class SimClockFaults implements ClockFaults {
   }
 }
 
-export interface SimFaults extends Required<Omit<Faults, 'members'>> {
+export interface SimFaults extends Required<Omit<Faults, 'members' | 'failpoints'>> {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;
 }
