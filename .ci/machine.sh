@@ -23,6 +23,11 @@ install_tools() {
   echo '!!! Programs may be missing that some deployments need; what cannot run is NOT TESTED'
 }
 
+install_kubectl() {
+  if command -v kubectl >/dev/null || { can_install && install_packages kubernetes-client; }; then return; fi
+  echo '!!! NO KUBECTL: the operator is NOT TESTED with it'
+}
+
 # To read pages with; a Chrome does too.
 install_browser() {
   if command -v chromium >/dev/null || command -v google-chrome >/dev/null; then return; fi

@@ -38,11 +38,15 @@ const ANSWERS: readonly string[] = [
 export interface AvailabilityOptions {
   /** Time after the last heal within which the system must answer again. */
   readonly boundMs?: number;
+  /**
+   * The `f` that makes the system: where that has not succeeded by the last heal, nothing has to come back.
+   */
+  readonly madeBy?: string;
 }
 
 export function availability(options: AvailabilityOptions = {}): Checker {
   const boundMs = options.boundMs ?? BOUND_MS;
-  return { name: NAME, check: (history, context) => check(history, context, boundMs) };
+  return { name: NAME, check: (history, context) => check(history, context, { ...options, boundMs }) };
 }
 
 const plugin: CheckerPlugin = {
@@ -87,10 +91,22 @@ function askedIn(history: History): Asked[] {
   return asked;
 }
 
-function check(history: History, context: CheckContext, boundMs: number): CheckResult {
+function check(
+  history: History,
+  context: CheckContext,
+  { boundMs, madeBy }: AvailabilityOptions & { boundMs: number },
+): CheckResult {
   const asked = askedIn(history);
   const recovery = recoveries(asked, context.faults);
-  const judged = judge({ history, asked, faults: context.faults, boundMs });
+  const { faults } = context;
+  const found = judge({ history, asked, faults, boundMs });
+  const healNs = faults.length === 0 ? Number.POSITIVE_INFINITY : NS_PER_MS * lastHealMs(faults, asked);
+  const isMade =
+    madeBy === undefined || asked.some(({ f, ok, doneNs }) => f === madeBy && ok && doneNs <= healNs);
+  const judged =
+    isMade || found.valid !== false
+      ? found
+      : unknown(`no ${madeBy} succeeded in time, so nothing had to answer`);
   return { checker: NAME, ...judged, stats: { boundMs, ...recovery } };
 }
 

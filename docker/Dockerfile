@@ -26,7 +26,7 @@ RUN apt-get update \
 CMD ["/usr/sbin/sshd", "-D", "-e", "-h", "/keys/host", "-o", "AuthorizedKeysFile=/keys/login.pub", \
      "-o", "PasswordAuthentication=no", "-o", "StrictModes=no"]
 
-# For the lab: the command line.
+# With the libraries: the command line of the lab, and the database operator with its members.
 FROM node AS control
 RUN apt-get update \
  && apt-get install -y --no-install-recommends openssh-client \

@@ -1,8 +1,10 @@
 /**
  * A session with the operator as people have it: nodes are processes of this machine, and the gateway speaks
- * as Kubernetes does, with `kubectl` where that is installed, and with anybody who knows HTTP.
+ * as Kubernetes does, with `kubectl` where that is installed, and with anybody who knows HTTP. The operator
+ * is the one for a real Kubernetes: a process of its own, with a kubeconfig and the official client.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { execa, execaSync } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -12,9 +14,11 @@ import { type Completion, type Invocation, settingsInForce } from '../src/index.
 import { RolloutClient } from '../targets/operator/clients/rollout.ts';
 import operator from '../targets/operator/index.ts';
 import type { Message } from '../targets/operator/messages.ts';
+import raft from '../targets/raft/index.ts';
 import { type LocalNodes, startNodes } from './local-nodes.ts';
 
 const GATEWAY = path.resolve('dist/src/host/gateway.js');
+const OPERATOR = path.resolve('dist/targets/operator/kubernetes/operator-process.js');
 const GROUP = 'databases.faultline.dev/v1';
 const DATABASES = `/apis/${GROUP}/namespaces/default/databaseclusters`;
 const hasKubectl = execaSync('kubectl', ['version', '--client'], { reject: false }).exitCode === 0;
@@ -22,10 +26,24 @@ if (!hasKubectl) console.log('the session with kubectl: NOT TESTED (kubectl is n
 
 let nodes: LocalNodes;
 let gateway: ChildProcess;
+let outsider: ChildProcess;
 let address: string;
 
+/** What the operator is started with, for the API server at this address. */
+async function wordsFor(server: string): Promise<string[]> {
+  const [file, backups] = [
+    path.join(nodes.folder, `kubeconfig-${new URL(server).port}`),
+    path.join(nodes.folder, 'backups'),
+  ];
+  const clusters = [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }];
+  const contexts = [{ name: 'c', context: { cluster: 'c' } }];
+  await writeFile(file, JSON.stringify({ clusters, contexts, 'current-context': 'c' }));
+  await mkdir(backups, { recursive: true });
+  return [OPERATOR, '--backups', backups, '--bundled', nodes.clusterFile, '--kubeconfig', file];
+}
+
 beforeAll(async () => {
-  const settings = { ...settingsInForce(operator.settings), leaseMs: 2000, podStartMs: 200 };
+  const settings = { ...settingsInForce(operator.settings), operators: 'off', podStartMs: 200 };
   nodes = await startNodes({ target: 'operator', nodes: ['n1', 'n2', 'n3'], settings });
   const [port] = await freePorts(1);
   address = `http://127.0.0.1:${port}`;
@@ -36,9 +54,11 @@ beforeAll(async () => {
       () => false,
     );
   await vi.waitUntil(isThere, { timeout: 20_000, interval: 200 });
+  outsider = spawn(process.execPath, await wordsFor(address), { stdio: ['ignore', 'ignore', 'inherit'] });
 }, 30_000);
 
 afterAll(async () => {
+  outsider.kill('SIGKILL');
   gateway.kill();
   await nodes.stop();
 });
@@ -67,12 +87,57 @@ it('is spoken to over HTTP', { timeout: 60_000 }, async () => {
   const wrong = await ask('PATCH', `${DATABASES}/web`, { spec: { size: 'three' } }, merge);
   expect(wrong.status).toBe(422);
   expect(wrong.body.message).toBe(
-    'DatabaseCluster "web" is invalid: spec.size: must be a whole number from 1 on, not "three"',
+    'DatabaseCluster "web" is invalid: spec.size: must be a whole number, not "three"',
   );
   const watch = await fetch(`${address}${DATABASES}?watch=true&timeoutSeconds=1`);
   expect((await watch.text()).split('\n')[0]).toContain('"type":"ADDED"');
   expect(await ask('DELETE', `${DATABASES}/web`)).toMatchObject({ status: 200 });
-  expect(await ask('GET', `${DATABASES}/web`)).toMatchObject({ status: 404, body: { reason: 'NotFound' } });
+  await vi.waitUntil(async () => (await ask('GET', `${DATABASES}/web`)).status === 404, { timeout: 40_000 });
+});
+
+it('takes definitions of other kinds, and marks how far a quiet watch has come', async () => {
+  const spec = { type: 'object', properties: { legs: { type: 'integer', maximum: 8, default: 4 } } };
+  const schema = { openAPIV3Schema: { type: 'object', properties: { spec } } };
+  const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+  const pets = '/apis/zoo.test/v1/namespaces/default/pets';
+  const pet = (given: object) => ({
+    apiVersion: 'zoo.test/v1',
+    kind: 'Pet',
+    metadata: { name: 'rex', labels: { is: 'dog' } },
+    spec: given,
+  });
+  const watch = await fetch(
+    `${address}/api/v1/configmaps?watch=1&resourceVersion=1&allowWatchBookmarks=true&timeoutSeconds=1`,
+  );
+  await ask('POST', definitions, {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: 'pets.zoo.test' },
+    spec: {
+      group: 'zoo.test',
+      scope: 'Namespaced',
+      names: { kind: 'Pet', plural: 'pets' },
+      versions: [{ name: 'v1', schema }],
+    },
+  });
+  expect((await ask('POST', pets, pet({ legs: 9 }))).body.message).toContain('spec.legs: must be at most 8');
+  expect((await ask('POST', pets, pet({}))).body.spec).toEqual({ legs: 4 });
+  expect((await ask('GET', `${pets}?labelSelector=is in (cat,dog)`)).body.items).toHaveLength(1);
+  expect((await ask('GET', `${pets}?labelSelector=is notin (cat,dog)`)).body.items).toHaveLength(0);
+  await ask('DELETE', `${definitions}/pets.zoo.test`);
+  expect((await ask('GET', pets)).status).toBe(404);
+  expect(await watch.text()).toContain('"type":"BOOKMARK"');
+});
+
+it('says so where a kubeconfig points nowhere, or is none', { timeout: 60_000 }, async () => {
+  const words = await wordsFor('http://127.0.0.1:1');
+  const said = async (given: string[]) => (await execa(process.execPath, given, { reject: false })).stderr;
+  expect(await said(words)).toMatch(
+    /^the API server at http:..127.0.0.1:1 lists no databases .*one that runs$/,
+  );
+  expect(await said(words.with(-1, 'none.yaml'))).toMatch(
+    /^the kubeconfig none.yaml cannot be used .*ENOENT.*$/,
+  );
 });
 
 /** Puts one thing after another into the database `db`, and tells how that went. */
@@ -93,7 +158,7 @@ class Load {
         throw error;
       },
     });
-    this.#client = new RolloutClient(this.#env, 'n1');
+    this.#client = new RolloutClient(this.#env, 'n1', raft.clients.effects!);
     this.#env.attach(this.#client);
   }
 
@@ -122,13 +187,15 @@ describe.runIf(hasKubectl)('kubectl', () => {
   const isReady = () => kubectl('wait --for=condition=Ready databasecluster/db --timeout=40s');
 
   it('creates, upgrades, backs up, destroys and restores a database', { timeout: 200_000 }, async () => {
-    expect(await kubectl('apply -f -', databaseOf('db', { size: 3, version: '1' }))).toContain('created');
+    expect(await kubectl('apply -f -', databaseOf('db', { size: 1, version: '1' }))).toContain('created');
+    expect(await kubectl('scale db db --replicas=3')).toContain('scaled');
     expect(await isReady()).toContain('condition met');
     const load = new Load();
     const running = load.run();
     expect(await kubectl('patch db db --type=merge -p {"spec":{"version":"2"}}')).toContain('patched');
     expect(await isReady()).toContain('condition met');
     expect(await kubectl('get db db --no-headers')).toMatch(/^db +3 +3 +2 +AsWanted/);
+    expect(await kubectl('describe db db')).toContain('db-1 is stopped: it is to have version 2');
     load.isOver = true;
     await running;
     expect(load.ended.length).toBeGreaterThan(10);

@@ -18,10 +18,10 @@ import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { toldOp } from '../shared/told-op.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { gapOf, memberGapOf, type Observation, observationOf } from './observation.ts';
+import { gapOf, isSaidDone, memberGapOf, type Observation, observationOf } from './observation.ts';
 import { isTrail, TrailJudge } from './trail.ts';
 
-export type { Observation, SeenMember } from './observation.ts';
+export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
 export type { Step } from './trail.ts';
 
 const NAME = 'rollout';
@@ -48,6 +48,7 @@ const plugin: CheckerPlugin = {
   anomalies: {
     'not-settled': 'Long after the last fault and the last declaration, something is not as it was wanted.',
     'untrue-status': 'The operator says that all is as wanted, and it is not.',
+    'untrue-event': 'An event says that a member was added or removed, and it was not.',
     'below-quorum': 'The operator removed a member, and the others that were ready were no majority.',
     'doubled-member': 'A member was added that was there already.',
     'lost-volume': 'The data of a member was removed that had not left for good.',
@@ -85,7 +86,7 @@ function scan(history: History): Scanned | string {
   let trouble: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
-    if (f === 'declare' && outcome !== 'fail') {
+    if ((f === 'declare' || f === 'migrate') && outcome !== 'fail') {
       declarations++;
       // One that nobody knows of counts as made when it was given up: a later one shows in the generation.
       declaredNs = Math.max(declaredNs, history.timeNsAt(completion === NONE ? index : completion));
@@ -140,9 +141,8 @@ function settledMs(history: History, seen: readonly Seen[], sinceNs: number): nu
 
 function judgeWords(history: History, seen: readonly Seen[], findings: Findings): void {
   for (const { index, observation } of seen) {
-    const { said, generation } = observation;
     const gap = memberGapOf(observation);
-    if (!said.isReady || said.generation !== generation || gap === undefined) continue;
+    if (!isSaidDone(observation) || gap === undefined) continue;
     const message = `${toldOp(history, index)} shows that all is said to be as wanted, and ${gap}`;
     findings.add('untrue-status', () => ({ message, ops: [index], detail: observation }));
   }

@@ -7,43 +7,56 @@ export interface Observation {
   readonly wanted: { readonly size: number; readonly version: string };
   /** Grows with each change of what is wanted. */
   readonly generation: number;
-  /** What the operator says: whether all is as it was wanted at that generation. */
-  readonly said: { readonly isReady: boolean; readonly generation: number };
+  /** What the operator says: whether all is as it was wanted at that generation, or all but the version. */
+  readonly said: { readonly isReady: boolean; readonly generation: number; readonly rolledBackTo?: string };
   readonly members: readonly SeenMember[];
   /** Members whose data is there. */
   readonly volumes: readonly string[];
+  readonly migrations?: readonly (readonly [version: number, isComplete: boolean])[];
+}
+
+/** A version that ends so does not start, and has to be rolled back. */
+export const BROKEN = '-broken';
+
+/** Whether the operator says that it has done all that can be done. */
+export function isSaidDone({ said, generation }: Observation): boolean {
+  return (said.isReady || said.rolledBackTo !== undefined) && said.generation === generation;
 }
 
 /** Undefined where the value is none. */
 export function observationOf(value: unknown): Observation | undefined {
-  const { wanted, said, members, volumes } = (value ?? {}) as Partial<Observation>;
+  const { wanted, said, members, volumes, migrations = [] } = (value ?? {}) as Partial<Observation>;
   const isOne =
     typeof wanted?.size === 'number' &&
     typeof said?.isReady === 'boolean' &&
     Array.isArray(members) &&
     members.every((member) => Array.isArray(member)) &&
-    Array.isArray(volumes);
+    Array.isArray(volumes) &&
+    Array.isArray(migrations) &&
+    migrations.every(Array.isArray);
   return isOne ? (value as Observation) : undefined;
 }
 
 /** The first thing that is not as it is wanted, as a sentence; undefined where all is. */
 export function gapOf(seen: Observation): string | undefined {
-  const { wanted, members, volumes, said, generation } = seen;
+  const { wanted, members, volumes, migrations = [] } = seen;
   const other = memberGapOf(seen);
   if (other !== undefined) return other;
   const unready = members.find(([, , isReady]) => !isReady);
   if (unready !== undefined) return `${unready[0]} is not ready`;
   if (volumes.length !== wanted.size) return `${volumes.length} volumes are there for ${wanted.size} members`;
-  if (!said.isReady || said.generation !== generation)
-    return 'the operator does not say that all is as wanted';
+  const open = migrations.find(([, isComplete]) => !isComplete);
+  if (open !== undefined) return `the migration to version ${open[0]} is not complete`;
+  if (!isSaidDone(seen)) return 'the operator does not say that all is as wanted';
   return undefined;
 }
 
 /** The same, of which members there are, and of their versions. */
-export function memberGapOf({ wanted, members }: Observation): string | undefined {
+export function memberGapOf({ wanted, members, said }: Observation): string | undefined {
   if (new Set(members.map(([member]) => member)).size < members.length) return 'a member is there twice';
   if (members.length !== wanted.size)
     return `${members.length} members are there, and ${wanted.size} are wanted`;
-  const old = members.find(([, version]) => version !== wanted.version);
-  return old === undefined ? undefined : `${old[0]} has version ${old[1]}, and ${wanted.version} is wanted`;
+  const due = (String(wanted.version).endsWith(BROKEN) && said.rolledBackTo) || wanted.version;
+  const old = members.find(([, version]) => version !== due);
+  return old === undefined ? undefined : `${old[0]} has version ${old[1]}, and ${due} is wanted`;
 }

@@ -49,11 +49,18 @@ describe('what a cluster becomes', () => {
     ['a member is missing', { members: [['db-0', '2', true]], said: { isReady: false, generation: 4 } }],
     ['a member is not ready', { members: ALL.map((member) => [member, '2', member !== 'db-1']) }],
     ['a volume is left over', { volumes: [...ALL, 'db-3'] }],
+    ['a migration is open', { migrations: [[1, false]] }],
     ['the operator has said nothing', { said: { isReady: false, generation: 4 } }],
   ])('is not settled while %s', (_, change) => {
     const result = check([observed(seen(change)), trailed([])]);
     expect(typesOf(result)).toEqual(['not-settled']);
     expect(result.anomalies[0]!.message).toMatch(/, 59.98 s after the last fault/);
+  });
+
+  it('is rolled back only from a version that does not start', () => {
+    const said = { isReady: false, generation: 4, rolledBackTo: '2' };
+    expect(isSettled(seen({ said, wanted: { size: 3, version: '3-broken' } }))).toBe(true);
+    expect(isSettled(seen({ said, wanted: { size: 3, version: '3' } }))).toBe(false);
   });
 
   it('may take its time after the last fault', () => {
@@ -97,6 +104,12 @@ describe('what an operator does', () => {
 
   it('keeps the data of those who come back', () => {
     expect(judged([gone, step({ did: 'remove-volume', member: 'db-2' })])).toEqual(['lost-volume']);
+  });
+
+  it('tells only of what it has done', () => {
+    const event = step({ did: 'say-removed', member: 'db-2' });
+    expect(judged([gone, event])).toEqual([]);
+    expect(judged([event, gone])).toEqual(['untrue-event']);
   });
 
   it('acts only while it leads', () => {

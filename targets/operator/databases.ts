@@ -1,45 +1,65 @@
-/** The kinds of objects that a database is made of, and how its parts are called. */
-import type { KubeObject, NewObject } from './api/objects.ts';
+/** The kinds of objects that a database is made of. `definitions.ts` says what the fields of a spec mean. */
+import type { KubeObject } from './api/objects.ts';
 
-export const GROUP = 'databases.faultline.dev/v1';
+export const DOMAIN = 'databases.faultline.dev';
+export const GROUP = `${DOMAIN}/v1` as const;
+/** On all that belongs to a database: its name. */
+export const DATABASE_LABEL = `${DOMAIN}/database` as const;
+/** Holds a database that is deleted until nothing of it runs, so that its name is free for another. */
+export const FINALIZER = `${DOMAIN}/members` as const;
 
 export const KIND = {
   cluster: 'DatabaseCluster',
+  backup: 'DatabaseBackup',
+  migration: 'SchemaMigration',
   pod: 'Pod',
   claim: 'PersistentVolumeClaim',
   budget: 'PodDisruptionBudget',
+  secret: 'Secret',
+  service: 'Service',
   lease: 'Lease',
-  backup: 'DatabaseBackup',
-  chunk: 'DatabaseBackupChunk',
+  event: 'Event',
+  definition: 'CustomResourceDefinition',
 } as const;
 
 export type ClusterSpec = {
   readonly size: number;
   readonly version: string;
-  /** The backup that it begins with. */
+  readonly storage: string;
+  readonly secretRevision: number;
+  readonly replaceAfterSeconds: number;
+  readonly rollBackAfterSeconds: number;
+  readonly paused?: boolean;
+  readonly deletionProtection?: boolean;
   readonly restoreFrom?: string;
-  readonly backups?: BackupPlan;
+  readonly backups?: { readonly everySeconds: number; readonly keep: number };
+  readonly migrations?: readonly ColumnChange[];
 };
-
-/** A backup is due so often, and so many are kept. */
-export type BackupPlan = { readonly everySeconds: number; readonly keep: number };
 
 export type Condition = {
   readonly type: string;
   readonly status: 'True' | 'False';
-  readonly reason: string;
-  readonly message: string;
-  readonly observedGeneration: number;
-  readonly lastTransitionTime: string;
+  readonly reason?: string;
+  readonly message?: string;
+  readonly observedGeneration?: number;
+  readonly lastTransitionTime?: string;
 };
 
+/** Beside what it tells people, all that an operator has to remember. */
 export type ClusterStatus = {
   /** The members that it begins with: all of them have to agree that it begins. */
   readonly founders?: readonly string[];
   readonly isFounded?: boolean;
-  /** The backup that it has begun with. */
-  readonly restored?: string;
-  /** Why it cannot: nobody can use the database until that is mended. */
+  /** Who shall be there; who shall not, and may still have a vote; and the lowest number never given. */
+  readonly members?: readonly string[];
+  readonly leaving?: readonly string[];
+  readonly nextOrdinal?: number;
+  /** The last version with which all members were ready; and one that did not start. Empty: none. */
+  readonly version?: string;
+  readonly failedVersion?: string;
+  /** The backup that it begins with, whether it has, and why it cannot. */
+  readonly source?: string;
+  readonly isRestored?: boolean;
   readonly restoreTrouble?: string;
   readonly observedGeneration?: number;
   readonly readyMembers?: number;
@@ -48,99 +68,69 @@ export type ClusterStatus = {
 
 export type DatabaseCluster = KubeObject<ClusterSpec, ClusterStatus>;
 
-export type PodSpec = {
-  readonly nodeName: string;
-  /** Who it is in the database; its volume lies on its node. */
-  readonly member: string;
-  readonly database: string;
-  readonly claim: string;
-  readonly version: string;
-  readonly founders: readonly string[];
-};
-
-export type PodStatus = {
-  readonly phase?: 'Pending' | 'Running';
-  readonly ready?: boolean;
-  readonly role?: string;
-  readonly term?: number;
-  /** Who has a vote in the database, as this member knows it. */
-  readonly voters?: readonly string[];
-};
-
-export type Pod = KubeObject<PodSpec, PodStatus>;
-
-/** Set on a pod whose member has left the database. */
-export const RETIRED = 'databases.faultline.dev/retired';
-
-export type ClaimSpec = {
-  readonly database: string;
-  readonly member: string;
-};
-
-export type Claim = KubeObject<ClaimSpec, Record<string, never>>;
-
-export type BudgetSpec = {
+export type Budget = KubeObject<{
   readonly minAvailable: number;
   readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
+}>;
+
+/** Where a backup lies in the vault. */
+export type Stored = { readonly location: string; readonly pieces: number; readonly bytes: number };
+
+/** Complete when all of it is durable, and was read again. `message`: why it is not. */
+export type BackupStatus = Partial<Stored> & {
+  readonly phase?: 'Waiting' | 'Complete';
+  readonly message?: string;
 };
 
-export type Budget = KubeObject<BudgetSpec, Record<string, never>>;
+export type Backup = KubeObject<{ readonly database: string }, BackupStatus>;
 
-export type BackupSpec = { readonly database: string };
-
-/** Complete as soon as all of it is written down. */
-export type BackupStatus = {
-  readonly phase?: 'Complete';
-  readonly chunks?: number;
-  readonly bytes?: number;
-  readonly checksum?: number;
+/** What makes a version of a table of the one before it. Without `to` the column is dropped. */
+export type ColumnChange = {
+  readonly table: string;
+  readonly version: number;
+  readonly from: string;
+  readonly to?: string;
+  readonly multiplyBy: number;
+  readonly backup?: string;
 };
 
-export type Backup = KubeObject<BackupSpec, BackupStatus>;
+export type MigrationProgress = {
+  readonly phase: 'Waiting' | 'Backfilling' | 'WaitingForReaders' | 'Contracting' | 'Complete' | 'Refused';
+  readonly message: string;
+};
 
-/** A piece of a backup, as base64. */
-export type ChunkSpec = { readonly data: string };
+/** `databaseUid`: a database that is made from an older backup has the migration still before it. */
+export type MigrationStatus = Partial<MigrationProgress> & {
+  readonly databaseUid?: string;
+  readonly observedGeneration?: number;
+};
 
-export type LeaseSpec = {
+export type Migration = KubeObject<ColumnChange & { readonly database: string }, MigrationStatus>;
+
+export type Lease = KubeObject<{
   readonly holderIdentity: string;
   readonly leaseTransitions: number;
   readonly renewTime: string;
-};
+}>;
 
-export type Lease = KubeObject<LeaseSpec, Record<string, never>>;
-
-export function memberName(database: string, ordinal: number): string {
-  return `${database}-${ordinal}`;
+/** The database that an object is, or is about; empty: none. */
+export function databaseOf({ kind, metadata, spec }: KubeObject): string {
+  if (kind === KIND.cluster) return metadata.name;
+  const isRequest = kind === KIND.backup || kind === KIND.migration;
+  return isRequest ? String(spec?.database) : (metadata.labels?.[DATABASE_LABEL] ?? '');
 }
 
-export function memberNames(database: string, size: number): string[] {
-  return Array.from({ length: size }, (_, ordinal) => memberName(database, ordinal));
+/** All that have a vote, or may get one. */
+export function rosterOf({ status = {} }: DatabaseCluster): readonly string[] {
+  return [...(status.members ?? []), ...(status.leaving ?? [])];
 }
 
-export function ordinalOf(member: string): number {
-  return Number(member.slice(member.lastIndexOf('-') + 1));
+/** It was deleted, and nothing protects it. */
+export function isDoomed({ metadata, spec }: DatabaseCluster): boolean {
+  return metadata.deletionTimestamp !== undefined && spec!.deletionProtection !== true;
 }
 
-export function databaseOf(member: string): string {
-  return member.slice(0, member.lastIndexOf('-'));
-}
-
-/** The node that has a member's volume: the same one for ever. */
-export function homeOf(member: string, nodes: readonly string[]): string {
-  return nodes[ordinalOf(member) % nodes.length]!;
-}
-
-/** The smallest number that is more than half. */
-export function majorityOf(count: number): number {
-  return Math.floor(count / 2) + 1;
-}
-
-/** An object as `create` takes it; the types of its parts are checked where it is made. */
-export function newObject(object: {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: NewObject['metadata'];
-  readonly spec: object;
-}): NewObject {
-  return object as NewObject;
+/** It lacks the data that it is to begin with. */
+export function isUnrestored({ status = {} }: DatabaseCluster): boolean {
+  return status.source !== undefined && status.isRestored !== true;
 }

@@ -2,7 +2,11 @@
  * The target `operator`: an operator that takes care of databases, and a Kubernetes for it. See README.md.
  */
 import type { Target } from '../../src/index.ts';
+import raft from '../raft/index.ts';
 import { RolloutClient } from './clients/rollout.ts';
+import { tableClient } from './clients/table.ts';
+import { FailpointClient } from './failpoints/client.ts';
+import { FAILPOINTS } from './failpoints/failpoints.ts';
 import { KubeGateway } from './gateway/gateway.ts';
 import { type Message, protocol } from './messages.ts';
 import { OperatorNode } from './node.ts';
@@ -10,14 +14,17 @@ import { SETTINGS } from './settings.ts';
 
 const operator: Target<Message> = {
   name: 'operator',
-  summary: 'An operator that creates, scales and upgrades databases through the API of Kubernetes.',
+  summary:
+    'An operator that creates, upgrades, migrates and backs up databases through the API of Kubernetes.',
   protocol,
   nodeCount: 5,
   program: (env) => new OperatorNode(env),
   gateway: (env, node) => new KubeGateway(env, node),
+  failpoints: { names: FAILPOINTS, client: (env) => new FailpointClient(env) },
   settings: SETTINGS,
   clients: {
-    rollout: (env, node) => new RolloutClient(env, node),
+    rollout: (env, node) => new RolloutClient(env, node, raft.clients.effects!),
+    migration: (env, node) => new RolloutClient(env, node, tableClient),
   },
 };
 

@@ -1,16 +1,46 @@
-/** All that nodes and clients say: to the API servers, and to the members of databases that run in pods. */
+/**
+ * All that nodes and clients say: to API servers, to members of databases, to the vault, and to failpoints.
+ */
 import { type Codec, wire } from '../../src/index.ts';
 import raft, { type RaftMessage } from '../raft/index.ts';
 import { type ApiMessage, apiMessage } from './api/messages.ts';
 
-const { record, text, union } = wire;
+const { bytes, record, text, uint, union } = wire;
+
+/** `from` and `to`: a member, or whoever else speaks with it. `key`: see `Keys`. */
+export interface PodMessage {
+  readonly kind: 'pod';
+  readonly from: string;
+  readonly to: string;
+  readonly key: string;
+  readonly message: RaftMessage;
+}
+
+/** The content of a file that is not there is empty. */
+export type VaultMessage =
+  | { readonly kind: 'put-file'; readonly file: string; readonly content: Uint8Array }
+  | { readonly kind: 'file-put'; readonly file: string }
+  | { readonly kind: 'get-file'; readonly id: number; readonly file: string }
+  | { readonly kind: 'file'; readonly id: number; readonly content: Uint8Array };
+
+/** A later order has a higher number. `hits`: how often the failpoint had struck until then. */
+export type FailpointMessage =
+  | { readonly kind: 'set-failpoint'; readonly number: number; readonly name: string; readonly mode: string }
+  | { readonly kind: 'failpoint-set'; readonly number: number; readonly name: string; readonly hits: number };
 
 export type Message =
   | { readonly kind: 'api'; readonly message: ApiMessage }
-  /** `from` and `to`: a member, or whoever else speaks with it. */
-  | { readonly kind: 'pod'; readonly from: string; readonly to: string; readonly message: RaftMessage };
+  | PodMessage
+  | VaultMessage
+  | FailpointMessage;
 
 export const protocol: Codec<Message> = union<Message>({
   api: record({ message: apiMessage }),
-  pod: record({ from: text, to: text, message: raft.protocol as Codec<RaftMessage> }),
+  pod: record({ from: text, to: text, key: text, message: raft.protocol as Codec<RaftMessage> }),
+  'put-file': record({ file: text, content: bytes }),
+  'file-put': record({ file: text }),
+  'get-file': record({ id: uint, file: text }),
+  file: record({ id: uint, content: bytes }),
+  'set-failpoint': record({ number: uint, name: text, mode: text }),
+  'failpoint-set': record({ number: uint, name: text, hits: uint }),
 });

@@ -1,43 +1,29 @@
 /**
- * The program of a node: one of the API servers, the kubelet that runs the node's pods, and an operator that
- * waits for its turn. They speak with each other as if they were on different machines; what is for the node
- * itself takes no way over the network.
+ * The program of a node: one of the API servers, the kubelet that runs the node's pods, a part of the vault,
+ * and an operator that waits for its turn. They speak with each other as if they were on different machines;
+ * what is for the node itself takes no way over the network.
  */
 import { type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
 import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
 import type { ApiMessage } from './api/messages.ts';
+import { NAMESPACE } from './api/objects.ts';
 import { ApiServer } from './api/server.ts';
-import { Elector } from './controller/elector.ts';
-import { Operator } from './controller/operator.ts';
-import { Planner } from './controller/planner.ts';
+import { Candidate, PARTS, type Parts } from './controller/candidate.ts';
+import { KIND } from './databases.ts';
+import { Failpoints } from './failpoints/failpoints.ts';
+import { faultyApi } from './failpoints/faulty-api.ts';
 import { Kubelet } from './kubelet/kubelet.ts';
+import { NodeWatch } from './kubelet/node-watch.ts';
 import type { Message } from './messages.ts';
 import { settingsOf } from './settings.ts';
+import { SpreadVault } from './vault/spread-vault.ts';
+import { DiskVault } from './vault/vault.ts';
 
 const BEAT_MS = 100;
 /** In one turn the parts of a node may answer each other so often; what is left waits for the next one. */
 const ROUNDS_MAX = 100;
-
-/** What an operator is made of; deliberate bugs put something else in its place. */
-export interface Parts {
-  readonly planner: Planner;
-  elector(...options: ConstructorParameters<typeof Elector>): Elector;
-  informer(...options: ConstructorParameters<typeof Informer>): Informer;
-  operator(...options: ConstructorParameters<typeof Operator>): Operator;
-}
-
-export const PARTS: Parts = {
-  planner: new Planner(),
-  elector: (...options) => new Elector(...options),
-  informer: (...options) => new Informer(...options),
-  operator: (...options) => new Operator(...options),
-};
-
-/** Who acts as an operator, in leases and trails. */
-export function operatorOn(node: NodeId): string {
-  return `operator@${node}`;
-}
+const KEYS = 0x1_0000_0000_0000;
 
 export class OperatorNode implements NodeProgram<Message> {
   readonly #env: Env<Message>;
@@ -45,12 +31,15 @@ export class OperatorNode implements NodeProgram<Message> {
   readonly #client: ApiClient;
   readonly #informer: Informer;
   readonly #kubelet: Kubelet;
-  readonly #elector: Elector;
-  readonly #operator: Operator;
+  readonly #nodeWatch: NodeWatch;
+  readonly #vault: SpreadVault;
+  readonly #failpoints: Failpoints;
+  readonly #candidate: Candidate;
   #toSelf: Message[] = [];
   #hasChanged = false;
 
-  constructor(outer: Env<Message>, parts: Parts = PARTS) {
+  /** `parts`: what deliberate bugs put in the place of others. */
+  constructor(outer: Env<Message>, parts: Partial<Parts> = {}) {
     const env: Env<Message> = {
       ...scopedEnv(outer, { files: '', wrap: (message: Message) => message }),
       send: (to, message) => {
@@ -58,42 +47,67 @@ export class OperatorNode implements NodeProgram<Message> {
         else outer.send(to, message);
       },
     };
-    const { id } = env;
+    const id = `operator@${env.id}`;
     const settings = settingsOf(env);
     const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
-    const api = scopedEnv(env, { files: 'api-', wrap });
+    const apiEnv = scopedEnv(env, { files: 'api-', wrap });
+    const files = new DiskVault(env.disk);
     this.#env = env;
-    this.#server = new ApiServer(api, settings);
-    this.#client = new ApiClient(api, { node: id, by: operatorOn(id) });
-    this.#informer = parts.informer(this.#client, () => {
-      this.#hasChanged = true;
+    this.#server = new ApiServer(apiEnv, settings);
+    this.#client = new ApiClient(apiEnv, { node: env.id, by: id });
+    this.#failpoints = new Failpoints(env.random);
+    this.#vault = new SpreadVault(env, files);
+    const common = { ...settings, env, api: this.#client, namespace: NAMESPACE };
+    this.#informer = new Informer({
+      ...common,
+      kinds: [KIND.pod, KIND.claim, KIND.secret, KIND.backup],
+      onChange: (object) => {
+        this.#hasChanged = true;
+        if (object === undefined || object.kind === KIND.backup) files.clear(this.#informer);
+      },
     });
-    const common = { env, api: this.#client, informer: this.#informer };
-    this.#kubelet = new Kubelet({ ...common, podStartMs: settings.podStartMs });
-    this.#elector = parts.elector({ ...common, id: operatorOn(id), leaseMs: settings.leaseMs });
-    this.#operator = parts.operator({ ...common, elector: this.#elector, planner: parts.planner });
+    this.#kubelet = new Kubelet({ ...common, informer: this.#informer, failpoints: this.#failpoints });
+    this.#nodeWatch = new NodeWatch({ ...common, informer: this.#informer });
+    this.#candidate = new Candidate(
+      {
+        ...common,
+        id,
+        api: faultyApi(this.#client, this.#failpoints, env),
+        vault: this.#vault,
+        image: 'faultline',
+        places: env.nodes.length,
+        networkOf: () => env,
+        newKey: () => env.random.int(KEYS).toString(36),
+      },
+      { ...PARTS, ...parts },
+    );
   }
 
   onStart(): void {
     this.#server.start();
     this.#informer.start();
+    if (this.#env.settings.operators === 'on') this.#candidate.start();
     this.#beat();
   }
 
   readonly #beat = (): void => {
     this.#env.after(BEAT_MS, this.#beat);
-    this.#hasChanged = true;
+    this.#kubelet.probe();
+    this.#nodeWatch.beat(this.#server.isLeader);
   };
 
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind === 'api') {
-      if (message.message.kind === 'answer')
-        this.#client.onAnswer(message.message.id, message.message.answer);
-      else this.#server.onMessage(from, message.message);
-    } else {
-      this.#operator.onMessage(message.from, message.to, message.message);
-      this.#kubelet.onMessage(message.from, message.to, message.message);
-    }
+    if (message.kind === 'api') this.#onApi(from, message.message);
+    else if (message.kind === 'pod')
+      (message.message.kind === 'reply' ? this.#candidate : this.#kubelet).onMessage(message);
+    else if (message.kind === 'set-failpoint') this.#env.send(from, this.#failpoints.take(message));
+    else if (message.kind !== 'failpoint-set') this.#vault.onMessage(from, message);
+  }
+
+  #onApi(from: NodeId, message: ApiMessage): void {
+    this.#nodeWatch.onHeard(from);
+    if (message.kind === 'answer') this.#client.onAnswer(message.id, message.answer);
+    else this.#server.onMessage(from, message);
   }
 
   onTurnEnd(): void {
@@ -101,11 +115,8 @@ export class OperatorNode implements NodeProgram<Message> {
       const messages = this.#toSelf;
       this.#toSelf = [];
       for (const message of messages) this.onMessage(this.#env.id, message);
-      if (this.#hasChanged) {
-        this.#hasChanged = false;
-        this.#kubelet.sync();
-        this.#operator.beat();
-      }
+      if (this.#hasChanged) this.#kubelet.sync();
+      this.#hasChanged = false;
       this.#kubelet.endTurn();
       this.#server.endTurn();
       if (this.#toSelf.length === 0) return;
@@ -113,10 +124,10 @@ export class OperatorNode implements NodeProgram<Message> {
   }
 
   role(): string {
-    return this.#elector.isLeading ? 'leader' : 'follower';
+    return this.#candidate.isLeading ? 'leader' : 'follower';
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
-    return { ...this.#server.status(), ...this.#kubelet.status(), isLeading: this.#elector.isLeading };
+    return { ...this.#server.status(), ...this.#kubelet.status(), isLeading: this.#candidate.isLeading };
   }
 }

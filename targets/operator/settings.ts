@@ -11,8 +11,20 @@ const OWN = {
   },
   leaseMs: {
     doc: 'so long an operator may be silent before another one takes over',
-    usual: 15_000,
+    usual: 5000,
     simulated: [1500, 3000],
+    min: 100,
+  },
+  resyncMs: {
+    doc: 'so often an operator reads everything anew, in case that a watch has left something out',
+    usual: 10_000,
+    simulated: [3000, 6000],
+    min: 100,
+  },
+  nodeGraceMs: {
+    doc: 'the pods of a node that is silent for so long, or twice that, are not ready',
+    usual: 5000,
+    simulated: [500, 2000],
     min: 100,
   },
   podStartMs: {
@@ -23,7 +35,15 @@ const OWN = {
 } as const satisfies Record<string, Setting>;
 
 /** The databases are of the target `raft`, and tuned as it is. */
-export const SETTINGS: Readonly<Record<string, Setting>> = { ...raft.settings, ...OWN };
+export const SETTINGS: Readonly<Record<string, Setting>> = {
+  ...raft.settings,
+  ...OWN,
+  operators: {
+    doc: 'whether the nodes run operators; off, where one from outside does the work',
+    usual: 'on',
+    choices: ['on', 'off'],
+  },
+};
 
 export type OperatorSettings = { readonly [Name in keyof typeof OWN | 'snapshotEntries']: number };
 

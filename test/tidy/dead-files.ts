@@ -11,6 +11,7 @@ const ENTRIES = [
   /^src\/(cli|cli\/vitest|host|host\/operate|host\/gateway|index)\.ts$/,
   /^(targets|workloads|nemeses|checkers|reports(\/sites)?|src\/deployments)\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /^targets\/foreign\/([^/]+\.ts|[^/]+\/index\.ts)$/,
+  /^targets\/operator\/kubernetes\/(member|operator)-process\.ts$/,
   /^reports\/html\/anomalies\/[^/]+\.ts$/,
   /^targets\/[^/]+\/bugs\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /\.test\.ts$/,

@@ -52,6 +52,8 @@ const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const SDK = 'src/index.ts';
+/** Hosts of a target's own, for a real Kubernetes: they give programs their world, as `src/host` does. */
+export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
 
 export function layering(project: Project): Complaint[] {
   return project.code
@@ -120,6 +122,7 @@ function layerProblem(file: string, target: string): Problem | undefined {
 
 function plugInProblem(file: string, target: string, project: Project): Problem | undefined {
   if (target === SDK) return undefined;
+  if (IN_PODS.test(file) && ['real', 'host'].includes(homeOf(target) ?? '')) return undefined;
   const [own, other] = [kindOf(file), kindOf(target)];
   if (!(other in PLUG_INS)) {
     const mend = `Export what you need from ${SDK}, or do without it`;

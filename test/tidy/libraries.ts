@@ -4,6 +4,7 @@
  * the layers that touch the machine; programs and pure code get the world through `Env`.
  */
 import { edgesOf, type Import, importsOf } from './imports.ts';
+import { IN_PODS } from './layers.ts';
 import type { Complaint, Project, Source } from './project.ts';
 
 interface Library {
@@ -24,6 +25,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   yazl: { home: /^src\/serve\//, heavy: true },
   esbuild: { home: /^src\/catalog[./]/, heavy: true },
   vitest: { home: /^src\/cli\/vitest\.ts$/, heavy: true },
+  '@kubernetes/client-node': { home: IN_PODS, heavy: true },
   ioredis: { home: /^targets\/foreign\/redis/, heavy: true },
   pg: { home: /^targets\/foreign\/postgres/, heavy: true },
   mysql2: { home: /^targets\/foreign\/mariadb\//, heavy: true },
@@ -66,7 +68,7 @@ function isProduct(source: Source): boolean {
 function misplacedImport(source: Source, { specifier, line }: Import): Complaint[] {
   const complain = (problem: string, mend: string) => [{ file: source.path, line, problem, mend }];
   if (specifier.startsWith('node:')) {
-    if (MACHINE.test(source.path)) return [];
+    if (MACHINE.test(source.path) || IN_PODS.test(source.path)) return [];
     return complain(`imports ${specifier}`, 'Only code that touches the machine may; take it through Env');
   }
   if (TOOLS.test(specifier) && !(specifier in LIBRARIES))

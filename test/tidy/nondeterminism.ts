@@ -3,6 +3,8 @@
  * answers differently the second time makes a failure that no seed shows again. The simulator traps the
  * same names at run time; this rule finds them before anything runs.
  */
+
+import { IN_PODS } from './layers.ts';
 import type { Complaint, Project, Source } from './project.ts';
 import { globalReferences, type Reference } from './scopes.ts';
 import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
@@ -15,7 +17,12 @@ const PROGRAM = /^targets\/(?!foreign\/)/;
 const TRAPPER = 'src/env/sim/guard.ts';
 
 export function isPure(source: Source): boolean {
-  return !source.isTest && PURE.test(source.path) && !source.path.startsWith('targets/foreign/');
+  return (
+    !source.isTest &&
+    PURE.test(source.path) &&
+    !source.path.startsWith('targets/foreign/') &&
+    !IN_PODS.test(source.path)
+  );
 }
 
 const USE_ENV = 'Take it from the Env (now, monotonic, random, after)';

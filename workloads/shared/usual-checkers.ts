@@ -1,8 +1,8 @@
 /** What judges a run whatever it does: was every operation tested, and did the system come back. */
-import { availability } from '../../checkers/availability.ts';
+import { type AvailabilityOptions, availability } from '../../checkers/availability.ts';
 import { stats } from '../../checkers/stats.ts';
 import type { Checker, WorkloadOptions } from '../../src/index.ts';
 
-export function usualCheckers({ recoveryS }: WorkloadOptions): Checker[] {
-  return [stats(), availability(recoveryS === undefined ? {} : { boundMs: 1000 * recoveryS })];
+export function usualCheckers({ recoveryS }: WorkloadOptions, more: AvailabilityOptions = {}): Checker[] {
+  return [stats(), availability(recoveryS === undefined ? more : { ...more, boundMs: 1000 * recoveryS })];
 }

@@ -4,10 +4,17 @@
  */
 import type { Env, NodeId, Timer } from '../../../src/index.ts';
 import type { ApiMessage } from './messages.ts';
-import { type Answer, type Call, type Change, type Fence, type Question, refusal } from './requests.ts';
+import {
+  type Answer,
+  type Answered,
+  type Api,
+  type Call,
+  type Change,
+  type Fence,
+  type Question,
+  refusal,
+} from './requests.ts';
 import { WATCH_MS } from './server.ts';
-
-export type Answered = (answer: Answer) => void;
 
 type ClientEnv = Pick<Env<ApiMessage>, 'id' | 'nodes' | 'random' | 'monotonic' | 'send' | 'after'>;
 
@@ -26,7 +33,7 @@ interface Pending {
   timer: Timer | null;
 }
 
-export class ApiClient {
+export class ApiClient implements Api {
   readonly #env: ClientEnv;
   readonly #by: string;
   /** Who answered last. */

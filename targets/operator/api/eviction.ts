@@ -1,6 +1,7 @@
 /** Disruption budgets: a pod is only evicted where so many others are ready as its budget demands. */
-import { type Budget, KIND, type Pod } from '../databases.ts';
-import { isGoing, type KubeObject, ofKind } from './objects.ts';
+import { type Budget, KIND } from '../databases.ts';
+import { isReadyPod, type Pod } from '../members.ts';
+import { type KubeObject, ofKind } from './objects.ts';
 
 /** Null: it may go. */
 export function troubleWithEviction(pod: KubeObject, objects: readonly KubeObject[]): string | null {
@@ -9,10 +10,11 @@ export function troubleWithEviction(pod: KubeObject, objects: readonly KubeObjec
   for (const { metadata, spec } of budgets) {
     const labels = Object.entries(spec?.selector?.matchLabels ?? {});
     const isMeant = (each: KubeObject) =>
+      each.metadata.namespace === metadata.namespace &&
       labels.every(([name, value]) => each.metadata.labels?.[name] === value);
     if (!isMeant(pod)) continue;
     const others = pods.filter((each) => isMeant(each) && each.metadata.uid !== pod.metadata.uid);
-    const ready = others.filter((each) => each.status?.ready === true && !isGoing(each)).length;
+    const ready = others.filter(isReadyPod).length;
     const { minAvailable = 0 } = spec!;
     if (ready < minAvailable)
       return `${ready} of the others are ready, and the budget ${metadata.name} demands ${minAvailable}`;

@@ -39,6 +39,8 @@ export interface KubeObject<Spec = Fields, Status = Fields> {
   readonly metadata: Metadata;
   readonly spec?: Spec;
   readonly status?: Status;
+  /** Of secrets and config maps. */
+  readonly data?: Readonly<Record<string, string>>;
 }
 
 /** What names an object. */
@@ -82,4 +84,24 @@ export function ofKind<T extends KubeObject>(objects: readonly KubeObject[], kin
 
 export function isGoing({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp !== undefined;
+}
+
+export function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The same fields, in whatever order. */
+export function isSame(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  const [own, other] = [Object.entries(a), b as Readonly<Record<string, unknown>>];
+  return (
+    Array.isArray(a) === Array.isArray(b) &&
+    own.length === Object.keys(b).length &&
+    own.every(([name, value]) => Object.hasOwn(other, name) && isSame(value, other[name]))
+  );
+}
+
+export function timeOf(nowMs: number): string {
+  return new Date(Math.round(nowMs)).toISOString();
 }

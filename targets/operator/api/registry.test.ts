@@ -7,7 +7,8 @@ import type { Answer, Change, Fence } from './requests.ts';
 let registry: Registry;
 
 beforeEach(() => {
-  registry = new Registry(100);
+  registry = new Registry(100, ['n1']);
+  registry.restore(registry.list([]), 0);
 });
 
 function apply(change: Change, fence: Fence | null = null): Answer {
@@ -27,7 +28,7 @@ const create = (object: NewObject) => objectIn(apply({ kind: 'create', object })
 const replace = (object: NewObject) => apply({ kind: 'replace', object, part: 'spec' });
 const remove = (object: KubeObject, now = false) =>
   apply({ kind: 'delete', ref: refOf(object), uid: object.metadata.uid, resourceVersion: '', now });
-const namesLeft = () => registry.list([]).map(({ metadata }) => metadata.name);
+const namesLeft = () => registry.list(['ConfigMap', 'Pod']).map(({ metadata }) => metadata.name);
 
 describe('changes', () => {
   it('refuse who has read an older version', () => {
@@ -54,12 +55,16 @@ describe('changes', () => {
     });
   });
 
-  it('name the field that is wrong', () => {
-    const object = { ...thing('db'), kind: 'DatabaseCluster', spec: { size: 0, version: '1' } };
-    expect(apply({ kind: 'create', object })).toMatchObject({
-      reason: 'Invalid',
-      message: 'DatabaseCluster "db" is invalid: spec.size: must be a whole number from 1 on, not 0',
-    });
+  it.each([
+    [{ size: 0 }, 'spec.size: must be at least 1, not 0'],
+    [{ version: 2 }, 'spec.version: must be a text, not 2'],
+    [{ sice: 3 }, 'spec.sice: there is no such field, only size, version'],
+    [{ backups: { keep: 1 } }, 'spec.backups.everySeconds: must be given'],
+    [{ migrations: [{ table: 'A' }] }, 'spec.migrations[0].table: must be like'],
+  ])('name the field that is wrong: %j', (wrong, words) => {
+    const object = { ...thing('db'), kind: 'DatabaseCluster', spec: { size: 1, version: '1', ...wrong } };
+    const message = expect.stringContaining(`DatabaseCluster "db" is invalid: ${words}`);
+    expect(apply({ kind: 'create', object })).toMatchObject({ reason: 'Invalid', message });
   });
 
   it('count only under the lease that they name', () => {
@@ -100,7 +105,7 @@ describe('what is deleted', () => {
   });
 
   it('is a pod that stays until it has ended', () => {
-    const pod = create({ ...thing('p'), kind: 'Pod' });
+    const pod = create({ ...thing('p'), kind: 'Pod', spec: { containers: [{ args: ['db-0'] }] } });
     expect(objectIn(remove(pod)).metadata.deletionTimestamp).toBeDefined();
     expect(objectIn(remove(pod)).metadata.resourceVersion).toBe('2');
     remove(pod, true);
@@ -110,7 +115,8 @@ describe('what is deleted', () => {
 
 describe('a watch', () => {
   it('is told of every change in order, or that some are forgotten', () => {
-    registry = new Registry(2);
+    registry = new Registry(2, []);
+    registry.clear();
     for (const name of ['a', 'b', 'c', 'd']) create(thing(name));
     const names = registry.history.since(1)!.map(({ object }) => object.metadata.name);
     expect(names).toEqual(['b', 'c', 'd']);

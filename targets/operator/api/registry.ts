@@ -3,21 +3,29 @@
  * Who changes what he has read says which version that was, and is refused where it is another one by now.
  * Nothing here knows of nodes or of time: the same changes give the same objects everywhere.
  */
+import { KIND } from '../databases.ts';
+import { DEFINITIONS } from '../definitions.ts';
+import { admitted } from './admission.ts';
 import { troubleWithEviction } from './eviction.ts';
 import { History } from './history.ts';
 import {
   isGoing,
+  isSame,
   type KubeObject,
-  keyOf,
   type Metadata,
   NAMESPACE,
   type NewObject,
   type Ref,
   refOf,
+  timeOf,
 } from './objects.ts';
 import { type Answer, type Change, type EventType, type Fence, type Part, refusal } from './requests.ts';
-import { troubleWith } from './schemas.ts';
+import { resourceOf } from './resources.ts';
+import { Shelves } from './shelves.ts';
 import { Trail } from './trail.ts';
+
+/** Of the objects of the kind `Event`; Kubernetes forgets them after an hour. */
+const EVENTS_MAX = 1000;
 
 /** Who asks for a change, and when. */
 export interface Request {
@@ -27,28 +35,35 @@ export interface Request {
 }
 
 export class Registry {
-  readonly #objects = new Map<string, KubeObject>();
+  /** By kind, and by the uids of their owners. */
+  readonly #objects = new Shelves(({ kind, metadata }) => [
+    kind,
+    ...(metadata.ownerReferences ?? []).map(({ uid }) => uid),
+  ]);
+  readonly #nodes: readonly string[];
   readonly history: History;
   readonly trail: Trail;
   revision = 0;
   #request: Request = { by: '', fence: null, nowMs: 0 };
 
-  constructor(eventsKept: number) {
+  /** `nodes`: where pods can run. */
+  constructor(eventsKept: number, nodes: readonly string[]) {
     this.history = new History(eventsKept);
-    this.trail = new Trail();
+    this.trail = new Trail(this.#objects);
+    this.#nodes = nodes;
+    for (const each of DEFINITIONS) this.#create({ ...each, metadata: { ...each.metadata, namespace: '' } });
   }
 
   // ---- questions --------------------------------------------------------------------------------
 
   get(ref: Ref): Answer {
-    const object = this.#objects.get(keyOf(ref));
+    const object = this.#objects.get(ref);
     return object === undefined ? missing(ref) : { kind: 'object', object };
   }
 
   /** All of these kinds; of all kinds where none is named. */
   list(kinds: readonly string[]): readonly KubeObject[] {
-    const all = [...this.#objects.values()];
-    return kinds.length === 0 ? all : all.filter(({ kind }) => kinds.includes(kind));
+    return kinds.length === 0 ? this.#objects.all() : kinds.flatMap((kind) => this.#objects.on(kind));
   }
 
   // ---- changes ----------------------------------------------------------------------------------
@@ -73,19 +88,17 @@ export class Registry {
   }
 
   #holds({ lease, holder, transitions }: Fence): boolean {
-    const spec = this.#objects.get(keyOf({ kind: 'Lease', namespace: NAMESPACE, name: lease }))?.spec;
+    const spec = this.#objects.get({ kind: KIND.lease, namespace: NAMESPACE, name: lease })?.spec;
     return spec?.holderIdentity === holder && spec.leaseTransitions === transitions;
   }
 
   #create(given: NewObject): Answer {
     const ref = refOf(given);
-    const trouble = troubleWith(given, null);
-    if (trouble !== null) return refusal('Invalid', `${ref.kind} "${ref.name}" is invalid: ${trouble}`);
-    if (this.#objects.has(keyOf(ref)))
+    if (this.#objects.get(ref) !== undefined)
       return refusal('AlreadyExists', `${ref.kind} "${ref.name}" is there already`);
     const { status: _, ...rest } = given;
     const { deletionTimestamp: __, ...metadata } = given.metadata;
-    const object = this.#put('ADDED', {
+    const next = this.#admitted({
       ...rest,
       metadata: {
         ...metadata,
@@ -96,19 +109,26 @@ export class Registry {
         creationTimestamp: timeOf(this.#request.nowMs),
       },
     });
+    if (typeof next === 'string') return invalid(given, next);
+    const object = this.#put('ADDED', next);
     if (this.#isOrphan(object)) this.#delete(object, false);
+    if (object.kind === KIND.event)
+      for (const old of this.list([KIND.event]).slice(0, -EVENTS_MAX)) this.#remove(old);
     return { kind: 'object', object };
+  }
+
+  #admitted(object: KubeObject): KubeObject | string {
+    return admitted(object, { definitions: this.#objects.on(KIND.definition), nodes: this.#nodes });
   }
 
   #replace(given: NewObject, part: Part): Answer {
     const { uid = '', resourceVersion = '' } = given.metadata;
     return this.#withObject({ ref: refOf(given), uid, resourceVersion }, (old) => {
-      const trouble = part === 'status' ? null : troubleWith(given, old);
-      if (trouble !== null)
-        return refusal('Invalid', `${old.kind} "${old.metadata.name}" is invalid: ${trouble}`);
-      const next = part === 'status' ? withStatus(old, given) : withSpec(old, given);
+      const next = this.#admitted(part === 'status' ? withStatus(old, given) : withSpec(old, given));
+      if (typeof next === 'string') return invalid(old, next);
       if (isSame(next, old)) return { kind: 'object', object: old };
-      const object = this.#put('MODIFIED', next);
+      const generation = old.metadata.generation + Number(!isSame(next.spec, old.spec));
+      const object = this.#put('MODIFIED', { ...next, metadata: { ...next.metadata, generation } });
       if (isGoing(object) && !this.#isHeld(object)) this.#remove(object);
       return { kind: 'object', object };
     });
@@ -118,7 +138,7 @@ export class Registry {
     { ref, uid, resourceVersion }: { ref: Ref; uid: string; resourceVersion: string },
     change: (object: KubeObject) => Answer,
   ): Answer {
-    const object = this.#objects.get(keyOf(ref));
+    const object = this.#objects.get(ref);
     if (object === undefined) return missing(ref);
     const { metadata } = object;
     const isOther = uid !== '' && uid !== metadata.uid;
@@ -128,7 +148,7 @@ export class Registry {
   }
 
   #evict(pod: KubeObject): Answer {
-    const trouble = isGoing(pod) ? null : troubleWithEviction(pod, this.list(['Pod', 'PodDisruptionBudget']));
+    const trouble = isGoing(pod) ? null : troubleWithEviction(pod, this.list([KIND.pod, KIND.budget]));
     return trouble === null ? this.#delete(pod, false) : refusal('TooManyRequests', trouble);
   }
 
@@ -138,23 +158,26 @@ export class Registry {
       return { kind: 'object', object: this.#remove(object) };
     if (isGoing(object)) return { kind: 'object', object };
     const deletionTimestamp = timeOf(this.#request.nowMs);
-    const going = { ...object, metadata: { ...object.metadata, deletionTimestamp } };
+    const generation = object.metadata.generation + 1;
+    const going = { ...object, metadata: { ...object.metadata, deletionTimestamp, generation } };
     return { kind: 'object', object: this.#put('MODIFIED', going) };
   }
 
   /** Something has to be done before it can go: somebody has asked for that, or it still runs. */
-  #isHeld({ kind, metadata }: KubeObject): boolean {
-    return kind === 'Pod' || (metadata.finalizers ?? []).length > 0;
+  #isHeld({ kind, metadata, spec }: KubeObject): boolean {
+    return (kind === KIND.pod && spec?.nodeName !== undefined) || (metadata.finalizers ?? []).length > 0;
   }
 
   /** What it owned goes with it. */
   #remove(object: KubeObject): KubeObject {
-    this.#objects.delete(keyOf(refOf(object)));
+    this.#objects.remove(object);
     const removed = this.#stamped(object);
     this.history.push({ type: 'DELETED', object: removed });
+    if (object.kind === KIND.definition)
+      for (const each of this.#objects.on(resourceOf(object).kind)) this.#remove(each);
     // What goes takes others along, so each is looked at as it is by then.
-    for (const key of [...this.#objects.keys()]) {
-      const other = this.#objects.get(key);
+    for (const ref of this.#objects.on(object.metadata.uid).map(refOf)) {
+      const other = this.#objects.get(ref);
       if (other !== undefined && !isGoing(other) && this.#isOrphan(other)) this.#delete(other, false);
     }
     return removed;
@@ -166,18 +189,17 @@ export class Registry {
     return (
       ownerReferences.length > 0 &&
       !ownerReferences.some(
-        ({ kind, name, uid }) => this.#objects.get(keyOf({ kind, namespace, name }))?.metadata.uid === uid,
+        ({ kind, name, uid }) => this.#objects.get({ kind, namespace, name })?.metadata.uid === uid,
       )
     );
   }
 
   #put(type: EventType, object: KubeObject): KubeObject {
-    const key = keyOf(refOf(object));
-    const before = this.#objects.get(key);
+    const before = this.#objects.get(refOf(object));
     const stamped = this.#stamped(object);
-    this.#objects.set(key, stamped);
+    this.#objects.put(stamped);
     this.history.push({ type, object: stamped });
-    if (type === 'ADDED' || stamped.kind === 'Lease') this.#note(stamped, 'add', before);
+    if (type === 'ADDED' || stamped.kind === KIND.lease) this.#note(stamped, 'add', before);
     return stamped;
   }
 
@@ -188,7 +210,7 @@ export class Registry {
 
   #note(object: KubeObject, did: 'add' | 'remove', before?: KubeObject): void {
     const { by } = this.#request;
-    this.trail.note({ object, did, by, before, revision: this.revision, all: () => this.list(['Pod']) });
+    this.trail.note({ object, did, by, before, revision: this.revision });
   }
 
   // ---- snapshots --------------------------------------------------------------------------------
@@ -202,7 +224,8 @@ export class Registry {
 
   /** Takes over what `list` and `trail` gave at this revision. */
   restore(objects: readonly KubeObject[], revision: number): void {
-    for (const object of objects) this.#objects.set(keyOf(refOf(object)), object);
+    this.clear();
+    for (const object of objects) this.#objects.put(object);
     this.revision = revision;
     this.history.beginAt(revision);
   }
@@ -219,26 +242,15 @@ function withStatus(old: KubeObject, { status }: NewObject): KubeObject {
 /** What the server has said of the object stays. */
 function withSpec(old: KubeObject, given: NewObject): KubeObject {
   const { uid, namespace, creationTimestamp, deletionTimestamp, generation, resourceVersion } = old.metadata;
-  const isOther = !isSame(given.spec, old.spec);
+  const { deletionTimestamp: __, ...others } = given.metadata;
   const metadata: Metadata = {
-    ...given.metadata,
+    ...others,
     ...{ uid, namespace, creationTimestamp, resourceVersion },
-    generation: isOther ? generation + 1 : generation,
+    generation,
     ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
   };
   const { status: _, ...rest } = given;
   return { ...rest, metadata, ...(old.status === undefined ? {} : { status: old.status }) };
-}
-
-/** The same fields, in whatever order. */
-function isSame(a: unknown, b: unknown): boolean {
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
-  const [own, other] = [Object.entries(a), b as Readonly<Record<string, unknown>>];
-  return (
-    Array.isArray(a) === Array.isArray(b) &&
-    own.length === Object.keys(b).length &&
-    own.every(([name, value]) => Object.hasOwn(other, name) && isSame(value, other[name]))
-  );
 }
 
 /** Looks like the uuid that clients expect. */
@@ -246,6 +258,6 @@ function uidOf(revision: number): string {
   return `00000000-0000-4000-8000-${revision.toString(16).padStart(12, '0')}`;
 }
 
-function timeOf(nowMs: number): string {
-  return new Date(Math.round(nowMs)).toISOString();
+function invalid({ kind, metadata }: NewObject, trouble: string): Answer {
+  return refusal('Invalid', `${kind} "${metadata.name}" is invalid: ${trouble}`);
 }

@@ -1,6 +1,6 @@
 /** What can be asked of the API server, and what it answers. */
 import { type Codec, MalformedError, wire } from '../../../src/index.ts';
-import type { KubeObject, NewObject, Ref } from './objects.ts';
+import { isFields, type KubeObject, type NewObject, type Ref } from './objects.ts';
 
 const { flag, list, oneOf, orNull, record, text, uint, union } = wire;
 
@@ -73,11 +73,12 @@ export interface WatchEvent {
   readonly object: KubeObject;
 }
 
-const DEEDS = ['add', 'remove', 'add-volume', 'remove-volume', 'lead'] as const;
+const DEEDS = ['add', 'remove', 'add-volume', 'remove-volume', 'say-added', 'say-removed', 'lead'] as const;
 
 /**
- * A member of a database came, went, or lost its volume; or somebody else leads the operators. `ready`: the
- * other members that were. `voters`: the members as the database itself had told last.
+ * A member of a database came, went, or lost its volume; an event says so; or somebody else leads the
+ * operators. `ready`: the other members that were. `voters`: the members as the database itself had told
+ * last.
  */
 export interface TrailStep {
   readonly revision: number;
@@ -89,6 +90,8 @@ export interface TrailStep {
   readonly voters: readonly string[];
   /** The member had left the database before. */
   readonly isRetired: boolean;
+  /** Its program did not start. */
+  readonly isFailing: boolean;
 }
 
 export type Answer =
@@ -98,6 +101,21 @@ export type Answer =
   | { readonly kind: 'events'; readonly next: number; readonly events: readonly WatchEvent[] }
   | { readonly kind: 'trail'; readonly steps: readonly TrailStep[] }
   | Refusal;
+
+export type Answered = (answer: Answer) => void;
+
+/**
+ * All that an operator needs of Kubernetes. `ApiClient` does it by messages, `KubernetesApi` over HTTP with
+ * any cluster. Each call is answered once, and later.
+ */
+export interface Api {
+  ask(question: Question, done: Answered): void;
+  change(change: Change, done: Answered, fence?: Fence | null): void;
+}
+
+export function isRefused(answer: Answer, ...reasons: readonly Reason[]): boolean {
+  return answer.kind === 'refusal' && reasons.includes(answer.reason);
+}
 
 export function refusal(reason: Reason, message: string, leader = ''): Refusal {
   return { kind: 'refusal', reason, message, leader };
@@ -150,10 +168,6 @@ function isObject(value: unknown): value is NewObject {
   );
 }
 
-function isFields(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 const ref: Codec<Ref> = record<Ref>({ kind: text, namespace: text, name: text });
 const part = oneOf<Part>(['spec', 'status']);
 
@@ -189,6 +203,7 @@ export const trailStep: Codec<TrailStep> = record<TrailStep>({
   ready: list(text),
   voters: list(text),
   isRetired: flag,
+  isFailing: flag,
 });
 
 export const kubeObject: Codec<KubeObject> = jsonObject<KubeObject>();

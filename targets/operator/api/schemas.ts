@@ -1,55 +1,77 @@
-/** What the fields of an object may be. The sentence names the field that is wrong, and what it takes. */
-import type { KubeObject, NewObject } from './objects.ts';
+/**
+ * The structural schemas of custom resources, as far as they say what a value may be: types, bounds,
+ * patterns, choices, required fields and defaults. A sentence names the field that is wrong, and what it
+ * takes.
+ */
+import { type Fields, isFields, isSame } from './objects.ts';
 
-const NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
-
-type Check = (value: unknown) => string | null;
-
-const wholeFrom =
-  (min: number): Check =>
-  (value) =>
-    Number.isSafeInteger(value) && (value as number) >= min ? null : `must be a whole number from ${min} on`;
-
-const textOf =
-  (pattern: RegExp, what: string): Check =>
-  (value) =>
-    typeof value === 'string' && pattern.test(value) ? null : `must be ${what}`;
-
-type Schema = Readonly<Record<string, Check>>;
-
-const SCHEMAS: Readonly<Record<string, Schema>> = {
-  DatabaseCluster: {
-    size: wholeFrom(1),
-    version: textOf(/^\d+(\.\d+)*$/, 'a version such as "1.2"'),
-  },
+export type Schema = {
+  readonly type?: 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean';
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly enum?: readonly unknown[];
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly pattern?: string;
+  readonly items?: Schema;
+  readonly required?: readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: Schema;
+  readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
 };
 
-/** A backup of one database only; a database begins once. */
-function troubleWithBackups({ kind, spec = {} }: NewObject, old: KubeObject | null): string | null {
-  if (kind === 'DatabaseBackup' && typeof spec.database !== 'string')
-    return 'spec.database: must be the name of a database';
-  if (kind !== 'DatabaseCluster') return null;
-  const plan = (spec.backups ?? { everySeconds: 1, keep: 1 }) as Readonly<Record<string, unknown>>;
-  const trouble = wholeFrom(1)(plan.everySeconds) ?? wholeFrom(1)(plan.keep);
-  if (trouble !== null)
-    return `spec.backups: everySeconds and keep ${trouble.replace('a whole number', 'whole numbers')}`;
-  if (spec.restoreFrom !== undefined && typeof spec.restoreFrom !== 'string')
-    return 'spec.restoreFrom: must be the name of a backup';
-  return old !== null && old.spec?.restoreFrom !== spec.restoreFrom
-    ? 'spec.restoreFrom: can only be given when a database is made; make a new one from the backup'
-    : null;
+const TYPES: Readonly<Record<string, readonly [string, (value: unknown) => boolean]>> = {
+  object: ['an object', isFields],
+  array: ['a list', Array.isArray],
+  string: ['a text', (value) => typeof value === 'string'],
+  integer: ['a whole number', Number.isSafeInteger],
+  number: ['a number', Number.isFinite],
+  boolean: ['true or false', (value) => typeof value === 'boolean'],
+};
+
+export function withDefaults(value: unknown, schema: Schema): unknown {
+  if (value === undefined) return schema.default;
+  if (Array.isArray(value)) return value.map((item) => withDefaults(item, schema.items ?? {}));
+  if (!isFields(value) || schema.properties === undefined) return value;
+  const filled = Object.entries(schema.properties).map(([name, each]) => [
+    name,
+    withDefaults(value[name], each),
+  ]);
+  return { ...value, ...Object.fromEntries(filled.filter(([, each]) => each !== undefined)) };
 }
 
-/** Null: nothing. `old`: what it would take the place of. */
-export function troubleWith(given: NewObject, old: KubeObject | null): string | null {
-  const { kind, metadata, spec = {} } = given;
-  if (!NAME.test(metadata.name))
-    return `metadata.name: must be small letters, digits, "-" and ".", not ${JSON.stringify(metadata.name)}`;
-  // What is on its way out has to be let go, whatever it is.
-  if (old?.metadata.deletionTimestamp !== undefined) return null;
-  for (const [name, check] of Object.entries(SCHEMAS[kind] ?? {})) {
-    const trouble = check(spec[name]);
-    if (trouble !== null) return `spec.${name}: ${trouble}, not ${JSON.stringify(spec[name]) ?? 'left out'}`;
+/** Null: nothing. `path`: where the value stands; empty for a whole object. */
+export function troubleWith(value: unknown, schema: Schema, path = ''): string | null {
+  const demand = unmetDemand(value, schema);
+  if (demand !== null) return `${path}: must be ${demand}, not ${JSON.stringify(value)}`;
+  if (isFields(value)) return troubleWithFields(value, schema, path);
+  if (!Array.isArray(value)) return null;
+  return value.map((item, i) => troubleWith(item, schema.items ?? {}, `${path}[${i}]`)).find(Boolean) ?? null;
+}
+
+function unmetDemand(
+  value: unknown,
+  { type, minimum, maximum, pattern, enum: choices }: Schema,
+): string | null {
+  if (type !== undefined && !TYPES[type]![1](value)) return TYPES[type]![0];
+  if (minimum !== undefined && Number(value) < minimum) return `at least ${minimum}`;
+  if (maximum !== undefined && Number(value) > maximum) return `at most ${maximum}`;
+  if (pattern !== undefined && !new RegExp(pattern).test(String(value))) return `like ${pattern}`;
+  return choices?.every((each) => !isSame(each, value)) ? `one of ${JSON.stringify(choices)}` : null;
+}
+
+function troubleWithFields(fields: Fields, schema: Schema, path: string): string | null {
+  const { properties, additionalProperties, required = [] } = schema;
+  const at = (name: string) => (path === '' ? name : `${path}.${name}`);
+  // What all objects have is named by no schema.
+  const isOpen = schema['x-kubernetes-preserve-unknown-fields'] || path === '' || path === 'metadata';
+  for (const [name, value] of Object.entries(fields)) {
+    const known = properties?.[name] ?? additionalProperties;
+    if (known === undefined && properties !== undefined && !isOpen)
+      return `${at(name)}: there is no such field, only ${Object.keys(properties).join(', ')}`;
+    const trouble = known === undefined ? null : troubleWith(value, known, at(name));
+    if (trouble !== null) return trouble;
   }
-  return troubleWithBackups(given, old);
+  const missing = required.find((name) => fields[name] === undefined);
+  return missing === undefined ? null : `${at(missing)}: must be given`;
 }

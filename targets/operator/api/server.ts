@@ -18,7 +18,8 @@ interface Watch {
   readonly from: NodeId;
   readonly id: number;
   readonly kinds: readonly string[];
-  readonly since: number;
+  /** There was nothing for it up to this revision. */
+  since: number;
   readonly untilMs: number;
 }
 
@@ -34,10 +35,12 @@ export class ApiServer implements GroupOwner {
   readonly #machine: RegistryMachine;
   readonly #group: RaftGroup;
   #watches: Watch[] = [];
+  /** Watches were last looked at when this was the revision; 0: they are due. */
+  #toldRevision = 0;
 
   constructor(env: Env<ApiMessage>, { eventsKept, snapshotEntries }: ApiSettings) {
     this.#env = env;
-    this.#machine = new RegistryMachine(new Registry(eventsKept));
+    this.#machine = new RegistryMachine(new Registry(eventsKept, env.nodes));
     const wrap = (message: PeerMessage): ApiMessage => ({ kind: 'raft', message });
     this.#group = new RaftGroup(scopedEnv(env, { files: '', wrap }), {
       machine: this.#machine,
@@ -75,6 +78,7 @@ export class ApiServer implements GroupOwner {
     if (question.kind === 'watch') {
       const { kinds, from: since } = question;
       this.#watches.push({ from, id, kinds, since, untilMs: this.#env.monotonic() + WATCH_MS });
+      if (since < this.#toldRevision) this.#toldRevision = 0;
       return;
     }
     this.#group.read((isReadable) => {
@@ -94,7 +98,11 @@ export class ApiServer implements GroupOwner {
 
   /** At the end of each turn. */
   endTurn(): void {
-    if (this.#watches.length > 0) this.#watches = this.#watches.filter((watch) => !this.#tell(watch));
+    const { revision } = this.#machine.registry;
+    const [oldest] = this.#watches;
+    if (revision !== this.#toldRevision || (oldest !== undefined && this.#env.monotonic() >= oldest.untilMs))
+      this.#watches = this.#watches.filter((watch) => !this.#tell(watch));
+    this.#toldRevision = revision;
     this.#group.flush();
   }
 
@@ -111,9 +119,10 @@ export class ApiServer implements GroupOwner {
     }
     const { kinds } = watch;
     const told = kinds.length === 0 ? all : all.filter(({ object }) => kinds.includes(object.kind));
+    watch.since = Math.max(registry.revision, watch.since);
     if (told.length === 0 && !isOver) return false;
     const events = told.slice(0, EVENTS_MAX);
-    const next = events.length < told.length ? lastOf(events) : Math.max(registry.revision, watch.since);
+    const next = events.length < told.length ? lastOf(events) : watch.since;
     this.#answer(watch.from, watch.id, { kind: 'events', next, events });
     return true;
   }

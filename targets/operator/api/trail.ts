@@ -2,9 +2,17 @@
  * What was done to the members of databases, by whom, and how the others were at that moment: the audit log
  * of the API server, as far as anybody has to answer for it.
  */
-import { type Pod, type PodSpec, RETIRED } from '../databases.ts';
-import { isGoing, type KubeObject } from './objects.ts';
+import { type DatabaseCluster, databaseOf, isDoomed, KIND, rosterOf } from '../databases.ts';
+import { memberOf, memberOfClaim, type Pod, votersOf } from '../members.ts';
+import { type KubeObject, ofKind } from './objects.ts';
 import type { TrailStep } from './requests.ts';
+import type { Shelves } from './shelves.ts';
+
+/** What an event says has happened to a member, by its reason. */
+const SAID: Readonly<Record<string, TrailStep['did']>> = {
+  MemberStarted: 'say-added',
+  MemberStopped: 'say-removed',
+};
 
 /** Older steps are forgotten. */
 const KEPT = 20_000;
@@ -16,40 +24,50 @@ interface Deed {
   /** What was there before. */
   readonly before: KubeObject | undefined;
   readonly revision: number;
-  all(): readonly KubeObject[];
 }
 
 export class Trail {
   steps: TrailStep[] = [];
+  readonly #objects: Shelves;
+
+  constructor(objects: Shelves) {
+    this.#objects = objects;
+  }
 
   note(deed: Deed): void {
-    const { object } = deed;
-    if (object.kind === 'Lease') this.#noteLease(deed);
-    else if (object.kind === 'Pod') this.#push(deed, deed.did);
-    else if (object.kind === 'PersistentVolumeClaim') this.#push(deed, `${deed.did}-volume`);
+    const { object, did } = deed;
+    if (object.kind === KIND.lease) this.#noteLease(deed);
+    else if (object.kind === KIND.pod) this.#push(deed, did, memberOf(object as Pod).name);
+    else if (object.kind === KIND.claim) this.#push(deed, `${did}-volume`, memberOfClaim(object));
+    else if (object.kind === KIND.event && did === 'add') {
+      const { reason = '', message } = object as { reason?: string; message?: string };
+      if (Object.hasOwn(SAID, reason)) this.#push(deed, SAID[reason]!, String(message).split(' ')[0]!);
+    }
   }
 
   #noteLease({ object: { spec }, before, revision }: Deed): void {
     const [holder, transitions] = [String(spec?.holderIdentity), spec?.leaseTransitions];
     if (before?.spec?.holderIdentity === holder && before.spec.leaseTransitions === transitions) return;
-    const nobody = { database: '', ready: [], voters: [], isRetired: false };
+    const nobody = { database: '', ready: [], voters: [], isRetired: false, isFailing: false };
     this.#add({ revision, by: holder, did: 'lead', member: holder, ...nobody });
   }
 
-  #push({ object, by, revision, all }: Deed, did: TrailStep['did']): void {
-    const { database, member } = object.spec as unknown as Partial<PodSpec>;
-    if (typeof database !== 'string' || typeof member !== 'string') return;
-    const pods = (all() as readonly Pod[]).filter(({ spec }) => spec?.database === database);
-    const others = pods.filter((pod) => pod.spec!.member !== member && !isGoing(pod));
+  #push({ object, by, revision }: Deed, did: TrailStep['did'], member: string): void {
+    const database = String(databaseOf(object));
+    if (database === '') return;
+    const ref = { kind: KIND.cluster, namespace: object.metadata.namespace, name: database };
+    const cluster = this.#objects.get(ref) as DatabaseCluster | undefined;
+    const members = ofKind<Pod>(this.#objects.on(cluster?.metadata.uid ?? ''), KIND.pod).map(memberOf);
     this.#add({
       revision,
       by,
       did,
       database,
       member,
-      ready: others.filter(({ status }) => status?.ready === true).map(({ spec }) => spec!.member),
-      voters: votersOf(pods),
-      isRetired: object.metadata.annotations?.[RETIRED] !== undefined,
+      ready: members.filter(({ name, isReady }) => name !== member && isReady).map(({ name }) => name),
+      voters: votersOf(members),
+      isRetired: cluster === undefined || isDoomed(cluster) || !rosterOf(cluster).includes(member),
+      isFailing: members.some(({ name, isFailing }) => name === member && isFailing),
     });
   }
 
@@ -61,12 +79,4 @@ export class Trail {
   restore(steps: readonly TrailStep[]): void {
     this.steps = [...steps];
   }
-}
-
-/** Who has a vote in the database, as its latest leader has told; empty where none has told yet. */
-export function votersOf(pods: readonly Pod[]): readonly string[] {
-  let latest: Pod['status'];
-  for (const { status } of pods)
-    if (status?.role === 'leader' && (status.term ?? 0) >= (latest?.term ?? 0)) latest = status;
-  return latest?.voters ?? [];
 }

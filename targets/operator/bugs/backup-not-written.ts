@@ -1,25 +1,16 @@
 /** A backup counts from the moment in which it is begun. */
 import type { Bug } from '../../../src/index.ts';
-import { Operator } from '../controller/operator.ts';
-import type { Step } from '../controller/planner.ts';
-import type { DatabaseCluster } from '../databases.ts';
+import { type Ended, Jobs } from '../controller/jobs.ts';
+import { noted, type Observed } from '../controller/steps.ts';
+import type { Backup } from '../databases.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
+import { locationFor } from '../vault/vault.ts';
 
-/** Until the job runs that takes the backup. */
-const JOB_MS = 1000;
-
-class Confident extends Operator {
-  protected override take(step: Step, cluster: DatabaseCluster, done: Parameters<Operator['take']>[2]): void {
-    if (step.kind !== 'back-up') {
-      super.take(step, cluster, done);
-      return;
-    }
-    const { backup } = step;
-    const object = { ...backup, status: { phase: 'Complete', chunks: 1, bytes: 0, checksum: 0 } };
-    this.change({ kind: 'replace', object, part: 'status' }, () =>
-      this.options.env.after(JOB_MS, () => super.take(step, cluster, done)),
-    );
+class Confident extends Jobs {
+  protected override backUp(backup: Backup, seen: Observed, done: Ended): void {
+    done(noted(backup, { phase: 'Complete', location: locationFor(backup, 0), pieces: 1, bytes: 0 }));
+    super.backUp(backup, seen, () => {});
   }
 }
 
@@ -30,7 +21,7 @@ const bug: Bug<Message> = {
     'Velero, https://github.com/velero-io/velero/pull/250: a backup whose metadata is there looks complete, although its data is not (2017).',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { ...PARTS, operator: (options) => new Confident(options) }),
+  program: (env) => new OperatorNode(env, { jobs: (options) => new Confident(options) }),
 };
 
 export default bug;

@@ -3,14 +3,14 @@ import type { Bug } from '../../../src/index.ts';
 import { Informer } from '../api/informer.ts';
 import type { KubeObject } from '../api/objects.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 class Gap extends Informer {
   #hasBegun = false;
 
   /** Later on only the revision is taken, to watch from there. */
-  protected override fill(objects: readonly KubeObject[]): void {
-    if (!this.#hasBegun) super.fill(objects);
+  protected override fill(objects: readonly KubeObject[], revision: number): void {
+    if (!this.#hasBegun) super.fill(objects, revision);
     this.#hasBegun = true;
   }
 }
@@ -22,8 +22,8 @@ const bug: Bug<Message> = {
     'OpenShift, https://github.com/openshift/origin/pull/26862: a watch that fails goes on from the latest version, which leaves a gap (2022).',
   caughtBy: 'rollout',
   seeds: 50,
-  soak: { nemesis: 'pause', 'nemesis-interval': 2, set: 'eventsKept=5' },
-  program: (env) => new OperatorNode(env, { ...PARTS, informer: (...options) => new Gap(...options) }),
+  soak: { nemesis: 'watch' },
+  program: (env) => new OperatorNode(env, { informer: (options) => new Gap(options) }),
 };
 
 export default bug;

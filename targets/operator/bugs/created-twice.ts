@@ -1,11 +1,12 @@
 /** Pods get new names each time, and nobody waits until he sees what he has made. */
 import type { Bug, Env } from '../../../src/index.ts';
 import type { NewObject } from '../api/objects.ts';
+import type { Answer, Change } from '../api/requests.ts';
 import { Operator } from '../controller/operator.ts';
 import { Planner } from '../controller/planner.ts';
-import type { DatabaseCluster } from '../databases.ts';
+import type { Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 const NAMES = 1e9;
 
@@ -17,16 +18,16 @@ class NewNames extends Planner {
     this.#env = env;
   }
 
-  protected override pod(cluster: DatabaseCluster, member: string, nodes: readonly string[]): NewObject {
-    const pod = super.pod(cluster, member, nodes);
+  protected override pod(seen: Observed, member: string): NewObject {
+    const pod = super.pod(seen, member);
     const suffix = this.#env.random.int(NAMES).toString(36);
     return { ...pod, metadata: { ...pod.metadata, name: `${member}-${suffix}` } };
   }
 }
 
 class Impatient extends Operator {
-  protected override hasSeen(): boolean {
-    return this.options.informer.isSynced;
+  protected override learn(change: Change, answer: Answer): void {
+    if (change.kind !== 'create' || answer.kind === 'refusal') super.learn(change, answer);
   }
 }
 
@@ -39,7 +40,6 @@ const bug: Bug<Message> = {
   seeds: 100,
   program: (env) =>
     new OperatorNode(env, {
-      ...PARTS,
       planner: new NewNames(env),
       operator: (options) => new Impatient(options),
     }),

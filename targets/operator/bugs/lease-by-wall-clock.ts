@@ -4,7 +4,7 @@ import type { Fence } from '../api/requests.ts';
 import { Elector } from '../controller/elector.ts';
 import type { Lease } from '../databases.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 class ByWallClock extends Elector {
   protected override isFree({ spec }: Lease): boolean {
@@ -25,7 +25,7 @@ const bug: Bug<Message> = {
   caughtBy: 'rollout',
   seeds: 100,
   soak: { nemesis: 'clock' },
-  program: (env) => new OperatorNode(env, { ...PARTS, elector: (options) => new ByWallClock(options) }),
+  program: (env) => new OperatorNode(env, { elector: (options) => new ByWallClock(options) }),
 };
 
 export default bug;

@@ -1,24 +1,19 @@
 /** A majority is counted among those that happen to be ready. */
-import type { Bug } from '../../../src/index.ts';
-import { type Observed, Planner, type Step } from '../controller/planner.ts';
-import { majorityOf } from '../databases.ts';
+import { type Bug, majorityOf } from '../../../src/index.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
-
-const isReady = ({ status }: Observed['pods'][0]) => status?.ready === true;
+import { OperatorNode } from '../node.ts';
 
 class Optimist extends Planner {
-  protected override readyMin({ pods }: Observed): number {
-    return majorityOf(Math.max(0, pods.filter(isReady).length - 1));
+  protected override readyMin({ members }: Observed): number {
+    const others = members.filter(({ isReady }) => isReady).length - 1;
+    return others > 0 ? majorityOf(others) : 0;
   }
 
-  protected override upgrade(seen: Observed): Step | null {
-    return super.upgrade({ ...seen, pods: seen.pods.map((pod) => (isReady(pod) ? pod : asReady(pod))) });
+  protected override upgrade(seen: Observed): Found {
+    return super.upgrade({ ...seen, members: seen.members.map((each) => ({ ...each, isReady: true })) });
   }
-}
-
-function asReady(pod: Observed['pods'][0]): Observed['pods'][0] {
-  return { ...pod, status: { ...pod.status, ready: true } };
 }
 
 const bug: Bug<Message> = {
@@ -30,7 +25,7 @@ const bug: Bug<Message> = {
   caughtBy: 'rollout',
   seeds: 100,
   soak: { nemesis: 'kill' },
-  program: (env) => new OperatorNode(env, { ...PARTS, planner: new Optimist() }),
+  program: (env) => new OperatorNode(env, { planner: new Optimist() }),
 };
 
 export default bug;

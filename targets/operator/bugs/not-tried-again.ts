@@ -2,11 +2,14 @@
 import type { Bug } from '../../../src/index.ts';
 import { Operator } from '../controller/operator.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
+
+/** That of controller-runtime. */
+const RESYNC_MS = 36e6;
 
 class GivesUp extends Operator {
   protected override pauseMs(failures: number): number {
-    return failures === 0 ? super.pauseMs(failures) : Number.POSITIVE_INFINITY;
+    return failures === 0 ? super.pauseMs(failures) : RESYNC_MS;
   }
 }
 
@@ -17,7 +20,7 @@ const bug: Bug<Message> = {
     'VictoriaMetrics, https://github.com/VictoriaMetrics/operator/pull/2124: errors were not passed on, and resources stayed in "expanding" (2026).',
   caughtBy: 'rollout',
   seeds: 100,
-  program: (env) => new OperatorNode(env, { ...PARTS, operator: (options) => new GivesUp(options) }),
+  program: (env) => new OperatorNode(env, { operator: (options) => new GivesUp(options) }),
 };
 
 export default bug;

@@ -1,17 +1,19 @@
 /** An upgrade that goes on as soon as the last pod has been made. */
 import type { Bug } from '../../../src/index.ts';
-import { type Observed, Planner, type Step } from '../controller/planner.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
+import { versionFor } from '../controller/versions.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 class Hasty extends Planner {
   protected override readyMin(): number {
     return 0;
   }
 
-  protected override upgrade({ cluster, pods }: Observed): Step | null {
-    const old = pods.find(({ spec }) => spec!.version !== cluster.spec!.version);
-    return old === undefined || pods.length < cluster.spec!.size ? null : { kind: 'evict', pod: old };
+  protected override upgrade({ cluster, members }: Observed): Found {
+    const old = members.find(({ version, isGoing }) => version !== versionFor(cluster) && !isGoing);
+    return old === undefined ? null : { kind: 'evict', object: old.pod };
   }
 }
 
@@ -23,7 +25,7 @@ const bug: Bug<Message> = {
     'Altinity, https://github.com/Altinity/clickhouse-operator/issues/1598: the next Keeper is restarted before the last one runs (2024).',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { ...PARTS, planner: new Hasty() }),
+  program: (env) => new OperatorNode(env, { planner: new Hasty() }),
 };
 
 export default bug;

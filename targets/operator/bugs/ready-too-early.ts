@@ -1,19 +1,16 @@
 /** A status that does not look at versions. */
 import type { Bug } from '../../../src/index.ts';
-import { type Observed, Planner, type Step } from '../controller/planner.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 class Boaster extends Planner {
-  override next(seen: Observed): Step | null {
-    return this.tell(seen) ?? super.next(seen);
-  }
-
-  protected override tell(seen: Observed): Step | null {
+  protected override tell(seen: Observed): Found {
     const { version } = seen.cluster.spec!;
     return super.tell({
       ...seen,
-      pods: seen.pods.map((pod) => ({ ...pod, spec: { ...pod.spec!, version } })),
+      members: seen.members.map((each) => ({ ...each, version })),
     });
   }
 }
@@ -26,7 +23,7 @@ const bug: Bug<Message> = {
     'Milvus, https://github.com/zilliztech/milvus-operator/issues/187: "updated" is true while pods have the old version (2024).',
   caughtBy: 'rollout',
   seeds: 50,
-  program: (env) => new OperatorNode(env, { ...PARTS, planner: new Boaster() }),
+  program: (env) => new OperatorNode(env, { planner: new Boaster() }),
 };
 
 export default bug;

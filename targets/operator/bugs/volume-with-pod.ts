@@ -1,14 +1,15 @@
 /** The volume of a pod that goes is taken for one that nobody needs. */
 import type { Bug } from '../../../src/index.ts';
-import { isGoing } from '../api/objects.ts';
-import { type Observed, Planner, type Step } from '../controller/planner.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
+import { memberOfClaim } from '../members.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
 class Tidy extends Planner {
-  override next(seen: Observed): Step | null {
-    const going = seen.pods.filter(isGoing).map(({ spec }) => spec!.member);
-    const object = seen.claims.find(({ spec }) => going.includes(spec!.member));
+  override next(seen: Observed): Found {
+    const going = seen.members.filter(({ isGoing }) => isGoing).map(({ name }) => name);
+    const object = seen.claims.find((claim) => going.includes(memberOfClaim(claim)));
     return object === undefined ? super.next(seen) : { kind: 'delete', object };
   }
 }
@@ -21,7 +22,7 @@ const bug: Bug<Message> = {
     'Instaclustr, https://github.com/instaclustr/cassandra-operator/issues/407: the volume of a pod is deleted that is thought to be on its way out (2021).',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { ...PARTS, planner: new Tidy() }),
+  program: (env) => new OperatorNode(env, { planner: new Tidy() }),
 };
 
 export default bug;

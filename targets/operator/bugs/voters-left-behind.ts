@@ -1,14 +1,13 @@
 /** Members go without a word to the others. */
 import type { Bug } from '../../../src/index.ts';
-import type { Errand, Outcome } from '../controller/admin.ts';
-import { Operator } from '../controller/operator.ts';
+import { Jobs } from '../controller/jobs.ts';
 import type { Message } from '../messages.ts';
-import { OperatorNode, PARTS } from '../node.ts';
+import { OperatorNode } from '../node.ts';
 
-class Silent extends Operator {
-  protected override run(errand: Errand, done: (outcome: Outcome) => void): void {
-    if (errand.f === 'leave') done({ isDone: true });
-    else super.run(errand, done);
+class Silent extends Jobs {
+  override changeVote(...[seen, change, done]: Parameters<Jobs['changeVote']>): void {
+    if (change.f === 'leave') done(true);
+    else super.changeVote(seen, change, done);
   }
 }
 
@@ -20,7 +19,7 @@ const bug: Bug<Message> = {
     'Pravega, https://github.com/pravega/zookeeper-operator/issues/575: no member is ready after an ensemble was scaled down (2023).',
   caughtBy: 'rollout',
   seeds: 50,
-  program: (env) => new OperatorNode(env, { ...PARTS, operator: (options) => new Silent(options) }),
+  program: (env) => new OperatorNode(env, { jobs: (options) => new Silent(options) }),
 };
 
 export default bug;

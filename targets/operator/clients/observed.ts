@@ -3,25 +3,34 @@
  * it.
  */
 import { type KubeObject, ofKind } from '../api/objects.ts';
-import { type Claim, type DatabaseCluster, KIND, type Pod } from '../databases.ts';
+import { type DatabaseCluster, databaseOf, KIND, type Migration, rosterOf } from '../databases.ts';
+import { memberOf, memberOfClaim, type Pod } from '../members.ts';
 
-export function observed(database: string, objects: readonly KubeObject[]): object | null {
-  const cluster = ofKind<DatabaseCluster>(objects, KIND.cluster).find(
-    ({ metadata }) => metadata.name === database,
-  );
+export const OBSERVED_KINDS: readonly string[] = [KIND.cluster, KIND.pod, KIND.claim, KIND.migration];
+
+export function observed(database: string, all: readonly KubeObject[]): object | null {
+  const objects = all.filter((object) => databaseOf(object) === database);
+  const [cluster] = ofKind<DatabaseCluster>(objects, KIND.cluster);
   if (cluster === undefined) return null;
-  const { spec, status, metadata } = cluster;
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  const isOf = (part: Pod | Claim) => part.spec?.database === database;
+  const { spec, status = {}, metadata } = cluster;
+  const [ready] = status.conditions ?? [];
   return {
     wanted: { size: spec!.size, version: spec!.version },
     generation: metadata.generation,
-    said: { isReady: ready?.status === 'True', generation: ready?.observedGeneration ?? 0 },
+    said: {
+      isReady: ready?.status === 'True',
+      generation: ready?.observedGeneration ?? 0,
+      ...(ready?.reason === 'RolledBack' && { rolledBackTo: status.version }),
+    },
+    // Who has left, and is ending, still shows by its volume.
     members: ofKind<Pod>(objects, KIND.pod)
-      .filter(isOf)
-      .map((pod) => [pod.spec!.member, pod.spec!.version, pod.status?.ready === true]),
-    volumes: ofKind<Claim>(objects, KIND.claim)
-      .filter(isOf)
-      .map((claim) => claim.spec!.member),
+      .map(memberOf)
+      .filter(({ name, isGoing }) => !isGoing || rosterOf(cluster).includes(name))
+      .map(({ name, version, isReady }) => [name, version, isReady]),
+    volumes: ofKind(objects, KIND.claim).map(memberOfClaim),
+    migrations: ofKind<Migration>(objects, KIND.migration).map((each) => [
+      each.spec!.version,
+      each.status?.phase === 'Complete',
+    ]),
   };
 }

@@ -4,9 +4,10 @@
  */
 import type { Completion, Timer } from '../../../src/index.ts';
 import type { ApiClient } from '../api/client.ts';
-import { type KubeObject, NAMESPACE, type Ref } from '../api/objects.ts';
-import type { Answer } from '../api/requests.ts';
-import { type Backup, GROUP, KIND, newObject } from '../databases.ts';
+import { type Fields, isGoing, NAMESPACE, type Ref } from '../api/objects.ts';
+import { isRefused } from '../api/requests.ts';
+import { versionFor } from '../controller/versions.ts';
+import { type Backup, type DatabaseCluster, GROUP, KIND } from '../databases.ts';
 import { failed } from './failed.ts';
 
 type Done = (completion: Completion) => void;
@@ -40,7 +41,7 @@ export class Rebuilder {
       const backup = answer.kind === 'object' ? (answer.object as Backup) : undefined;
       if (backup?.status?.phase === 'Complete') done({ type: 'ok' });
       else if (backup !== undefined) this.#options.after(LOOK_MS, () => this.backUp(done));
-      else if (isMissing(answer)) this.#begin(done);
+      else if (isRefused(answer, 'NotFound')) this.#begin(done);
       else done(failed(answer));
     });
   }
@@ -48,17 +49,21 @@ export class Rebuilder {
   /** The backup knows what the database was like, for when there is none any more. */
   #begin(done: Done): void {
     this.#api.ask({ kind: 'get', ref: this.#cluster }, (answer) => {
-      if (answer.kind !== 'object') done(failed(answer));
-      else
-        this.#create(this.#backup, { database: this.#options.database, cluster: answer.object.spec }, () =>
-          this.backUp(done),
-        );
+      if (answer.kind !== 'object') {
+        done(failed(answer));
+        return;
+      }
+      const cluster = answer.object as DatabaseCluster;
+      const annotations = { spec: JSON.stringify({ ...cluster.spec, version: versionFor(cluster) }) };
+      const metadata = { name: this.#backup.name, annotations };
+      const object = {
+        apiVersion: GROUP,
+        kind: KIND.backup,
+        metadata,
+        spec: { database: this.#options.database },
+      };
+      this.#api.change({ kind: 'create', object }, () => this.backUp(done));
     });
-  }
-
-  #create({ kind, name }: Ref, spec: object, done: (answer: Answer) => void): void {
-    const object = newObject({ apiVersion: GROUP, kind, metadata: { name }, spec });
-    this.#api.change({ kind: 'create', object }, done);
   }
 
   rebuild(done: Done): void {
@@ -67,28 +72,27 @@ export class Rebuilder {
       else if ((backup.object as Backup).status?.phase !== 'Complete')
         done({ type: 'fail', error: 'precondition-failed' });
       else
-        this.#api.ask({ kind: 'get', ref: this.#cluster }, (found) => {
-          const spec = { ...(backup.object.spec?.cluster as object), restoreFrom: this.#backup.name };
-          if (isMissing(found)) this.#declare(spec, done);
-          else if (found.kind !== 'object') done(failed(found));
-          else if (found.object.spec?.restoreFrom === spec.restoreFrom) done({ type: 'ok' });
-          else this.#delete(found.object, () => this.#declare(spec, done));
-        });
+        this.#replace(
+          { ...JSON.parse(backup.object.metadata.annotations!.spec!), restoreFrom: this.#backup.name },
+          done,
+        );
     });
   }
 
-  /** The name is free at once; what is left of the old one goes on its own. */
-  #delete({ metadata: { uid } }: KubeObject, done: () => void): void {
-    this.#api.change({ kind: 'delete', ref: this.#cluster, uid, resourceVersion: '', now: false }, done);
+  /** The name is free when the operator has let the old one go. */
+  #replace(spec: Fields, done: Done): void {
+    const ref = this.#cluster;
+    const again = () => this.#options.after(LOOK_MS, () => this.#replace(spec, done));
+    this.#api.ask({ kind: 'get', ref }, (found) => {
+      const object = { apiVersion: GROUP, kind: KIND.cluster, metadata: { name: ref.name }, spec };
+      if (isRefused(found, 'NotFound')) this.#api.change({ kind: 'create', object }, again);
+      else if (found.kind !== 'object' || isGoing(found.object)) again();
+      else if (found.object.spec?.restoreFrom === spec.restoreFrom) done({ type: 'ok' });
+      else
+        this.#api.change(
+          { kind: 'delete', ref, uid: found.object.metadata.uid, resourceVersion: '', now: false },
+          again,
+        );
+    });
   }
-
-  #declare(spec: object, done: Done): void {
-    this.#create(this.#cluster, spec, (answer) =>
-      done(answer.kind === 'object' ? { type: 'ok' } : failed(answer)),
-    );
-  }
-}
-
-function isMissing(answer: Answer): boolean {
-  return answer.kind === 'refusal' && answer.reason === 'NotFound';
 }

@@ -1,5 +1,9 @@
-/** The client of the workload `rollout`: it says what is wanted of a database, and uses the database. */
+/**
+ * The client of the workloads `rollout` and `migration`: it says what is wanted of a database, and uses the
+ * database.
+ */
 import {
+  type ClientFactory,
   type ClientProgram,
   type Completion,
   type Env,
@@ -7,40 +11,53 @@ import {
   type NodeId,
   scopedEnv,
 } from '../../../src/index.ts';
-import raft, { type RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/index.ts';
 import { ApiClient } from '../api/client.ts';
 import type { ApiMessage } from '../api/messages.ts';
-import { type KubeObject, NAMESPACE } from '../api/objects.ts';
-import type { Answer } from '../api/requests.ts';
-import { GROUP, KIND, newObject } from '../databases.ts';
+import { NAMESPACE } from '../api/objects.ts';
+import { type Answer, isRefused } from '../api/requests.ts';
+import { GROUP, KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
-import { podEnv } from '../pod-network.ts';
+import { byPlaces, clientEnv } from '../pod-network.ts';
 import { failed } from './failed.ts';
-import { observed } from './observed.ts';
+import { OBSERVED_KINDS, observed } from './observed.ts';
 import { Rebuilder } from './rebuilder.ts';
+import { changeTo } from './table.ts';
 
 type Done = (completion: Completion) => void;
 
 const DATABASE = 'db';
 const REF = { kind: KIND.cluster, namespace: NAMESPACE, name: DATABASE } as const;
+/** Impatient, so that a short run sees all of it. */
+const USUAL = {
+  replaceAfterSeconds: 3,
+  rollBackAfterSeconds: 1,
+  backups: { everySeconds: 15, keep: 1 },
+} as const;
+/** More migrations than these are not left waiting. */
+const OPEN_MIGRATIONS_MAX = 2;
 
 export class RolloutClient implements ClientProgram<Message> {
   readonly #api: ApiClient;
   readonly #rebuilder: Rebuilder;
   readonly #database: ClientProgram<RaftMessage>;
+  readonly #places: readonly NodeId[];
 
-  constructor(env: Env<Message>, node: NodeId) {
+  /** `application`: does all operations that are for the database itself. */
+  constructor(env: Env<Message>, node: NodeId, application: ClientFactory<RaftMessage>) {
     const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
     this.#api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
     this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, after: (ms, fn) => env.after(ms, fn) });
-    const inner = podEnv(env, { id: env.id, database: DATABASE });
+    const inner = clientEnv(env, DATABASE, { id: env.id });
+    this.#places = inner.nodes;
     const member = inner.nodes[env.nodes.indexOf(node)]!;
-    this.#database = raft.clients.effects!(inner, member) as ClientProgram<RaftMessage>;
+    this.#database = application(inner, member);
   }
 
   invoke(op: Invocation, done: Done): void {
     if (op.f === 'declare') this.#declare(op.value as object, done);
     else if (op.f === 'observe') this.#observe(done);
+    else if (op.f === 'migrate') this.#migrate(done);
     else if (op.f === 'back-up') this.#rebuilder.backUp(done);
     else if (op.f === 'rebuild') this.#rebuilder.rebuild(done);
     else if (op.f === 'trail')
@@ -54,31 +71,52 @@ export class RolloutClient implements ClientProgram<Message> {
   #declare(spec: object, done: Done): void {
     this.#api.ask({ kind: 'get', ref: REF }, (found) => {
       const settle = (answer: Answer) => {
-        const isOutdated = answer.kind === 'refusal' && ['Conflict', 'AlreadyExists'].includes(answer.reason);
-        if (isOutdated) this.#declare(spec, done);
-        else done(answer.kind === 'object' ? declared(answer.object) : failed(answer));
+        if (isRefused(answer, 'Conflict', 'AlreadyExists')) this.#declare(spec, done);
+        else done(answer.kind === 'object' ? { type: 'ok' } : failed(answer));
       };
       if (found.kind === 'object') {
         const object = { ...found.object, spec: { ...found.object.spec, ...spec } };
         this.#api.change({ kind: 'replace', object, part: 'spec' }, settle);
-      } else if (found.kind === 'refusal' && found.reason === 'NotFound') {
+      } else if (isRefused(found, 'NotFound')) {
         const metadata = { name: DATABASE };
-        const object = newObject({ apiVersion: GROUP, kind: KIND.cluster, metadata, spec });
+        const object = { apiVersion: GROUP, kind: KIND.cluster, metadata, spec: { ...USUAL, ...spec } };
         this.#api.change({ kind: 'create', object }, settle);
       } else done(failed(found));
     });
   }
 
+  #migrate(done: Done): void {
+    this.#api.ask({ kind: 'list', kinds: [KIND.migration] }, (listed) => {
+      if (listed.kind !== 'objects') done(failed(listed));
+      else if (
+        listed.objects.filter(({ status }) => status?.phase !== 'Complete').length >= OPEN_MIGRATIONS_MAX
+      )
+        done({ type: 'fail', error: 'precondition-failed' });
+      else {
+        const spec = { database: DATABASE, ...changeTo(listed.objects.length + 1) };
+        const object = {
+          apiVersion: GROUP,
+          kind: KIND.migration,
+          metadata: { name: `to-${spec.version}` },
+          spec,
+        };
+        this.#api.change({ kind: 'create', object }, (answer) =>
+          done(answer.kind === 'object' ? { type: 'ok', value: spec.version } : failed(answer)),
+        );
+      }
+    });
+  }
+
   #observe(done: Done): void {
-    this.#api.ask({ kind: 'list', kinds: [KIND.cluster, KIND.pod, KIND.claim] }, (answer) => {
+    this.#api.ask({ kind: 'list', kinds: OBSERVED_KINDS }, (answer) => {
       if (answer.kind !== 'objects') done(failed(answer));
       else done({ type: 'ok', value: observed(DATABASE, answer.objects) });
     });
   }
 
   onMessage(_from: NodeId, message: Message): void {
-    if (message.kind === 'pod') this.#database.onMessage(message.from, message.message);
-    else if (message.message.kind === 'answer')
+    if (message.kind === 'pod') this.#database.onMessage(...byPlaces(message, this.#places));
+    else if (message.kind === 'api' && message.message.kind === 'answer')
       this.#api.onAnswer(message.message.id, message.message.answer);
   }
 
@@ -86,8 +124,4 @@ export class RolloutClient implements ClientProgram<Message> {
     this.#api.close();
     this.#database.close();
   }
-}
-
-function declared({ metadata, spec }: KubeObject): Completion {
-  return { type: 'ok', value: { ...spec, generation: metadata.generation } };
 }

@@ -1,70 +1,80 @@
-/** What an operator asks of the database itself: changes of its members, backups, and restoring one. */
-import { BadInputError, type ClientProgram, type Env, type NodeId } from '../../../src/index.ts';
-import raft, { type RaftMessage } from '../../raft/index.ts';
-import type { Message } from '../messages.ts';
-import { partOf, podEnv } from '../pod-network.ts';
+/**
+ * How an operator speaks with a database itself: each errand is a client of its own, for as long as it gets
+ * on.
+ */
+import type { ClientFactory, Env, Invocation, NodeId } from '../../../src/index.ts';
+import type { RaftMessage } from '../../raft/index.ts';
+import { endableEnv } from '../endable-env.ts';
+import { keysIn } from '../keys.ts';
+import { leaderOf } from '../members.ts';
+import type { Message, PodMessage } from '../messages.ts';
+import { byPlaces, clientEnv, nodeOf, partOf } from '../pod-network.ts';
+import type { Observed } from './steps.ts';
 
-/** After that time somebody has to look anew. */
+/** Without an answer for so long somebody has to look anew. */
 const PATIENCE_MS = 4000;
+/** A database remembers its clients by their names, also those of an earlier life of this node. */
+const NAMES = 0x1_0000_0000_0000;
 
-export interface Errand {
-  readonly database: string;
-  readonly f: 'join' | 'leave' | 'backup' | 'restore';
-  /** The member; or the backup, and how to restore it. */
-  readonly words: readonly unknown[];
+/** Begins to speak with `node`, and gives what takes the replies. */
+export type Errand<T> = (
+  env: Env<RaftMessage>,
+  node: NodeId,
+  end: (outcome: T | undefined) => void,
+) => (from: NodeId, message: RaftMessage) => void;
+
+/** One operation of a client; its outcome is the value. */
+export function errandOf<T>(factory: ClientFactory<RaftMessage>, op: Invocation): Errand<T> {
+  return (env, node, end) => {
+    const client = factory(env, node);
+    client.invoke(op, ({ type, value }) => end(type === 'ok' ? (value as T) : undefined));
+    return (from, message) => client.onMessage(from, message);
+  };
 }
 
-/** `value`: what came back. `trouble`: it cannot be done at all. Neither: it may have been done, or not. */
-export interface Outcome {
-  readonly isDone: boolean;
-  readonly value?: unknown;
-  readonly trouble?: string;
-}
-
-interface Running {
-  readonly client: ClientProgram<RaftMessage>;
-  end(outcome: Outcome): void;
+export interface AdminOptions {
+  /** Its nodes are the places of that database's members. */
+  networkOf(database: string): Env<Message>;
+  isLeading(): boolean;
 }
 
 export class Admin {
-  readonly #env: Env<Message>;
-  #count = 0;
-  readonly #running = new Map<string, Running>();
+  readonly #options: AdminOptions;
+  readonly #running = new Map<string, (sent: PodMessage) => void>();
 
-  constructor(env: Env<Message>) {
-    this.#env = env;
+  constructor(options: AdminOptions) {
+    this.#options = options;
   }
 
-  run({ database, f, words }: Errand, done: (outcome: Outcome) => void): void {
-    const id = partOf(this.#env.id, ++this.#count);
-    const env = podEnv(this.#env, { id, database });
-    const client = raft.operator!(env, env.nodes[0]!) as ClientProgram<RaftMessage>;
-    const end = (outcome: Outcome) => {
-      if (!this.#running.delete(id)) return;
-      client.close();
-      timer.cancel();
-      done(outcome);
+  /** Without an outcome it may have been done, or not. */
+  run<T>(
+    { cluster, members, secret }: Pick<Observed, 'cluster' | 'members' | 'secret'>,
+    errand: Errand<T>,
+    done: (outcome?: T) => void,
+  ): void {
+    const { networkOf, isLeading } = this.#options;
+    const network = networkOf(cluster.metadata.name);
+    const id = partOf(network.id, network.random.int(NAMES));
+    const key = keysIn(secret)?.shown ?? '';
+    const life = endableEnv(clientEnv(network, cluster.metadata.name, { id, keyFor: () => key }), isLeading);
+    const { nodes } = life.env;
+    let answers = 0;
+    const end = (outcome?: T) => {
+      life.end();
+      if (this.#running.delete(id)) done(outcome);
     };
-    const timer = this.#env.after(PATIENCE_MS, () => end({ isDone: false }));
-    const running = { client, end };
-    this.#running.set(id, running);
-    attempt(running, () =>
-      client.invoke({ f, value: words }, ({ type, value }) => end({ isDone: type === 'ok', value })),
-    );
+    const watch = (before: number): unknown =>
+      life.env.after(PATIENCE_MS, () => (answers > before ? watch(answers) : end()));
+    this.#running.set(id, (sent) => {
+      if (sent.message.kind === 'reply' && sent.message.status === 'ok') answers++;
+      take(...byPlaces(sent, nodes));
+    });
+    // The first answer only says who is there.
+    watch(1);
+    const take = errand(life.env, nodeOf(leaderOf(members)?.name ?? nodes[0]!, nodes), end);
   }
 
-  onMessage(from: NodeId, to: string, message: RaftMessage): void {
-    const running = this.#running.get(to);
-    if (running !== undefined) attempt(running, () => running.client.onMessage(from, message));
-  }
-}
-
-/** What an operator of the database would read on his screen becomes the outcome. */
-function attempt({ end }: Running, run: () => void): void {
-  try {
-    run();
-  } catch (error) {
-    if (!(error instanceof BadInputError)) throw error;
-    end({ isDone: false, trouble: error.message });
+  onMessage(sent: PodMessage): void {
+    this.#running.get(sent.to)?.(sent);
   }
 }

@@ -1,125 +1,98 @@
 /**
- * Backups as objects: a backup is complete when all its pieces are written down, and not earlier; one that
- * was interrupted is taken anew. Pieces are small enough for the API, and go when their backup does. What is
- * too large for that belongs into a store of its own.
+ * Backups on their way into the vault and out of it, a piece at a time, so that their size does not matter.
+ * One that was interrupted is taken anew.
  */
-import { crc32 } from '../../../src/index.ts';
-import { ownedBy } from '../api/objects.ts';
-import { type Answer, type Change, type Question, refusal } from '../api/requests.ts';
-import { type Backup, type BackupStatus, type ChunkSpec, GROUP, KIND, newObject } from '../databases.ts';
+import { BadInputError, Writer } from '../../../src/index.ts';
+import { BackupOperator, BackupReader, type BackupSink, type OpenedBackup } from '../../raft/index.ts';
+import type { Backup, Stored } from '../databases.ts';
+import { fileOf, locationFor, type Vault } from '../vault/vault.ts';
+import type { Errand } from './admin.ts';
 
-const CHUNK_BYTES = 200_000;
+const PIECE_BYTES = 1 << 20;
+const ATTEMPTS = 0x1_0000_0000_0000;
 
-type Done = (answer: Answer) => void;
-
-/** How objects are read and changed. */
-export interface Access {
-  ask(question: Question, done: Done): void;
-  change(change: Change, done: Done): void;
-}
-
-export class Backups {
-  readonly #access: Access;
-
-  constructor(access: Access) {
-    this.#access = access;
-  }
-
-  /** Writes down the pieces one after another, and then that the backup is complete. */
-  write(backup: Backup, bytes: Uint8Array, done: Done): void {
-    const chunks = Math.max(1, Math.ceil(bytes.length / CHUNK_BYTES));
-    const next = (ordinal: number) => {
-      if (ordinal === chunks) this.complete(backup, statusOf(bytes, chunks), done);
-      else
-        this.#writeChunk({ backup, bytes, ordinal }, (answer) =>
-          answer.kind === 'object' ? next(ordinal + 1) : done(answer),
-        );
+/** Copies the database into the vault. A text says what is in the way. */
+export function copying(backup: Backup, vault: Vault): Errand<Stored | string> {
+  return (env, node, end) => {
+    const piece = new Writer();
+    let stored: Stored = { location: '', pieces: 0, bytes: 0 };
+    const flush = (next: () => void) => {
+      const { location, pieces, bytes } = stored;
+      stored = { location, pieces: pieces + 1, bytes: bytes + piece.length };
+      vault.put(fileOf(location, pieces), piece.bytesCopy(), (trouble) =>
+        trouble === null ? next() : end(trouble),
+      );
+      piece.clear();
     };
-    next(0);
-  }
-
-  protected complete(backup: Backup, status: BackupStatus, done: Done): void {
-    const { name, namespace, uid } = backup.metadata;
-    const object = { ...backup, metadata: { name, namespace, uid }, status };
-    this.#access.change({ kind: 'replace', object, part: 'status' }, done);
-  }
-
-  #writeChunk(
-    { backup, bytes, ordinal }: { backup: Backup; bytes: Uint8Array; ordinal: number },
-    done: Done,
-  ): void {
-    const data = toBase64(bytes.subarray(ordinal * CHUNK_BYTES, (ordinal + 1) * CHUNK_BYTES));
-    const { name, namespace } = backup.metadata;
-    const object = newObject({
-      ...{ apiVersion: GROUP, kind: KIND.chunk, spec: { data } satisfies ChunkSpec },
-      metadata: { name: `${name}-${ordinal}`, namespace, ownerReferences: [ownedBy(backup)] },
-    });
-    this.#access.change({ kind: 'create', object }, (answer) => {
-      // From an attempt that was interrupted.
-      const isThere = answer.kind === 'refusal' && answer.reason === 'AlreadyExists';
-      if (isThere) this.#access.change({ kind: 'replace', object, part: 'spec' }, done);
-      else done(answer);
-    });
-  }
-
-  /** Null: there is no such backup, or it is not what was written. `answer` says which. */
-  read(
-    ref: { name: string; namespace: string },
-    done: (bytes: Uint8Array | null, answer: Answer) => void,
-  ): void {
-    this.#access.ask({ kind: 'get', ref: { ...ref, kind: KIND.backup } }, (answer) => {
-      const status = answer.kind === 'object' ? answer.object.status : undefined;
-      const { chunks, checksum, phase } = (status ?? {}) as BackupStatus;
-      if (answer.kind !== 'object') done(null, answer);
-      else if (phase !== 'Complete') done(null, refusal('Invalid', `the backup ${ref.name} is not complete`));
-      else
-        this.#readChunks(ref, { chunks: chunks!, parts: [] }, (bytes, last) => {
-          const isWhole = bytes !== null && crc32(bytes, 0, bytes.length) === checksum;
-          if (isWhole || last.kind === 'refusal') done(bytes, last);
-          else
-            done(null, refusal('Invalid', `the backup ${ref.name} is damaged: its checksum is another one`));
-        });
-    });
-  }
-
-  #readChunks(
-    ref: { name: string; namespace: string },
-    { chunks, parts }: { readonly chunks: number; readonly parts: readonly Uint8Array[] },
-    done: (bytes: Uint8Array | null, answer: Answer) => void,
-  ): void {
-    const name = `${ref.name}-${parts.length}`;
-    this.#access.ask({ kind: 'get', ref: { ...ref, kind: KIND.chunk, name } }, (answer) => {
-      if (answer.kind !== 'object') {
-        done(null, answer);
-        return;
-      }
-      const all = [...parts, fromBase64((answer.object.spec as ChunkSpec).data)];
-      if (all.length < chunks) this.#readChunks(ref, { chunks, parts: all }, done);
-      else done(joined(all), answer);
-    });
-  }
+    const sink: BackupSink = {
+      begin() {
+        stored = { location: locationFor(backup, env.random.int(ATTEMPTS)), pieces: 0, bytes: 0 };
+        piece.clear();
+      },
+      write: (bytes) => void piece.raw(bytes),
+      whenReady: (more) => (piece.length < PIECE_BYTES ? more() : flush(more)),
+      end: (outcome) => (outcome instanceof BadInputError ? end(outcome.message) : flush(() => end(stored))),
+    };
+    const operator = new BackupOperator(env, node);
+    operator.backUp(sink);
+    return (from, message) => message.kind === 'reply' && operator.onReply(from, message);
+  };
 }
 
-function statusOf(bytes: Uint8Array, chunks: number): BackupStatus {
-  return { phase: 'Complete', chunks, bytes: bytes.length, checksum: crc32(bytes, 0, bytes.length) };
+/** Puts what was read in place of all that is in the database. */
+export function restoring(opened: OpenedBackup): Errand<boolean> {
+  return (env, node, end) => {
+    const operator = new BackupOperator(env, node);
+    operator.restore(opened, { force: true }, (error) => end(error === null));
+    return (from, message) => message.kind === 'reply' && operator.onReply(from, message);
+  };
 }
 
-function toBase64(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) text += String.fromCharCode(byte);
-  return btoa(text);
+/** Throws `BadInputError` where it is no whole backup. */
+interface Taker<T> {
+  push(piece: Uint8Array): void;
+  end(): T;
 }
 
-function fromBase64(text: string): Uint8Array {
-  return Uint8Array.from(atob(text), (sign) => sign.charCodeAt(0));
+/** `damage`: what is wrong with it for good. Neither: the vault does not answer. */
+export interface Reading<T> {
+  readonly whole?: T;
+  readonly damage?: string;
 }
 
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
+export function read<T>(
+  { vault, location, pieces }: Stored & { vault: Vault },
+  taker: Taker<T>,
+  done: (reading: Reading<T>) => void,
+): void {
+  const taken = (piece: Uint8Array, isLast: boolean): Reading<T> | null => {
+    try {
+      taker.push(piece);
+      return isLast ? { whole: taker.end() } : null;
+    } catch (error) {
+      if (error instanceof BadInputError) return { damage: error.message };
+      throw error;
+    }
+  };
+  const next = (ordinal: number) =>
+    vault.get(fileOf(location, ordinal), (piece) => {
+      const lack =
+        piece === 'silent' ? {} : { damage: `piece ${ordinal + 1} of ${pieces} is missing or damaged` };
+      const reading = typeof piece === 'string' ? lack : taken(piece, ordinal + 1 >= pieces);
+      if (reading === null) next(ordinal + 1);
+      else done(reading);
+    });
+  next(0);
+}
+
+/** Checks all checksums, and keeps nothing. */
+export function verifier(): Taker<true> {
+  const reader = new BackupReader({ onExtent() {}, onState() {}, onCommand() {} });
+  return {
+    push: (piece) => reader.push(piece),
+    end() {
+      reader.end();
+      return true;
+    },
+  };
 }

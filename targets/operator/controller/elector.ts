@@ -5,25 +5,25 @@
  * leads, so each of its changes names the lease under which it is made: see `Fence`.
  */
 import type { Env } from '../../../src/index.ts';
-import type { ApiClient } from '../api/client.ts';
-import type { Informer } from '../api/informer.ts';
-import { NAMESPACE, type Ref, revisionOf } from '../api/objects.ts';
-import type { Answer, Fence } from '../api/requests.ts';
-import { KIND, type Lease, newObject } from '../databases.ts';
+import { Informer } from '../api/informer.ts';
+import { timeOf } from '../api/objects.ts';
+import type { Answer, Api, Fence } from '../api/requests.ts';
+import { KIND, type Lease } from '../databases.ts';
 
-export const LEASE = 'database-operator';
-const REF: Ref = { kind: KIND.lease, namespace: NAMESPACE, name: LEASE };
+const LEASE = 'database-operator';
 /** Of the lease's duration: when it is renewed, and when its holder gives up. */
 const RENEW_RATIO = 1 / 4;
 const HOLD_RATIO = 2 / 3;
 
 export interface ElectorOptions {
-  readonly env: Pick<Env<never>, 'now' | 'monotonic'>;
-  readonly api: ApiClient;
-  readonly informer: Informer;
+  readonly env: Pick<Env<never>, 'now' | 'monotonic' | 'after'>;
+  readonly api: Api;
+  readonly namespace: string;
   /** Who wants to lead. */
   readonly id: string;
   readonly leaseMs: number;
+  /** It leads, and did not a moment ago. */
+  onElected(): void;
 }
 
 export class Elector {
@@ -36,11 +36,15 @@ export class Elector {
   #transitions = 0;
   #heldUntilMs = 0;
   #renewedMs = 0;
-  /** From this revision on the objects show what earlier leaders have done. */
-  sinceRevision = 0;
+  readonly #informer: Informer;
 
   constructor(options: ElectorOptions) {
     this.options = options;
+    this.#informer = new Informer({ ...options, kinds: [KIND.lease], onChange: () => {} });
+  }
+
+  start(): void {
+    this.#informer.start();
   }
 
   get isLeading(): boolean {
@@ -53,9 +57,9 @@ export class Elector {
 
   /** To be called all the time. */
   beat(): void {
-    const { informer, env, leaseMs } = this.options;
-    if (!informer.isSynced || this.#isAsking) return;
-    const lease = informer.get(REF) as Lease | undefined;
+    const { env, leaseMs } = this.options;
+    if (!this.#informer.isSynced || this.#isAsking) return;
+    const lease = this.#informer.get<Lease>(KIND.lease, LEASE);
     const nowMs = env.monotonic();
     const version = lease?.metadata.resourceVersion ?? 'none';
     if (version !== this.#seen) {
@@ -63,12 +67,12 @@ export class Elector {
       this.#seenMs = nowMs;
     }
     if (lease === undefined) this.#take(undefined);
-    else if (this.#holds(lease)) {
+    else if (this.isLeading && this.#holds(lease)) {
       if (nowMs - this.#renewedMs >= leaseMs * RENEW_RATIO) this.#write(lease, this.#transitions);
     } else if (this.isFree(lease, nowMs - this.#seenMs)) this.#take(lease);
   }
 
-  /** In this life: after a restart nobody knows what is still on its way from the last one. */
+  /** In this term: after a break nobody knows what is still on its way from the last one. */
   #holds({ spec }: Lease): boolean {
     return spec!.holderIdentity === this.options.id && spec!.leaseTransitions === this.#transitions;
   }
@@ -83,24 +87,24 @@ export class Elector {
   }
 
   #write(lease: Lease | undefined, leaseTransitions: number): void {
-    const { env, api, id, leaseMs } = this.options;
+    const { env, api, id, leaseMs, namespace, onElected } = this.options;
     const sentMs = env.monotonic();
-    const renewTime = new Date(Math.round(env.now())).toISOString();
-    const spec = { holderIdentity: id, leaseTransitions, renewTime };
-    const { resourceVersion = '', uid = '' } = lease?.metadata ?? {};
-    const object = newObject({
-      apiVersion: 'coordination.k8s.io/v1',
-      kind: KIND.lease,
-      metadata: { name: LEASE, uid, resourceVersion },
-      spec,
-    });
+    // Kubernetes insists on microseconds.
+    const spec = { holderIdentity: id, leaseTransitions, renewTime: timeOf(env.now()).replace('Z', '000Z') };
+    const metadata = lease?.metadata ?? { name: LEASE, namespace };
+    const object = { apiVersion: 'coordination.k8s.io/v1', kind: KIND.lease, metadata, spec };
     const done = (answer: Answer) => {
       this.#isAsking = false;
-      if (answer.kind !== 'object') return;
-      if (leaseTransitions !== this.#transitions) this.sinceRevision = revisionOf(answer.object);
+      if (answer.kind !== 'object') {
+        this.#informer.start();
+        return;
+      }
+      const isNew = !this.isLeading || leaseTransitions !== this.#transitions;
+      this.#informer.take({ type: 'MODIFIED', object: answer.object });
       this.#transitions = leaseTransitions;
       this.#renewedMs = sentMs;
       this.#heldUntilMs = sentMs + leaseMs * HOLD_RATIO;
+      if (isNew) onElected();
     };
     this.#isAsking = true;
     if (lease === undefined) api.change({ kind: 'create', object }, done);

@@ -1,120 +1,134 @@
 /**
- * Brings databases to what is wanted of them: looks, takes one step, and looks again when it can see what
- * came of it. A step that failed is not repeated as such; after a pause it is decided anew what there is to
- * do.
+ * Brings databases to what is wanted of them, for one term of the lease: looks, takes one step, and looks
+ * again. What it has changed it knows at once, from the answer. A step that failed is not repeated as such:
+ * the objects are read anew, and after a pause it is decided anew what there is to do.
  */
-import type { Env, NodeId } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
-import type { ApiClient } from '../api/client.ts';
-import type { Informer } from '../api/informer.ts';
-import { isOwnedBy, type KubeObject, keyOf, refOf, revisionOf } from '../api/objects.ts';
-import type { Answer, Change } from '../api/requests.ts';
-import {
-  type Backup,
-  type Budget,
-  type Claim,
-  type ClusterStatus,
-  type DatabaseCluster,
-  KIND,
-  type Pod,
-  RETIRED,
-} from '../databases.ts';
-import type { Message } from '../messages.ts';
-import { Admin, type Errand, type Outcome } from './admin.ts';
-import { Backups } from './backups.ts';
-import type { Elector } from './elector.ts';
-import type { Observed, Planner, Step } from './planner.ts';
+import type { Env } from '../../../src/index.ts';
+import type { Informer, InformerOptions } from '../api/informer.ts';
+import { refOf } from '../api/objects.ts';
+import { type Answer, type Answered, type Api, type Change, type Fence, isRefused } from '../api/requests.ts';
+import { type DatabaseCluster, databaseOf, KIND } from '../databases.ts';
+import type { Vault } from '../vault/vault.ts';
+import { Admin, type AdminOptions } from './admin.ts';
+import type { Jobs, JobsOptions } from './jobs.ts';
+import { eventFor } from './parts.ts';
+import type { Planner } from './planner.ts';
+import { type Job, type News, noted, type Observed, type Step } from './steps.ts';
+import { View } from './view.ts';
+import { WorkQueue } from './work-queue.ts';
 
 const PAUSE_MS = 50;
 /** After each failure the pause is twice as long, so many times. */
 const DOUBLINGS_MAX = 5;
+/** Before a job is begun again for the same object. */
+const JOB_PAUSE_MS = 200;
+/** Time alone may make something due. */
+const LOOK_MS = 500;
+const EVENTS = 0x1_0000_0000_0000;
 
-/** A database that is taken care of. */
-interface Work {
-  isBusy: boolean;
-  failures: number;
-  notBeforeMs: number;
-  /** What was done shows from this revision on. */
-  seenFrom: number;
-}
+/** `unseen`: it is done, and the objects will show it in a moment. */
+type Done = (outcome: 'done' | 'unseen' | 'failed') => void;
 
-export interface OperatorOptions {
-  readonly env: Env<Message>;
-  readonly api: ApiClient;
-  readonly informer: Informer;
-  readonly elector: Elector;
+export interface OperatorOptions extends AdminOptions, Pick<Observed, 'places' | 'image'> {
+  /** Its timers end with the term. */
+  readonly env: Env<never>;
+  readonly api: Api;
+  readonly fence: Fence | null;
+  readonly namespace: string;
+  readonly vault: Vault;
+  readonly resyncMs: number;
+  newKey(): string;
   readonly planner: Planner;
+  informer(options: InformerOptions): Informer;
+  jobs(options: JobsOptions): Jobs;
 }
 
 export class Operator {
+  readonly admin: Admin;
   protected readonly options: OperatorOptions;
-  protected readonly backups: Backups;
-  readonly #admin: Admin;
-  readonly #works = new Map<string, Work>();
+  readonly #view: View;
+  readonly #jobs: Jobs;
+  readonly #queue: WorkQueue;
+  readonly #busy = new Set<string>();
+  /** By database: steps that have failed in a row. */
+  readonly #failures = new Map<string, number>();
+  /** Databases that were to be looked at while objects were read anew. */
+  readonly #putOff = new Set<string>();
 
   constructor(options: OperatorOptions) {
+    const { env, vault } = options;
     this.options = options;
-    this.#admin = new Admin(options.env);
-    this.backups = new Backups({
-      ask: (question, done) => options.api.ask(question, done),
-      change: (change, done) => this.change(change, done),
+    this.admin = new Admin(options);
+    this.#queue = new WorkQueue(env, (database, done) => this.#work(database, done));
+    const onChange: InformerOptions['onChange'] = (object) => {
+      for (const database of object === undefined ? this.#putOff : [databaseOf(object)])
+        this.#queue.add(database);
+    };
+    this.#view = new View(env, (kind) => options.informer({ ...options, kinds: [kind], onChange }));
+    this.#jobs = options.jobs({
+      admin: this.admin,
+      vault,
+      settings: env.settings,
+      latest: (cluster) => this.#latest(cluster),
     });
   }
 
-  /** To be called all the time, and when something has changed. */
-  beat(): void {
-    const { elector, informer } = this.options;
-    elector.beat();
-    if (!elector.isLeading || !this.hasSeen(elector.sinceRevision)) return;
-    for (const cluster of informer.list<DatabaseCluster>(KIND.cluster)) this.#care(cluster);
+  /** What is read from now on shows all that earlier operators have done. */
+  start(): void {
+    for (const informer of this.#view.informers.values()) {
+      informer.start();
+      this.#every(this.options.resyncMs, () => informer.resync());
+    }
+    this.#every(LOOK_MS, () => {
+      for (const { metadata } of this.#view.list(KIND.cluster)) this.#queue.add(metadata.name);
+    });
   }
 
-  /** Whether the copy of the objects is as late as that. */
-  protected hasSeen(revision: number): boolean {
-    const { informer } = this.options;
-    return informer.isSynced && informer.revision >= revision;
+  stop(): void {
+    for (const informer of this.#view.informers.values()) informer.stop();
   }
 
-  #care(cluster: DatabaseCluster): void {
-    const key = keyOf(refOf(cluster));
-    const work = this.#works.get(key) ?? { isBusy: false, failures: 0, notBeforeMs: 0, seenFrom: 0 };
-    this.#works.set(key, work);
-    const { env, planner } = this.options;
-    if (work.isBusy || env.monotonic() < work.notBeforeMs || !this.hasSeen(work.seenFrom)) return;
-    const step = planner.next(this.#observe(cluster));
-    if (step === null) return;
-    work.isBusy = true;
-    this.take(step, cluster, (answer) => this.#onAnswer(work, answer));
+  #every(ms: number, fn: () => void): void {
+    this.options.env.after(ms, () => {
+      fn();
+      this.#every(ms, fn);
+    });
   }
 
-  #observe(cluster: DatabaseCluster): Observed {
-    const { informer, env } = this.options;
-    const isPart = (object: KubeObject) => isOwnedBy(object, cluster);
-    const partsOf = <T extends KubeObject>(kind: string) => informer.list<T>(kind).filter(isPart);
-    return {
-      cluster,
-      pods: partsOf<Pod>(KIND.pod),
-      claims: partsOf<Claim>(KIND.claim),
-      budget: partsOf<Budget>(KIND.budget)[0],
-      backups: informer
-        .list<Backup>(KIND.backup)
-        .filter(({ spec }) => spec!.database === cluster.metadata.name),
-      nodes: env.nodes,
-      nowMs: env.now(),
+  #latest(cluster: DatabaseCluster): DatabaseCluster {
+    const found = this.#view.get<DatabaseCluster>(KIND.cluster, cluster.metadata.name);
+    return found?.metadata.uid === cluster.metadata.uid ? found : cluster;
+  }
+
+  #work(database: string, done: (pauseMs: number) => void): boolean {
+    this.#putOff.add(database);
+    if (!this.#view.isSynced) return false;
+    this.#putOff.delete(database);
+    const { planner, places, image, newKey } = this.options;
+    const objects = this.#view.observe(database);
+    if (objects === undefined) return this.#tellStrays(database, done);
+    const seen = { ...objects, busy: this.#busy, places, image, newKey: newKey() };
+    const step = planner.next(seen);
+    if (step === null) return false;
+    this.#take(step, seen, (outcome) => {
+      if (outcome === 'failed') this.#failures.set(database, (this.#failures.get(database) ?? 0) + 1);
+      else this.#failures.delete(database);
+      done(outcome === 'done' ? 0 : this.pauseMs(this.#failures.get(database) ?? 0));
+    });
+    return true;
+  }
+
+  /** Backups and migrations of a database that is not there say why nothing happens. */
+  #tellStrays(database: string, done: (pauseMs: number) => void): boolean {
+    const requests = [KIND.backup, KIND.migration].flatMap((kind) => this.#view.list(kind, database));
+    const stray = requests.find(({ status }) => status === undefined);
+    if (stray === undefined) return false;
+    const status = {
+      phase: 'Waiting',
+      message: `there is no database ${database}: make it, or change spec.database`,
     };
-  }
-
-  /** Null: nothing of the objects was changed. */
-  #onAnswer(work: Work, answer: Answer | null): void {
-    work.isBusy = false;
-    const isDone = answer === null || answer.kind === 'object';
-    work.failures = isDone ? 0 : work.failures + 1;
-    const pauseMs = answer?.kind === 'object' ? 0 : this.pauseMs(work.failures);
-    work.notBeforeMs = this.options.env.monotonic() + pauseMs;
-    if (answer?.kind === 'object') work.seenFrom = revisionOf(answer.object);
-    // It may have been done, and what is read from now on shows that; or it may still be done, and is
-    // refused.
-    else if (answer?.kind === 'refusal' && answer.reason === 'Lost') this.options.informer.start();
+    this.change({ kind: 'replace', part: 'status', object: { ...stray, status } }, () => done(LOOK_MS));
+    return true;
   }
 
   /** Until it is decided anew what there is to do, after so many failures in a row. */
@@ -124,86 +138,91 @@ export class Operator {
 
   // ---- steps ------------------------------------------------------------------------------------
 
-  protected take(step: Step, cluster: DatabaseCluster, done: (answer: Answer | null) => void): void {
+  #take(step: Step, seen: Observed, done: Done): void {
+    const settle = (answer: Answer) => {
+      this.#tell(seen, answer.kind === 'refusal' ? this.#complaint(answer, seen) : step.news);
+      done(answer.kind === 'refusal' ? 'failed' : 'done');
+    };
     switch (step.kind) {
       case 'create':
       case 'replace':
-        this.change(step, done);
+        this.change(step, settle);
         return;
       case 'evict':
-        this.change({ kind: 'evict', ref: refOf(step.pod), uid: step.pod.metadata.uid }, done);
-        return;
       case 'delete': {
-        const { uid } = step.object.metadata;
-        // Of a pod the status changes all the time.
-        const resourceVersion = step.object.kind === KIND.pod ? '' : step.object.metadata.resourceVersion;
-        this.change({ kind: 'delete', ref: refOf(step.object), uid, resourceVersion, now: false }, done);
+        const { kind, object } = step;
+        this.change(
+          { kind, ref: refOf(object), uid: object.metadata.uid, resourceVersion: '', now: false },
+          settle,
+        );
         return;
       }
       case 'join':
-        this.run({ database: cluster.metadata.name, f: 'join', words: [step.member] }, () => done(null));
+        this.#jobs.changeVote(seen, { f: 'join', member: step.member }, (isDone) =>
+          done(isDone ? 'unseen' : 'failed'),
+        );
         return;
       case 'retire':
-        this.#retire(step.pod, cluster, done);
+        this.#retire(step.member, seen, done);
         return;
-      case 'back-up':
-        this.#backUp(step.backup, done);
-        return;
-      case 'restore':
-        this.#restore(step.backup, cluster, done);
+      default:
+        this.#beginJob(step, seen);
+        done('done');
     }
   }
 
-  protected change(change: Change, done: (answer: Answer) => void): void {
-    this.options.api.change(change, done, this.options.elector.fence);
-  }
-
-  /** Asks something of the database itself. */
-  protected run(errand: Errand, done: (outcome: Outcome) => void): void {
-    this.#admin.run(errand, done);
-  }
-
-  #retire(pod: Pod, cluster: DatabaseCluster, done: (answer: Answer | null) => void): void {
-    this.run({ database: cluster.metadata.name, f: 'leave', words: [pod.spec!.member] }, ({ isDone }) => {
-      if (!isDone) {
-        done(null);
-        return;
-      }
-      const annotations = { ...pod.metadata.annotations, [RETIRED]: 'true' };
-      const { resourceVersion: _, ...metadata } = pod.metadata;
-      const object = { ...pod, metadata: { ...metadata, annotations } };
-      this.change({ kind: 'replace', part: 'spec', object }, done);
+  #retire(member: string, seen: Observed, done: Done): void {
+    this.#jobs.changeVote(seen, { f: 'leave', member }, (isDone) => {
+      const cluster = this.#latest(seen.cluster);
+      const { leaving = [] } = cluster.status!;
+      if (isDone && leaving.includes(member))
+        this.#take(noted(cluster, { leaving: leaving.filter((each) => each !== member) }), seen, done);
+      else done(isDone ? 'unseen' : 'failed');
     });
   }
 
-  #backUp(backup: Backup, done: (answer: Answer | null) => void): void {
-    this.run({ database: backup.spec!.database, f: 'backup', words: [] }, ({ value }) => {
-      if (value instanceof Uint8Array) this.backups.write(backup, value, done);
-      else done(null);
-    });
+  #beginJob(job: Job, seen: Observed): void {
+    const { uid } = job.object.metadata;
+    const end = () =>
+      this.options.env.after(JOB_PAUSE_MS, () => {
+        this.#busy.delete(uid);
+        this.#queue.add(seen.cluster.metadata.name);
+      });
+    this.#busy.add(uid);
+    this.#jobs.begin(job, seen, (note) => (note === null ? end() : this.#take(note, seen, end)));
   }
 
-  /** What is wrong with the backup is written down, and somebody has to mend it. */
-  #restore(name: string, cluster: DatabaseCluster, done: (answer: Answer | null) => void): void {
-    const { namespace, name: database } = cluster.metadata;
-    const note = (change: ClusterStatus) => {
-      const object = { ...cluster, status: { ...cluster.status, ...change } };
-      this.change({ kind: 'replace', part: 'status', object }, done);
+  protected change(change: Change, done: Answered): void {
+    const { api, fence, isLeading } = this.options;
+    const answered = (answer: Answer) => {
+      if (!isLeading()) return;
+      this.learn(change, answer);
+      done(answer);
     };
-    this.backups.read({ name, namespace }, (bytes, answer) => {
-      if (bytes !== null)
-        this.run({ database, f: 'restore', words: [bytes, { force: true }] }, ({ isDone, trouble }) => {
-          if (isDone) note({ restored: name });
-          else if (trouble === undefined) done(null);
-          else note({ restoreTrouble: trouble });
-        });
-      else if (answer.kind === 'refusal' && ['NotFound', 'Invalid'].includes(answer.reason))
-        note({ restoreTrouble: answer.message });
-      else done(answer);
-    });
+    if (isLeading()) api.change(change, answered, fence);
   }
 
-  onMessage(from: NodeId, to: string, message: RaftMessage): void {
-    this.#admin.onMessage(from, to, message);
+  /** Nothing is decided before the copy shows what became of a change. */
+  protected learn(change: Change, answer: Answer): void {
+    const informer = this.#view.informers.get('object' in change ? change.object.kind : change.ref.kind);
+    if ('object' in change && answer.kind === 'object')
+      informer?.take({ type: 'MODIFIED', object: answer.object });
+    else informer?.start();
+  }
+
+  /** Most refusals pass; of one that stays somebody has to hear, once. */
+  #complaint(answer: Answer & { kind: 'refusal' }, { cluster }: Observed): News | undefined {
+    const isLasting =
+      this.#failures.get(cluster.metadata.name) === DOUBLINGS_MAX && !isRefused(answer, 'Lost');
+    return isLasting ? { reason: 'StepRefused', message: answer.message, isWarning: true } : undefined;
+  }
+
+  /** An event may get lost; it is never made before what it says is true. */
+  #tell(seen: Observed, news: News | undefined): void {
+    const { env } = this.options;
+    if (news === undefined) return;
+    env.log({ name: 'event', database: seen.cluster.metadata.name, ...news });
+    const object = eventFor({ ...seen, nowMs: env.now() }, news, env.random.int(EVENTS).toString(16));
+    this.change({ kind: 'create', object }, () => {});
   }
 }

@@ -1,28 +1,32 @@
-/** Backups that are due by themselves, and those that are old enough to go. */
-import type { KubeObject } from '../api/objects.ts';
-import { type Backup, GROUP, KIND, newObject } from '../databases.ts';
-import type { Observed, Step } from './planner.ts';
+/**
+ * Which backup is next: one that was asked for, one that is due by itself, or one that is old enough to go.
+ */
+import { isGoing, revisionOf } from '../api/objects.ts';
+import { DOMAIN, GROUP, KIND } from '../databases.ts';
+import type { Found, Observed } from './steps.ts';
 
-export function scheduledBackup({ cluster, backups, nowMs }: Observed): Step | null {
+const SCHEDULED = `${DOMAIN}/scheduled`;
+
+export function nextBackup(seen: Observed): Found {
+  const open = seen.backups.filter((each) => each.status?.phase !== 'Complete' && !isGoing(each));
+  if (open.length === 0) return scheduled(seen);
+  return open.some(({ metadata }) => seen.busy.has(metadata.uid))
+    ? null
+    : { kind: 'back-up', object: open[0]! };
+}
+
+/**
+ * Each is named after its period, so that it is made once; which is older says no clock, but the API server.
+ */
+function scheduled({ cluster, backups, nowMs }: Observed): Found {
   const { backups: plan } = cluster.spec!;
-  if (plan === undefined || cluster.status?.isFounded !== true) return null;
+  if (plan === undefined) return null;
   const { name: database, namespace } = cluster.metadata;
-  const scheduled = backups.filter(({ metadata }) => metadata.labels?.scheduled === 'true').sort(byAge);
-  const [latest] = scheduled;
-  if (latest === undefined || nowMs - madeMs(latest) >= 1000 * plan.everySeconds) {
-    const metadata = { name: `${database}-${Math.round(nowMs)}`, namespace, labels: { scheduled: 'true' } };
-    const object = newObject({ apiVersion: GROUP, kind: KIND.backup, metadata, spec: { database } });
-    return { kind: 'create', object };
-  }
-  const old: KubeObject | undefined = scheduled[plan.keep];
-  return old === undefined ? null : { kind: 'delete', object: old };
-}
-
-function madeMs({ metadata }: Backup): number {
-  return new Date(metadata.creationTimestamp).getTime();
-}
-
-/** The latest comes first. */
-function byAge(a: Backup, b: Backup): number {
-  return madeMs(b) - madeMs(a);
+  const name = `${database}-${Math.floor(nowMs / 1000 / plan.everySeconds) * plan.everySeconds}`;
+  const own = backups.filter((each) => each.metadata.labels?.[SCHEDULED] === 'true' && !isGoing(each));
+  const old = own.sort((a, b) => revisionOf(b) - revisionOf(a))[plan.keep];
+  if (old !== undefined) return { kind: 'delete', object: old };
+  if (backups.some(({ metadata }) => metadata.name === name)) return null;
+  const metadata = { name, namespace, labels: { [SCHEDULED]: 'true' } };
+  return { kind: 'create', object: { apiVersion: GROUP, kind: KIND.backup, metadata, spec: { database } } };
 }

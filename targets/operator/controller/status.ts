@@ -1,52 +1,96 @@
 /** What an operator says of a database, for people and for those who wait: it must be true. */
-import type { ClusterStatus, Condition, Pod } from '../databases.ts';
-import type { Observed } from './planner.ts';
+import { isGoing, timeOf } from '../api/objects.ts';
+import { type ClusterStatus, isDoomed, isUnrestored, rosterOf } from '../databases.ts';
+import type { Member } from '../members.ts';
+import { areKeysSettled } from './rotation.ts';
+import type { Observed } from './steps.ts';
+import { isDowngrade, isRolledBack, versionFor } from './versions.ts';
 
-interface Finding {
-  readonly isReady: boolean;
-  readonly reason: string;
-  readonly message: string;
-}
+type Finding = readonly [reason: string, message: string];
 
-/** Null: it says so already. */
-export function statusOf(seen: Observed, members: readonly string[]): ClusterStatus | null {
-  const { cluster, pods, nowMs } = seen;
-  const { status: old = {}, metadata } = cluster;
-  const { isReady, reason, message } = finding(seen, members);
-  const before = old.conditions?.find(({ type }) => type === 'Ready');
-  const status = isReady ? 'True' : 'False';
-  const lastTransitionTime =
-    before?.status === status ? before.lastTransitionTime : new Date(Math.round(nowMs)).toISOString();
-  const { generation: observedGeneration } = metadata;
-  const ready: Condition = {
-    ...{ type: 'Ready', status, reason, message, observedGeneration, lastTransitionTime },
-  };
-  const next: ClusterStatus = {
+export function statusOf(seen: Observed): ClusterStatus {
+  const { cluster, nowMs } = seen;
+  const {
+    status: old = {},
+    metadata: { generation: observedGeneration },
+  } = cluster;
+  // Who has left may be on its way out for as long as its node is lost.
+  const members = seen.members.filter(({ name, isGoing }) => !isGoing || rosterOf(cluster).includes(name));
+  const underWay = ofMembers(seen, members);
+  const lack = ofWhole(seen) ?? underWay ?? ofData(seen) ?? ofWish(seen);
+  const [reason, message] = lack ?? asWanted(seen);
+  const status = lack === null ? 'True' : 'False';
+  const [before] = old.conditions ?? [];
+  const lastTransitionTime = before?.status === status ? before.lastTransitionTime! : timeOf(nowMs);
+  return {
     ...old,
+    ...(underWay === null && { version: versionFor(cluster) }),
     observedGeneration,
-    readyMembers: pods.filter(isReadyPod).length,
-    conditions: [ready],
+    readyMembers: members.filter(({ isReady }) => isReady).length,
+    conditions: [{ type: 'Ready', status, reason, message, observedGeneration, lastTransitionTime }],
   };
-  return JSON.stringify(next) === JSON.stringify(old) ? null : next;
 }
 
-function isReadyPod({ status }: Pod): boolean {
-  return status?.ready === true;
+function ofWhole({ cluster, places }: Observed): Finding | null {
+  const { paused, size } = cluster.spec!;
+  if (paused) return ['Paused', 'nothing is touched until spec.paused is taken back'];
+  if (isDoomed(cluster)) return ['Deleting', 'its members are ending'];
+  if (isGoing(cluster))
+    return ['DeletionBlocked', 'it was deleted, and runs on until spec.deletionProtection is taken back'];
+  return size > places ? ['TooLarge', `there is room for ${places} members: lower spec.size`] : null;
 }
 
-function finding({ cluster, pods, claims }: Observed, members: readonly string[]): Finding {
-  const { version, size, restoreFrom } = cluster.spec!;
-  const { restored, restoreTrouble } = cluster.status ?? {};
-  const waits = (reason: string, message: string) => ({ isReady: false, reason, message });
-  const unready = pods.filter((pod) => !isReadyPod(pod)).map(({ spec }) => spec!.member);
-  const old = pods.filter(({ spec }) => spec!.version !== version).length;
-  if (pods.length !== size || claims.length !== size || members.length !== size)
-    return waits('Scaling', `${pods.length} members are there, and ${size} are wanted`);
-  if (unready.length > 0) return waits('MembersNotReady', `not ready: ${unready.join(', ')}`);
-  if (old > 0) return waits('Upgrading', `${size - old} of ${size} members have version ${version}`);
-  if (restoreTrouble !== undefined) return waits('RestoreFailed', restoreTrouble);
-  if (restored !== restoreFrom) return waits('Restoring', `the backup ${restoreFrom} is being restored`);
-  const isEven = size % 2 === 0;
-  const advice = isEven ? `; ${size - 1} would survive as many failures, as a majority is needed` : '';
-  return { isReady: true, reason: 'AsWanted', message: `${size} members have version ${version}${advice}` };
+function ofMembers({ cluster }: Observed, members: readonly Member[]): Finding | null {
+  const { size } = cluster.spec!;
+  const version = versionFor(cluster);
+  const failing = members.find(({ isFailing }) => isFailing);
+  const unready = members.filter(({ isReady }) => !isReady).map(({ name }) => name);
+  const count = members.filter((each) => each.version === version).length;
+  if (failing !== undefined)
+    return ['MemberFailing', `${failing.name} does not start with version ${failing.version}: see its pod`];
+  if (members.length !== size)
+    return ['Scaling', `${members.length} members are there, and ${size} are wanted`];
+  if (
+    !members.every(({ name }) => cluster.status?.members?.includes(name)) ||
+    rosterOf(cluster).length !== size
+  )
+    return ['Scaling', 'members are coming and leaving'];
+  if (count < size) return ['Upgrading', `${count} of ${size} members have version ${version}`];
+  return unready.length > 0 ? ['MembersNotReady', `not ready: ${unready.join(', ')}`] : null;
+}
+
+function ofData(seen: Observed): Finding | null {
+  const { source, restoreTrouble } = seen.cluster.status ?? {};
+  if (restoreTrouble !== undefined)
+    return [
+      'RestoreFailed',
+      `${source}: ${restoreTrouble}; delete this database, and make it from another backup`,
+    ];
+  if (!isUnrestored(seen.cluster))
+    return areKeysSettled(seen) ? null : ['ChangingSecret', 'not all members have the latest keys'];
+  if (seen.source?.status?.phase !== 'Complete')
+    return ['WaitingForBackup', `there is no complete backup ${source}`];
+  return ['Restoring', `the backup ${source} is being restored`];
+}
+
+/** All is well, and not as it is wanted. */
+function ofWish({ cluster }: Observed): Finding | null {
+  const { version, restoreFrom } = cluster.spec!;
+  const kept = `all members have ${versionFor(cluster)}`;
+  if (isRolledBack(cluster))
+    return ['RolledBack', `version ${version} does not start, so ${kept}: change spec.version`];
+  if (isDowngrade(cluster))
+    return ['DowngradeRefused', `version ${version} cannot read the data, so ${kept}: change spec.version`];
+  if (restoreFrom === undefined || restoreFrom === cluster.status?.source) return null;
+  return [
+    'RestoreRefused',
+    'spec.restoreFrom counts only when a database is made: make a new one from the backup',
+  ];
+}
+
+function asWanted({ cluster }: Observed): Finding {
+  const { size, version } = cluster.spec!;
+  const advice =
+    size % 2 === 0 ? `; ${size - 1} would survive as many failures, as a majority is needed` : '';
+  return ['AsWanted', `${size} of ${size} members have version ${version}${advice}`];
 }

@@ -1,17 +1,17 @@
 /** What a client asks before anything else: which kinds there are, and where. */
-import { RESOURCES, type Resource } from './resources.ts';
+import type { Resource } from '../api/resources.ts';
 
 const VERBS = ['create', 'delete', 'get', 'list', 'patch', 'update', 'watch'] as const;
 
 /** The answer for such a path; undefined: it is none. */
-export function discovered(path: string): object | undefined {
+export function discovered(path: string, all: readonly Resource[]): object | undefined {
   if (path === '/version')
     return { major: '1', minor: '29', gitVersion: 'v1.29.0+faultline', platform: 'faultline' };
   if (path === '/api') return { kind: 'APIVersions', versions: ['v1'], serverAddressByClientCIDRs: [] };
-  if (path === '/apis') return { kind: 'APIGroupList', apiVersion: 'v1', groups: groups() };
+  if (path === '/apis') return { kind: 'APIGroupList', apiVersion: 'v1', groups: groups(all) };
   if (path === '/openapi/v3') return { paths: {} };
   const groupVersion = path.replace(/^\/apis?\//, '');
-  const resources = RESOURCES.filter((each) => each.groupVersion === groupVersion);
+  const resources = all.filter((each) => each.groupVersion === groupVersion);
   if (resources.length === 0) return undefined;
   return {
     kind: 'APIResourceList',
@@ -21,8 +21,8 @@ export function discovered(path: string): object | undefined {
   };
 }
 
-function groups(): object[] {
-  const versions = new Set(RESOURCES.map(({ groupVersion }) => groupVersion));
+function groups(all: readonly Resource[]): object[] {
+  const versions = new Set(all.map(({ groupVersion }) => groupVersion));
   return [...versions]
     .filter((groupVersion) => groupVersion.includes('/'))
     .map((groupVersion) => {
@@ -32,13 +32,13 @@ function groups(): object[] {
     });
 }
 
-function whole({ plural, kind, shortNames }: Resource): object {
+function whole({ plural, kind, shortNames, isNamespaced: namespaced }: Resource): object {
   const singularName = kind.toLowerCase();
-  return { name: plural, singularName, namespaced: true, kind, verbs: VERBS, shortNames };
+  return { name: plural, singularName, namespaced, kind, verbs: VERBS, shortNames };
 }
 
-function partOf({ plural, kind }: Resource, part: string): object {
-  const common = { name: `${plural}/${part}`, singularName: '', namespaced: true };
+function partOf({ plural, kind, isNamespaced: namespaced }: Resource, part: string): object {
+  const common = { name: `${plural}/${part}`, singularName: '', namespaced };
   if (part === 'scale')
     return {
       ...common,

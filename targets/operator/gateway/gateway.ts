@@ -15,12 +15,14 @@ import { ApiClient } from '../api/client.ts';
 import type { ApiMessage } from '../api/messages.ts';
 import type { KubeObject, NewObject, Ref } from '../api/objects.ts';
 import { type Answer, type Change, parsedObject, refusal } from '../api/requests.ts';
+import { BUILT_IN, type Resource, resourceOf } from '../api/resources.ts';
+import { KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { discovered, emptySchemas } from './discovery.ts';
 import { merged, operated } from './patches.ts';
 import { type Route, routeOf } from './routes.ts';
 import { scaleOf, withScale } from './scale.ts';
-import { selectorOf } from './selectors.ts';
+import { fieldOf, selectorOf } from './selectors.ts';
 import { codeOf, statusOf } from './statuses.ts';
 import { tableOf } from './tables.ts';
 import { Watching } from './watching.ts';
@@ -55,8 +57,19 @@ export class KubeGateway implements Gateway<Message> {
   }
 
   onRequest(request: HttpRequest, response: HttpResponse): void {
-    const known = discovered(request.path);
-    const route = known === undefined ? routeOf(request.path) : undefined;
+    if (!request.path.startsWith('/apis') || routeOf(request.path, BUILT_IN) !== undefined)
+      this.#route(request, response, BUILT_IN);
+    else
+      this.#api.ask({ kind: 'list', kinds: [KIND.definition] }, (answer) => {
+        if (answer.kind === 'objects')
+          this.#route(request, response, [...BUILT_IN, ...answer.objects.map(resourceOf)]);
+        else if (answer.kind === 'refusal') send(response, codeOf(answer), statusOf(answer));
+      });
+  }
+
+  #route(request: HttpRequest, response: HttpResponse, resources: readonly Resource[]): void {
+    const known = discovered(request.path, resources);
+    const route = routeOf(request.path, resources);
     if (known !== undefined) send(response, 200, known);
     else if (request.path === '/openapi/v2') {
       response.begin(200, SCHEMA_TYPE);
@@ -75,10 +88,14 @@ export class KubeGateway implements Gateway<Message> {
         send(
           response,
           status,
-          this.#shown(request, route, part === 'scale' ? scaleOf(answer.object) : answer.object),
+          this.#shown(
+            request,
+            route,
+            part === 'scale' ? scaleOf(answer.object, resource.scale!) : answer.object,
+          ),
         );
     };
-    const ref = { kind: resource.kind, namespace: namespace || 'default', name };
+    const ref = { kind: resource.kind, namespace: resource.isNamespaced ? namespace || 'default' : '', name };
     const asked: Asked = { request, route, ref, response, respond };
     try {
       this.#serveAsked(asked);
@@ -89,17 +106,20 @@ export class KubeGateway implements Gateway<Message> {
 
   #serveAsked(asked: Asked): void {
     const { request, route, ref, respond } = asked;
+    if (request.query.dryRun !== undefined)
+      throw new Error('this server makes no dry runs: use --dry-run=client');
     switch (request.method) {
       case 'GET':
         if (request.query.watch !== undefined || route.name === '') this.#list(asked);
         else this.#api.ask({ kind: 'get', ref }, respond);
         return;
       case 'POST':
-        if (route.part === 'eviction') this.#change({ kind: 'evict', ref, uid: '' }, asked, 201);
+        if (route.part === 'eviction') this.#evict(asked);
         else this.#change({ kind: 'create', object: objectOf(request.body, ref) }, asked, 201);
         return;
       case 'PUT':
-        if (route.part === 'scale') this.#alter(asked, (old) => withScale(old, JSON.parse(request.body)));
+        if (route.part === 'scale')
+          this.#alter(asked, (old) => withScale(old, JSON.parse(request.body), route.resource.scale!));
         else this.#replace(objectOf(request.body, ref), asked);
         return;
       case 'PATCH':
@@ -130,7 +150,14 @@ export class KubeGateway implements Gateway<Message> {
     const kinds = [route.resource.kind];
     if (request.query.watch === 'true' || request.query.watch === '1') {
       const show = (object: KubeObject) => this.#shown(request, route, object);
-      new Watching({ api: this.#api, env: this.#env, kinds, isWanted, show, response }).start(request.query);
+      new Watching({
+        api: this.#api,
+        env: this.#env,
+        resource: route.resource,
+        isWanted,
+        show,
+        response,
+      }).start(request.query);
       return;
     }
     this.#api.ask({ kind: 'list', kinds }, (answer) => {
@@ -157,16 +184,17 @@ export class KubeGateway implements Gateway<Message> {
     const { request, route, ref } = asked;
     const type = request.headers['content-type'] ?? '';
     const patch: unknown = JSON.parse(request.body);
-    const isApply = type.startsWith('application/apply-patch');
+    const object = type.startsWith('application/apply-patch') ? objectOf(request.body, ref) : undefined;
     this.#alter(
       asked,
       (old) => {
         if (type.startsWith('application/json-patch')) return operated(old, patch as []);
-        return route.part === 'scale' ? withScale(old, merged(scaleOf(old), patch)) : merged(old, patch);
+        const paths = route.resource.scale!;
+        return route.part === 'scale'
+          ? withScale(old, merged(scaleOf(old, paths), patch), paths)
+          : merged(old, patch);
       },
-      isApply
-        ? () => this.#change({ kind: 'create', object: objectOf(request.body, ref) }, asked, 201)
-        : undefined,
+      object && (() => this.#change({ kind: 'create', object }, asked, 201)),
     );
   }
 
@@ -197,12 +225,21 @@ export class KubeGateway implements Gateway<Message> {
     });
   }
 
+  #evict(asked: Asked): void {
+    const uid = String(fieldOf(JSON.parse(asked.request.body), 'deleteOptions.preconditions.uid') ?? '');
+    this.#change({ kind: 'evict', ref: asked.ref, uid }, asked, 201);
+  }
+
   #delete(asked: Asked): void {
     const { request, ref } = asked;
     const options = (request.body === '' ? {} : JSON.parse(request.body)) as {
       readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
       readonly gracePeriodSeconds?: number;
+      readonly propagationPolicy?: string;
+      readonly dryRun?: unknown;
     };
+    if (options.dryRun !== undefined || options.propagationPolicy === 'Orphan')
+      throw new Error('this server makes no dry runs, and leaves no orphans: nothing was deleted');
     const { uid = '', resourceVersion = '' } = options.preconditions ?? {};
     const now = options.gracePeriodSeconds === 0;
     this.#change({ kind: 'delete', ref, uid, resourceVersion, now }, asked);

@@ -1,12 +1,7 @@
 /**
  * Changes of an object as a client sends them: a merge patch (RFC 7386), or a list of operations (RFC 6902).
  */
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+import { isFields } from '../api/objects.ts';
 
 /** Null takes a field away; what is left out stays. */
 export function merged(target: unknown, patch: unknown): unknown {

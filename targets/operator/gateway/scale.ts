@@ -1,17 +1,23 @@
-/** The size of a database as `kubectl scale` sees it. */
+/** The size of something as `kubectl scale` sees it. */
 import type { KubeObject } from '../api/objects.ts';
+import type { ScalePaths } from '../api/resources.ts';
+import { merged } from './patches.ts';
+import { fieldOf, stepsOf } from './selectors.ts';
 
-export function scaleOf({ metadata, spec, status }: KubeObject): KubeObject {
+export function scaleOf(object: KubeObject, paths: ScalePaths): KubeObject {
   return {
     apiVersion: 'autoscaling/v1',
     kind: 'Scale',
-    metadata,
-    spec: { replicas: spec?.size },
-    status: { replicas: status?.readyMembers ?? 0 },
+    metadata: object.metadata,
+    spec: { replicas: fieldOf(object, paths.specReplicasPath) },
+    status: { replicas: fieldOf(object, paths.statusReplicasPath) ?? 0 },
   };
 }
 
-export function withScale(object: KubeObject, scale: unknown): KubeObject {
-  const { spec } = scale as { readonly spec?: { readonly replicas?: unknown } };
-  return { ...object, spec: { ...object.spec, size: spec?.replicas } };
+export function withScale(object: KubeObject, scale: unknown, paths: ScalePaths): unknown {
+  const replicas = fieldOf(scale, 'spec.replicas') ?? 0;
+  return merged(
+    object,
+    stepsOf(paths.specReplicasPath).reduceRight<unknown>((inner, name) => ({ [name]: inner }), replicas),
+  );
 }

@@ -1,5 +1,6 @@
 /**
- * Which objects of a list somebody wants to see: `app=db,tier!=x,owner`, and `metadata.name=db` for fields.
+ * Which objects of a list somebody wants to see: `app=db,tier!=x,owner,zone in (a,b)`, and `metadata.name=db`
+ * for fields.
  */
 import type { KubeObject } from '../api/objects.ts';
 import type { Route } from './routes.ts';
@@ -18,8 +19,11 @@ export function selectorOf({ namespace, name }: Route, query: Readonly<Record<st
 type Read = (object: KubeObject, key: string) => unknown;
 
 function termsOf(text = '', read: Read): Test[] {
-  const terms = text.split(',').filter((term) => term !== '');
+  const terms = text.split(/,(?![^(]*\))/).filter((term) => term !== '');
   return terms.map((term) => {
+    const [, name, word, set] = /^\s*(\S+) +(in|notin) *\((.*)\)$/.exec(term) ?? [];
+    const choices: readonly unknown[] = set?.split(/ *, */) ?? [];
+    if (name !== undefined) return (object) => choices.includes(read(object, name)) === (word === 'in');
     const [, not, key = '', sign, value] = /^(!?)([^=!]+)(==?|!=)?(.*)$/.exec(term) ?? [];
     return (object) => {
       const found = read(object, key);
@@ -29,9 +33,14 @@ function termsOf(text = '', read: Read): Test[] {
   });
 }
 
-/** What stands there, as in `status.phase`. */
-export function fieldOf(object: KubeObject, path: string): unknown {
-  return path.split('.').reduce<unknown>((value, name) => {
+/** Of a path such as `status.phase` or `.spec.containers[0].image`. */
+export function stepsOf(path: string): string[] {
+  return path.split(/[.[\]]/).filter((step) => step !== '');
+}
+
+/** What stands there. */
+export function fieldOf(object: unknown, path: string): unknown {
+  return stepsOf(path).reduce<unknown>((value, name) => {
     return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
   }, object);
 }

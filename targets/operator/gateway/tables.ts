@@ -1,6 +1,6 @@
 /** Lists as `kubectl get` prints them: the server says which columns there are. */
 import type { KubeObject } from '../api/objects.ts';
-import type { Resource } from './resources.ts';
+import type { Resource } from '../api/resources.ts';
 import { fieldOf } from './selectors.ts';
 
 const S_PER = { d: 86_400, h: 3600, m: 60, s: 1 } as const;
@@ -19,7 +19,7 @@ export function tableOf(resource: Resource, objects: readonly KubeObject[], nowM
     rows: objects.map((object) => ({
       cells: [
         object.metadata.name,
-        ...resource.columns.map(({ path }) => cellOf(object, path)),
+        ...resource.columns.map(({ jsonPath }) => cellOf(object, jsonPath)),
         age(object, nowMs),
       ],
       object: { kind: 'PartialObjectMetadata', apiVersion: 'meta.k8s.io/v1', metadata: object.metadata },

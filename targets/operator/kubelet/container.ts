@@ -1,82 +1,80 @@
-/** A member of a database as it runs in its pod: the program of the target `raft`, on the pod's volume. */
-import { type Env, type NodeId, scopedEnv, type Timer } from '../../../src/index.ts';
-import { type RaftMessage, StoreServer } from '../../raft/index.ts';
-import type { PodSpec, PodStatus } from '../databases.ts';
-import { type EndableEnv, endableEnv } from './endable-env.ts';
+/** What runs in a pod: a member on its volume, which starts after a while, is probed, and may crash. */
+import { type Env, scopedEnv } from '../../../src/index.ts';
+import { type EndableEnv, endableEnv } from '../endable-env.ts';
+import type { Keys } from '../keys.ts';
+import { MemberProgram } from '../member-program.ts';
+import { type Member, type PodStatus, reportCondition } from '../members.ts';
+import type { Message } from '../messages.ts';
 
-/** Who leads has so long to give the office to another member. */
-const GRACE_MS = 500;
-const STEP_MS = 20;
+/** The program in the image of such a version dies before its first probe, every time. */
+const BROKEN = /-broken$/;
+const NOT_READY = { type: 'Ready', status: 'False' } as const;
 
 export interface ContainerOptions {
-  readonly spec: PodSpec;
+  readonly member: Member;
   /** Files of the volume begin with it. */
   readonly volume: string;
-  /** So long it takes until the program runs: its image has to be there. */
-  readonly startMs: number;
+  readonly keys: Keys;
 }
 
 export class Container {
   readonly volume: string;
-  readonly #spec: PodSpec;
-  readonly #endable: EndableEnv<RaftMessage>;
-  #server: StoreServer | null = null;
-  #ending: Timer | null = null;
+  /** What its secret says now. */
+  keys: Keys;
+  program: MemberProgram | null = null;
+  isEnding = false;
+  readonly #env: Env<Message>;
+  readonly #member: Member;
+  #life: EndableEnv<Message> | null = null;
+  #isFailing = false;
 
-  constructor(env: Env<RaftMessage>, { spec, volume, startMs }: ContainerOptions) {
+  constructor(env: Env<Message>, { member, volume, keys }: ContainerOptions) {
     this.volume = volume;
-    this.#spec = spec;
-    this.#endable = endableEnv(scopedEnv(env, { files: volume, wrap: (message: RaftMessage) => message }));
-    this.#endable.env.after(startMs, () => {
-      this.#server = new StoreServer(this.#endable.env, { founders: spec.founders });
-      this.#server.onStart();
+    this.keys = keys;
+    this.#member = member;
+    this.#env = scopedEnv(env, { files: volume, wrap: (message: Message) => message });
+  }
+
+  /** Kills what runs, and starts the program after this time. */
+  restart(afterMs: number): void {
+    this.kill();
+    this.#life = endableEnv(this.#env);
+    const { env } = this.#life;
+    const { name, founders, version } = this.#member;
+    env.after(afterMs, () => {
+      this.#isFailing = BROKEN.test(version);
+      if (!this.#isFailing) this.program = new MemberProgram(env, { name, founders, keys: () => this.keys });
     });
   }
 
-  get isRunning(): boolean {
-    return this.#server !== null;
-  }
-
-  onMessage(from: NodeId, message: RaftMessage): void {
-    this.#server?.onMessage(from, message);
-  }
-
-  endTurn(): void {
-    this.#server?.onTurnEnd();
-  }
-
-  /** As a probe finds it. It is ready when it has a vote, and knows who leads. */
+  /** As a probe finds it. */
   status(): PodStatus {
-    if (this.#server === null) return { phase: 'Pending', ready: false };
-    const { leader, members, term } = this.#server.status();
-    const voters = String(members).split(' ');
-    const ready = leader !== null && voters.includes(this.#spec.member) && this.#ending === null;
-    const role = this.#server.role();
-    // Only who leads speaks for the database; the others would report each term of an election.
-    return role === 'leader'
-      ? { phase: 'Running', ready, role, term: Number(term), voters }
-      : { phase: 'Running', ready, role: 'follower' };
+    if (this.#isFailing) {
+      const state = { waiting: { reason: 'CrashLoopBackOff' } };
+      return { phase: 'Running', conditions: [NOT_READY], containerStatuses: [{ state }] };
+    }
+    if (this.program === null) return { phase: 'Pending', conditions: [NOT_READY] };
+    const status = this.program.isReady ? 'True' : 'False';
+    return {
+      phase: 'Running',
+      conditions: [{ type: 'Ready', status }, reportCondition(this.program.report())],
+    };
   }
 
-  /** Lets the program end in order: a leader has another one take over first. */
+  /** Lets the program end in order. */
   end(done: () => void): void {
-    if (this.#ending !== null) return;
-    const { env } = this.#endable;
-    const untilMs = env.monotonic() + GRACE_MS;
-    const look = () => {
-      const group = this.#server?.group;
-      const isWanted = group?.isLeader === true && env.monotonic() < untilMs;
-      if (isWanted && (group.isHandingOver || group.handOver())) this.#ending = env.after(STEP_MS, look);
-      else {
-        this.kill();
-        done();
-      }
+    if (this.isEnding) return;
+    this.isEnding = true;
+    const finish = () => {
+      this.kill();
+      done();
     };
-    this.#ending = env.after(0, look);
+    if (this.program === null) finish();
+    else this.program.resign(finish);
   }
 
   kill(): void {
-    this.#endable.end();
-    this.#server = null;
+    this.#life?.end();
+    this.program = null;
   }
 }

@@ -3,97 +3,94 @@
  * from the objects as they are, and not from what has changed: so it may miss anything, and die at any
  * moment.
  */
-import type { Env, NodeId } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
-import type { ApiClient } from '../api/client.ts';
+import type { Env } from '../../../src/index.ts';
 import type { Informer } from '../api/informer.ts';
-import { isGoing, refOf, revisionOf } from '../api/objects.ts';
-import { type Claim, databaseOf, KIND, type Pod, type PodStatus } from '../databases.ts';
-import type { Message } from '../messages.ts';
-import { podEnv } from '../pod-network.ts';
-import { refusalFor } from './absent.ts';
+import { isGoing, isSame, refOf } from '../api/objects.ts';
+import { type Api, type Change, isRefused } from '../api/requests.ts';
+import { KIND } from '../databases.ts';
+import type { Failpoints } from '../failpoints/failpoints.ts';
+import { keysIn, secretName } from '../keys.ts';
+import { claimName, databaseOfMember, leaderOf, memberOf, type Pod, type PodStatus } from '../members.ts';
+import type { Message, PodMessage } from '../messages.ts';
+import { turnAway } from '../pod-network.ts';
 import { Container } from './container.ts';
 import { Volumes, volumeOf } from './volumes.ts';
 
+/**
+ * Under the failpoint `pods`: how much later a slow one starts and hears, and at how many probes one flaps.
+ */
+const SLOW_START_MS = 3000;
+const SLOW_MESSAGE_MS = 40;
+const FLAP_RATIO = 0.05;
+
 /** A pod that runs here. */
 interface Running {
-  readonly uid: string;
-  readonly member: string;
+  pod: Pod;
   readonly container: Container;
   /** A report is under way. */
   isReporting: boolean;
-  /** The copy of the objects has the last report from this revision on. */
-  reportedAt: number;
 }
 
 export interface KubeletOptions {
   readonly env: Env<Message>;
-  readonly api: ApiClient;
+  readonly api: Api;
+  /** Of pods, claims and secrets. */
   readonly informer: Informer;
+  readonly failpoints: Failpoints;
   readonly podStartMs: number;
 }
 
 export class Kubelet {
-  readonly #env: Env<Message>;
-  readonly #api: ApiClient;
-  readonly #informer: Informer;
-  readonly #podStartMs: number;
+  readonly #options: KubeletOptions;
   readonly #volumes: Volumes;
-  /** By uid of the pod. */
+  /** By database: a node is one place of each. */
   readonly #running = new Map<string, Running>();
   /** Pods whose end the API server is being told of. */
   readonly #leaving = new Set<string>();
 
-  constructor({ env, api, informer, podStartMs }: KubeletOptions) {
-    this.#env = env;
-    this.#api = api;
-    this.#informer = informer;
-    this.#podStartMs = podStartMs;
-    this.#volumes = new Volumes(env.disk);
+  constructor(options: KubeletOptions) {
+    this.#options = options;
+    this.#volumes = new Volumes(options.env.disk);
   }
 
   // ---- what there is to do ----------------------------------------------------------------------
 
-  /** Looks at everything; to be called when something has changed, and now and then. */
+  /** Looks at everything; to be called when something has changed. */
   sync(): void {
-    if (!this.#informer.isSynced) return;
-    const pods = this.#informer.list<Pod>(KIND.pod).filter(({ spec }) => spec!.nodeName === this.#env.id);
-    const uids = new Set(pods.map(({ metadata }) => metadata.uid));
-    for (const [uid, { container }] of this.#running) {
-      if (uids.has(uid)) continue;
+    const { informer, env } = this.#options;
+    if (!informer.isSynced) return;
+    for (const [database, { pod, container }] of this.#running) {
+      if (informer.get(KIND.pod, pod.metadata.name)?.metadata.uid === pod.metadata.uid) continue;
       container.kill();
-      this.#running.delete(uid);
+      this.#running.delete(database);
     }
-    for (const pod of pods) {
-      if (isGoing(pod)) this.#end(pod);
-      else if (this.#running.has(pod.metadata.uid)) this.#report(pod);
-      else this.#start(pod);
-    }
-    this.#clearVolumes();
+    for (const pod of informer.list<Pod>(KIND.pod)) if (pod.spec?.nodeName === env.id) this.#care(pod);
+    const claims = informer.list(KIND.claim).map(({ metadata }) => volumeOf(metadata.uid));
+    this.#volumes.keep([...claims, ...[...this.#running.values()].map(({ container }) => container.volume)]);
   }
 
-  #start(pod: Pod): void {
-    const { spec, metadata } = pod;
-    const claim = this.#informer.get({ ...refOf(pod), kind: KIND.claim, name: spec!.claim });
-    const isTaken = [...this.#running.values()].some(({ member }) => member === spec!.member);
-    if (claim === undefined || isTaken) return;
-    const { member, database } = spec!;
-    const volume = volumeOf(claim.metadata.uid);
-    const env = podEnv(this.#env, { id: member, database });
-    const container = new Container(env, { spec: spec!, volume, startMs: this.#podStartMs });
-    const { uid } = metadata;
-    this.#running.set(uid, { uid, member, container, isReporting: false, reportedAt: 0 });
-    this.#report(pod);
+  #care(pod: Pod): void {
+    const { informer, env } = this.#options;
+    const member = memberOf(pod);
+    const database = databaseOfMember(member.name);
+    const running = this.#running.get(database);
+    const claim = informer.get(KIND.claim, claimName(member.name));
+    const keys = keysIn(informer.get(KIND.secret, secretName(database)));
+    if (running?.pod.metadata.uid === pod.metadata.uid) {
+      running.pod = pod;
+      running.container.keys = keys ?? running.container.keys;
+      if (isGoing(pod)) running.container.end(() => this.#tellEnd(pod));
+    } else if (isGoing(pod)) this.#tellEnd(pod);
+    else if (running === undefined && claim !== undefined && keys !== undefined) {
+      const container = new Container(env, { member, keys, volume: volumeOf(claim.metadata.uid) });
+      this.#running.set(database, { pod, container, isReporting: false });
+      this.#restart(container);
+    }
   }
 
-  #end(pod: Pod): void {
-    const running = this.#running.get(pod.metadata.uid);
-    if (running === undefined) this.#tellEnd(pod);
-    else
-      running.container.end(() => {
-        this.#running.delete(running.uid);
-        this.#tellEnd(pod);
-      });
+  #restart(container: Container): void {
+    const { env, failpoints, podStartMs } = this.#options;
+    container.restart(podStartMs + (failpoints.strikes('pods', 'slow') ? env.random.int(SLOW_START_MS) : 0));
   }
 
   /** Nothing of the pod runs any more, so it may go. */
@@ -101,50 +98,52 @@ export class Kubelet {
     const { uid } = pod.metadata;
     if (this.#leaving.has(uid)) return;
     this.#leaving.add(uid);
-    this.#api.change({ kind: 'delete', ref: refOf(pod), uid, resourceVersion: '', now: true }, () =>
-      this.#leaving.delete(uid),
+    this.#options.api.change(
+      { kind: 'delete', ref: refOf(pod), uid, resourceVersion: '', now: true },
+      (answer) => {
+        this.#leaving.delete(uid);
+        if (isRefused(answer, 'Lost', 'ServiceUnavailable')) this.#tellEnd(pod);
+      },
     );
   }
 
-  #report(pod: Pod): void {
-    const running = this.#running.get(pod.metadata.uid)!;
-    const status = running.container.status();
-    const isKnown = this.#informer.revision >= running.reportedAt;
-    if (running.isReporting || !isKnown || isSameStatus(status, pod.status)) return;
-    running.isReporting = true;
-    const { uid, name, namespace } = pod.metadata;
-    const object = { ...pod, metadata: { name, namespace, uid }, spec: {}, status: { ...status } };
-    this.#api.change({ kind: 'replace', object, part: 'status' }, (answer) => {
-      running.isReporting = false;
-      if (answer.kind === 'object') running.reportedAt = revisionOf(answer.object);
-    });
-  }
-
-  #clearVolumes(): void {
-    const claims = this.#informer.list<Claim>(KIND.claim).map(({ metadata }) => volumeOf(metadata.uid));
-    const used = [...this.#running.values()].map(({ container }) => container.volume);
-    this.#volumes.keep([...claims, ...used]);
+  /** Asks each container how it is; to be called all the time. */
+  probe(): void {
+    const { api, informer, failpoints } = this.#options;
+    for (const running of this.#running.values()) {
+      const { pod, container } = running;
+      if (container.isEnding) continue;
+      if (failpoints.strikes('pods', 'flapping', FLAP_RATIO)) this.#restart(container);
+      const status = container.status();
+      if (running.isReporting || isSame(status, pod.status)) continue;
+      running.isReporting = true;
+      api.change(statusChange(pod, status), (answer) => {
+        running.isReporting = false;
+        if (answer.kind === 'object') informer.take({ type: 'MODIFIED', object: answer.object });
+      });
+    }
   }
 
   // ---- the network of pods ----------------------------------------------------------------------
 
-  /** Something for a member that should run here. */
-  onMessage(from: NodeId, to: string, message: RaftMessage): void {
-    const running = [...this.#running.values()].find(({ member }) => member === to);
-    if (running?.container.isRunning) running.container.onMessage(from, message);
-    else if (message.kind === 'request')
-      podEnv(this.#env, { id: to, database: '' }).send(from, refusalFor(message, this.#leaderBeside(to)));
+  /** Something for a member whose place is here. */
+  onMessage(message: PodMessage): void {
+    const { env, failpoints } = this.#options;
+    if (failpoints.strikes('pods', 'slow')) env.after(SLOW_MESSAGE_MS, () => this.#deliver(message));
+    else this.#deliver(message);
   }
 
-  /** Who leads the member's database, as far as is known here. */
-  #leaderBeside(member: string): string {
-    const database = databaseOf(member);
-    const pods = this.#informer.list<Pod>(KIND.pod).filter(({ spec }) => spec!.database === database);
-    return pods.find(({ status }) => status?.role === 'leader')?.spec?.member ?? '';
+  #deliver(sent: PodMessage): void {
+    const { env, informer } = this.#options;
+    const database = databaseOfMember(sent.to);
+    const program = this.#running.get(database)?.container.program;
+    if (program) program.onMessage(sent);
+    else if (sent.message.kind === 'request')
+      turnAway(env, sent, leaderOf(informer.list<Pod>(KIND.pod, database).map(memberOf))?.name ?? '');
   }
 
   endTurn(): void {
-    for (const { container } of this.#running.values()) container.endTurn();
+    for (const { container } of this.#running.values()) container.program?.endTurn();
   }
 
   status(): Readonly<Record<string, number>> {
@@ -152,7 +151,14 @@ export class Kubelet {
   }
 }
 
-function isSameStatus(a: PodStatus, b: PodStatus = {}): boolean {
-  const isSame = (name: keyof PodStatus) => String(a[name]) === String(b[name]);
-  return (['phase', 'ready', 'role', 'term', 'voters'] as const).every(isSame);
+/** Says how a pod is, whatever else has changed of it. */
+export function statusChange(
+  { apiVersion, kind, metadata: { name, namespace, uid } }: Pod,
+  status: PodStatus,
+): Change {
+  return {
+    kind: 'replace',
+    part: 'status',
+    object: { apiVersion, kind, metadata: { name, namespace, uid }, status },
+  };
 }

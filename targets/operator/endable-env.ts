@@ -1,17 +1,21 @@
-/** The world of a container, which ends while the node goes on: nothing that it waited for comes then. */
-import type { Disk, Env } from '../../../src/index.ts';
+/**
+ * The world of a container or an errand, which ends while the node goes on: nothing that it waited for comes
+ * then.
+ */
+import type { Disk, Env } from '../../src/index.ts';
 
 export interface EndableEnv<M> {
   readonly env: Env<M>;
   end(): void;
 }
 
-export function endableEnv<M>(outer: Env<M>): EndableEnv<M> {
+/** It also ends when `mayGoOn` says no. */
+export function endableEnv<M>(outer: Env<M>, mayGoOn = (): boolean => true): EndableEnv<M> {
   let isOver = false;
   const live =
     <A extends unknown[]>(done: (...args: A) => void) =>
     (...args: A) => {
-      if (!isOver) done(...args);
+      if (!isOver && mayGoOn()) done(...args);
     };
   return {
     env: {

@@ -1,0 +1,114 @@
+/**
+ * Migrations of a schema, as the application sees them: not at all. Its rows are counters (`increment`), and
+ * whichever version a reader has (`scan`), it finds every row whole, with a count between the increments that
+ * had succeeded when it began and those that were tried when it ended. A migration that ran twice, or wrote
+ * over an increment, shows in the counts.
+ */
+import type { Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import { observationOf } from './rollout/index.ts';
+import { clientFs } from './shared/client-ops.ts';
+import { Findings, malformed, unknownResult } from './shared/findings.ts';
+import { onlyOptions } from './shared/options.ts';
+import { counted } from './shared/wording.ts';
+
+const NAME = 'migration';
+
+export function migration(): Checker {
+  return { name: NAME, check };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'readers of old and new versions of a schema find every row whole, and converted once',
+  anomalies: {
+    'half-migrated': 'A reader found a row without the column of its version.',
+    'wrong-count': 'A row has another count than its increments allow.',
+    'version-gone': 'A migration was said to be complete, and later on an older version was served.',
+  },
+  create(options) {
+    onlyOptions(NAME, options, []);
+    return migration();
+  },
+  suggest: (history) => (clientFs(history).has('migrate') ? {} : undefined),
+};
+export default plugin;
+
+interface Scan {
+  readonly version: number;
+  readonly rows: readonly (readonly [id: unknown, count: number | null])[];
+}
+
+/** What is certain at some moment: increments by row, and the last migration that is said to be complete. */
+interface Certain {
+  readonly counts: Map<unknown, number>;
+  version: number;
+}
+
+function isScan(value: unknown): value is Scan {
+  const { version, rows } = (value ?? {}) as Partial<Scan>;
+  return typeof version === 'number' && Array.isArray(rows) && rows.every(Array.isArray);
+}
+
+function count(counts: Map<unknown, number>, id: unknown): void {
+  counts.set(id, (counts.get(id) ?? 0) + 1);
+}
+
+function check(history: History): CheckResult {
+  const findings = new Findings();
+  const certain: Certain = { counts: new Map(), version: 0 };
+  const tried = new Map<unknown, number>();
+  const open = new Map<number, Certain>();
+  const versions = new Set<number>();
+  let scans = 0;
+  for (const { index: at, type, f, value } of history) {
+    if (!history.isClient(at)) continue;
+    if (type === 'invoke' && f === 'increment' && history.outcomeOf(at) !== 'fail') count(tried, value);
+    if (type === 'invoke' && f === 'scan' && history.outcomeOf(at) === 'ok')
+      open.set(at, { ...certain, counts: new Map(certain.counts) });
+    if (type !== 'ok') continue;
+    const index = history.pairOf(at);
+    if (f === 'increment') count(certain.counts, history.valueAt(index));
+    if (f === 'observe') certain.version = Math.max(certain.version, ...completeIn(value));
+    if (f !== 'scan') continue;
+    if (!isScan(value)) return unknownResult(NAME, malformed({ index, f }, 'gave no {version, rows}'));
+    for (const [anomaly, what] of wrongsOf(value, open.get(index)!, tried))
+      findings.add(anomaly, () => ({
+        message: `operation ${index}, a reader of version ${value.version}, ${what}`,
+        ops: [index],
+      }));
+    open.delete(index);
+    versions.add(value.version);
+    scans++;
+  }
+  const stats = { scans, versions: versions.size };
+  const judged = `${counted(scans, 'scan')} of ${counted(versions.size, 'version')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  if (![...versions].some((version) => version > 0))
+    return unknownResult(NAME, 'nobody has read a table that was migrated');
+  return { checker: NAME, valid: true, summary: `${judged}: all rows are whole`, anomalies: [], stats };
+}
+
+function completeIn(observation: unknown): number[] {
+  return (observationOf(observation)?.migrations ?? []).flatMap(([version, isComplete]) =>
+    isComplete ? [version] : [],
+  );
+}
+
+function* wrongsOf(
+  scan: Scan,
+  before: Certain,
+  tried: ReadonlyMap<unknown, number>,
+): Iterable<[string, string]> {
+  if (scan.version < before.version)
+    yield ['version-gone', `was served after the migration to ${before.version} was complete`];
+  const rows = new Map([...[...before.counts.keys()].map((id) => [id, 0] as const), ...scan.rows]);
+  for (const [id, found] of rows) {
+    const [least, most] = [before.counts.get(id) ?? 0, tried.get(id) ?? 0];
+    if (found === null) yield ['half-migrated', `found row ${id} without its column`];
+    else if (!Number.isInteger(found) || found < least || found > most)
+      yield [
+        'wrong-count',
+        `found ${found} in row ${id}, after ${counted(least, 'increment')} had succeeded and ${most} were tried`,
+      ];
+  }
+}

@@ -1,0 +1,25 @@
+/** The finalizer waits for something that waits for it. */
+import type { Bug } from '../../../src/index.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
+import type { Message } from '../messages.ts';
+import { OperatorNode } from '../node.ts';
+
+class Thorough extends Planner {
+  protected override end(seen: Observed): Found {
+    return seen.members.length === 0 && seen.claims.length > 0 ? null : super.end(seen);
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'finalizer-stays',
+  summary:
+    'A database that is deleted waits for its volumes, which go only after it, and so it stays for ever.',
+  incident:
+    'db-operator, https://github.com/db-operator/db-operator/issues/352: the finalizer is never removed, and the database stays terminating (2026).',
+  caughtBy: 'rollout',
+  seeds: 100,
+  program: (env) => new OperatorNode(env, { planner: new Thorough() }),
+};
+
+export default bug;

@@ -1,0 +1,35 @@
+/** Whether a migration is done is read from its status, which is written afterwards. */
+import type { Bug } from '../../../src/index.ts';
+import { Jobs } from '../controller/jobs.ts';
+import type { Migration } from '../databases.ts';
+import type { Message } from '../messages.ts';
+import { OperatorNode } from '../node.ts';
+import { Migrator, type Standing } from '../schema/migrator.ts';
+
+class Forgetful extends Migrator {
+  protected override goOn(standing: Standing, applied: unknown): ReturnType<Migrator['goOn']> {
+    return standing.schema.change === undefined ? this.expand(standing) : super.goOn(standing, applied);
+  }
+}
+
+class ByStatus extends Jobs {
+  protected override migratorOf(migration: Migration): Migrator {
+    return migration.status?.phase === 'Complete'
+      ? super.migratorOf(migration)
+      : new Forgetful(migration.spec!);
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'migrated-twice',
+  summary:
+    'A migration whose end was not noted begins again, on rows that have lost the column that it reads.',
+  incident:
+    'goodboy, https://github.com/akhayam99/goodboy/issues/923: a migration that is run again after a crash destroys the rows that it had moved (2026).',
+  caughtBy: 'migration',
+  seeds: 100,
+  soak: { workload: 'migration', nemesis: 'api,kill' },
+  program: (env) => new OperatorNode(env, { jobs: (options) => new ByStatus(options) }),
+};
+
+export default bug;

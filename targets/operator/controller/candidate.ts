@@ -1,0 +1,89 @@
+/**
+ * The whole program of an operator, wherever it runs: it waits for the lease, and begins afresh with each
+ * term.
+ */
+import { scopedEnv } from '../../../src/index.ts';
+import { Informer } from '../api/informer.ts';
+import { endableEnv } from '../endable-env.ts';
+import type { PodMessage } from '../messages.ts';
+import { Elector, type ElectorOptions } from './elector.ts';
+import { Jobs } from './jobs.ts';
+import { Operator, type OperatorOptions } from './operator.ts';
+import { Planner } from './planner.ts';
+
+/** So often the lease is looked at within its duration. */
+const BEATS = 12;
+
+/** What an operator is made of; deliberate bugs put something else in its place. */
+export interface Parts extends Pick<OperatorOptions, 'planner' | 'informer' | 'jobs'> {
+  elector(options: ElectorOptions): Elector;
+  operator(options: OperatorOptions): Operator;
+}
+
+export const PARTS: Parts = {
+  planner: new Planner(),
+  elector: (options) => new Elector(options),
+  informer: (options) => new Informer(options),
+  jobs: (options) => new Jobs(options),
+  operator: (options) => new Operator(options),
+};
+
+export type CandidateOptions = Omit<OperatorOptions, keyof Parts | 'fence' | 'isLeading'> &
+  Pick<ElectorOptions, 'id' | 'leaseMs'>;
+
+export class Candidate {
+  readonly #options: CandidateOptions;
+  readonly #parts: Parts;
+  readonly #elector: Elector;
+  #operator: Operator | null = null;
+
+  constructor(options: CandidateOptions, parts: Parts = PARTS) {
+    this.#options = options;
+    this.#parts = parts;
+    this.#elector = parts.elector({ ...options, onElected: () => this.#begin() });
+  }
+
+  get isLeading(): boolean {
+    return this.#elector.isLeading;
+  }
+
+  start(): void {
+    this.#elector.start();
+    this.#beat();
+  }
+
+  readonly #beat = (): void => {
+    this.#options.env.after(this.#options.leaseMs / BEATS, this.#beat);
+    this.#elector.beat();
+    if (!this.isLeading) this.#end();
+  };
+
+  #begin(): void {
+    this.#end();
+    const isLeading = (): boolean => this.#operator === operator && this.isLeading;
+    const { env } = endableEnv(
+      scopedEnv(this.#options.env, { files: '', wrap: (none: never) => none }),
+      isLeading,
+    );
+    const operator = this.#parts.operator({
+      ...this.#options,
+      ...this.#parts,
+      env,
+      isLeading,
+      fence: this.#elector.fence,
+    });
+    this.#operator = operator;
+    env.log({ name: 'operator-leads' });
+    operator.start();
+  }
+
+  #end(): void {
+    this.#operator?.stop();
+    this.#operator = null;
+  }
+
+  /** A reply of a database. */
+  onMessage(sent: PodMessage): void {
+    this.#operator?.admin.onMessage(sent);
+  }
+}

@@ -1,0 +1,106 @@
+/** What an operator has a database do. Each ends with the step that writes down how it went, or with none. */
+import type { Settings } from '../../../src/index.ts';
+import raft, { BackupOpener, storeClient } from '../../raft/index.ts';
+import type {
+  Backup,
+  ClusterStatus,
+  DatabaseCluster,
+  Migration,
+  MigrationProgress,
+  Stored,
+} from '../databases.ts';
+import { Migrator } from '../schema/migrator.ts';
+import type { Vault } from '../vault/vault.ts';
+import { type Admin, type Errand, errandOf } from './admin.ts';
+import { copying, read, restoring, verifier } from './backups.ts';
+import { progressNote } from './migrations.ts';
+import { type Found, type Job, type News, noted, type Observed } from './steps.ts';
+
+export type Ended = (note: Found) => void;
+
+export interface JobsOptions {
+  readonly admin: Admin;
+  readonly vault: Vault;
+  readonly settings: Settings;
+  /** The same database as it is by now. */
+  latest(cluster: DatabaseCluster): DatabaseCluster;
+}
+
+export class Jobs {
+  readonly #options: JobsOptions;
+
+  constructor(options: JobsOptions) {
+    this.#options = options;
+  }
+
+  begin(job: Job, seen: Observed, done: Ended): void {
+    if (job.kind === 'back-up') this.backUp(job.object, seen, done);
+    else if (job.kind === 'restore') this.#restore(seen, done);
+    else this.#migrate(job.object, seen, done);
+  }
+
+  protected run<T>(seen: Observed, errand: Errand<T>, done: (outcome?: T) => void): void {
+    this.#options.admin.run(seen, errand, done);
+  }
+
+  changeVote(
+    seen: Observed,
+    { f, member }: { f: 'join' | 'leave'; member: string },
+    done: (isDone: boolean) => void,
+  ): void {
+    this.run(seen, errandOf(raft.membership!, { f, value: member }), (outcome) =>
+      done(outcome !== undefined),
+    );
+  }
+
+  protected backUp(backup: Backup, seen: Observed, done: Ended): void {
+    const { vault } = this.#options;
+    const fail = (why: string) =>
+      done(noted(backup, { phase: 'Waiting', message: `${why}; it is tried again` }));
+    this.run(seen, copying(backup, vault), (stored = 'the database does not answer') => {
+      if (typeof stored === 'string') fail(stored);
+      else
+        read({ ...stored, vault }, verifier(), ({ whole, damage = 'it cannot be read again' }) => {
+          const news = { reason: 'BackedUp', message: `${backup.metadata.name} has ${stored.bytes} bytes` };
+          if (whole)
+            done(noted(backup, { ...stored, phase: 'Complete', message: 'written and verified' }, news));
+          else fail(damage);
+        });
+    });
+  }
+
+  /** All of it is read before the database is touched. */
+  #restore(seen: Observed, done: Ended): void {
+    const { vault, settings, latest } = this.#options;
+    const { metadata, status } = seen.source!;
+    const note = (change: ClusterStatus, news: News) => done(noted(latest(seen.cluster), change, news));
+    read({ ...(status as Stored), vault }, new BackupOpener(settings), ({ whole, damage }) => {
+      if (damage !== undefined)
+        note(
+          { restoreTrouble: damage },
+          { reason: 'RestoreFailed', message: `${metadata.name}: ${damage}`, isWarning: true },
+        );
+      else if (whole === undefined) done(null);
+      else
+        this.run(seen, restoring(whole), (isDone) => {
+          if (isDone)
+            note(
+              { isRestored: true },
+              { reason: 'Restored', message: `it has the data of ${metadata.name}` },
+            );
+          else done(null);
+        });
+    });
+  }
+
+  #migrate(migration: Migration, seen: Observed, done: Ended): void {
+    const client = storeClient(() => this.migratorOf(migration).advance());
+    this.run(seen, errandOf<MigrationProgress>(client, { f: 'migrate', value: null }), (progress) =>
+      done(progress === undefined ? null : progressNote(migration, seen.cluster, progress)),
+    );
+  }
+
+  protected migratorOf({ spec }: Migration): Migrator {
+    return new Migrator(spec!);
+  }
+}

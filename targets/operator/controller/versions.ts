@@ -1,0 +1,32 @@
+/** Which version the members shall have: the one that is wanted, unless that cannot be. */
+import type { DatabaseCluster } from '../databases.ts';
+import { type Found, noted, type Observed } from './steps.ts';
+
+/** What a major version has written, an earlier one cannot read. */
+export function isDowngrade({ spec, status }: DatabaseCluster): boolean {
+  return Number.parseInt(spec!.version, 10) < Number.parseInt(status?.version ?? '0', 10);
+}
+
+export function isRolledBack({ spec, status }: DatabaseCluster): boolean {
+  return spec!.version === status?.failedVersion;
+}
+
+export function versionFor(cluster: DatabaseCluster): string {
+  return isDowngrade(cluster) || isRolledBack(cluster) ? cluster.status!.version! : cluster.spec!.version;
+}
+
+/**
+ * Only a program that does not start says something about its version: one that is not ready may be cut off.
+ */
+export function rollback({ cluster, members, ailingMs }: Observed): Found {
+  const { version: wanted, rollBackAfterSeconds } = cluster.spec!;
+  const { version: proven = wanted, failedVersion = '' } = cluster.status!;
+  if (failedVersion !== '') return failedVersion === wanted ? null : noted(cluster, { failedVersion: '' });
+  const failed = members.find(
+    ({ name, version, isFailing }) =>
+      version === wanted && isFailing && (ailingMs.get(name) ?? 0) >= 1000 * rollBackAfterSeconds,
+  );
+  if (failed === undefined || proven === wanted) return null;
+  const message = `${failed.name} does not start with version ${wanted}: back to ${proven}`;
+  return noted(cluster, { failedVersion: wanted }, { reason: 'RollingBack', message, isWarning: true });
+}

@@ -1,0 +1,85 @@
+/** What an operator knows of the objects: a copy of each kind, each as far behind as it happens to be. */
+import type { Env } from '../../../src/index.ts';
+import type { Informer } from '../api/informer.ts';
+import { isOwnedBy, type KubeObject } from '../api/objects.ts';
+import { type DatabaseCluster, KIND } from '../databases.ts';
+import { type Member, memberOf, type Pod } from '../members.ts';
+import { isMajorityReady } from './roster.ts';
+import type { Observed } from './steps.ts';
+
+const KINDS = [
+  KIND.cluster,
+  KIND.backup,
+  KIND.migration,
+  KIND.pod,
+  KIND.claim,
+  KIND.budget,
+  KIND.secret,
+  KIND.service,
+] as const;
+
+export class View {
+  readonly informers: ReadonlyMap<string, Informer>;
+  readonly #env: Pick<Env<never>, 'now' | 'monotonic'>;
+  /**
+   * By database and uid of the pod. By this operator's steady clock: times in objects are those of others.
+   */
+  readonly #ailingSinceMs = new Map<string, ReadonlyMap<string, number>>();
+
+  constructor(env: Pick<Env<never>, 'now' | 'monotonic'>, informerOf: (kind: string) => Informer) {
+    this.#env = env;
+    this.informers = new Map(KINDS.map((kind) => [kind, informerOf(kind)]));
+  }
+
+  get isSynced(): boolean {
+    return [...this.informers.values()].every(({ isSynced }) => isSynced);
+  }
+
+  get<T extends KubeObject>(kind: string, name: string): T | undefined {
+    return this.informers.get(kind)!.get<T>(kind, name);
+  }
+
+  list<T extends KubeObject>(kind: string, database?: string): T[] {
+    return this.informers.get(kind)!.list<T>(kind, database);
+  }
+
+  /** Undefined: there is no such database. */
+  observe(name: string): Omit<Observed, 'busy' | 'places' | 'image' | 'newKey'> | undefined {
+    const cluster = this.get<DatabaseCluster>(KIND.cluster, name);
+    const parts = <T extends KubeObject>(kind: string) =>
+      this.list<T>(kind, name).filter((each) => cluster && isOwnedBy(each, cluster));
+    const members = parts<Pod>(KIND.pod).map(memberOf);
+    const ailingMs = this.#ailing(name, members);
+    return (
+      cluster && {
+        cluster,
+        members,
+        ailingMs,
+        claims: parts(KIND.claim),
+        budget: parts<NonNullable<Observed['budget']>>(KIND.budget)[0],
+        secret: parts(KIND.secret)[0],
+        service: parts(KIND.service)[0],
+        backups: this.list(KIND.backup, name),
+        source: this.get(KIND.backup, cluster.status?.source ?? ''),
+        migrations: this.list(KIND.migration, name),
+        nowMs: this.#env.now(),
+      }
+    );
+  }
+
+  /** Without a majority nobody is ready, and the last ones to come back are not dead for that. */
+  #ailing(database: string, members: readonly Member[]): ReadonlyMap<string, number> {
+    const nowMs = this.#env.monotonic();
+    const before = this.#ailingSinceMs.get(database);
+    const sinceMs = ({ pod }: Member) => before?.get(pod.metadata.uid) ?? nowMs;
+    const isServed = isMajorityReady(members);
+    const ailing = members.filter((each) => !each.isReady && (isServed || each.isFailing));
+    if (ailing.length === 0) this.#ailingSinceMs.delete(database);
+    else
+      this.#ailingSinceMs.set(
+        database,
+        new Map(ailing.map((each) => [each.pod.metadata.uid, sinceMs(each)])),
+      );
+    return new Map(ailing.map((each) => [each.name, nowMs - sinceMs(each)]));
+  }
+}

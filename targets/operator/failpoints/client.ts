@@ -1,0 +1,48 @@
+/** Sets a failpoint of one node, and asks until the node says that it has: see `Target.failpoints`. */
+import type {
+  ClientProgram,
+  Completion,
+  Env,
+  FailpointOrder,
+  Invocation,
+  NodeId,
+  Timer,
+} from '../../../src/index.ts';
+import type { Message } from '../messages.ts';
+
+const AGAIN_MS = 200;
+
+export class FailpointClient implements ClientProgram<Message> {
+  readonly #env: Env<Message>;
+  #number = 0;
+  /** By failpoint and node: the latest order, while it has no answer. */
+  readonly #pending = new Map<string, { number: number; timer: Timer; done(completion: Completion): void }>();
+
+  constructor(env: Env<Message>) {
+    this.#env = env;
+  }
+
+  invoke({ f: name, value }: Invocation, done: (completion: Completion) => void): void {
+    const { node, mode } = value as FailpointOrder;
+    const number = ++this.#number;
+    const send = () => {
+      this.#pending.get(name + node)?.timer.cancel();
+      this.#pending.set(name + node, { number, done, timer: this.#env.after(AGAIN_MS, send) });
+      this.#env.send(node, { kind: 'set-failpoint', number, name, mode });
+    };
+    send();
+  }
+
+  onMessage(from: NodeId, message: Message): void {
+    if (message.kind !== 'failpoint-set') return;
+    const pending = this.#pending.get(message.name + from);
+    if (pending?.number !== message.number) return;
+    this.#pending.delete(message.name + from);
+    pending.timer.cancel();
+    pending.done({ type: 'ok', value: message.hits });
+  }
+
+  close(): void {
+    for (const { timer } of this.#pending.values()) timer.cancel();
+  }
+}

@@ -1,0 +1,229 @@
+/**
+ * The `Api` of any Kubernetes, by its official client. It knows no fences: an operator that was held up
+ * between looking at its lease and sending a change is stopped only by the uid or the resource version that
+ * it names.
+ */
+import {
+  ApiException,
+  CoreV1Api,
+  CustomObjectsApi,
+  KubeConfig,
+  KubernetesObjectApi,
+  PatchStrategy,
+  setHeaderOptions,
+  V1MicroTime,
+  Watch,
+} from '@kubernetes/client-node';
+import { BadInputError, messageOf } from '../../../src/index.ts';
+import { type KubeObject, type NewObject, type Ref, revisionOf } from '../api/objects.ts';
+import {
+  type Answer,
+  type Answered,
+  type Api,
+  type Change,
+  type Question,
+  type Reason,
+  refusal,
+  type WatchEvent,
+} from '../api/requests.ts';
+import { BUILT_IN, type Resource, resourceOf } from '../api/resources.ts';
+import { type Condition, DATABASE_LABEL, GROUP, KIND } from '../databases.ts';
+import { DEFINITIONS } from '../definitions.ts';
+
+const CALL_MS = 10_000;
+const WATCH_S = 8;
+const BY_CODE: Readonly<Record<number, Reason>> = {
+  404: 'NotFound',
+  409: 'Conflict',
+  410: 'Expired',
+  429: 'TooManyRequests',
+};
+
+/** Of that file; without one, as kubectl finds it, or that of the pod. Throws `BadInputError`. */
+export function kubeconfigOf(file?: string): KubeConfig {
+  const config = new KubeConfig();
+  try {
+    if (file === undefined) config.loadFromDefault();
+    else config.loadFromFile(file);
+    if (config.getCurrentCluster() === null) throw new Error('its current context names no cluster');
+    return config;
+  } catch (error) {
+    const why = messageOf(error).split('\n')[0];
+    throw new BadInputError(
+      'bad-kubeconfig',
+      `the kubeconfig ${file ?? 'of this user'} cannot be used (${why}); name another with --kubeconfig`,
+    );
+  }
+}
+
+export class KubernetesApi implements Api {
+  readonly namespace: string;
+  readonly #config: KubeConfig;
+  readonly #objects: KubernetesObjectApi;
+  readonly #enter: (fn: () => void) => void;
+
+  /** It sees the namespace of the current context. `enter`: runs the callbacks. */
+  constructor(config: KubeConfig, enter: (fn: () => void) => void) {
+    this.namespace = config.getContextObject(config.currentContext)?.namespace ?? 'default';
+    this.#config = config;
+    this.#objects = KubernetesObjectApi.makeApiClient(config);
+    this.#enter = enter;
+  }
+
+  /** Throws `BadInputError` where an operator could not work with this cluster. */
+  async check(): Promise<void> {
+    const answer = await new Promise<Answer>((resolve) =>
+      this.ask({ kind: 'list', kinds: [KIND.cluster] }, resolve),
+    );
+    if (answer.kind !== 'refusal') return;
+    const advice =
+      answer.reason === 'Lost'
+        ? 'see that the kubeconfig names one that runs'
+        : 'apply the manifests in docker/kubernetes/operator first';
+    const { server } = this.#config.getCurrentCluster()!;
+    throw new BadInputError(
+      'no-kubernetes',
+      `the API server at ${server} lists no databases (${answer.message}); ${advice}`,
+    );
+  }
+
+  ask(question: Question, done: Answered): void {
+    this.#answer(this.#asked(question), done);
+  }
+
+  change(change: Change, done: Answered): void {
+    this.#answer(this.#changed(change).then(objectAnswer), done);
+  }
+
+  /** Sets one condition of a pod, and leaves those of the kubelet. */
+  report(name: string, condition: Condition, done: Answered): void {
+    const patch = { name, namespace: this.namespace, body: { status: { conditions: [condition] } } };
+    const type = setHeaderOptions('Content-Type', PatchStrategy.StrategicMergePatch);
+    this.#answer(
+      this.#config.makeApiClient(CoreV1Api).patchNamespacedPodStatus(patch, type).then(objectAnswer),
+      done,
+    );
+  }
+
+  #answer(call: Promise<Answer>, done: Answered): void {
+    let timer: NodeJS.Timeout;
+    const late = new Promise<Answer>((resolve) => {
+      timer = setTimeout(resolve, CALL_MS, refusal('Lost', `no answer within ${CALL_MS / 1000} s`));
+    });
+    void Promise.race([call.catch(refusalOf), late]).then((answer) => {
+      clearTimeout(timer);
+      this.#enter(() => done(answer));
+    });
+  }
+
+  async #asked(question: Question): Promise<Answer> {
+    if (question.kind === 'get') return objectAnswer(await this.#objects.read(headOf(question.ref)));
+    if (question.kind === 'trail' || question.kinds.length !== 1)
+      return refusal('Invalid', 'only the bundled API server can answer that');
+    const resource = resourceFor(question.kinds[0]!);
+    if (question.kind === 'watch') return this.#watched(resource, question.from);
+    const { groupVersion: apiVersion, kind } = resource;
+    const [_, labels] = [undefined, labelsFor(resource)];
+    const { items, metadata } = await this.#objects.list(
+      apiVersion,
+      kind,
+      this.namespace,
+      _,
+      _,
+      _,
+      _,
+      labels,
+    );
+    const objects = items.map((item) => ({ ...plain(item), apiVersion, kind }));
+    return { kind: 'objects', objects, revision: Number(metadata?.resourceVersion) };
+  }
+
+  /** Until the first events have come. */
+  #watched(resource: Resource, from: number): Promise<Answer> {
+    const { groupVersion, plural } = resource;
+    const path = `/${groupVersion === 'v1' ? 'api' : 'apis'}/${groupVersion}/namespaces/${this.namespace}/${plural}`;
+    const query = {
+      resourceVersion: from,
+      timeoutSeconds: WATCH_S,
+      allowWatchBookmarks: true,
+      labelSelector: labelsFor(resource),
+    };
+    return new Promise((resolve, reject) => {
+      const events: WatchEvent[] = [];
+      let next = from;
+      const end = (error?: unknown) => {
+        if (error) reject(error);
+        else resolve({ kind: 'events', events: [...events], next });
+        void watching.then((watch) => watch.abort());
+      };
+      const take = (type: string, object: KubeObject & { code: number }) => {
+        if (type === 'ERROR') return end(new ApiException(object.code, '', JSON.stringify(object), {}));
+        next = revisionOf(object);
+        if (type !== 'BOOKMARK' && events.push({ type, object } as WatchEvent) === 1) setImmediate(end);
+      };
+      const watching = new Watch(this.#config).watch(path, query, take, end);
+      watching.catch(reject);
+    });
+  }
+
+  async #changed(change: Change): Promise<object> {
+    if (change.kind === 'create') return this.#objects.create(typed(change.object));
+    if (change.kind === 'replace')
+      return change.part === 'spec'
+        ? this.#objects.replace(typed(change.object))
+        : this.#replaceStatus(change.object);
+    const head = headOf(change.ref);
+    const [_, deleteOptions] = [undefined, { preconditions: { uid: change.uid } }];
+    const body = { ...head, apiVersion: 'policy/v1', kind: 'Eviction', deleteOptions };
+    if (change.kind === 'delete') await this.#objects.delete(head, _, _, _, _, _, deleteOptions);
+    else await this.#config.makeApiClient(CoreV1Api).createNamespacedPodEviction({ ...head.metadata, body });
+    return head;
+  }
+
+  #replaceStatus(body: NewObject): Promise<object> {
+    const { groupVersion, plural } = resourceFor(body.kind);
+    const [group = '', version = ''] = groupVersion.split('/');
+    const request = { group, version, plural, namespace: this.namespace, name: body.metadata.name, body };
+    return this.#config.makeApiClient(CustomObjectsApi).replaceNamespacedCustomObjectStatus(request);
+  }
+}
+
+function resourceFor(kind: string): Resource {
+  return [...BUILT_IN, ...DEFINITIONS.map(resourceOf)].find((each) => each.kind === kind)!;
+}
+
+/** The pods and secrets of others are none of our business. */
+function labelsFor({ groupVersion, kind }: Resource): string | undefined {
+  return groupVersion === GROUP || kind === KIND.lease ? undefined : DATABASE_LABEL;
+}
+
+function headOf({ kind, name, namespace }: Ref) {
+  return { apiVersion: resourceFor(kind).groupVersion, kind, metadata: { name, namespace } };
+}
+
+/** The client makes classes and dates of what it gets, and wants dates back. */
+function plain(object: object): KubeObject {
+  return JSON.parse(JSON.stringify(object));
+}
+
+function typed(object: NewObject): object {
+  return JSON.parse(JSON.stringify(object), (name, value) => {
+    if (typeof value !== 'string' || !/^(time|\w+Time|\w+Timestamp)$/.test(name)) return value;
+    return name === 'renewTime' ? new V1MicroTime(value) : new Date(value);
+  });
+}
+
+function objectAnswer(object: object): Answer {
+  return { kind: 'object', object: plain(object) };
+}
+
+/** Only a status below 500 says that nothing was done. */
+function refusalOf(error: unknown): Answer {
+  if (!(error instanceof ApiException) || error.code >= 500)
+    return refusal('Lost', messageOf(error).split('\n')[0]!);
+  const quoted = /"message":("(?:[^"\\]|\\.)*")/.exec(String(error.body))?.[1];
+  return refusal(
+    BY_CODE[error.code] ?? 'Invalid',
+    quoted === undefined ? `status ${error.code}` : JSON.parse(quoted),
+  );
+}

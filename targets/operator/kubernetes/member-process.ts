@@ -1,0 +1,47 @@
+/**
+ * Entry point of a member in a real Kubernetes: `member-process.js NAME FOUNDER …`. Its pod is in `podFor`.
+ */
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { POD } from '../controller/parts.ts';
+import { parsedKeys } from '../keys.ts';
+import { MemberProgram } from '../member-program.ts';
+import { databaseOfMember, memberName, placeOf, reportCondition } from '../members.ts';
+import { KubernetesApi, kubeconfigOf } from './api.ts';
+import { envFor, PLACES } from './pod-env.ts';
+import { onCrash, onLog } from './pod-process.ts';
+
+const BEAT_MS = 250;
+
+async function main([name = '', ...founders]: readonly string[]): Promise<void> {
+  const database = databaseOfMember(name);
+  const env = envFor(database, {
+    id: memberName(database, placeOf(name, PLACES)),
+    dataFolder: POD.data,
+    onLog,
+    onCrash,
+  });
+  const api = new KubernetesApi(kubeconfigOf(), (fn) => env.enter(fn));
+  const readKeys = () => parsedKeys(readFileSync(`${POD.keys}/keys`, 'utf8'));
+  let keys = readKeys();
+  await env.listen({ host: '0.0.0.0', port: POD.port });
+  const member = new MemberProgram(env, { name, founders, keys: () => keys });
+  env.attach({
+    onMessage: (_, message) => message.kind === 'pod' && member.onMessage(message),
+    onTurnEnd: () => member.endTurn(),
+  });
+  const beat = (told: string | undefined) => {
+    keys = readKeys();
+    const condition = reportCondition(member.report());
+    const next = (isTold: boolean) => env.after(BEAT_MS, () => beat(isTold ? condition.message : undefined));
+    if (condition.message === told) next(true);
+    else api.report(name, condition, ({ kind }) => next(kind === 'object'));
+  };
+  beat(undefined);
+  createServer(({ url }, response) =>
+    response.writeHead(url === '/alive' || member.isReady ? 200 : 503).end(),
+  ).listen(POD.probePort);
+  process.on('SIGTERM', () => member.resign(() => process.exit(0)));
+}
+
+main(process.argv.slice(2)).catch(onCrash);

@@ -1,0 +1,73 @@
+/** A member as it runs in its pod, on any Kubernetes: a node of the target `raft` behind a door with keys. */
+import type { Env } from '../../src/index.ts';
+import { StoreServer } from '../raft/index.ts';
+import type { Keys } from './keys.ts';
+import { isMemberName, type Report } from './members.ts';
+import type { Message, PodMessage } from './messages.ts';
+import { podEnv, turnAway } from './pod-network.ts';
+
+/** Who leads has so long to give the office to another member. */
+const GRACE_MS = 500;
+const STEP_MS = 20;
+
+export interface MemberOptions {
+  readonly name: string;
+  readonly founders: readonly string[];
+  /** As they are now. */
+  keys(): Keys;
+}
+
+export class MemberProgram {
+  readonly #env: Env<Message>;
+  readonly #options: MemberOptions;
+  readonly #server: StoreServer;
+
+  /** The nodes of `env` are the places of members, its disk is the volume. */
+  constructor(env: Env<Message>, options: MemberOptions) {
+    const { name, founders, keys } = options;
+    this.#env = env;
+    this.#options = options;
+    const keyFor = (to: string) => (isMemberName(to) ? keys().shown : '');
+    this.#server = new StoreServer(podEnv(env, { id: name, keyFor }), { founders, mayBelong: isMemberName });
+    this.#server.onStart();
+  }
+
+  /** Clients ask whoever has a place; members mean just the one that they name. */
+  onMessage(sent: PodMessage): void {
+    const { from, to, key, message } = sent;
+    const { accepted, isOpen } = this.#options.keys();
+    const isKnown = accepted.includes(key);
+    const isLetIn = message.kind === 'request' ? isKnown || isOpen : isKnown && to === this.#options.name;
+    if (isLetIn) this.#server.onMessage(from, message);
+    else turnAway(this.#env, sent, '');
+  }
+
+  endTurn(): void {
+    this.#server.onTurnEnd();
+  }
+
+  /** It has a vote, and hears a leader. */
+  get isReady(): boolean {
+    const { leaderId, membership } = this.#server.group;
+    return leaderId !== '' && membership.voters.includes(this.#options.name);
+  }
+
+  report(): Report {
+    const { group } = this.#server;
+    const { stage } = this.#options.keys();
+    if (!group.isLeader) return { stage, term: 0, voters: [] };
+    return { stage, term: Number(group.status().term), voters: group.membership.voters };
+  }
+
+  /** Calls back when it may be ended: a leader has another one take over first. */
+  resign(done: () => void): void {
+    const untilMs = this.#env.monotonic() + GRACE_MS;
+    const { group } = this.#server;
+    const look = () => {
+      const isWanted = group.isLeader && this.#env.monotonic() < untilMs;
+      if (isWanted && (group.isHandingOver || group.handOver())) this.#env.after(STEP_MS, look);
+      else done();
+    };
+    this.#env.after(0, look);
+  }
+}

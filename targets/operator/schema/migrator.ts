@@ -1,0 +1,167 @@
+/**
+ * Brings a migration to its next phase. How far it has come stands in the database, and changes in the same
+ * transactions as the rows: so it may be interrupted anywhere, or done by two at once, and happens once.
+ */
+import type { Completion } from '../../../src/index.ts';
+import {
+  type Comparison,
+  change,
+  type Item,
+  look,
+  type StoreOperation,
+  type StoreStep,
+} from '../../raft/index.ts';
+import { isFields, isSame } from '../api/objects.ts';
+import type { ColumnChange, MigrationProgress } from '../databases.ts';
+import { completed, keysOfTable, schemaIn, type TableKeys, type TableSchema, unchanged } from './tables.ts';
+
+const BATCH_ROWS = 100;
+
+type Next = Completion | StoreStep;
+
+/** What was read, and what holds for as long as that is true. */
+export interface Standing {
+  readonly schema: TableSchema;
+  readonly cursor: string;
+  readonly guards: readonly Comparison[];
+}
+
+export class Migrator {
+  protected readonly wanted: ColumnChange;
+  readonly #keys: TableKeys;
+  /** Halves when writers are faster, so that some batch gets through. */
+  #batchRows = BATCH_ROWS;
+
+  constructor({ table, version, from, to, multiplyBy }: ColumnChange) {
+    this.wanted = { table, version, from, multiplyBy, ...(to !== undefined && { to }) };
+    this.#keys = keysOfTable(table);
+  }
+
+  /** Completes with a `MigrationProgress`. */
+  advance(): StoreStep {
+    const keys = this.#keys;
+    const gets = [keys.schema, keys.cursor, keys.applied(this.wanted.version)].map(
+      (key) => ({ f: 'get', key }) as const,
+    );
+    return look(gets, ({ results }) => {
+      const [schema, cursor, applied] = results.map(({ items }) => items[0]);
+      const guards = [unchanged(keys.schema, schema), unchanged(keys.cursor, cursor)];
+      return this.goOn(
+        { schema: schemaIn(schema), cursor: String(cursor?.value ?? keys.rows), guards },
+        applied?.value,
+      );
+    });
+  }
+
+  /** `applied`: what was begun under this version's number. */
+  protected goOn(standing: Standing, applied: unknown): Next {
+    const { table, version } = this.wanted;
+    const { version: readable, change: running } = standing.schema;
+    if (applied === undefined) {
+      if (readable === version - 1 && running === undefined) return this.expand(standing);
+      return told('Waiting', `${table} has to come to version ${version - 1} first`);
+    }
+    if (!isSame(applied, this.wanted))
+      return told(
+        'Refused',
+        `version ${version} is ${JSON.stringify(applied)}: say that, or take the next number`,
+      );
+    if (running?.version !== version) return this.#complete();
+    return running.phase === 'both' ? this.#awaitReaders(standing) : this.#sweep(standing);
+  }
+
+  protected expand({ guards }: Standing): Next {
+    const { wanted } = this;
+    const begun: StoreOperation = { f: 'put', key: this.#keys.applied(wanted.version), value: wanted };
+    const schema: TableSchema = { version: wanted.version - 1, change: { ...wanted, phase: 'filling' } };
+    return this.#commit(
+      guards,
+      [begun, ...this.#enter(schema)],
+      told('Backfilling', 'writers fill both columns'),
+    );
+  }
+
+  /** One batch of rows gets the new column, or loses the old one. */
+  #sweep({ schema, cursor, guards }: Standing): Next {
+    const { wanted } = this;
+    return look(
+      [{ f: 'range', from: cursor, to: this.#keys.rowsEnd, limit: this.#batchRows }],
+      ({ results }) => {
+        const { items, more } = results[0]!;
+        const rewritten = ({ value }: Item) =>
+          isFields(value) ? completed(value, wanted.from, schema) : value;
+        const old = items.filter((item) => !isSame(rewritten(item), item.value));
+        const all = [...guards, ...old.map((item) => unchanged(item.key, item))];
+        const puts = old.map((item): StoreOperation => ({ f: 'put', key: item.key, value: rewritten(item) }));
+        if (more)
+          return this.#commit(all, [
+            ...puts,
+            { f: 'put', key: this.#keys.cursor, value: `${items.at(-1)!.key}\0` },
+          ]);
+        const { version } = wanted;
+        if (schema.change!.phase === 'clearing')
+          return this.#commit(all, [...puts, ...this.#enter({ version })], this.#complete());
+        return this.#commit(all, [
+          ...puts,
+          ...this.#enter({ version, change: { ...wanted, phase: 'both' } }),
+        ]);
+      },
+    );
+  }
+
+  /**
+   * The old column stays while anybody reads it; who comes between the count and the change prevents that.
+   */
+  #awaitReaders({ guards }: Standing): Next {
+    const old = this.wanted.version - 1;
+    const key = this.#keys.arrivals(old);
+    return look(
+      [
+        { f: 'count', prefix: this.#keys.readers(old) },
+        { f: 'get', key },
+      ],
+      ({ results: [readers, arrivals] }) => {
+        if (readers!.count === 0) return this.#contract([...guards, unchanged(key, arrivals!.items[0])]);
+        return told(
+          'WaitingForReaders',
+          `both versions can be read, and some still read ${old}: upgrade them`,
+        );
+      },
+    );
+  }
+
+  #contract(guards: readonly Comparison[]): Next {
+    const { wanted } = this;
+    const schema: TableSchema = { version: wanted.version, change: { ...wanted, phase: 'clearing' } };
+    return this.#commit(
+      guards,
+      this.#enter(schema),
+      told('Contracting', `the column ${wanted.from} is being removed`),
+    );
+  }
+
+  #complete(): Completion {
+    return told('Complete', `${this.wanted.table} has come to version ${this.wanted.version}`);
+  }
+
+  #enter(value: TableSchema): StoreOperation[] {
+    return [
+      { f: 'put', key: this.#keys.schema, value },
+      { f: 'delete', key: this.#keys.cursor },
+    ];
+  }
+
+  /** Without an end, and where something has come between, it goes on by looking. */
+  #commit(guards: readonly Comparison[], operations: readonly StoreOperation[], end?: Completion): Next {
+    return change({ if: guards, do: operations }, ({ succeeded }) => {
+      this.#batchRows = succeeded
+        ? Math.min(BATCH_ROWS, 2 * this.#batchRows)
+        : Math.ceil(this.#batchRows / 2);
+      return succeeded && end !== undefined ? end : this.advance();
+    });
+  }
+}
+
+function told(phase: MigrationProgress['phase'], message: string): Completion {
+  return { type: 'ok', value: { phase, message } };
+}

@@ -1,0 +1,154 @@
+/** The bundled Kubernetes in the simulator, with somebody at its terminal; the database is called `db`. */
+import { TrailJudge } from '../../../checkers/rollout/trail.ts';
+import { type Invocation, scopedEnv, type Target } from '../../../src/index.ts';
+import { change, type StoreOperation, type StoreStep, storeClient } from '../../raft/index.ts';
+import { Stage } from '../../shared/testing/stage.ts';
+import { ApiClient } from '../api/client.ts';
+import type { ApiMessage } from '../api/messages.ts';
+import { type Fields, type KubeObject, refOf } from '../api/objects.ts';
+import { type Answer, type Change, isRefused, type Question, type TrailStep } from '../api/requests.ts';
+import { RolloutClient } from '../clients/rollout.ts';
+import type { Parts } from '../controller/candidate.ts';
+import { type DatabaseCluster, GROUP, KIND } from '../databases.ts';
+import operator from '../index.ts';
+import { type Member, memberOf, type Pod } from '../members.ts';
+import type { Message } from '../messages.ts';
+import { OperatorNode } from '../node.ts';
+
+const FAST = { leaseMs: 900, podStartMs: 10, nodeGraceMs: 500 } as const;
+const LOOK_MS = 200;
+const LOOKS_MAX = 200;
+
+/** Passes on what it is given: to the API, or as a request to the database. */
+const terminal: Target<Message>['clients'][string] = (env, node) => {
+  const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
+  const api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
+  const database = new RolloutClient(
+    env,
+    node,
+    storeClient(({ value }: Invocation) => value as StoreStep),
+  );
+  return {
+    invoke(op, done) {
+      const answered = (value: Answer) => done({ type: 'ok', value });
+      if (op.f === 'ask') api.ask(op.value as Question, answered);
+      else if (op.f === 'change') api.change(op.value as Change, answered);
+      else database.invoke(op, done);
+    },
+    onMessage(from, sent) {
+      if (sent.kind !== 'api') database.onMessage(from, sent);
+      else if (sent.message.kind === 'answer') api.onAnswer(sent.message.id, sent.message.answer);
+    },
+    close() {},
+  };
+};
+
+export class Site extends Stage {
+  readonly #terminal = this.client('n1');
+
+  constructor(partsOf: (node: string) => Partial<Parts> = () => ({})) {
+    const target: Target<Message> = {
+      ...operator,
+      clients: { terminal },
+      program: (env) => new OperatorNode(env, partsOf(env.id)),
+    };
+    super(target, { nodes: 5, workload: 'terminal', settings: FAST });
+  }
+
+  async #called(f: 'ask' | 'change', value: Question | Change): Promise<Answer> {
+    const answer = (await this.#terminal(f, '', value)).value as Answer;
+    return isRefused(answer, 'Lost', 'ServiceUnavailable') ? this.#called(f, value) : answer;
+  }
+
+  async list<T extends KubeObject>(kind: string): Promise<readonly T[]> {
+    return ((await this.#called('ask', { kind: 'list', kinds: [kind] })) as unknown as { objects: T[] })
+      .objects;
+  }
+
+  async get<T extends KubeObject>(kind: string, name: string): Promise<T | undefined> {
+    return (await this.list<T>(kind)).find(({ metadata }) => metadata.name === name);
+  }
+
+  /** Makes it, or changes these fields of its spec. */
+  async apply(kind: string, name: string, spec: Fields): Promise<void> {
+    const old = await this.get(kind, name);
+    const object = { apiVersion: GROUP, kind, metadata: { name }, ...old, spec: { ...old?.spec, ...spec } };
+    const answer = await this.#called(
+      'change',
+      old ? { kind: 'replace', part: 'spec', object } : { kind: 'create', object },
+    );
+    if (isRefused(answer, 'Conflict', 'AlreadyExists')) await this.apply(kind, name, spec);
+    else if (answer.kind === 'refusal') throw new Error(answer.message);
+  }
+
+  async delete(kind: string, name: string): Promise<void> {
+    const ref = refOf({ apiVersion: '', kind, metadata: { name } });
+    await this.#called('change', { kind: 'delete', ref, uid: '', resourceVersion: '', now: false });
+  }
+
+  /** Waits until the object is so, and throws with its status where it never is. */
+  async until<T extends KubeObject>(kind: string, name: string, isSo: (object?: T) => unknown): Promise<T> {
+    for (let looks = 0; ; looks++) {
+      const object = await this.get<T>(kind, name);
+      if (isSo(object)) return object!;
+      if (looks === LOOKS_MAX) throw new Error(`${kind} ${name} stays ${JSON.stringify(object?.status)}`);
+      await this.pass(LOOK_MS);
+    }
+  }
+
+  /** Changes the database, waits until its condition has this reason, and gives the message. */
+  async declare(spec: Fields, reason = 'AsWanted'): Promise<string> {
+    await this.apply(KIND.cluster, 'db', spec);
+    const { status } = await this.until<DatabaseCluster>(
+      KIND.cluster,
+      'db',
+      (db) =>
+        db!.status?.observedGeneration === db!.metadata.generation &&
+        db!.status.conditions![0]!.reason === reason,
+    );
+    return status!.conditions![0]!.message!;
+  }
+
+  /** The same for a backup or a migration of the database, and its phase. */
+  async request(
+    kind: string,
+    { name, ...spec }: Fields & { name: string },
+    phase = 'Complete',
+  ): Promise<unknown> {
+    await this.apply(kind, name, { database: 'db', ...spec });
+    return (await this.until(kind, name, (object) => object!.status?.phase === phase)).status!.message;
+  }
+
+  async destroy(): Promise<void> {
+    await this.delete(KIND.cluster, 'db');
+    await this.until(KIND.cluster, 'db', (db) => db === undefined);
+  }
+
+  async members(): Promise<readonly Member[]> {
+    return (await this.list<Pod>(KIND.pod)).map(memberOf).sort((a, b) => a.name.localeCompare(b.name));
+  }
+
+  async events(): Promise<readonly string[]> {
+    return (await this.list<KubeObject & { message: string }>(KIND.event)).map(({ message }) => message);
+  }
+
+  /** A transaction of the database; gives the values that its last operation has read. */
+  async transact(operations: readonly StoreOperation[]): Promise<unknown> {
+    const step = change({ do: operations }, ({ results }) => ({
+      type: 'ok',
+      value: results.at(-1)!.items.map(({ value }) => value),
+    }));
+    return (await this.client('n1')('store', '', step)).value;
+  }
+
+  /** What the operators should not have done. */
+  async misdeeds(): Promise<readonly string[]> {
+    const judge = new TrailJudge();
+    const { steps } = (await this.#called('ask', { kind: 'trail' })) as { steps: readonly TrailStep[] };
+    for (const step of steps) judge.take(step);
+    return [
+      ...judge.misdeeds.map(({ message }) => message),
+      ...this.cluster.exits.map(({ reason }) => reason),
+    ];
+  }
+}

@@ -1,0 +1,71 @@
+/** Where backups are kept: files with checksums, which are written once, and go when their backup does. */
+import { crc32, type Disk, Reader, Writer } from '../../../src/index.ts';
+import type { Informer } from '../api/informer.ts';
+import { type Backup, KIND } from '../databases.ts';
+
+/** `missing`: no whole copy is there. `silent`: there may be one. */
+export type Fetched = Uint8Array | 'missing' | 'silent';
+
+export interface Vault {
+  /** Calls back with null when it is durable; else with what is in the way. */
+  put(file: string, content: Uint8Array, done: (trouble: string | null) => void): void;
+  get(file: string, done: (fetched: Fetched) => void): void;
+}
+
+const FILE = /^(backup-([0-9a-f-]{36})-(\d+)-[0-9a-z]+)-\d+$/;
+const SUM_BYTES = 4;
+
+/** Each attempt has a location of its own: an operator that is late must not write into that of another. */
+export function locationFor({ metadata }: Backup, attempt: number): string {
+  return `backup-${metadata.uid}-${metadata.resourceVersion}-${attempt.toString(36)}`;
+}
+
+export function fileOf(location: string, piece: number): string {
+  return `${location}-${piece}`;
+}
+
+/** On one disk. */
+export class DiskVault implements Vault {
+  readonly #disk: Disk;
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  put(file: string, content: Uint8Array, done: (trouble: string | null) => void): void {
+    const then = (next: () => void) => (error: string | null) =>
+      error === null ? next() : done(`the disk of the backups says ${error}`);
+    const bytes = new Writer(content.length + SUM_BYTES).u32(crc32(content)).raw(content).bytesView();
+    const syncName = () => this.#disk.syncDir(then(() => done(null)));
+    if (!FILE.test(file)) done(`${file} is no name for a piece of a backup`);
+    else
+      this.#disk.write(
+        file,
+        0,
+        bytes,
+        then(() => this.#disk.sync(file, then(syncName))),
+      );
+  }
+
+  get(file: string, done: (fetched: Fetched) => void): void {
+    if (!FILE.test(file)) done('missing');
+    else
+      this.#disk.read(file, (error, bytes) => {
+        const isWhole = bytes.length > SUM_BYTES && new Reader(bytes).u32() === crc32(bytes, SUM_BYTES);
+        if (isWhole) done(bytes.subarray(SUM_BYTES));
+        else done(error === 'EIO' ? 'silent' : 'missing');
+      });
+  }
+
+  /** Removes what no backup has. The informer may not have heard of one yet, and must have missed nothing. */
+  clear(informer: Informer): void {
+    this.#disk.list((_, files) => {
+      const backups = new Map(informer.list<Backup>(KIND.backup).map((each) => [each.metadata.uid, each]));
+      for (const file of files) {
+        const [, location, uid = '', revision] = FILE.exec(file) ?? [];
+        const isKept = backups.has(uid) && (backups.get(uid)!.status?.location ?? location) === location;
+        if (!isKept && Number(revision) <= informer.revision) this.#disk.remove(file);
+      }
+    });
+  }
+}
