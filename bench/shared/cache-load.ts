@@ -47,12 +47,14 @@ export class CacheLoad {
     this.#request(F.get, key, done).varint(0);
   };
 
-  /** Waits until the cache answers, and writes every key once. */
+  /** Waits until each cache answers, and writes every key once. */
   async fill(value: Uint8Array): Promise<void> {
-    while (!this.#isReady) {
-      const status = await new Promise((done) => this.#request(F.get, 0, done).varint(0));
-      this.#isReady = status === STATUS.ok;
+    for (const cache of new Set(this.#caches)) {
+      const ask = () =>
+        new Promise((done) => this.#request(F.get, this.#caches.indexOf(cache), done).varint(0));
+      while ((await ask()) !== STATUS.ok);
     }
+    this.#isReady = true;
     for (let from = 0; from < this.#keys.length; from += BATCH) {
       const keys = Array.from({ length: Math.min(BATCH, this.#keys.length - from) }, (_, i) => from + i);
       await Promise.all(

@@ -12,16 +12,16 @@ import { Site } from './testing/site.ts';
 
 /** `FAULTLINE_SWEEP=all` takes every call. */
 const STRIDE = process.env.FAULTLINE_SWEEP === 'all' ? 1 : 29;
-const RESTART_NS = 5e8;
+const RESTART_MS = 500;
 
 /** Gives how many calls there were; the one of this number, from 1 on, is fatal. */
 async function life(fatal: number, when: 'before' | 'after'): Promise<number> {
   let calls = 0;
   const site: Site = new Site((node) => {
     const die = () => {
-      const { faults, world, time } = site.cluster;
+      const { faults } = site.cluster;
       faults.process.kill([node]);
-      world.wakeAt(time.nowNs() + RESTART_NS, () => void faults.process.start([node]));
+      site.after(RESTART_MS, () => void faults.process.start([node]));
     };
     const mortal = <T>(call: (done: (outcome: T) => void) => void, done: (outcome: T) => void) => {
       if (++calls !== fatal) call(done);

@@ -1,6 +1,6 @@
 /** The bundled Kubernetes in the simulator, with somebody at its terminal; the database is called `db`. */
 import { TrailJudge } from '../../../checkers/rollout/trail.ts';
-import { type Invocation, scopedEnv, type Target } from '../../../src/index.ts';
+import { type Invocation, type Settings, scopedEnv, type Target } from '../../../src/index.ts';
 import { change, type StoreOperation, type StoreStep, storeClient } from '../../raft/index.ts';
 import { Stage } from '../../shared/testing/stage.ts';
 import { ApiClient } from '../api/client.ts';
@@ -33,6 +33,7 @@ const terminal: Target<Message>['clients'][string] = (env, node) => {
       const answered = (value: Answer) => done({ type: 'ok', value });
       if (op.f === 'ask') api.ask(op.value as Question, answered);
       else if (op.f === 'change') api.change(op.value as Change, answered);
+      else if (op.f === 'wait') env.after(Number(op.value), () => done({ type: 'ok' }));
       else database.invoke(op, done);
     },
     onMessage(from, sent) {
@@ -45,14 +46,20 @@ const terminal: Target<Message>['clients'][string] = (env, node) => {
 
 export class Site extends Stage {
   readonly #terminal = this.client('n1');
+  readonly #alarm = this.cluster.client(1e6, 'n1');
 
-  constructor(partsOf: (node: string) => Partial<Parts> = () => ({})) {
+  constructor(partsOf: (node: string) => Partial<Parts> = () => ({}), settings: Settings = FAST) {
     const target: Target<Message> = {
       ...operator,
       clients: { terminal },
       program: (env) => new OperatorNode(env, partsOf(env.id)),
     };
-    super(target, { nodes: 5, workload: 'terminal', settings: FAST });
+    super(target, { nodes: 5, workload: 'terminal', settings });
+  }
+
+  /** Does something later, whatever is waited for meanwhile. */
+  after(ms: number, fn: () => void): void {
+    this.#alarm.invoke({ f: 'wait', value: ms }, fn);
   }
 
   async #called(f: 'ask' | 'change', value: Question | Change): Promise<Answer> {
