@@ -26,6 +26,7 @@ interface Case {
 
 const CASES: readonly Case[] = [
   { what: 'one node, page cache', nodes: 1, flush: 'background', window: 4, batch: BATCH },
+  { what: 'one node, page cache, large batches', nodes: 1, flush: 'background', window: 5, batch: 4000 },
   {
     what: 'one node, page cache, one batch at a time',
     nodes: 1,

@@ -22,6 +22,8 @@ const fields = (required: readonly string[], properties: Properties): Schema => 
 });
 
 const WORD: Schema = { pattern: '^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$' };
+const ANY: Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
+const NAMES: Schema = { type: 'array', items: { type: 'string' } };
 const DATABASE = text('The name of a DatabaseCluster.');
 
 const CHANGE: Properties = {
@@ -72,12 +74,11 @@ interface Defined {
 
 function defined({ kind, shortName, properties, columns, subresources }: Defined): Definition {
   const plural = `${kind.toLowerCase()}s`;
-  const status: Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
   const version: DefinitionVersion = {
     name: 'v1',
     served: true,
     storage: true,
-    schema: { openAPIV3Schema: fields(['spec'], { ...properties, status }) },
+    schema: { openAPIV3Schema: fields(['spec'], { status: ANY, ...properties }) },
     subresources: { status: {}, ...subresources },
     additionalPrinterColumns: Object.entries(columns).map(
       ([name, jsonPath]): Column => ({ name, type: 'string', jsonPath }),
@@ -103,6 +104,15 @@ export const DEFINITIONS: readonly Definition[] = [
     properties: {
       metadata: { type: 'object', properties: { name: { type: 'string', ...WORD } } },
       spec: CLUSTER,
+      status: {
+        ...ANY,
+        properties: {
+          founders: NAMES,
+          members: NAMES,
+          leaving: NAMES,
+          conditions: { type: 'array', items: ANY },
+        },
+      },
     },
     subresources: { scale: { specReplicasPath: '.spec.size', statusReplicasPath: '.status.readyMembers' } },
     columns: {

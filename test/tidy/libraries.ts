@@ -68,6 +68,8 @@ function isProduct(source: Source): boolean {
 function misplacedImport(source: Source, { specifier, line }: Import): Complaint[] {
   const complain = (problem: string, mend: string) => [{ file: source.path, line, problem, mend }];
   if (specifier.startsWith('node:')) {
+    // A checksum is the same on every machine.
+    if (specifier === 'node:zlib' && source.path === 'src/env/durable/crc32.ts') return [];
     if (MACHINE.test(source.path) || IN_PODS.test(source.path)) return [];
     return complain(`imports ${specifier}`, 'Only code that touches the machine may; take it through Env');
   }

@@ -2,8 +2,10 @@
  * One incarnation of a node: a process of the operating system. Its reports come on its standard output,
  * mixed with its log; its standard input is held open, because it ends with that.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { FaultlineError } from '../../core/errors.ts';
+import { HEAP_FLAGS } from '../../env/real/heap.ts';
 import {
   type HostClocks,
   type HostReport,
@@ -55,7 +57,7 @@ export class NodeProcess implements Incarnation {
 
   /** The wrapper is a program that sets something up and then becomes the node's; it may be empty. */
   static spawn(spec: HostSpec, events: IncarnationEvents, wrapper: readonly string[]): NodeProcess {
-    const [program, ...args] = [...wrapper, process.execPath, HOST_PATH, JSON.stringify(spec)];
+    const [program, ...args] = [...wrapper, process.execPath, ...HEAP_FLAGS, HOST_PATH, JSON.stringify(spec)];
     const child = spawn(program!, args, {
       cwd: spec.dataFolder,
       // A process group of its own: Ctrl-C is for the control process, which ends its nodes in order.

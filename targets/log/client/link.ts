@@ -31,6 +31,8 @@ interface Call {
   /** Passing refusals that the caller wants to hear of. */
   readonly heeds: readonly Refusal[];
   id: number;
+  /** Of attempts that were left without an answer. */
+  readonly earlier: number[];
   isCertain: boolean;
   timer: Timer;
 }
@@ -54,7 +56,7 @@ export class Link {
 
   /** Calls back once with the answer: never, if `close` comes first. */
   ask(whom: Whom, request: Request, done: Answered, heeds: readonly Refusal[] = []): void {
-    const call: Call = { request, whom, done, heeds, id: 0, isCertain: true, timer: NO_TIMER };
+    const call: Call = { request, whom, done, heeds, id: 0, earlier: [], isCertain: true, timer: NO_TIMER };
     this.#calls.add(call);
     this.#try(call);
   }
@@ -76,6 +78,7 @@ export class Link {
     const patienceMs = PATIENCE_MS + (call.request.kind === 'fetch' ? call.request.waitMs : 0);
     this.#wait(call, patienceMs, () => {
       call.isCertain = false;
+      call.earlier.push(call.id);
       this.#node = (this.#node + 1) % this.env.nodes.length;
       this.#refresh();
       this.#try(call);
@@ -90,7 +93,10 @@ export class Link {
 
   onMessage(message: Message): void {
     if (message.kind !== 'reply') return;
-    for (const call of this.#calls) if (call.id === message.id) this.#onReply(call, message.reply);
+    const { id, reply } = message;
+    // A node that is merely slow would else be sent the same batch for ever.
+    const isLate = (call: Call) => reply.kind === 'produced' && call.earlier.includes(id);
+    for (const call of this.#calls) if (call.id === id || isLate(call)) this.#onReply(call, reply);
   }
 
   #onReply(call: Call, reply: Reply): void {

@@ -85,7 +85,7 @@ export class Producer {
   /** At the end of the partition, after all that was sent before. */
   send(partition: number, record: LogRecord, done: Sent): void {
     const lane = this.#laneOf(partition);
-    lane.waiting.push({ ...record, done });
+    lane.waiting.push({ key: record.key, value: record.value, done });
     this.#pump(lane);
   }
 
