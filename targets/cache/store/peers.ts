@@ -94,10 +94,11 @@ export abstract class Peers {
     return this.env.monotonic() > session.untilMs ? null : session;
   }
 
-  #onRenew(cache: number, number: number, stampMs: number): void {
+  /** A session that lasts is never ended here: a cache that does not know of it yet is about to trust it. */
+  #onRenew(cache: number, stampMs: number): void {
     const nowMs = this.env.monotonic();
     const untilMs = nowMs + this.settings.leaseMs;
-    let session = this.sessionOf(cache, number);
+    let session = this.sessionOf(cache, this.presentSession(cache)?.number ?? 0);
     if (session === null) {
       const peer = this.#peers[cache]!;
       if (peer.session !== null) this.#endSession(peer.session);
@@ -118,7 +119,7 @@ export abstract class Peers {
     if (number <= peer.last) return;
     peer.last = number;
     for (const item of items) {
-      if (item.kind === 'renew') this.#onRenew(cache, session, item.stampMs);
+      if (item.kind === 'renew') this.#onRenew(cache, item.stampMs);
       else this.onItem(cache, session, item);
     }
   }
