@@ -49,11 +49,14 @@ export class Store {
     if (this.#watchers.size > 0) for (const watcher of this.#watchers) watcher.beforeChange(object);
     object.position = position;
     const before = object.get(slot) ?? EMPTY_SLOT;
-    const after = before.filter((each) => !over.some((dot) => isSameDot(dot, each)));
-    if (after.length < before.length)
-      for (const each of before) if (!after.includes(each)) this.#count(object, each, -1);
+    // An array that is pushed to has room for seventeen, and nearly every slot has one entry.
+    let after = EMPTY_SLOT;
+    for (const each of before) {
+      if (over.some((dot) => isSameDot(dot, each))) this.#count(object, each, -1);
+      else after = [...after, each];
+    }
     if (entry !== null) {
-      after.push(entry);
+      after = after.length === 0 ? [entry] : [...after, entry];
       this.#count(object, entry, 1);
     }
     object.set(slot, after);
@@ -70,6 +73,7 @@ export class Store {
 
   #noteTombstone(object: StoredObject, slot: string, entries: Slot): void {
     const isTombstone = entries.length > 0 && entries[0]!.stamp === TOMBSTONE;
+    if (!isTombstone && this.tombstones.size === 0) return;
     const slots = this.tombstones.get(object);
     if (isTombstone && slots === undefined) this.tombstones.set(object, new Set([slot]));
     else if (isTombstone) slots!.add(slot);

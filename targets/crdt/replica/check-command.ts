@@ -20,7 +20,7 @@ export function checkCommand(command: Command, object: Slots): void {
     throw new BadUpdateError(`a ${type} has no "${f}", but read, ${known.fs.join(', ')}`);
   if (path.length > PATH_LENGTH_MAX)
     throw new BadUpdateError(`${path.length} maps within each other; there can be ${PATH_LENGTH_MAX}`);
-  const length = [key, at, value, ...path].reduce((sum, text) => sum + text.length, 0);
+  const length = path.reduce((sum, text) => sum + text.length, key.length + at.length + value.length);
   if (length > UPDATE_LENGTH_MAX)
     throw new BadUpdateError(`${length} signs; an update has at most ${UPDATE_LENGTH_MAX}: divide it`);
   if (f !== 'read') known.check?.(object, command);

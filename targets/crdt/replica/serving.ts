@@ -11,7 +11,7 @@ import { covers, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import type { Command, Reply, Request } from '../requests.ts';
 import { type Author, BadUpdateError, type DataType, type Write } from '../types/data-type.ts';
 import { NO_SLOTS, PartOfSlots, type Slots } from '../types/slots.ts';
-import { locationOf, TYPES } from '../types/types.ts';
+import { type Location, locationOf, TYPES } from '../types/types.ts';
 import { Burials } from './burials.ts';
 import { checkCommand } from './check-command.ts';
 
@@ -61,34 +61,33 @@ export abstract class Serving extends Burials {
   }
 
   #serve(client: NodeId, { id, commands, session }: Request): void {
+    const locations = commands.map(locationOf);
     try {
-      for (const command of commands) checkCommand(command, this.#objectOf(command));
+      for (let i = 0; i < commands.length; i++) checkCommand(commands[i]!, this.#objectAt(locations[i]!));
     } catch (error) {
       if (!(error instanceof BadUpdateError)) throw error;
       this.#refuse(client, { id, status: 'refused', values: [error.message] });
       return;
     }
-    const values = commands.map((command) => this.#do(command));
+    const values = commands.map((command, i) => this.#do(command, locations[i]!));
     const isPlainRead = session === null && commands.every(({ f }) => f === 'read');
-    const position = isPlainRead ? this.#positionOf(commands) : this.position;
+    const position = isPlainRead ? this.#positionOf(locations) : this.position;
     const seen = session === null ? NOTHING_SEEN : this.seen.slice();
     this.replies.add(client, { id, status: 'ok', values, seen }, position);
   }
 
-  #objectOf(command: Command): Slots {
-    const { name, start } = locationOf(command);
+  #objectAt({ name, start }: Location): Slots {
     const object = this.store.get(name);
     if (object === undefined) return NO_SLOTS;
     return start === '' ? object : new PartOfSlots(object, start);
   }
 
-  #do(command: Command): unknown {
+  #do(command: Command, location: Location): unknown {
     const type = TYPES[command.type]!;
-    const object = this.#objectOf(command);
+    const object = this.#objectAt(location);
     if (command.f === 'read') return this.readOf(type, object);
-    const { name, start } = locationOf(command);
-    for (const write of this.writesOf(type, object, command))
-      this.write(name, { ...write, slot: start + write.slot });
+    for (const { slot, value, stamp } of this.writesOf(type, object, command))
+      this.write(location.name, { slot: location.start + slot, value, stamp });
     return null;
   }
 
@@ -105,8 +104,7 @@ export abstract class Serving extends Burials {
   }
 
   /** Where the journal has what is shown of these objects. */
-  #positionOf(commands: readonly Command[]): number {
-    const positions = commands.map((command) => this.store.get(locationOf(command).name)?.position ?? 0);
-    return Math.max(...positions);
+  #positionOf(locations: readonly Location[]): number {
+    return locations.reduce((last, { name }) => Math.max(last, this.store.get(name)?.position ?? 0), 0);
   }
 }

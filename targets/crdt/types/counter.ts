@@ -64,7 +64,11 @@ function* countsOf(object: Slots): Generator<readonly [name: string, count: numb
 
 function totalOf(object: Slots): number {
   let total = 0;
-  for (const [, count] of countsOf(object)) total += count;
+  for (const [name, slot] of object) {
+    // Few counters are ever cleared, and only these need a second look for each sum.
+    if (name.endsWith(CLEARED)) return [...countsOf(object)].reduce((sum, [, count]) => sum + count, 0);
+    for (const { value } of slot) total += Number(value);
+  }
   return total;
 }
 

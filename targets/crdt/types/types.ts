@@ -32,7 +32,12 @@ export interface Place {
 }
 
 /** The name of the object, and what the names of its slots begin with. */
-export function locationOf({ type, key, path }: Place): { readonly name: string; readonly start: string } {
+export interface Location {
+  readonly name: string;
+  readonly start: string;
+}
+
+export function locationOf({ type, key, path }: Place): Location {
   // Objects of different types have nothing to do with each other, whatever their keys.
   if (path.length === 0) return { name: `${type}/${key}`, start: '' };
   const typeNumber = FIELD_TYPES.findIndex(([name]) => name === type);
