@@ -2,7 +2,7 @@
  * Puts a server on a machine where it is missing, from Debian's packages. They must not start anything:
  * whatever runs, a run has started, and ends. One script does it, here and on hosts.
  */
-import { FaultlineError, messageOf } from '../../../core/errors.ts';
+import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import { installationOf } from '../../../env/server-target.ts';
 import { runCommand } from '../agent/run-command.ts';
 import type { SiteSpec } from '../site.ts';
@@ -36,6 +36,10 @@ type Wanted = Pick<SiteSpec, 'target' | 'onPhase'>;
 /** Does nothing where the target is a program of ours, or all is there. */
 export async function installOn(shell: Shell, where: string, { target, onPhase }: Wanted): Promise<void> {
   const { programs = [], packages = [] } = installationOf(target);
+  if (programs.length === 0 && packages.length > 0) {
+    const sentence = `"${target.name}" has install.packages, and nobody can tell whether ${where} has them; name install.programs too`;
+    throw new BadInputError('not-installed', sentence);
+  }
   const missing = await missingOn(shell, programs);
   if (missing === '') return;
   if (packages.length === 0)
