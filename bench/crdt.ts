@@ -16,8 +16,8 @@ import { Nodes } from './shared/nodes.ts';
 import { isRead } from './shared/put-load.ts';
 
 const REPEATS = 3;
-const SECONDS = 3;
-const WINDOWS = [1, 32, 1024];
+const SECONDS = 2;
+const WINDOWS = [1, 32, 4096];
 /** Fresh processes run code that is not compiled yet. */
 const WARM_UP = { window: 1024, seconds: 5 };
 const SEEDS = [1, 2, 3, 4, 5];

@@ -99,10 +99,10 @@ async function untilCommitted(): Promise<Row> {
   }
 }
 
-/** From the manager's decision to the commit, with the output of the keys. */
+/** From the manager's decision to the commit, with the output of the keys; most were encoded before. */
 async function checkpoints(): Promise<Row[]> {
   const took = new Map<number, number>();
-  const { nodes, put } = await countingJob(1, { checkpointMs: 8000 }, (line) => {
+  const { nodes, put } = await countingJob(1, { checkpointMs: 15_000 }, (line) => {
     const event = JSON.parse(line) as { name: string; checkpoint: number; tookMs: number };
     if (event.name === 'checkpointed') took.set(event.checkpoint, event.tookMs);
   });

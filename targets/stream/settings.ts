@@ -8,6 +8,11 @@ export const SETTINGS = {
     simulated: [20, 200, 500],
     min: 1,
   },
+  changesMax: {
+    doc: 'changed keys, or events put out, that may wait for a barrier; more are encoded ahead of it',
+    usual: 32_768,
+    simulated: [0, 32_768],
+  },
   effects: {
     doc:
       'how submissions take effect: each at once (single), together with others when a window of event time ' +
@@ -31,7 +36,9 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-export type StreamSettings = { readonly [Name in 'checkpointMs' | 'keyGroups' | 'upgradeAfter']: number } & {
+export type StreamSettings = {
+  readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'upgradeAfter']: number;
+} & {
   readonly effects: 'single' | 'windows' | 'join';
 };
 

@@ -21,6 +21,27 @@ spec:
           required:
             - spec
           properties:
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              properties:
+                founders:
+                  type: array
+                  items:
+                    type: string
+                members:
+                  type: array
+                  items:
+                    type: string
+                leaving:
+                  type: array
+                  items:
+                    type: string
+                conditions:
+                  type: array
+                  items:
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
             metadata:
               type: object
               properties:
@@ -119,9 +140,6 @@ spec:
                         type: string
                         description: "A DatabaseBackup of the database: the way back, where a column is
                           dropped."
-            status:
-              type: object
-              x-kubernetes-preserve-unknown-fields: true
       subresources:
         status: {}
         scale:
@@ -166,6 +184,9 @@ spec:
           required:
             - spec
           properties:
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
             spec:
               type: object
               required:
@@ -174,9 +195,6 @@ spec:
                 database:
                   type: string
                   description: The name of a DatabaseCluster.
-            status:
-              type: object
-              x-kubernetes-preserve-unknown-fields: true
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -215,6 +233,9 @@ spec:
           required:
             - spec
           properties:
+            status:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
             spec:
               type: object
               required:
@@ -249,9 +270,6 @@ spec:
                   type: string
                   description: "A DatabaseBackup of the database: the way back, where a column is
                     dropped."
-            status:
-              type: object
-              x-kubernetes-preserve-unknown-fields: true
       subresources:
         status: {}
       additionalPrinterColumns:

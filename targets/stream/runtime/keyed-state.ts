@@ -50,6 +50,10 @@ export class KeyedState {
     return this.#entries.size;
   }
 
+  get changedCount(): number {
+    return this.#changed.length;
+  }
+
   get #version(): number {
     return this.#operator.version ?? 1;
   }

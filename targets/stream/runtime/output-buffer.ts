@@ -10,6 +10,10 @@ export class OutputBuffer {
     this.#keepsAll = output !== 'latest';
   }
 
+  get size(): number {
+    return this.#all.length + this.#latest.size;
+  }
+
   add(event: StreamEvent): void {
     if (this.#keepsAll) this.#all.push(event);
     else this.#latest.set(event.key, event);

@@ -6,6 +6,7 @@
 import { type Link, type ProducerId, Table } from '../../log/index.ts';
 import type { Job, StreamEvent } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
+import { settingsOf } from '../settings.ts';
 import { Gate } from './gate.ts';
 import type { Item } from './item.ts';
 import { type KeyChange, StateVersionError, type StoredKey } from './keyed-state.ts';
@@ -62,6 +63,8 @@ export class Worker {
     /** Partitions that get a copy of all state, by key group; empty: none do. */
     readonly copies: readonly number[];
   } | null = null;
+  /** The last checkpoint whose barrier has passed all stages. */
+  #passed = 0;
   #isStarted = false;
   #isOver = false;
 
@@ -228,6 +231,21 @@ export class Worker {
     if (stage === this.#stages.length - 1) this.#writeAll(checkpoint);
   }
 
+  /**
+   * A million keys at the barrier would stop the node for seconds, and it would be taken for dead. A key that
+   * changes again is written again, and the later one counts. Not while a barrier is among the stages: those
+   * before it are at the next checkpoint already.
+   */
+  #encodeAhead(): void {
+    if (this.#checkpoint?.number !== this.#passed) return;
+    const { link, partitions } = this.options;
+    const { changesMax } = settingsOf(link.env);
+    for (const [stage, { part }] of this.#stages.entries())
+      if (part.keys.changedCount > changesMax)
+        this.#writeState(stage, part.keys.takeChanges(), partitions.state);
+    if (this.#output.size > changesMax) this.putOut(this.#output.take(), this.#passed + 1);
+  }
+
   /** `partitions`: by key group. */
   #writeState(stage: number, keys: Iterable<KeyChange>, partitions: readonly number[]): void {
     const { me, placement } = this.options;
@@ -257,6 +275,7 @@ export class Worker {
   #writeAll(checkpoint: number): void {
     const { attempt, link, tell } = this.options;
     this.putOut(this.#output.take(), checkpoint);
+    this.#passed = checkpoint;
     const writes = this.#writes;
     this.#writes = new TransactionWriter();
     const { producer, sources } = this.#checkpoint!;
@@ -292,6 +311,7 @@ export class Worker {
   endTurn(): void {
     if (this.#isOver) return;
     for (const { ways } of this.#stages) for (const way of ways.values()) way.flush();
+    this.#encodeAhead();
     if (this.#isStarted) this.#source.resume();
   }
 
