@@ -139,6 +139,11 @@ export class Inode {
     if (this.#pending.length === 0) this.#sealedSize = this.size;
   }
 
+  /** The rename was lost. */
+  unseal(): void {
+    this.#sealedSize = 0;
+  }
+
   /**
    * So many bytes from the beginning can be damaged in this way so that a correct program can tell: what is
    * cut off behind the sealed part, or hit in the last write, looks like a write that a crash cut short.

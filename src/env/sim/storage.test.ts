@@ -109,6 +109,16 @@ describe('names at a crash', () => {
     expect(storage.list()).toEqual([]);
   });
 
+  it('a file whose rename was lost is not taken for whole', () => {
+    const storage = new Storage();
+    storage.fileOrNew('a.open').write(0, bytes('123'));
+    storage.keepAll();
+    storage.rename('a.open', 'a');
+    storage.crash(random(0), 1);
+    expect(storage.list()).toEqual(['a.open']);
+    expect(storage.damage('truncate', random(1))).toBeNull();
+  });
+
   it('none is left after the disk was wiped, whatever had been synced', () => {
     const storage = new Storage();
     for (const name of ['a', 'b']) storage.fileOrNew(name).write(0, bytes(name));

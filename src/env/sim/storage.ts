@@ -131,6 +131,8 @@ export class Storage {
     const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.length + 1);
     this.namesSynced(kept);
     this.#changes = [];
+    // Under its old name a segment is the end of its log again, and nobody could tell that it was cut.
+    for (const [name, inode] of this.#names) if (this.#durable.get(name) !== inode) inode.unseal();
     this.#names = new Map(this.#durable);
     let lost = 0;
     for (const name of this.list()) lost += this.#names.get(name)!.crash(random, loseAllRatio);
