@@ -22,7 +22,7 @@ const WARM_UP = { window: 256, seconds: 3 };
 const KEYS = 50_000;
 const EXPONENT = 0.99;
 const GROUP = 100;
-const GROUP_WINDOW = 4000;
+const GROUP_WINDOWS = [4000, 32_000];
 /** Of groups. */
 const STEADY = { perS: 1000, underWayMax: 40, seconds: 2, since: 'begun' } as const;
 /** Reads of one key, until its cache has noticed. */
@@ -110,7 +110,7 @@ const bench: Bench = {
       const rows: Row[] = [];
       for (const window of WINDOWS) rows.push(...(await row(loads, window)));
       const groups = loads.map(inGroups);
-      rows.push(...(await row(groups, GROUP_WINDOW, GROUP)));
+      for (const window of GROUP_WINDOWS) rows.push(...(await row(groups, window, GROUP)));
       return [...rows, ...(await steadyRows(groups)), await hotRow(nodes)];
     } finally {
       for (const peer of peers) await peer.close();

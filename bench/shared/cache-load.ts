@@ -17,6 +17,9 @@ const IDS = 1 << 16;
 export class CacheLoad {
   readonly #env: Env<Message>;
   readonly #keys: readonly string[];
+  /** All keys as they are sent, made once as those of the peers are; each has so many bytes. */
+  readonly #written = new Writer();
+  readonly #keyBytes: number;
   /** By key: the cache to which it belongs. */
   readonly #caches: readonly number[];
   readonly #order: Uint32Array;
@@ -35,6 +38,8 @@ export class CacheLoad {
   constructor(env: Env<Message>, keys: readonly string[], order: Uint32Array) {
     this.#env = env;
     this.#keys = keys;
+    for (const key of keys) this.#written.string(key);
+    this.#keyBytes = this.#written.length / keys.length;
     this.#order = order;
     const ring = new Ring(rolesOf(env).caches, env.nodes);
     this.#ring = ring.digest;
@@ -70,7 +75,10 @@ export class CacheLoad {
       this.#isSending = true;
       queueMicrotask(this.#send);
     }
-    return this.#writers[this.#caches[key]!]!.u8(f).varint(id).string(this.#keys[key]!);
+    const at = key * this.#keyBytes;
+    return this.#writers[this.#caches[key]!]!.u8(f)
+      .varint(id)
+      .raw(this.#written.buffer, at, at + this.#keyBytes);
   }
 
   readonly #send = (): void => {
