@@ -28,6 +28,8 @@ export abstract class JobClient implements ClientProgram<Message> {
   readonly #job: Job;
   readonly #link: Link;
   readonly #producer: Producer;
+  /** One waits for news. The other must not: it reads until there is no more, and checkpoints never pause. */
+  readonly #waiter: Consumer;
   readonly #consumer: Consumer;
   /** Where this client is in the checkpoints, and the last one that it has seen. */
   #next = 0;
@@ -42,7 +44,8 @@ export abstract class JobClient implements ClientProgram<Message> {
     this.#link = new Link(scopedEnv(env, { files: '', wrap }), node);
     const topics = { partitions: 1, copies: Number(env.settings.copies), cleanup: 'delete' } as const;
     this.#producer = new Producer(this.#link, { name: '', topics });
-    this.#consumer = new Consumer(this.#link, { waitMs: WAIT_MS });
+    this.#waiter = new Consumer(this.#link, { waitMs: WAIT_MS });
+    this.#consumer = new Consumer(this.#link, { waitMs: 0 });
   }
 
   onMessage(_from: NodeId, message: Message): void {
@@ -94,11 +97,12 @@ export abstract class JobClient implements ClientProgram<Message> {
     const { partition, offset } = message;
     const read = this.#last.sources.find((source) => source.partition === partition)?.offset ?? 0;
     if (read > offset) done();
-    else this.#readCheckpoints(partitions, () => this.#awaitCheckpoint(partitions, message, done));
+    else
+      this.#readCheckpoints(this.#waiter, partitions, () => this.#awaitCheckpoint(partitions, message, done));
   }
 
-  #readCheckpoints({ checkpoints }: JobPartitions, done: (isAll: boolean) => void): void {
-    this.#consumer.poll([{ partition: checkpoints, offset: this.#next }], ([polled]) => {
+  #readCheckpoints(by: Consumer, { checkpoints }: JobPartitions, done: (isAll: boolean) => void): void {
+    by.poll([{ partition: checkpoints, offset: this.#next }], ([polled]) => {
       if (polled !== undefined) {
         this.#next = polled.next;
         const last = polled.records.at(-1);
@@ -116,7 +120,7 @@ export abstract class JobClient implements ClientProgram<Message> {
     this.#open((partitions) => {
       const upToDate = (isAll: boolean): void => {
         if (!isAll) {
-          this.#readCheckpoints(partitions, upToDate);
+          this.#readCheckpoints(this.#consumer, partitions, upToDate);
           return;
         }
         if (this.#ends.length === 0)
