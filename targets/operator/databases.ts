@@ -79,6 +79,7 @@ export type Stored = { readonly location: string; readonly pieces: number; reado
 /** Complete when all of it is durable, and was read again. `message`: why it is not. */
 export type BackupStatus = Partial<Stored> & {
   readonly phase?: 'Waiting' | 'Complete';
+  readonly failures?: number;
   readonly message?: string;
 };
 

@@ -85,6 +85,7 @@ it('a database that is paused is not touched, and one that is protected survives
   await site.declare({ paused: true, version: '3', deletionProtection: true }, 'Paused');
   await site.pass(2000);
   expect(await versions()).toEqual(['2', '2', '2']);
+  await site.delete(KIND.definition, 'databaseclusters.databases.faultline.dev');
   await site.delete(KIND.cluster, 'db');
   await site.declare({ paused: false }, 'DeletionBlocked');
   await site.pass(2000);
@@ -158,7 +159,7 @@ describe('a migration', () => {
   it('skips no version, and takes none twice', async () => {
     const later = { name: 'later', table: 'bills', version: 2, from: 'cents', to: 'amount' };
     expect(await site.request(KIND.migration, later, 'Waiting')).toBe('bills has to come to version 1 first');
-    await site.declare({ migrations: [CHANGE] });
+    await site.declare({ migrations: [CHANGE, { ...CHANGE, backup: 'twice' }] });
     await site.request(KIND.migration, later);
     await site.request(KIND.migration, { ...CENTS, multiplyBy: 10 }, 'Refused');
     expect(await rows()).toEqual([{ amount: 300 }]);

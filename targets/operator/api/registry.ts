@@ -153,6 +153,13 @@ export class Registry {
   }
 
   #delete(object: KubeObject, isNow: boolean): Answer {
+    const defined = object.kind === KIND.definition ? this.#objects.on(resourceOf(object).kind) : [];
+    const held = defined.find((each) => this.#isHeld(each));
+    if (held !== undefined)
+      return refusal(
+        'Conflict',
+        `${held.kind} "${held.metadata.name}" has a finalizer: delete it before its definition`,
+      );
     if (!isGoing(object)) this.#note(object, 'remove');
     if (isNow ? (object.metadata.finalizers ?? []).length === 0 : !this.#isHeld(object))
       return { kind: 'object', object: this.#remove(object) };

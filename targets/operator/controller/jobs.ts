@@ -55,8 +55,9 @@ export class Jobs {
 
   protected backUp(backup: Backup, seen: Observed, done: Ended): void {
     const { vault } = this.#options;
+    const failures = (backup.status?.failures ?? 0) + 1;
     const fail = (why: string) =>
-      done(noted(backup, { phase: 'Waiting', message: `${why}; it is tried again` }));
+      done(noted(backup, { phase: 'Waiting', failures, message: `${why}; it is tried again` }));
     this.run(seen, copying(backup, vault), (stored = 'the database does not answer') => {
       if (typeof stored === 'string') fail(stored);
       else

@@ -60,8 +60,11 @@ export function progressNote(
 /** Those that stand in the spec of the database. */
 function listed({ cluster, migrations }: Observed): Found {
   const { name: database, namespace } = cluster.metadata;
-  for (const change of cluster.spec!.migrations ?? []) {
-    const name = `${database}-${change.table}-${change.version}`;
+  // Of two entries for one version the last counts: else each would undo the other for ever.
+  const byName = new Map(
+    cluster.spec!.migrations?.map((each) => [`${database}.${each.table}.${each.version}`, each]),
+  );
+  for (const [name, change] of byName) {
     const spec = { database, ...change };
     const old = migrations.find(({ metadata }) => metadata.name === name);
     if (old === undefined)

@@ -183,8 +183,9 @@ export class Operator {
 
   #beginJob(job: Job, seen: Observed): void {
     const { uid } = job.object.metadata;
+    const failures = job.kind === 'back-up' ? (job.object.status?.failures ?? 0) : 0;
     const end = () =>
-      this.options.env.after(JOB_PAUSE_MS, () => {
+      this.options.env.after(JOB_PAUSE_MS << Math.min(failures, DOUBLINGS_MAX), () => {
         this.#busy.delete(uid);
         this.#queue.add(seen.cluster.metadata.name);
       });

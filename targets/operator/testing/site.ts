@@ -89,7 +89,7 @@ export class Site extends Stage {
   }
 
   async delete(kind: string, name: string): Promise<void> {
-    const ref = refOf({ apiVersion: '', kind, metadata: { name } });
+    const ref = refOf((await this.get(kind, name))!);
     await this.#called('change', { kind: 'delete', ref, uid: '', resourceVersion: '', now: false });
   }
 

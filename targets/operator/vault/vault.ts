@@ -63,7 +63,9 @@ export class DiskVault implements Vault {
       const backups = new Map(informer.list<Backup>(KIND.backup).map((each) => [each.metadata.uid, each]));
       for (const file of files) {
         const [, location, uid = '', revision] = FILE.exec(file) ?? [];
-        const isKept = backups.has(uid) && (backups.get(uid)!.status?.location ?? location) === location;
+        const { metadata, status } = backups.get(uid) ?? {};
+        // An attempt can only succeed while its backup is unchanged: else a full disk would stay full.
+        const isKept = status?.location === location || metadata?.resourceVersion === revision;
         if (!isKept && Number(revision) <= informer.revision) this.#disk.remove(file);
       }
     });
