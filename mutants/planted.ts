@@ -5,14 +5,14 @@
 import { Catalog } from '../src/catalog.ts';
 import { Options } from '../src/cli/option.ts';
 import { planSoak } from '../src/cli/soak-plan.ts';
-import { type SeedResult, soakSeed } from '../src/soak.ts';
+import { judgedSeed, type SeedResult, swarm } from '../src/soak.ts';
 import { faultline } from './faultline.ts';
 
 export interface PlantedResult {
   readonly target: string;
   readonly bug: string;
   readonly caughtBy: string;
-  /** Whether the checker that it names has found it. */
+  /** Whether the checker that it names has found it, in a run that does not fail without it. */
   readonly isCaught: boolean;
   /** Seeds until then, and their length in their own time. */
   readonly seeds: number;
@@ -53,10 +53,20 @@ export async function soakedBug(words: { target: string; bug: string }, likely =
   const all = Array.from({ length: seeds }, (_, seed) => seed);
   const results: SeedResult[] = [];
   for (const seed of all.sort((a, b) => Number(b === likely) - Number(a === likely))) {
-    results.push(await soakSeed({ input, catalog }, seed));
+    const scenario = await swarm(input, seed, catalog);
+    results.push(await judgedSeed({ scenario, catalog, recordTrace: seed === likely }));
     if (results.at(-1)!.valid === false) break;
   }
   return results;
+}
+
+/** Why the same run fails without the bug too, in which case it has caught something else; mostly nothing. */
+export async function failureWithoutBug({ scenario }: SeedResult): Promise<readonly string[]> {
+  const { valid, reasons } = await judgedSeed({
+    scenario: { ...scenario, bug: null },
+    catalog: new Catalog(),
+  });
+  return valid === false ? reasons : [];
 }
 
 export async function tryBug(
@@ -64,7 +74,10 @@ export async function tryBug(
   { name: bug, caughtBy }: { name: string; caughtBy: string },
 ): Promise<PlantedResult> {
   const results = await soakedBug({ target, bug });
-  const isCaught = results.at(-1)!.anomalies.some(({ checker }) => checker === caughtBy);
+  const last = results.at(-1)!;
+  const isCaught =
+    last.anomalies.some(({ checker }) => checker === caughtBy) &&
+    (await failureWithoutBug(last)).length === 0;
   const ownMs = Math.round(results.reduce((sum, { durationMs }) => sum + durationMs, 0));
   return { target, bug, caughtBy, isCaught, seeds: results.length, ownMs };
 }

@@ -120,7 +120,7 @@ export function windowed<A>(
       }
       context.state = open.length === 0 ? undefined : open;
     },
-    onTimer: (timeMs, context) => close(context, (window) => window.toMs <= timeMs),
+    onTimer: (timeMs, context) => close(context, (window) => window.toMs === timeMs),
   };
 }
 

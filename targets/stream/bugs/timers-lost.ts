@@ -16,7 +16,7 @@ const bug: Bug<Message> = {
   summary: 'Windows that were open at a failure are still there after it, and never end.',
   incident:
     'Flink, https://github.com/apache/flink/pull/2602 (2016): timers that were restored were not registered again.',
-  caughtBy: 'availability',
+  caughtBy: 'exactly-once',
   seeds: 50,
   soak: { workload: 'effects', set: 'effects=windows', nemesis: 'kill' },
   program: (env) => new StreamNode(env, { worker: (options) => new TimersLost(options) }),

@@ -71,26 +71,41 @@ export abstract class JobClient implements ClientProgram<Message> {
   protected put(value: unknown, source: number, done: (isThrough: boolean) => void): void {
     this.#open((partitions) => {
       const inputs = partitions.sources.get(this.#job.sources[source]!.topic)!;
-      const partition = inputs[this.env.random.int(inputs.length)]!;
-      const send = () =>
-        this.#producer.send(partition, recordOf('', value), (offset) => {
-          if (typeof offset !== 'number') done(false);
-          else this.#awaitCheckpoint(partitions, { partition, offset }, () => done(true));
-        });
-      if (this.#producer.hasStarted) send();
-      else this.#producer.start(send);
+      this.#send(inputs[this.env.random.int(inputs.length)]!, value, (sent) => {
+        if (sent === null) done(false);
+        else this.#awaitCheckpoint(partitions, sent, () => done(true));
+      });
     });
   }
 
-  /**
-   * Puts the same into every partition of the source, and waits for nothing: event time goes on in all of
-   * them.
-   */
-  protected putEverywhere(value: unknown): void {
-    this.#open(({ sources }) => {
-      for (const partition of sources.get(this.#job.sources[0]!.topic)!)
-        this.#producer.send(partition, recordOf('', value), () => {});
+  /** The same into every partition of the first source, at least once: event time goes on in all of them. */
+  protected putEverywhere(value: unknown, done: () => void): void {
+    this.#open((partitions) => {
+      const next = (inputs: readonly number[], then: () => void): void => {
+        if (inputs.length === 0) then();
+        else
+          this.#send(inputs[0]!, value, (sent) => {
+            if (sent === null) this.#producer.start(() => next(inputs, then));
+            else next(inputs.slice(1), () => this.#awaitCheckpoint(partitions, sent, then));
+          });
+      };
+      next(partitions.sources.get(this.#job.sources[0]!.topic)!, done);
     });
+  }
+
+  /** Of any partition, in the last checkpoint that was read. */
+  protected get latestWatermarkMs(): number {
+    return Math.max(...this.#last.sources.map(({ watermarkMs }) => watermarkMs));
+  }
+
+  /** Null: nobody can tell whether it is there. */
+  #send(partition: number, value: unknown, done: (sent: Position | null) => void): void {
+    const send = () =>
+      this.#producer.send(partition, recordOf('', value), (offset) =>
+        done(typeof offset === 'number' ? { partition, offset } : null),
+      );
+    if (this.#producer.hasStarted) send();
+    else this.#producer.start(send);
   }
 
   #awaitCheckpoint(partitions: JobPartitions, message: Position, done: () => void): void {

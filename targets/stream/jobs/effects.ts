@@ -12,6 +12,8 @@ const WINDOW_MS = 200;
 const LATENESS_MS = 100;
 const ROOMS = 4;
 const HALVES_WITHIN_MS = 60_000;
+/** An event so far beyond all watermarks, in every partition, ends all windows. */
+export const ALL_ENDED_MS: number = 2 * LATENESS_MS + WINDOW_MS;
 
 const first: Job = {
   name: 'effects',
