@@ -136,11 +136,14 @@ describe.each(table)('target %s', (name, { plugin: target, file, nemeses, bugs }
       ...(nemesis === 'all' ? {} : { rate: 50 }),
       seed: 1,
     };
-    const { valid, reasons, counts } = await compiled.run({
+    const { validApart, idleNemeses, reasons, counts } = await compiled.run({
       scenario: await compiled.resolveScenario(input, built),
       catalog: built,
     });
-    expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
+    // Under all other faults a program may never get as far as a failpoint; each has a run of its own.
+    const excused = nemesis === 'all' ? (target.failpoints?.names ?? []) : [];
+    const idle = idleNemeses.filter((each) => !excused.includes(each));
+    expect({ validApart, idle }, reasons.join('; ')).toEqual({ validApart: true, idle: [] });
     expect(counts.ok).toBeGreaterThan(50);
   });
 });

@@ -18,7 +18,7 @@ import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { toldOp } from '../shared/told-op.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { gapOf, isSaidDone, memberGapOf, type Observation, observationOf } from './observation.ts';
+import { BROKEN, gapOf, isSaidDone, memberGapOf, type Observation, observationOf } from './observation.ts';
 import { isTrail, TrailJudge } from './trail.ts';
 
 export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
@@ -115,7 +115,10 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
   const gap = gapOf(last.observation);
   const waitedMs = msOf(history.timeNsAt(last.index) - sinceNs);
   const isLate = waitedMs >= convergenceMs;
-  if (gap !== undefined && isLate)
+  const isHopeless =
+    String(last.observation.wanted.version).endsWith(BROKEN) &&
+    !seen.some(({ observation }) => isSaidDone(observation));
+  if (gap !== undefined && isLate && !isHopeless)
     findings.add('not-settled', () => ({
       message: `${gap}, ${waitedMs / 1000} s after the last fault and the last declaration`,
       ops: [last.index],
@@ -123,6 +126,8 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
     }));
   const stats = { declarations, steps, settledMs: settledMs(history, seen, sinceNs) };
   if (findings.count > 0) return findings.result({ checker: NAME, judged: counted(steps, 'step'), stats });
+  if (isHopeless)
+    return { ...unknownResult(NAME, 'no version was seen to work, so none had to be gone back to'), stats };
   if (gap !== undefined)
     return { ...unknownResult(NAME, `${gap}, and nobody has waited long enough`), stats };
   if (trail === NONE) return { ...unknownResult(NAME, 'nobody has read what the operator did'), stats };

@@ -54,8 +54,9 @@ export interface Target<M = any> {
   /**
    * Places in the program where something goes wrong on demand, each with a nemesis of its name (see
    * `failpointNemesis`). The client takes many operations at once: `f` is the name, the value a
-   * `FailpointOrder`. It asks until the node answers, or a later order takes the place of this one, and gives
-   * how often the failpoint had struck under the order before.
+   * `FailpointOrder`. It keeps the node to that until the next order, and completes with each answer of the
+   * node: how often the failpoint has struck since the one before. A node that is killed takes no proof
+   * along.
    */
   readonly failpoints?: { readonly names: readonly string[]; readonly client: ClientFactory<M> };
   /**

@@ -23,7 +23,7 @@ export type VaultMessage =
   | { readonly kind: 'get-file'; readonly id: number; readonly file: string }
   | { readonly kind: 'file'; readonly id: number; readonly content: Uint8Array };
 
-/** A later order has a higher number. `hits`: how often the failpoint had struck until then. */
+/** A later order has a higher number. `hits`: how often the failpoint has struck since the last answer. */
 export type FailpointMessage =
   | { readonly kind: 'set-failpoint'; readonly number: number; readonly name: string; readonly mode: string }
   | { readonly kind: 'failpoint-set'; readonly number: number; readonly name: string; readonly hits: number };

@@ -9,19 +9,20 @@ import type { OpenClient } from './operator.ts';
 /** So long other faults wait for the nodes to answer. */
 const WAIT_MS = 100;
 
-/** Passes an order on to each node, and sums up what they say in time. */
+/** Passes an order on to each node, and sums up the hits that they have told of since the last one. */
 function toAll<M>(env: Env<M>, inner: ClientProgram<M>): ClientProgram<M> {
+  const hits = new Map<string, number>();
   return {
     invoke({ f, value }, done) {
       const { nodes, mode } = value as { nodes: readonly NodeId[]; mode: string };
-      const hits: Record<NodeId, number> = {};
       for (const node of nodes)
-        inner.invoke({ f, value: { node, mode } }, (completion) => {
-          hits[node] = Number(completion.value);
-        });
+        inner.invoke({ f, value: { node, mode } }, (told) =>
+          hits.set(f, (hits.get(f) ?? 0) + Number(told.value)),
+        );
       env.after(WAIT_MS, () => {
-        const count = Object.values(hits).reduce((sum, each) => sum + each, 0);
-        done({ type: 'ok', value: { count, evidence: { answered: Object.keys(hits).sort(), hits: count } } });
+        const count = hits.get(f) ?? 0;
+        hits.delete(f);
+        done({ type: 'ok', value: { count, evidence: { hits: count } } });
       });
     },
     onMessage: (from, message) => inner.onMessage(from, message),

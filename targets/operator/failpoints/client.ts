@@ -1,4 +1,4 @@
-/** Sets a failpoint of one node, and asks until the node says that it has: see `Target.failpoints`. */
+/** Sets a failpoint of one node, again and again, as a restart makes it forget: see `Target.failpoints`. */
 import type {
   ClientProgram,
   Completion,
@@ -15,8 +15,11 @@ const AGAIN_MS = 200;
 export class FailpointClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
   #number = 0;
-  /** By failpoint and node: the latest order, while it has no answer. */
-  readonly #pending = new Map<string, { number: number; timer: Timer; done(completion: Completion): void }>();
+  /** By failpoint and node: the latest order, unless that has ended the fault. */
+  readonly #pending = new Map<
+    string,
+    { number: number; mode: string; timer: Timer; done(completion: Completion): void }
+  >();
 
   constructor(env: Env<Message>) {
     this.#env = env;
@@ -27,7 +30,7 @@ export class FailpointClient implements ClientProgram<Message> {
     const number = ++this.#number;
     const send = () => {
       this.#pending.get(name + node)?.timer.cancel();
-      this.#pending.set(name + node, { number, done, timer: this.#env.after(AGAIN_MS, send) });
+      this.#pending.set(name + node, { number, mode, done, timer: this.#env.after(AGAIN_MS, send) });
       this.#env.send(node, { kind: 'set-failpoint', number, name, mode });
     };
     send();
@@ -37,9 +40,10 @@ export class FailpointClient implements ClientProgram<Message> {
     if (message.kind !== 'failpoint-set') return;
     const pending = this.#pending.get(message.name + from);
     if (pending?.number !== message.number) return;
+    pending.done({ type: 'ok', value: message.hits });
+    if (pending.mode !== '') return;
     this.#pending.delete(message.name + from);
     pending.timer.cancel();
-    pending.done({ type: 'ok', value: message.hits });
   }
 
   close(): void {

@@ -1,4 +1,4 @@
-/** The places where a node's Kubernetes misbehaves when a nemesis says so. A restart ends all of that. */
+/** The places where a node's Kubernetes misbehaves when a nemesis says so. */
 import type { Random } from '../../../src/index.ts';
 import type { FailpointMessage } from '../messages.ts';
 
@@ -8,8 +8,8 @@ type Order = Extract<FailpointMessage, { kind: 'set-failpoint' }>;
 
 export class Failpoints {
   readonly #random: Random;
-  /** By name. `before`: the hits until this order came. */
-  readonly #set = new Map<string, Order & { hits: number; readonly before: number }>();
+  /** By name. `hits`: of which nobody was told yet. */
+  readonly #set = new Map<string, Order & { hits: number }>();
 
   constructor(random: Random) {
     this.#random = random;
@@ -27,7 +27,7 @@ export class Failpoints {
   take(order: Order): FailpointMessage {
     const { name, number } = order;
     const old = this.#set.get(name);
-    if (number > (old?.number ?? 0)) this.#set.set(name, { ...order, hits: 0, before: old?.hits ?? 0 });
-    return { kind: 'failpoint-set', name, number, hits: this.#set.get(name)?.before ?? 0 };
+    this.#set.set(name, { ...(old !== undefined && old.number > number ? old : order), hits: 0 });
+    return { kind: 'failpoint-set', name, number, hits: old?.hits ?? 0 };
   }
 }
