@@ -32,6 +32,8 @@ interface Member extends Wish {
 interface Group {
   readonly members: Map<string, Member>;
   readonly owners: Map<number, string>;
+  /** Partitions whose owner has no generation of his own yet. */
+  readonly promised: Set<number>;
 }
 
 export class Groups implements StateOwner {
@@ -112,12 +114,19 @@ export class Groups implements StateOwner {
       answer(this.#assigned(name, group, member, mine));
       return;
     }
-    for (const partition of taken) group.owners.set(partition, member);
+    for (const partition of taken) {
+      group.owners.set(partition, member);
+      group.promised.add(partition);
+    }
     const next = taken.map((partition) => {
       const known = this.offsetOf(name, partition);
       return { ...known, generation: known.generation + 1 };
     });
     this.#write(name, next, (outcome) => {
+      for (const partition of taken) {
+        group.promised.delete(partition);
+        if (outcome !== 'written') group.owners.delete(partition);
+      }
       answer(outcome === 'written' ? this.#assigned(name, group, member, mine) : refused('busy'));
     });
   }
@@ -125,7 +134,7 @@ export class Groups implements StateOwner {
   #groupOf(name: string): Group {
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
-    const group: Group = { members: new Map(), owners: new Map() };
+    const group: Group = { members: new Map(), owners: new Map(), promised: new Set() };
     this.#groups.set(name, group);
     return group;
   }
@@ -151,8 +160,9 @@ export class Groups implements StateOwner {
       if (!members.has(owner) && !this.#isInMotion(name, partition)) owners.delete(partition);
   }
 
-  #assigned(name: string, { owners }: Group, member: string, mine: readonly number[]): Reply {
-    const has = mine.filter((partition) => owners.get(partition) === member);
+  /** Who asks again while his generation is being written must not be told that of his predecessor. */
+  #assigned(name: string, { owners, promised }: Group, member: string, mine: readonly number[]): Reply {
+    const has = mine.filter((partition) => owners.get(partition) === member && !promised.has(partition));
     return { kind: 'assigned', offsets: has.map((partition) => this.offsetOf(name, partition)) };
   }
 
