@@ -31,6 +31,8 @@ export class Office {
   /** Null while another node leads, or none. */
   #coordinator: Coordinator | null = null;
   #waiting: Waiting[] = [];
+  /** When the turns were whose requests are not decided yet, the oldest first. */
+  readonly #undecided = new Set<{ readonly atMs: number }>();
 
   constructor(env: Env<Message>, group: RaftGroup, parts: OfficeParts) {
     this.#env = env;
@@ -51,7 +53,10 @@ export class Office {
     const all = this.#waiting;
     const coordinator = this.#coordinator;
     this.#waiting = [];
+    const turn = { atMs };
+    this.#undecided.add(turn);
     this.#group.read((isLeading) => {
+      this.#undecided.delete(turn);
       for (const { from, question } of all)
         if (isLeading) this.#answer(coordinator, { from, question, atMs });
         else this.#env.send(from, { kind: 'elsewhere', leader: this.#group.leaderId });
@@ -68,13 +73,16 @@ export class Office {
     if (loan !== null) this.#env.send(from, { kind: 'loan', loan });
   }
 
+  /** A budget that is full by now must not be forgotten: it was not when those came who still wait. */
   beat(): void {
-    this.#coordinator?.expire(this.#parts.timeMs());
+    const [oldest] = this.#undecided;
+    this.#coordinator?.expire(oldest?.atMs ?? this.#parts.timeMs());
   }
 
   /** This node leads no more. */
   close(): void {
     this.#coordinator = null;
+    this.#undecided.clear();
     for (const { from } of this.#waiting) this.#env.send(from, { kind: 'elsewhere', leader: '' });
     this.#waiting = [];
   }

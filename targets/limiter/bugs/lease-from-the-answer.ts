@@ -5,6 +5,8 @@ import { Purses, type PursesConfig } from '../gate/purses.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
+const TIMEOUT_MS = 5000;
+
 class FromTheAnswer extends Purses {
   readonly #leaseMs: number;
 
@@ -15,6 +17,11 @@ class FromTheAnswer extends Purses {
 
   protected override validUntilMs({ nowMs }: { readonly nowMs: number }): number {
     return nowMs + this.#leaseMs;
+  }
+
+  /** So a late answer is as good as any. */
+  protected override patienceMs(): number {
+    return TIMEOUT_MS;
   }
 }
 
@@ -27,7 +34,13 @@ const bug: Bug<Message> = {
     'each delay on the way made it last longer than its owner was counted on to stop.',
   caughtBy: 'rate-bound',
   seeds: 200,
-  soak: { nemesis: 'packet,pause,partition' },
+  soak: {
+    nemesis: 'packet,pause',
+    'nemesis-targets': 'delay,follower',
+    'nemesis-interval': 0.7,
+    rate: 100,
+    set: 'hotPerS=1,leaseMs=200,decisions=nodes',
+  },
   program: (env) =>
     new LimiterNode(env, {
       gate: (gateEnv, config) => new Gate(gateEnv, config, { purses: new FromTheAnswer(config) }),

@@ -172,7 +172,12 @@ export class Purses {
 
   /** The first report of a session is answered soon or never. */
   #isOverdue(nowMs: number): boolean {
-    return this.#underWay === null || nowMs >= this.#underWay.sentMs + this.#config.leaseMs;
+    return this.#underWay === null || nowMs >= this.#underWay.sentMs + this.patienceMs();
+  }
+
+  /** An answer that comes later brings a lease that is over. */
+  protected patienceMs(): number {
+    return this.#config.leaseMs;
   }
 
   /** All is void: the coordinator takes it for spent. */
