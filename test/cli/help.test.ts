@@ -67,7 +67,7 @@ describe.concurrent('list', () => {
 
   it('narrows to one kind, for people', async () => {
     const { exitCode, stdout } = await user.types('list nemeses');
-    expect(stdout).toMatch(/^nemeses\n {2}clock /);
+    expect(stdout).toMatch(/^nemeses\n {2}api .*\n {2}clock /s);
     expect(stdout).not.toMatch(/targets|deployments/);
     expect(exitCode).toBe(0);
   });
