@@ -27,7 +27,8 @@ export function scopedEnv<Inner, Outer>(env: Env<Outer>, scope: Scope<Inner, Out
     monotonic: () => env.monotonic(),
     send: (to: NodeId, message: Inner) => env.send(to, scope.wrap(message)),
     after: (ms, fn) => env.after(ms, fn),
-    log: (event) => env.log({ ...event, of: scope.files }),
+    // A scope without a name keeps that of a part within it: reports tell groups apart by it.
+    log: (event) => env.log({ ...event, of: scope.files || (event.of ?? '') }),
   };
 }
 

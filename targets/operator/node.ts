@@ -42,8 +42,6 @@ export class OperatorNode implements NodeProgram<Message> {
   constructor(outer: Env<Message>, parts: Partial<Parts> = {}) {
     const env: Env<Message> = {
       ...scopedEnv(outer, { files: '', wrap: (message: Message) => message }),
-      // Keeps which part has said it: reports would else take the terms of two groups for those of one.
-      log: (event) => outer.log(event),
       send: (to, message) => {
         if (to === outer.id) this.#toSelf.push(message);
         else outer.send(to, message);
