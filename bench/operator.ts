@@ -2,10 +2,9 @@
  * How long does an upgrade take, and do clients notice (simulated)? How soon does the operator act, and how
  * does the API server bear many watchers and many objects (real processes)?
  */
-import { assert, type Env, scopedEnv } from '../src/index.ts';
-import { ApiClient } from '../targets/operator/api/client.ts';
+import { assert, type Env } from '../src/index.ts';
+import { type ApiClient, apiClientOf } from '../targets/operator/api/client.ts';
 import { Informer } from '../targets/operator/api/informer.ts';
-import type { ApiMessage } from '../targets/operator/api/messages.ts';
 import { type KubeObject, NAMESPACE, type NewObject } from '../targets/operator/api/objects.ts';
 import type { Answer, Change } from '../targets/operator/api/requests.ts';
 import { GROUP, KIND } from '../targets/operator/databases.ts';
@@ -62,9 +61,8 @@ class User {
   readonly #api: ApiClient;
 
   constructor(env: Env<Message>) {
-    const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
     this.#env = env;
-    this.#api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node: 'n1', by: env.id });
+    this.#api = apiClientOf(env, 'n1');
   }
 
   onMessage(_: string, sent: Message): void {

@@ -2,7 +2,8 @@
  * Asks the API servers. Questions are asked again until somebody answers; a change is sent once, as nobody
  * can know whether one without an answer has been made: whoever wants it has to look, and to decide anew.
  */
-import type { Env, NodeId, Timer } from '../../../src/index.ts';
+import { type Env, type NodeId, scopedEnv, type Timer } from '../../../src/index.ts';
+import type { Message } from '../messages.ts';
 import type { ApiMessage } from './messages.ts';
 import {
   type Answer,
@@ -104,4 +105,10 @@ export class ApiClient implements Api {
     for (const { timer } of this.#pending.values()) timer?.cancel();
     this.#pending.clear();
   }
+}
+
+/** For somebody outside of the nodes, under his own name; it asks `node` first. */
+export function apiClientOf(env: Env<Message>, node: NodeId): ApiClient {
+  const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
+  return new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
 }

@@ -2,18 +2,16 @@
  * The client of the workloads `rollout` and `migration`: it says what is wanted of a database, and uses the
  * database.
  */
-import {
-  type ClientFactory,
-  type ClientProgram,
-  type Completion,
-  type Env,
-  type Invocation,
-  type NodeId,
-  scopedEnv,
+import type {
+  ClientFactory,
+  ClientProgram,
+  Completion,
+  Env,
+  Invocation,
+  NodeId,
 } from '../../../src/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
-import { ApiClient } from '../api/client.ts';
-import type { ApiMessage } from '../api/messages.ts';
+import { type ApiClient, apiClientOf } from '../api/client.ts';
 import { NAMESPACE } from '../api/objects.ts';
 import { type Answer, isRefused } from '../api/requests.ts';
 import { GROUP, KIND } from '../databases.ts';
@@ -45,8 +43,7 @@ export class RolloutClient implements ClientProgram<Message> {
 
   /** `application`: does all operations that are for the database itself. */
   constructor(env: Env<Message>, node: NodeId, application: ClientFactory<RaftMessage>) {
-    const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
-    this.#api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
+    this.#api = apiClientOf(env, node);
     this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, after: (ms, fn) => env.after(ms, fn) });
     const inner = clientEnv(env, DATABASE, { id: env.id });
     this.#places = inner.nodes;

@@ -9,10 +9,8 @@ import {
   type HttpResponse,
   messageOf,
   type NodeId,
-  scopedEnv,
 } from '../../../src/index.ts';
-import { ApiClient } from '../api/client.ts';
-import type { ApiMessage } from '../api/messages.ts';
+import { type ApiClient, apiClientOf } from '../api/client.ts';
 import type { KubeObject, NewObject, Ref } from '../api/objects.ts';
 import { type Answer, type Change, parsedObject, refusal } from '../api/requests.ts';
 import { BUILT_IN, type Resource, resourceOf } from '../api/resources.ts';
@@ -46,9 +44,8 @@ export class KubeGateway implements Gateway<Message> {
   readonly #env: Env<Message>;
 
   constructor(env: Env<Message>, node: NodeId) {
-    const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
     this.#env = env;
-    this.#api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
+    this.#api = apiClientOf(env, node);
   }
 
   onMessage(_from: NodeId, message: Message): void {

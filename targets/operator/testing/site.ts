@@ -1,10 +1,9 @@
 /** The bundled Kubernetes in the simulator, with somebody at its terminal; the database is called `db`. */
 import { TrailJudge } from '../../../checkers/rollout/trail.ts';
-import { type Invocation, type Settings, scopedEnv, type Target } from '../../../src/index.ts';
+import type { Invocation, Settings, Target } from '../../../src/index.ts';
 import { change, type StoreOperation, type StoreStep, storeClient } from '../../raft/index.ts';
 import { Stage } from '../../shared/testing/stage.ts';
-import { ApiClient } from '../api/client.ts';
-import type { ApiMessage } from '../api/messages.ts';
+import { apiClientOf } from '../api/client.ts';
 import { type Fields, type KubeObject, refOf } from '../api/objects.ts';
 import { type Answer, type Change, isRefused, type Question, type TrailStep } from '../api/requests.ts';
 import { RolloutClient } from '../clients/rollout.ts';
@@ -21,8 +20,7 @@ const LOOKS_MAX = 200;
 
 /** Passes on what it is given: to the API, or as a request to the database. */
 const terminal: Target<Message>['clients'][string] = (env, node) => {
-  const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
-  const api = new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
+  const api = apiClientOf(env, node);
   const database = new RolloutClient(
     env,
     node,
