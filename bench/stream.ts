@@ -2,6 +2,7 @@
  * How many events does `stream` count by key, within a process and from the log to the log? How soon do they
  * come out, what does a checkpoint of much state cost, and how long is a job away when a node dies?
  */
+import { Reader } from '../src/index.ts';
 import { counter } from '../targets/stream/jobs/counter.ts';
 import { Gate } from '../targets/stream/runtime/gate.ts';
 import { OutputBuffer } from '../targets/stream/runtime/output-buffer.ts';
@@ -23,6 +24,7 @@ const MANY_KEYS = 1_000_000;
 /** From messages as they lie in the log to batches as they go there; gives what works on message `number`. */
 function pipeline(): (number: number) => void {
   const messages = Array.from({ length: KEYS }, (_, i) => recordOf('', amountOf(i, KEYS)));
+  const reader = new Reader(new Uint8Array(0));
   const output = new OutputBuffer(counter);
   const part = new StagePart(counter.stages[0]!, { onEmit: (event) => output.add(event) });
   const gate = new Gate([1], {
@@ -35,7 +37,7 @@ function pipeline(): (number: number) => void {
     },
   });
   return (number) => {
-    for (const event of counter.sources[0]!.read(contentOf(messages[number % KEYS]!)))
+    for (const event of counter.sources[0]!.read(contentOf(messages[number % KEYS]!, reader)))
       gate.acceptEvent(1, event);
     if ((number + 1) % BETWEEN === 0) gate.accept(1, [{ kind: 'barrier', checkpoint: number }]);
   };

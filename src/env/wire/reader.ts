@@ -1,19 +1,8 @@
 /** Reads what `Writer` wrote. Reading past the end throws: bytes from outside are never trusted. */
 import { floatOf } from './float.ts';
+import { RecentTexts } from './recent-texts.ts';
 import { Slab } from './slab.ts';
 import { textOfUtf8 } from './utf8.ts';
-
-const SHORT_MAX = 24;
-const RECENT_SLOTS = 256;
-
-function sameAscii(text: string, bytes: Uint8Array, at: number): boolean {
-  for (let i = 0; i < text.length; i++) {
-    const code = bytes[at + i]!;
-    // From 0x80 on a byte is only a part of a character.
-    if (code >= 0x80 || text.charCodeAt(i) !== code) return false;
-  }
-  return true;
-}
 
 /** The bytes are not what the format says. */
 export class MalformedError extends Error {
@@ -27,7 +16,7 @@ export class Reader {
   offset: number;
   #end: number;
   /** Strings that were read of late; only in a reader that is used again and again. */
-  #recent: string[] | null = null;
+  #recent: RecentTexts | null = null;
   /** For copies; only in such a reader too. */
   #slab: Slab | null = null;
 
@@ -40,7 +29,7 @@ export class Reader {
   /** Starts over on other bytes. */
   reset(bytes: Uint8Array, offset = 0, end = bytes.length): this {
     this.#bytes = bytes;
-    this.#recent ??= new Array(RECENT_SLOTS).fill('');
+    this.#recent ??= new RecentTexts();
     this.#slab ??= new Slab();
     this.offset = offset;
     this.#end = end;
@@ -53,10 +42,13 @@ export class Reader {
 
   #take(size: number): number {
     const at = this.offset;
-    if (size > this.#end - at)
-      throw new MalformedError(`${size} bytes wanted at ${at}, ${this.#end - at} left`);
+    if (size > this.#end - at) throw this.#tooShort(size);
     this.offset = at + size;
     return at;
+  }
+
+  #tooShort(size: number): MalformedError {
+    return new MalformedError(`${size} bytes wanted at ${this.offset}, ${this.remaining} left`);
   }
 
   u8(): number {
@@ -78,8 +70,12 @@ export class Reader {
   }
 
   varint(): number {
-    let byte = this.u8();
-    if (byte < 0x80) return byte;
+    const first = this.u8();
+    return first < 0x80 ? first : this.#longVarint(first);
+  }
+
+  #longVarint(first: number): number {
+    let byte = first;
     let value = byte & 0x7f;
     let scale = 128;
     do {
@@ -94,18 +90,8 @@ export class Reader {
   string(): string {
     const size = this.varint();
     const at = this.#take(size);
-    const bytes = this.#bytes;
     const recent = this.#recent;
-    if (size > SHORT_MAX || recent === null) return textOfUtf8(bytes, at, at + size);
-    // Keys and names come again and again: a recent string of the same bytes is taken instead of a new one.
-    let hash = size;
-    for (let i = at; i < at + size; i++) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
-    const slot = (hash ^ (hash >>> 9)) & (RECENT_SLOTS - 1);
-    const known = recent[slot]!;
-    if (known.length === size && sameAscii(known, bytes, at)) return known;
-    const text = textOfUtf8(bytes, at, at + size);
-    recent[slot] = text;
-    return text;
+    return recent === null ? textOfUtf8(this.#bytes, at, at + size) : recent.of(this.#bytes, at, at + size);
   }
 
   /** A copy, so that no one holds on to the buffer that it came in. */

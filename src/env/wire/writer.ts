@@ -40,7 +40,11 @@ export class Writer {
   }
 
   #reserve(extra: number): void {
-    if (this.length + extra <= this.buffer.length) return;
+    if (this.length + extra > this.buffer.length) this.#grow(extra);
+  }
+
+  /** Apart from `#reserve`, which is short enough to be inlined everywhere that way. */
+  #grow(extra: number): void {
     // Whole words, so that a digest may read it four bytes at a time.
     const size = Math.max(this.buffer.length * 2, this.length + extra);
     const grown = new Uint8Array(size + (-size & 7));
@@ -133,6 +137,19 @@ export class Writer {
       for (let from = start, to = this.length; from < end; from++, to++) this.buffer[to] = value[from]!;
     else this.buffer.set(size === value.length ? value : value.subarray(start, end), this.length);
     this.length += size;
+    return this;
+  }
+
+  /** The same, four bytes at a time: faster for some dozens of bytes, where the caller keeps a view. */
+  rawWords(from: DataView, start: number, end: number): this {
+    this.#reserve(end - start);
+    this.#view ??= new DataView(this.buffer.buffer);
+    const view = this.#view;
+    let at = start;
+    let to = this.length;
+    for (; at + 4 <= end; at += 4, to += 4) view.setInt32(to, from.getInt32(at, true), true);
+    for (; at < end; at++, to++) view.setUint8(to, from.getUint8(at));
+    this.length = to;
     return this;
   }
 

@@ -39,7 +39,8 @@ export class KeyedState {
   readonly #entries = new Map<string, Entry>();
   readonly #timers = new Timers();
   #changed: Entry[] = [];
-  /** What an operator asks for it mostly asks for again. */
+  /** What an operator asks for it mostly asks for again, also where it is not there. */
+  #latestKey: string | null = null;
   #latest: Entry | undefined;
 
   constructor(operator: Operator) {
@@ -59,7 +60,7 @@ export class KeyedState {
   }
 
   restore(key: string, stored: StoredKey | null): void {
-    this.#latest = undefined;
+    this.#latestKey = null;
     if (stored === null) {
       this.#entries.delete(key);
       return;
@@ -87,7 +88,9 @@ export class KeyedState {
   }
 
   #find(key: string): Entry | undefined {
-    if (this.#latest?.key !== key) this.#latest = this.#entries.get(key);
+    if (this.#latestKey === key) return this.#latest;
+    this.#latestKey = key;
+    this.#latest = this.#entries.get(key);
     return this.#latest;
   }
 
@@ -144,7 +147,7 @@ export class KeyedState {
   *takeChanges(): Generator<KeyChange> {
     const changed = this.#changed;
     this.#changed = [];
-    this.#latest = undefined;
+    this.#latestKey = null;
     for (const entry of changed) {
       const { key, state, timers } = entry;
       entry.hasChanged = false;

@@ -1,4 +1,5 @@
 /** A worker's part of the sources: reads its partitions, and says how far event time has come in them. */
+import { Reader } from '../../../src/index.ts';
 import { Consumer, type Link, type Polled } from '../../log/index.ts';
 import type { Source, StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
@@ -19,6 +20,7 @@ export interface SourcePartOwner {
 export class SourcePart {
   readonly #owner: SourcePartOwner;
   readonly #consumer: Consumer;
+  readonly #reader = new Reader(new Uint8Array(0));
   #offsets: SourceOffset[];
   #isPolling = false;
   #watermarkMs = Number.NEGATIVE_INFINITY;
@@ -55,7 +57,7 @@ export class SourcePart {
     const source = this.#owner.sourceOf(partition);
     let latestMs = Number.NEGATIVE_INFINITY;
     for (const record of records)
-      for (const event of source.read(contentOf(record))) {
+      for (const event of source.read(contentOf(record, this.#reader))) {
         latestMs = Math.max(latestMs, event.timeMs);
         this.#owner.onEvent(event);
       }

@@ -75,8 +75,9 @@ export function recordOf(key: string, value: unknown): LogRecord {
   return { key: utf8Of(key), value: to.bytesCopy() };
 }
 
-export function contentOf({ value }: Pick<LogRecord, 'value'>): unknown {
-  return value === null ? null : readValue(new Reader(value));
+/** Who reads many gives a reader of his own, which knows keys again. */
+export function contentOf({ value }: Pick<LogRecord, 'value'>, reader?: Reader): unknown {
+  return value === null ? null : readValue(reader?.reset(value) ?? new Reader(value));
 }
 
 export function textOf(bytes: Uint8Array | null): string {
