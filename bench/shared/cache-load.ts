@@ -18,10 +18,10 @@ export class CacheLoad {
   readonly #env: Env<Message>;
   readonly #keys: readonly string[];
   /** All keys as they are sent, made once as those of the peers are; each has so many bytes. */
-  readonly #written = new Writer();
+  readonly #written: DataView;
   readonly #keyBytes: number;
   /** By key: the cache to which it belongs. */
-  readonly #caches: readonly number[];
+  readonly #caches: Uint8Array;
   readonly #order: Uint32Array;
   readonly #writers: readonly Writer[];
   readonly #reader = new Reader(new Uint8Array(0));
@@ -38,12 +38,14 @@ export class CacheLoad {
   constructor(env: Env<Message>, keys: readonly string[], order: Uint32Array) {
     this.#env = env;
     this.#keys = keys;
-    for (const key of keys) this.#written.string(key);
-    this.#keyBytes = this.#written.length / keys.length;
+    const written = new Writer();
+    for (const key of keys) written.string(key);
+    this.#written = new DataView(written.buffer.buffer);
+    this.#keyBytes = written.length / keys.length;
     this.#order = order;
     const ring = new Ring(rolesOf(env).caches, env.nodes);
     this.#ring = ring.digest;
-    this.#caches = keys.map((key) => ring.nodesFor(key)[0]!);
+    this.#caches = Uint8Array.from(keys, (key) => ring.nodesFor(key)[0]!);
     this.#writers = env.nodes.map(() => new Writer(1 << 16).clear());
   }
 
@@ -78,7 +80,7 @@ export class CacheLoad {
     const at = key * this.#keyBytes;
     return this.#writers[this.#caches[key]!]!.u8(f)
       .varint(id)
-      .raw(this.#written.buffer, at, at + this.#keyBytes);
+      .rawWords(this.#written, at, at + this.#keyBytes);
   }
 
   readonly #send = (): void => {

@@ -14,6 +14,8 @@ export const NO_BLOCK = -1;
 
 export class Blocks {
   readonly #chunks: Uint8Array[] = [];
+  /** The same, to be copied by words. */
+  readonly #views: DataView[] = [];
   /** By block: the next one of its chain, or of the free ones. */
   #next = new Int32Array(0);
   #free = NO_BLOCK;
@@ -57,6 +59,7 @@ export class Blocks {
       larger.set(this.#chunks.pop()!);
       this.#chunks.push(larger);
     }
+    this.#views[this.#chunks.length - 1] = new DataView(this.#chunks.at(-1)!.buffer);
     this.#made += count;
     if (this.#next.length < this.#made) {
       const next = new Int32Array(Math.max(this.#made, 2 * this.#next.length));
@@ -102,6 +105,7 @@ export class Blocks {
       const count = Math.min(BLOCK_BYTES, end - from);
       for (let i = 0; i < count; i++) if (chunk[at + i] !== bytes[from + i]) return false;
       from += count;
+      if (from === end) break;
     }
     return true;
   }
@@ -114,8 +118,9 @@ export class Blocks {
     for (let left = length; left > 0; block = this.#next[block]!) {
       const count = Math.min(BLOCK_BYTES - at, left);
       const from = ((block & (CHUNK_BLOCKS - 1)) << BLOCK_BITS) + at;
-      to.raw(this.#chunks[block >>> CHUNK_BITS]!, from, from + count);
+      to.rawWords(this.#views[block >>> CHUNK_BITS]!, from, from + count);
       left -= count;
+      if (left === 0) return;
       at = 0;
     }
   }

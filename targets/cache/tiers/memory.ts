@@ -1,5 +1,5 @@
 /**
- * The memory tier: copies of values by key, within a budget of bytes. A copy is a slot in a few typed arrays
+ * The memory tier: copies of values by key, within a budget of bytes. A copy is a slot in a typed array
  * and a chain of blocks with its key and value, so that a million of them are no million objects.
  */
 import { Reader, Writer } from '../../../src/index.ts';
@@ -10,6 +10,14 @@ import { copied, NONE } from './slot-lists.ts';
 /** What a slot takes in the arrays, and its place in the table: all counts for the budget. */
 const SLOT_BYTES = 80;
 const SLOTS_MIN = 32;
+/**
+ * The fields of a slot lie together in 64 bytes, so that a hit waits for memory once, and not for each of
+ * them. `chain`: the next slot with the same place in the table, plus one; or the next free one.
+ */
+const INT = { chain: 0, hash: 1, block: 2, keyBytes: 3, valueBytes: 4, lease: 5, load: 6 } as const;
+const FLOAT = { expiresMs: 4, knownMs: 5, version: 6 } as const;
+const INTS = 16;
+const FLOATS = 8;
 /** Of a key that does not exist: that is worth knowing too. */
 const ABSENT = -1;
 
@@ -37,17 +45,9 @@ export class MemoryTier {
   readonly #blocks = new Blocks();
   /** By hash: the first slot of its chain, plus one. */
   #table = new Int32Array(SLOTS_MIN);
-  /** The next slot of the same chain, plus one; or of the free ones. */
-  #chain = new Int32Array(0);
-  #hash = new Int32Array(0);
-  #block = new Int32Array(0);
-  #keyBytes = new Int32Array(0);
-  #valueBytes = new Int32Array(0);
-  #lease = new Int32Array(0);
-  #load = new Int32Array(0);
-  #version = new Float64Array(0);
-  #knownMs = new Float64Array(0);
-  #expiresMs = new Float64Array(0);
+  /** All slots, seen as both kinds of numbers. */
+  #ints = new Int32Array(0);
+  #floats = new Float64Array(0);
   #free = 0;
   #size = 0;
 
@@ -69,68 +69,77 @@ export class MemoryTier {
   find(key: Range): number {
     const hash = hashBytes(key);
     const length = key.end - key.start;
-    for (let at = this.#table[hash & (this.#table.length - 1)]!; at > 0; at = this.#chain[at - 1]!) {
+    for (
+      let at = this.#table[hash & (this.#table.length - 1)]!;
+      at > 0;
+      at = this.#ints[(at - 1) * INTS + INT.chain]!
+    ) {
       const slot = at - 1;
-      if (this.#hash[slot] !== hash || this.#keyBytes[slot] !== length) continue;
-      if (this.#blocks.startsWith(this.#block[slot]!, key)) return slot;
+      if (this.#ints[slot * INTS + INT.hash] !== hash || this.#ints[slot * INTS + INT.keyBytes] !== length)
+        continue;
+      if (this.#blocks.startsWith(this.#ints[slot * INTS + INT.block]!, key)) return slot;
     }
     return NONE;
   }
 
   hashOf(slot: number): number {
-    return this.#hash[slot]!;
+    return this.#ints[slot * INTS + INT.hash]!;
   }
 
   versionOf(slot: number): number {
-    return this.#version[slot]!;
+    return this.#floats[slot * FLOATS + FLOAT.version]!;
   }
 
   leaseOf(slot: number): number {
-    return this.#lease[slot]!;
+    return this.#ints[slot * INTS + INT.lease]!;
   }
 
   loadOf(slot: number): number {
-    return this.#load[slot]!;
+    return this.#ints[slot * INTS + INT.load]!;
   }
 
   knownMsOf(slot: number): number {
-    return this.#knownMs[slot]!;
+    return this.#floats[slot * FLOATS + FLOAT.knownMs]!;
   }
 
   expiresMsOf(slot: number): number {
-    return this.#expiresMs[slot]!;
+    return this.#floats[slot * FLOATS + FLOAT.expiresMs]!;
   }
 
   /** Tells the policy that the copy was asked for. */
   touch(slot: number): void {
-    this.#policy.hit(slot, this.#hash[slot]!);
+    this.#policy.hit(slot, this.#ints[slot * INTS + INT.hash]!);
   }
 
   isAbsent(slot: number): boolean {
-    return this.#valueBytes[slot] === ABSENT;
+    return this.#ints[slot * INTS + INT.valueBytes] === ABSENT;
   }
 
   /** A copy of the value; it must be there. */
   valueOf(slot: number): Uint8Array {
-    const writer = new Writer(this.#valueBytes[slot]! + 8);
+    const writer = new Writer(this.#ints[slot * INTS + INT.valueBytes]! + 8);
     this.writeValue(slot, writer);
     return new Reader(writer.bytesView()).bytes();
   }
 
   /** Its length, and then the value. */
   writeValue(slot: number, to: Writer): void {
-    const length = this.#valueBytes[slot]!;
+    const length = this.#ints[slot * INTS + INT.valueBytes]!;
     to.varint(length);
-    this.#blocks.writeTo(to, { first: this.#block[slot]!, offset: this.#keyBytes[slot]!, length });
+    this.#blocks.writeTo(to, {
+      first: this.#ints[slot * INTS + INT.block]!,
+      offset: this.#ints[slot * INTS + INT.keyBytes]!,
+      length,
+    });
   }
 
   /** What is known of the copy has changed, but not its value. */
   renew(slot: number, info: CopyInfo): void {
-    this.#version[slot] = info.version;
-    this.#lease[slot] = info.lease;
-    this.#load[slot] = info.load;
-    this.#knownMs[slot] = info.knownMs;
-    this.#expiresMs[slot] = info.expiresMs;
+    this.#floats[slot * FLOATS + FLOAT.version] = info.version;
+    this.#ints[slot * INTS + INT.lease] = info.lease;
+    this.#ints[slot * INTS + INT.load] = info.load;
+    this.#floats[slot * FLOATS + FLOAT.knownMs] = info.knownMs;
+    this.#floats[slot * FLOATS + FLOAT.expiresMs] = info.expiresMs;
   }
 
   /** Takes the place of any copy that is there; others may have to go. False: it is too large. */
@@ -144,10 +153,10 @@ export class MemoryTier {
     while (this.bytes + needed > this.#budgetBytes) this.remove(this.#policy.victim());
     const slot = this.#slot();
     const hash = hashBytes(key);
-    this.#hash[slot] = hash;
-    this.#block[slot] = this.#blocks.store(key, range);
-    this.#keyBytes[slot] = key.end - key.start;
-    this.#valueBytes[slot] = value === null ? ABSENT : value.end - value.start;
+    this.#ints[slot * INTS + INT.hash] = hash;
+    this.#ints[slot * INTS + INT.block] = this.#blocks.store(key, range);
+    this.#ints[slot * INTS + INT.keyBytes] = key.end - key.start;
+    this.#ints[slot * INTS + INT.valueBytes] = value === null ? ABSENT : value.end - value.start;
     this.renew(slot, info);
     this.#link(slot, hash);
     this.#policy.added(slot, hash);
@@ -157,8 +166,8 @@ export class MemoryTier {
   remove(slot: number): void {
     this.#policy.removed(slot);
     this.#unlink(slot);
-    this.#blocks.release(this.#block[slot]!);
-    this.#chain[slot] = this.#free;
+    this.#blocks.release(this.#ints[slot * INTS + INT.block]!);
+    this.#ints[slot * INTS + INT.chain] = this.#free;
     this.#free = slot + 1;
     this.#size--;
   }
@@ -166,30 +175,20 @@ export class MemoryTier {
   // ---- slots ------------------------------------------------------------------------------------
 
   #slot(): number {
-    if (this.#free === 0) this.#grow(Math.max(SLOTS_MIN, 2 * this.#chain.length));
+    if (this.#free === 0) this.#grow(Math.max(SLOTS_MIN, (2 * this.#ints.length) / INTS));
     const slot = this.#free - 1;
-    this.#free = this.#chain[slot]!;
+    this.#free = this.#ints[slot * INTS + INT.chain]!;
     this.#size++;
     return slot;
   }
 
   #grow(slots: number): void {
-    const before = this.#chain.length;
-    const ints = (from: Int32Array) => copied(from, new Int32Array(slots)) as Int32Array<ArrayBuffer>;
-    const floats = (from: Float64Array) => copied(from, new Float64Array(slots)) as Float64Array<ArrayBuffer>;
-    this.#chain = ints(this.#chain);
-    this.#hash = ints(this.#hash);
-    this.#block = ints(this.#block);
-    this.#keyBytes = ints(this.#keyBytes);
-    this.#valueBytes = ints(this.#valueBytes);
-    this.#lease = ints(this.#lease);
-    this.#load = ints(this.#load);
-    this.#version = floats(this.#version);
-    this.#knownMs = floats(this.#knownMs);
-    this.#expiresMs = floats(this.#expiresMs);
+    const before = this.#ints.length / INTS;
+    this.#ints = copied(this.#ints, new Int32Array(slots * INTS));
+    this.#floats = new Float64Array(this.#ints.buffer);
     this.#policy.grow(slots);
     for (let slot = slots - 1; slot >= before; slot--) {
-      this.#chain[slot] = this.#free;
+      this.#ints[slot * INTS + INT.chain] = this.#free;
       this.#free = slot + 1;
     }
     this.#rehash(slots, before);
@@ -197,24 +196,25 @@ export class MemoryTier {
 
   #rehash(places: number, slots: number): void {
     this.#table = new Int32Array(places);
-    for (let slot = 0; slot < slots; slot++) this.#link(slot, this.#hash[slot]!);
+    for (let slot = 0; slot < slots; slot++) this.#link(slot, this.#ints[slot * INTS + INT.hash]!);
   }
 
   #link(slot: number, hash: number): void {
     const place = hash & (this.#table.length - 1);
-    this.#chain[slot] = this.#table[place]!;
+    this.#ints[slot * INTS + INT.chain] = this.#table[place]!;
     this.#table[place] = slot + 1;
   }
 
   #unlink(slot: number): void {
-    const place = this.#hash[slot]! & (this.#table.length - 1);
+    const place = this.#ints[slot * INTS + INT.hash]! & (this.#table.length - 1);
     let at = this.#table[place]!;
     if (at === slot + 1) {
-      this.#table[place] = this.#chain[slot]!;
+      this.#table[place] = this.#ints[slot * INTS + INT.chain]!;
       return;
     }
-    while (this.#chain[at - 1] !== slot + 1) at = this.#chain[at - 1]!;
-    this.#chain[at - 1] = this.#chain[slot]!;
+    while (this.#ints[(at - 1) * INTS + INT.chain] !== slot + 1)
+      at = this.#ints[(at - 1) * INTS + INT.chain]!;
+    this.#ints[(at - 1) * INTS + INT.chain] = this.#ints[slot * INTS + INT.chain]!;
   }
 }
 

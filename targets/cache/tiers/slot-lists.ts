@@ -44,7 +44,8 @@ export class SlotList {
 
   remove(slot: number): void {
     const { prev, next } = this.#links;
-    const [before, after] = [prev[slot]!, next[slot]!];
+    const before = prev[slot]!;
+    const after = next[slot]!;
     if (before === NONE) this.first = after;
     else next[before] = after;
     if (after === NONE) this.last = before;
