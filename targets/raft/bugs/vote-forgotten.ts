@@ -20,13 +20,14 @@ const bug: Bug<Message> = {
   incident:
     'Raft paper (extended version), figure 2: votedFor is persistent state, "updated on stable storage before responding to RPCs".',
   caughtBy: 'linearizable',
-  seeds: 2000,
+  seeds: 200,
+  // The voter must restart before the winner's first entry reaches it, and the third must have missed it all.
   soak: {
     nemesis: 'partition,kill',
-    'nemesis-targets': 'leader',
-    'nemesis-interval': 0.4,
+    'nemesis-targets': 'succession,one',
+    'nemesis-interval': 0.3,
     nodes: 3,
-    rate: 3,
+    rate: 10,
     'time-limit': 60,
     recovery: 3,
   },
