@@ -70,7 +70,13 @@ async function onDisk<T>(use: (env: () => DurableEnv) => Promise<T>): Promise<T>
   const env = (): DurableEnv => {
     const disk = new RealDisk(folder, (fn) => fn());
     disks.push(disk);
-    return { id: 'n1', disk, log: () => {}, after: (ms, fn) => timer(setTimeout(fn, ms)) };
+    return {
+      id: 'n1',
+      disk,
+      monotonic: () => performance.now(),
+      log: () => {},
+      after: (ms, fn) => timer(setTimeout(fn, ms)),
+    };
   };
   try {
     return await use(env);

@@ -146,7 +146,7 @@ export class Checkpoints {
         if (isKept) saved();
       });
     };
-    const writer = new CaptureWriter(this.#env.disk, behind, { capture, done });
+    const writer = new CaptureWriter(this.#env, behind, { capture, done });
     writer.start();
   }
 

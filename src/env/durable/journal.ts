@@ -30,7 +30,7 @@ import { writeHead } from './journal/segment-head.ts';
 import { Persistence } from './persistence.ts';
 
 /** What of the world durable state needs. */
-export type DurableEnv = Pick<Env<never>, 'id' | 'disk' | 'after' | 'log'>;
+export type DurableEnv = Pick<Env<never>, 'id' | 'disk' | 'after' | 'monotonic' | 'log'>;
 
 /** How a journal is kept. */
 export interface JournalOptions {

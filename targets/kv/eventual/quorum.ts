@@ -22,10 +22,12 @@ export function isEnough(
   has: (node: number) => boolean,
   substitutes = 0,
 ): boolean {
-  for (const group of copies === 1 ? groups.slice(0, 1) : groups) {
+  for (const group of groups) {
     let count = substitutes;
-    for (const node of group) if (has(node)) count++;
-    if (count < wantedOf(copies, group.length)) return false;
+    const wanted = wantedOf(copies, group.length);
+    for (let i = 0; i < group.length && count < wanted; i++) if (has(group[i]!)) count++;
+    if (count < wanted) return false;
+    if (copies === 1) break;
   }
   return true;
 }

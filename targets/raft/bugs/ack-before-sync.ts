@@ -35,6 +35,7 @@ class AckBeforeSync extends CarelessGroup {
       id: env.id,
       disk: careless,
       after: (...all) => env.after(...all),
+      monotonic: () => env.monotonic(),
       log: (...all) => env.log(...all),
     });
   }

@@ -53,7 +53,7 @@ export const CONFIG: RaftConfig = {
   pendingEntries: 8192,
   applyEntries: 1000,
   snapshotEntries: 25_000,
-  snapshotBytes: 4 << 20,
+  snapshotBytes: 16 << 20,
   trailingEntries: 10_000,
   laggingEntries: 250_000,
   trailingBytes: 64 << 20,

@@ -172,7 +172,8 @@ export class Block {
   /** How many bytes two keys have in common at the beginning, at the most so many. */
   #commonLength(one: number, other: number, max: number): number {
     const bytes = this.#bytes;
-    const [a, b] = [this.#start(one), this.#start(other)];
+    const a = this.#start(one);
+    const b = this.#start(other);
     const length = Math.min(max, Math.min(this.#keyLength(a), this.#keyLength(b)) - this.#options.tail);
     let common = 0;
     while (common < length && bytes[a + LENGTH_BYTES + common] === bytes[b + LENGTH_BYTES + common]) common++;

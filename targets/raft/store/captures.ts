@@ -46,7 +46,7 @@ export class Captures {
 
   /** To be called after changes: they are not kept without end for a capture that never comes. */
   afterChange(): void {
-    const [oldest] = this.#marks;
+    const oldest = this.#marks[0];
     if (oldest === undefined || oldest.revision >= this.#versions.compacted) return;
     if (this.#versions.changeCount > this.#config.changesRatio * this.#versions.size) this.#setMarks([]);
   }

@@ -22,6 +22,6 @@ export const STORE_CONFIG: StoreConfig = {
   revisionsKept: 10_000,
   blockBytes: 4096,
   sweepChanges: 128,
-  partBytes: 65_536,
+  partBytes: 16_384,
   changesRatio: 0.25,
 };

@@ -3,8 +3,9 @@
  * that can be read, and then all changes up to the newest one. A capture that builds on an earlier one has
  * only the changes since; of those that were compacted meanwhile it tells what is left of them.
  *
- * HEAD | index | revision | compacted KEYS | (number of entries | size of each | entries) …      blocks,
- * see `block.ts` CHANGES | change …                                         see `feed.ts`
+ *   HEAD | index | revision | compacted
+ *   KEYS | (number of entries | size of each | entries) …      blocks, see `block.ts`
+ *   CHANGES | change …                                         see `feed.ts`
  */
 import { assert, type Capture, Writer } from '../../../src/index.ts';
 import { BlockWriter } from './block-writer.ts';
@@ -44,6 +45,8 @@ export class RunningCapture implements Capture {
   /** Where it begins: a key, and for changes also a revision. */
   #fromRevision: number;
   readonly #fromKey = new Slice();
+  /** When the last part was made. */
+  #changeCount: number;
 
   constructor(versions: Versions, feed: Feed, { index, base, config }: CaptureOptions) {
     this.#versions = versions;
@@ -53,6 +56,7 @@ export class RunningCapture implements Capture {
     this.#blocks = new BlockWriter(config.blockBytes);
     this.#revision = versions.revision;
     this.#compacted = versions.compacted;
+    this.#changeCount = versions.changeCount;
     this.since = base?.index ?? 0;
     this.#fromRevision = (base?.revision ?? this.#compacted) + 1;
     this.#hold = { revision: Math.min(this.#fromRevision - 1, this.#compacted) };
@@ -64,10 +68,18 @@ export class RunningCapture implements Capture {
     assert(this.#versions.holds.has(this.#hold), 'the state was replaced before it was captured');
     const to = this.#writer.clear().u8(PART[this.#kind]);
     if (this.#kind === 'head') this.#writeHead();
-    else if (!this.#versions.prepareOld(PREPARED)) return to.bytesView();
+    else if (!this.#prepare()) return to.bytesView();
     else if (this.#kind === 'keys') this.#writeKeys();
     else this.#writeChanges();
     return to.bytesView();
+  }
+
+  /** Gains on the writes, however many of them come between two parts. */
+  #prepare(): boolean {
+    const { changeCount } = this.#versions;
+    const added = Math.max(0, changeCount - this.#changeCount);
+    this.#changeCount = changeCount;
+    return this.#versions.prepareOld(PREPARED + 2 * added);
   }
 
   close(): void {

@@ -47,7 +47,8 @@ export class Slice {
 
 /** Less than 0, 0 or more than 0, as the first comes before the second, is equal to it or comes after it. */
 export function compareBytes(a: Slice, b: Slice): number {
-  const [aBytes, bBytes] = [a.bytes, b.bytes];
+  const aBytes = a.bytes;
+  const bBytes = b.bytes;
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
     const difference = aBytes[a.start + i]! - bBytes[b.start + i]!;

@@ -5,26 +5,37 @@
  */
 import type { Disk, DiskDone, DiskError } from '../../disk.ts';
 import type { Capture } from '../capture.ts';
+import type { DurableEnv } from '../journal.ts';
 import { type PartsEnd, PartWriter } from './part-writer.ts';
 
 /** Parts are collected until they have so many bytes, or are so many: also a small one may take long. */
 const BATCH_BYTES = 256 << 10;
 const BATCH_PARTS = 16;
+/**
+ * Nor for longer than this, or than this share of the time that all else has had since the last ones: a node
+ * whose turns are short keeps them short, and one that is busy still gets done.
+ */
+const SLICE_MS = 0.3;
+const SLICE_RATIO = 0.25;
 const SYNC_BYTES = 4 << 20;
 const NO_BYTES = new Uint8Array(0);
 
 export class CaptureWriter {
+  readonly #env: DurableEnv;
   readonly #disk: Disk;
   readonly #file: string;
   readonly #capture: Capture;
   readonly #done: DiskDone;
   readonly #parts: PartWriter;
+  #pausedMs: number;
   #bytes: number;
   #unsyncedBytes = 0;
 
   /** Writes behind what counts of the file. `done` is called when all is durable, or after an error. */
-  constructor(disk: Disk, behind: PartsEnd, { capture, done }: { capture: Capture; done: DiskDone }) {
-    this.#disk = disk;
+  constructor(env: DurableEnv, behind: PartsEnd, { capture, done }: { capture: Capture; done: DiskDone }) {
+    this.#env = env;
+    this.#disk = env.disk;
+    this.#pausedMs = env.monotonic();
     this.#file = behind.file;
     this.#bytes = behind.bytes;
     this.#parts = new PartWriter(behind.sum);
@@ -57,10 +68,14 @@ export class CaptureWriter {
   };
 
   #nextParts(): Uint8Array {
+    const startMs = this.#env.monotonic();
+    const endMs = startMs + Math.max(SLICE_MS, SLICE_RATIO * (startMs - this.#pausedMs));
     for (let parts = 0; parts < BATCH_PARTS && this.#parts.size < BATCH_BYTES; parts++) {
       const part = this.#capture.next();
       if (part === null) break;
       this.#parts.add(part);
+      this.#pausedMs = this.#env.monotonic();
+      if (this.#pausedMs > endMs) break;
     }
     return this.#parts.take();
   }

@@ -74,6 +74,7 @@ export class Machine {
     return {
       id,
       disk: new SimDisk(this.storage, host, { random, conditions: SYNC as never }),
+      monotonic: () => this.#nowNs / 1e6,
       log: (event) => this.events.push(event),
       after: (ms, run) => {
         let isCancelled = false;

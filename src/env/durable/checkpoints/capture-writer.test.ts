@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { Machine } from '../testing/machine.ts';
+import { CaptureWriter } from './capture-writer.ts';
+
+/** The most parts that one turn makes, where each takes a millisecond, and all else in a turn so long. */
+function partsInATurn(elseMs: number): number {
+  const machine = new Machine(1);
+  const count = { nowMs: 0, left: 100, inTurn: 0, most: 0 };
+  const next = () => {
+    count.nowMs++;
+    count.most = Math.max(count.most, ++count.inTurn);
+    return count.left-- > 0 ? Uint8Array.of(1) : null;
+  };
+  const env = { ...machine.boot(), monotonic: () => count.nowMs };
+  const ends: unknown[] = [];
+  const order = { capture: { since: 0, next, close() {} }, done: (error: unknown) => void ends.push(error) };
+  new CaptureWriter(env, { file: 'state', bytes: 0, sum: 0 }, order).start();
+  while (machine.step()) {
+    count.inTurn = 0;
+    count.nowMs += elseMs;
+  }
+  expect(ends).toEqual([null]);
+  return count.most;
+}
+
+it('keeps short turns short, and takes its share of long ones', () => {
+  expect(partsInATurn(1)).toBe(1);
+  expect(partsInATurn(30)).toBe(8);
+});
