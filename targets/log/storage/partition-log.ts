@@ -74,7 +74,7 @@ export class PartitionLog {
   readonly #persistence: Persistence;
   readonly #writer: ChunkWriter;
   readonly #tail: Tail;
-  readonly #slabs = new Slabs();
+  readonly #slabs: Slabs;
   readonly #reader: SegmentReader;
   readonly #replay: ProducerReplay;
   readonly #cleaner: Cleaner;
@@ -101,6 +101,7 @@ export class PartitionLog {
       onDiskError: (operation, error) => owner.onDiskError(operation, error),
     });
     this.#tail = new Tail(cacheBytes);
+    this.#slabs = new Slabs(cacheBytes);
     const parts = {
       ...{ env, disk: env.disk, log, files: this.#files, persistence: this.#persistence, tail: this.#tail },
       ...{ segments: this.#segments, epochs: this.#epochs, producers: this.producers },

@@ -21,11 +21,17 @@ export interface Room {
 }
 
 export class Slabs {
+  readonly #slabBytes: number;
   #slab: Slab = { buffer: new Uint8Array(0), used: 0, rooms: 0 };
   /** Nobody needs them from the end of this turn on; since the end of the last one; and at all. */
   #leaving: Slab[] = [];
   #left: Slab[] = [];
   #free: Slab[] = [];
+
+  /** `keptBytes`: about so much is in use at a time; the pieces that wait to be used again add no more. */
+  constructor(keptBytes: number) {
+    this.#slabBytes = Math.min(SLAB_BYTES_MAX, Math.floor(keptBytes / (FREE_MAX + 2)));
+  }
 
   /** Room for so many bytes. */
   take(size: number): Room {
@@ -54,7 +60,7 @@ export class Slabs {
 
   #next(size: number): void {
     const old = this.#slab;
-    const usual = Math.min(SLAB_BYTES_MAX, Math.max(SLAB_BYTES_MIN, 2 * old.buffer.length));
+    const usual = Math.max(SLAB_BYTES_MIN, Math.min(this.#slabBytes, 2 * old.buffer.length));
     const free = this.#free.pop();
     this.#slab =
       free !== undefined && free.buffer.length >= size

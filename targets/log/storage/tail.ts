@@ -4,6 +4,9 @@
 import type { Chunk } from './chunk.ts';
 import type { ReadLimits } from './cold-read.ts';
 
+/** A small chunk costs several times its bytes, and a quiet partition would collect them for hours. */
+const CHUNKS_MAX = 1024;
+
 export class Tail {
   readonly #bytesMax: number;
   /** In the order of their offsets, without a gap. */
@@ -23,7 +26,8 @@ export class Tail {
   onWritten(chunk: Chunk): void {
     this.#bytes += chunk.bytes;
     let count = 0;
-    while (this.#bytes > this.#bytesMax && this.#chunks[count]?.isWritten) {
+    const tooMany = this.#chunks.length - CHUNKS_MAX;
+    while ((this.#bytes > this.#bytesMax || count < tooMany) && this.#chunks[count]?.isWritten) {
       const oldest = this.#chunks[count++]!;
       this.#bytes -= oldest.bytes;
       oldest.release();
