@@ -72,15 +72,21 @@ export class Hold {
     return { kind: 'member', group, member, wants, has: [], silentMs: SILENT_MS, isLeaving };
   }
 
-  /** The group has consumed so far; false: somebody else has the partition by now. */
-  commit(offset: GroupOffset, done: (isCommitted: boolean) => void): void {
+  /**
+   * The group has consumed so far. `fenced`: somebody else has the partition by now. `unknown`: the same, but
+   * an attempt that got no answer may have come in time.
+   */
+  commit(offset: GroupOffset, done: (outcome: 'committed' | 'fenced' | 'unknown') => void): void {
     const { group } = this.#options;
     const member = this.#link.env.id;
     const producer = { id: 0, epoch: 0 };
     this.#link.ask(
       this.coordinator,
       { kind: 'commit', group, member, offsets: [offset], producer },
-      (reply) => done(reply.kind === 'done'),
+      (reply, isCertain) => {
+        if (reply.kind === 'done') done('committed');
+        else done(isCertain ? 'fenced' : 'unknown');
+      },
     );
   }
 }

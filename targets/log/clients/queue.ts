@@ -66,9 +66,10 @@ export class QueueClient implements ClientProgram<Message> {
         end({ type: 'fail', error: 'empty' });
         return;
       }
-      this.#hold.commit({ ...at, offset: first.offset + 1 }, (isCommitted) =>
-        end(isCommitted ? { type: 'ok', value: jsonOf(first) } : { type: 'fail', error: 'fenced' }),
-      );
+      this.#hold.commit({ ...at, offset: first.offset + 1 }, (outcome) => {
+        if (outcome === 'committed') end({ type: 'ok', value: jsonOf(first) });
+        else end({ type: outcome === 'fenced' ? 'fail' : 'info', error: 'fenced' });
+      });
     });
   }
 }
