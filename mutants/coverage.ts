@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { faultline } from './faultline.ts';
+import { faultline, SHORT_RUN } from './faultline.ts';
 
 interface Range {
   readonly startOffset: number;
@@ -18,7 +18,7 @@ export async function coverageOf(target: string, workloads: readonly string[]): 
   const folder = mkdtempSync(path.join(tmpdir(), 'faultline-coverage-'));
   try {
     for (const workload of workloads) {
-      const words = ['test', target, '--workload', workload, '--nemesis', 'all', '-t', '10', '--no-report'];
+      const words = ['test', target, '--workload', workload, '--nemesis', 'all', ...SHORT_RUN];
       await faultline(words, { environment: { NODE_V8_COVERAGE: folder } });
     }
     return read(folder);

@@ -10,13 +10,13 @@ import path from 'node:path';
 import { Catalog } from '../src/catalog.ts';
 import { KeyedRandom } from '../src/core/random.ts';
 import { coverageOf, isReached } from './coverage.ts';
-import { DIST, faultline } from './faultline.ts';
+import { DIST, faultline, type Soaked, soakOf } from './faultline.ts';
 import { type Mutation, mutated, mutationsOf } from './operators.ts';
 
 /** Seeds that a mutant must survive. */
-const SEEDS = 40;
+const SEEDS = 30;
 /** A mutant that goes round in circles is noticed, too. */
-const TIMEOUT_MS = 240_000;
+const CPU_S_MAX = 150;
 /** Parts of a target that are not its program: bugs of their own, operators' tools, what only tests use. */
 const LEFT_OUT = /(^|\/)(bugs|testing)\/|careless|\.test\./;
 
@@ -27,8 +27,10 @@ export interface MutantResult {
   readonly what: string;
   /** The line as it was. */
   readonly line: string;
-  /** How it was noticed: a checker, or `crash`, `hang`, `silence`; null: it was not. */
+  /** How it was noticed: a checker, `crash` (or a hang), or the verdict `unknown`; null: it was not. */
   readonly noticedBy: string | null;
+  /** False: every run had the very trace that it has without the change. */
+  readonly changesRuns: boolean;
   /** No workload gets there. */
   readonly isReached: boolean;
 }
@@ -50,6 +52,11 @@ export interface Sampling {
 export async function tryMutants({ target, count, seed, signal, onResult }: Sampling): Promise<void> {
   const { clients } = (await new Catalog().find('target', target)).plugin;
   const reached = await coverageOf(target, Object.keys(clients));
+  const correct = await faultline(soakOf(target, SEEDS), { cpuS: CPU_S_MAX / 2 });
+  if (correct?.totals?.invalid !== 0)
+    throw new Error(
+      `${target} must pass \`${soakOf(target, SEEDS).join(' ')}\` in time before it is mutated`,
+    );
   const sample = new KeyedRandom(seed, `mutants of ${target}`)
     .at(0)
     .shuffle(mutantsOf(target))
@@ -59,12 +66,23 @@ export async function tryMutants({ target, count, seed, signal, onResult }: Samp
     for (const mutant of sample) {
       if (signal.aborted) return;
       const isThere = isReached(reached, mutant.file, mutant.mutation.start);
-      const noticedBy = isThere ? await tried(target, mutant, copy) : null;
-      onResult({ target, ...told(mutant), noticedBy, isReached: isThere });
+      const answer = isThere ? await tried(target, mutant, copy) : correct;
+      onResult({ target, ...told(mutant), ...judged(answer, correct), isReached: isThere });
     }
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
+}
+
+function judged(answer: Soaked | null, correct: Soaked): Pick<MutantResult, 'noticedBy' | 'changesRuns'> {
+  const traces = (soaked: Soaked | null) => soaked?.seeds?.map(({ traceHash }) => traceHash).join();
+  return { noticedBy: noticeOf(answer, correct), changesRuns: traces(answer) !== traces(correct) };
+}
+
+function noticeOf(answer: Soaked | null, correct: Soaked): string | null {
+  if (answer === null || answer.error !== undefined) return 'crash';
+  if (answer.valid === false) return answer.anomalies?.[0]?.checker ?? 'crash';
+  return answer.valid === 'unknown' && correct.valid === true ? 'unknown' : null;
 }
 
 function mutantsOf(target: string): Mutant[] {
@@ -88,17 +106,12 @@ function copied(): string {
   return copy;
 }
 
-async function tried(target: string, { file, code, mutation }: Mutant, copy: string): Promise<string | null> {
+async function tried(target: string, { file, code, mutation }: Mutant, copy: string): Promise<Soaked | null> {
   const dist = path.join(copy, 'dist');
   const changed = path.join(dist, path.relative(DIST, file));
   writeFileSync(changed, mutated(code, mutation));
   try {
-    const words = ['soak', target, '--workload', 'all', '--seeds', String(SEEDS), '-t', '10', '--no-report'];
-    const answer = await faultline(words, { dist, timeoutMs: TIMEOUT_MS });
-    if (answer === null) return 'hang';
-    if (answer.error !== undefined) return 'crash';
-    if (answer.valid === false) return answer.anomalies?.[0]?.checker ?? 'crash';
-    return answer.counts?.ok === 0 ? 'silence' : null;
+    return await faultline(soakOf(target, SEEDS), { dist, cpuS: CPU_S_MAX });
   } finally {
     writeFileSync(changed, code);
   }

@@ -41,6 +41,7 @@ function plantedPart({ planted, correct, replays }: Results): string[] {
       `${bugs.filter(({ isCaught }) => isCaught).length} of ${bugs.length}`,
       sum(runs.map(({ seeds }) => seeds)),
       sum(runs.map(({ alarms }) => alarms.length)),
+      sum(runs.map(({ unknown }) => unknown)),
       sum(pairs.map(({ seeds }) => seeds)),
       sum(pairs.map(({ different }) => different.length)),
     ];
@@ -53,9 +54,13 @@ function plantedPart({ planted, correct, replays }: Results): string[] {
     '',
     'A bug is caught when the checker that it names finds it within its seeds. The correct targets run all their',
     'workloads under faults that each seed draws anew; whatever is called invalid there is a false alarm, or a bug of ours.',
+    'A seed is 10 s of faults and 10 s of recovery, at 50 operations a second.',
     'Some are run a second time, in another process, and must have the same trace hash.',
     '',
-    table(['Target', 'Bugs caught', 'Seeds of the correct one', 'Invalid', 'Run twice', 'Different'], rows),
+    table(
+      ['Target', 'Bugs caught', 'Seeds of the correct one', 'Invalid', 'Unknown', 'Run twice', 'Different'],
+      rows,
+    ),
     ...missed.map(({ target, bug, seeds }) => `- not caught: \`${bug}\` of \`${target}\`, in ${seeds} seeds`),
     ...alarms.map((command) => `- invalid: \`${command}\``),
     ...others.map((command) => `- not the same when it was run again: \`${command}\``),

@@ -6,7 +6,7 @@ import { Catalog } from '../src/catalog.ts';
 import { Options } from '../src/cli/option.ts';
 import { planSoak } from '../src/cli/soak-plan.ts';
 import { judgedSeed, type SeedResult, swarm } from '../src/soak.ts';
-import { faultline } from './faultline.ts';
+import { faultline, soakOf } from './faultline.ts';
 
 export interface PlantedResult {
   readonly target: string;
@@ -26,6 +26,8 @@ export interface CorrectResult {
   readonly ownMs: number;
   /** Commands that show the false alarms. */
   readonly alarms: readonly string[];
+  /** Seeds of which the checkers could not tell. */
+  readonly unknown: number;
 }
 
 export async function plantedBugs(
@@ -83,22 +85,14 @@ export async function tryBug(
 }
 
 export async function tryCorrect(target: string, seeds: number, firstSeed: number): Promise<CorrectResult> {
-  const range = ['--seeds', String(seeds), '--first-seed', String(firstSeed)];
-  const answer = await faultline([
-    'soak',
-    target,
-    '--workload',
-    'all',
-    '--keep-going',
-    '--no-report',
-    ...range,
-  ]);
+  const answer = await faultline([...soakOf(target, seeds, firstSeed), '--keep-going']);
   if (answer?.totals === undefined)
     throw new Error(`the soak of ${target} has failed: ${answer?.error?.message ?? 'it said nothing'}`);
   const alarms = (answer.seeds ?? [])
     .filter(({ valid }) => valid === false)
     .map(({ reproduce }) => reproduce);
-  return { target, seeds: answer.totals.seeds, firstSeed, ownMs: answer.totals.ownMs, alarms };
+  const { ownMs, unknown } = answer.totals;
+  return { target, seeds: answer.totals.seeds, firstSeed, ownMs, alarms, unknown };
 }
 
 /** Random scenarios that were run in two processes each. */
@@ -110,22 +104,9 @@ export interface ReplayResult {
   readonly different: readonly string[];
 }
 
-/** Simulated seconds of load of a run that is made twice. */
-const REPLAYED_S = 5;
-
 export async function tryReplay(target: string, seeds: number, firstSeed: number): Promise<ReplayResult> {
-  const words = [
-    'soak',
-    target,
-    '--workload',
-    'all',
-    '--keep-going',
-    '--no-report',
-    '-t',
-    String(REPLAYED_S),
-  ];
-  const range = ['--seeds', String(seeds), '--first-seed', String(firstSeed), '--jobs', '1'];
-  const [first, second] = [await faultline([...words, ...range]), await faultline([...words, ...range])];
+  const words = [...soakOf(target, seeds, firstSeed), '--keep-going'];
+  const [first, second] = [await faultline(words), await faultline(words)];
   if (first?.seeds?.length !== seeds || second?.seeds?.length !== seeds)
     throw new Error(`the seeds of ${target} from ${firstSeed} did not all come to their end`);
   const others = second.seeds;
