@@ -62,7 +62,7 @@ export type BatchOrigin = Pick<BatchHead, 'kind' | 'producer' | 'sequence' | 'ti
 
 /** The bytes of a new batch. A marker, which ends a transaction, has no records. */
 export function encodeBatch(origin: BatchOrigin, records: readonly LogRecord[]): Uint8Array {
-  return batchOf(newHead(origin, records.length), bytesOf(records), (to) => {
+  return batchOf(newHead(origin, records.length), writerFor(records), (to) => {
     for (let i = 0; i < records.length; i++) writeRecord(to, i, records[i]!);
   });
 }
@@ -74,41 +74,38 @@ function newHead({ kind, producer, sequence, timeMs }: BatchOrigin, count: numbe
 /** The records of a new batch, one after another, for whoever has too many to make an object of each. */
 export class BatchBuilder {
   count = 0;
-  readonly #records = new Writer(64);
+  /** With room for the head, so that the records need not move. */
+  readonly #batch = new Writer(64).raw(new Uint8Array(HEAD_BYTES));
 
   get size(): number {
-    return HEAD_BYTES + this.#records.length;
+    return this.#batch.length;
   }
 
   /** Key and value are what the writers hold now. */
   add(key: Writer, value: Writer | null): void {
-    const to = this.#records.varint(this.count++);
+    const to = this.#batch.varint(this.count++);
     to.varint(key.length + 1).raw(key.buffer, 0, key.length);
     if (value === null) to.varint(0);
     else to.varint(value.length + 1).raw(value.buffer, 0, value.length);
   }
 
+  /** In the builder's own bytes: nothing may be added afterwards. */
   encode(origin: BatchOrigin): Uint8Array {
-    return batchOf(newHead(origin, this.count), this.#records.length, (to) =>
-      to.raw(this.#records.buffer, 0, this.#records.length),
-    );
+    const { length } = this.#batch;
+    return batchOf(newHead(origin, this.count), this.#batch.clear(), (to) => {
+      to.length = length;
+    });
   }
 }
 
 /** The same for records that have offsets already: what a compaction leaves of a batch. */
 export function encodePlaced(head: Omit<BatchHead, 'size'>, records: readonly PlacedRecord[]): Uint8Array {
-  return batchOf(head, bytesOf(records), (to) => {
+  return batchOf(head, writerFor(records), (to) => {
     for (const record of records) writeRecord(to, record.offset - head.baseOffset, record);
   });
 }
 
-/** `bytes`: about so many the records have. */
-function batchOf(
-  head: Omit<BatchHead, 'size'>,
-  bytes: number,
-  writeRecords: (to: Writer) => void,
-): Uint8Array {
-  const to = new Writer(HEAD_BYTES + bytes);
+function batchOf(head: Omit<BatchHead, 'size'>, to: Writer, writeRecords: (to: Writer) => void): Uint8Array {
   to.u32(0).u32(0).f64(head.baseOffset).u32(head.epoch).u8(KINDS.indexOf(head.kind)).u32(head.span);
   to.f64(head.producer.id).u32(head.producer.epoch).u32(head.sequence).f64(head.timeMs);
   writeRecords(to);
@@ -119,8 +116,12 @@ function batchOf(
 }
 
 /** With room for the numbers before keys and values. */
-function bytesOf(records: readonly LogRecord[]): number {
-  return records.reduce((sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0), 8);
+function writerFor(records: readonly LogRecord[]): Writer {
+  const bytes = records.reduce(
+    (sum, { key, value }) => sum + 8 + (key?.length ?? 0) + (value?.length ?? 0),
+    8,
+  );
+  return new Writer(HEAD_BYTES + bytes);
 }
 
 function writeRecord(to: Writer, distance: number, { key, value }: LogRecord): void {

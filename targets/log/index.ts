@@ -17,7 +17,8 @@ const log: Target<Message> = {
   program: (env) => new LogNode(env),
   settings: SETTINGS,
   // A read of a set goes through its whole partition, which may lie in a thousand small files.
-  slowestOpS: { set: 5 },
+  // All clients of the bank stand in line for one desk.
+  slowestOpS: { set: 5, bank: 3 },
   clients: {
     log: (env, node) => new LogClient(env, node),
     set: (env, node) => new SetClient(env, node),

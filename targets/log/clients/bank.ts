@@ -105,8 +105,8 @@ export class BankClient implements ClientProgram<Message> {
    * other.
    */
   #confirm(hold: GroupOffset, completion: Completion, end: Done): void {
-    this.#desk.commit(hold, (isCommitted) =>
-      end(isCommitted ? completion : { type: 'fail', error: 'fenced' }),
+    this.#desk.commit(hold, (outcome) =>
+      end(outcome === 'committed' ? completion : { type: 'fail', error: 'fenced' }),
     );
   }
 

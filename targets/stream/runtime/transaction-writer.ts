@@ -6,8 +6,8 @@
 import { Writer, writeValue } from '../../../src/index.ts';
 import { BatchBuilder, type Link, type ProducerId } from '../../log/index.ts';
 
-/** A batch takes no more records when it has so many bytes. */
-const BATCH_BYTES = 256 << 10;
+/** A batch takes no more records when it has so many bytes: just before its buffer would double. */
+const BATCH_BYTES = 250 << 10;
 
 /** `isWritten` is false where somebody else runs the job by now. */
 type Done = (isWritten: boolean) => void;
