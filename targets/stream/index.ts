@@ -17,8 +17,16 @@ const stream: Target<Message> = {
   nodeCount: 5,
   program: (env) => new StreamNode(env),
   operator: (env, node) => new Operator(env, node),
-  // Its workers share the log with nobody, so there are no quotas to try.
-  settings: { ...LOG_SETTINGS, quotaBytes: { ...LOG_SETTINGS.quotaBytes, simulated: [0] }, ...SETTINGS },
+  settings: {
+    ...LOG_SETTINGS,
+    // Its workers share the log with nobody, so there are no quotas to try.
+    quotaBytes: { ...LOG_SETTINGS.quotaBytes, simulated: [0] },
+    // A checkpoint must fit into a transaction, and takes a second on the slowest simulated network.
+    transactionMs: { ...LOG_SETTINGS.transactionMs, simulated: [1500, 3000] },
+    ...SETTINGS,
+  },
+  // Both halves of a join wait for a checkpoint, one after the other.
+  slowestOpS: { effects: 3 },
   clients: {
     effects: (env, node) => new EffectsClient(env, node),
     counter: (env, node) => new CounterClient(env, node),

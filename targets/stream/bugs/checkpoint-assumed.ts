@@ -25,7 +25,7 @@ const bug: Bug<Message> = {
     'Flink with Kafka, FLIP-319 (2023): a transaction that Kafka aborts after the checkpoint that it belongs to is lost.',
   caughtBy: 'counter',
   seeds: 100,
-  soak: { workload: 'counter' },
+  soak: { workload: 'counter', set: 'transactionMs=500' },
   program: (env) => new StreamNode(env, { manager: (options) => new CheckpointAssumed(options) }),
 };
 
