@@ -15,7 +15,7 @@ import { steady } from './shared/steady.ts';
 
 const REPEATS = 3;
 const SECONDS = 3;
-const WINDOWS = [1, 64, 256, 1024];
+const WINDOWS = [1, 48, 256, 1024];
 /** As fast as clients ask that do not wait for each other. */
 const STEADY = { perS: 10_000, underWayMax: 2048, seconds: 10 };
 /** Fresh processes run code that is not compiled yet. */
