@@ -58,6 +58,7 @@ export class Slabs {
     return moved;
   }
 
+  /** With room to grow: a chunk that is larger than a usual piece must not move with each batch. */
   #next(size: number): void {
     const old = this.#slab;
     const usual = Math.max(SLAB_BYTES_MIN, Math.min(this.#slabBytes, 2 * old.buffer.length));
@@ -65,7 +66,7 @@ export class Slabs {
     this.#slab =
       free !== undefined && free.buffer.length >= size
         ? { buffer: free.buffer, used: 0, rooms: 0 }
-        : { buffer: new Uint8Array(Math.max(size, usual)), used: 0, rooms: 0 };
+        : { buffer: new Uint8Array(Math.max(2 * size, usual)), used: 0, rooms: 0 };
     if (old.rooms === 0) this.#leaving.push(old);
   }
 
