@@ -16,7 +16,7 @@ import { type Mutation, mutated, mutationsOf } from './operators.ts';
 /** Seeds that a mutant must survive. */
 const SEEDS = 30;
 /** A mutant that goes round in circles is noticed, too. */
-const CPU_S_MAX = 150;
+const CPU_S_MAX = 240;
 /** Parts of a target that are not its program: bugs of their own, operators' tools, what only tests use. */
 const LEFT_OUT = /(^|\/)(bugs|testing)\/|careless|\.test\./;
 

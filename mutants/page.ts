@@ -107,11 +107,12 @@ function mutantPart({ mutants, reasons }: Results): string[] {
       ? []
       : [
           table(
-            ['Place', 'Change', 'Line', 'Why'],
+            ['Place', 'Change', 'Line', 'Changes runs', 'Why'],
             survivors.map((each) => [
               each.place,
               each.what,
               `\`${each.line}\``,
+              each.changesRuns ? 'yes' : 'no',
               reasonOf(each) ?? 'nobody has looked at it yet',
             ]),
           ),
