@@ -34,6 +34,19 @@ it('is warm after a restart, and asks only whether its copies are still right', 
   expect(sum(stage, 'loads')).toBe(keys.length);
 });
 
+it('lets leases run out after a restart, also where nothing had been written', async () => {
+  const stage = await stageOf({ writes: 'behind' });
+  const ask = stage.client('n2');
+  await ask('read', 'key', null);
+  const process = stage.cluster.faults.process!;
+  await process.kill(['n1']);
+  await process.start(['n1']);
+  await stage.pass(1500);
+  expect(stage.status('n1')).toMatchObject({ sessions: 0 });
+  await stage.pass(1500);
+  expect(stage.status('n1')).toMatchObject({ sessions: CACHES.length });
+});
+
 it('keeps what it has acknowledged and not told the store, when all caches die', async () => {
   const stage = await stageOf({ writes: 'behind', flushMs: 60_000 });
   const ask = stage.client('n2');

@@ -24,12 +24,18 @@ export class BackingStore extends Keys {
   /** Keys that somebody else wants, with their owners. */
   readonly #recalled = new Map<string, Owner>();
   #confirmations: Confirmation[] = [];
+  /**
+   * It says nothing until its disk shows that it was there: even an empty store gives leases, on what is
+   * absent.
+   */
+  #isNew = false;
 
   start(): void {
     this.records.recover(() => {
-      const isNew = this.records.position === 0;
+      this.#isNew = this.records.position === 0;
       this.env.log({ name: 'recovered', keys: this.records.size });
-      this.env.after(isNew ? 0 : this.silenceMs(), () => this.begin());
+      if (this.#isNew) this.records.markUsed();
+      this.env.after(this.#isNew ? 0 : this.silenceMs(), () => this.begin());
     });
   }
 
@@ -106,7 +112,13 @@ export class BackingStore extends Keys {
     if (this.#recalled.delete(key)) this.locks.get(key)!.position = this.records.position;
   }
 
+  override endTurn(): void {
+    if (this.#isNew) this.records.flush();
+    else super.endTurn();
+  }
+
   override onDurable(): void {
+    this.#isNew = false;
     this.#confirm();
     super.onDurable();
   }

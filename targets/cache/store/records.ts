@@ -93,6 +93,11 @@ export class Records implements StateOwner {
     return version;
   }
 
+  /** A record that changes nothing: by it a later life knows that it is not the first. */
+  markUsed(): void {
+    writeItem({ key: '', version: 0, value: null }, this.#journal.record());
+  }
+
   /** The key is the cache's from now on; gives the epoch. */
   give(key: string, cache: number): number {
     this.#latest++;
