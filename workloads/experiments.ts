@@ -3,6 +3,7 @@
  * few different ones, so that each is made again and again, on other nodes and after faults, and must go the
  * same way.
  */
+import { answered } from '../checkers/answered.ts';
 import { type Experiment, type Report, testimony } from '../checkers/testimony/index.ts';
 import type { Asked, Context, Generator, GeneratorEvent, Workload } from '../src/index.ts';
 import { askedThen, delay } from '../src/index.ts';
@@ -64,7 +65,7 @@ const experiments: Workload = {
     },
   ],
   generator: () => delay(GAP_NS, new Experiments()),
-  checkers: (options) => [testimony(), ...usualCheckers(options)],
+  checkers: (options) => [testimony(), answered(), ...usualCheckers(options)],
 };
 
 export default experiments;

@@ -14,6 +14,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { restsBefore } from './shared/rest.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
 const PATIENCE_MS = 100;
@@ -52,6 +53,7 @@ const goodput: Workload = {
   ],
   generator: () => query,
   finalGenerator: atRest,
+  isFair: restsBefore('alone', REST_NS),
   checkers: (options) => [goodputChecker(), ...usualCheckers(options)],
 };
 

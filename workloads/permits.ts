@@ -8,6 +8,7 @@
 import { rateBound } from '../checkers/rate-bound/index.ts';
 import { concat, onThreads, sleep, type Workload } from '../src/index.ts';
 import { PermitLoad } from './shared/permit-load.ts';
+import { restsBefore } from './shared/rest.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
 /** In this time a limiter elects whom it needs, and gets back what it has lent or lost; then all is full. */
@@ -31,6 +32,7 @@ const permits: Workload = {
   generator: (options) => new PermitLoad(options).request,
   finalGenerator: (options) =>
     onThreads((thread) => thread === 0, concat(sleep(REST_NS), new PermitLoad(options).wholes())),
+  isFair: restsBefore('exact', REST_NS),
   checkers: (options) => [rateBound(), ...usualCheckers(options)],
 };
 

@@ -6,6 +6,7 @@
  * Takes at the end are single dequeues, not drains of everything: where the answer is lost, nobody knows what
  * one dequeue took, which may excuse one missing value; a drain would excuse any number.
  */
+import { answered } from '../checkers/answered.ts';
 import { queue } from '../checkers/queue/index.ts';
 import { totalQueue } from '../checkers/total-queue/index.ts';
 import {
@@ -95,7 +96,7 @@ const queueWorkload: Workload = {
   ],
   generator: () => new PutsAndTakes(1),
   finalGenerator: () => limit(FINAL_OPS_MAX, eachThread(new UntilEmpty(0))),
-  checkers: (options) => [totalQueue(), queue(), ...usualCheckers(options)],
+  checkers: (options) => [totalQueue(), queue(), answered(), ...usualCheckers(options)],
 };
 
 export default queueWorkload;

@@ -6,6 +6,7 @@
  */
 import { rateBound } from '../checkers/rate-bound/index.ts';
 import { type Context, concat, type Invocation, onThreads, sleep, type Workload } from '../src/index.ts';
+import { restsBefore } from './shared/rest.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
 const MONTH_MS = 30 * 24 * 3600 * 1000;
@@ -58,6 +59,7 @@ const quota: Workload = {
   ],
   generator: () => request,
   finalGenerator: () => onThreads((thread) => thread === 0, concat(sleep(REST_NS), remains())),
+  isFair: restsBefore('exact', REST_NS),
   checkers: (options) => [rateBound(), ...usualCheckers(options)],
 };
 

@@ -19,7 +19,8 @@ const PLANS_MAX = 8;
 const PLAN_RATIO = 0.1;
 /** Null: once a day. */
 const INTERVALS_S = [1, 2, null, 5, null] as const;
-const SHIFTS_S = [10, -10, 0] as const;
+/** In this order the daily ones meet a shift of either kind. */
+const SHIFTS_S = [0, -10, 10] as const;
 /** More often nothing changes that could be seen. */
 const GAP_NS = 50e6;
 /** The last reads go on for longer than runs may be late. */

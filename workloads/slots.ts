@@ -3,6 +3,7 @@
  * while and gives it back; some never do, like a process that crashed, and their slots must be free again
  * when the lease is over. So nobody may wait for ever either.
  */
+import { answered } from '../checkers/answered.ts';
 import { mutualExclusion } from '../checkers/mutual-exclusion/index.ts';
 import {
   type Asked,
@@ -77,7 +78,11 @@ const slots: Workload = {
     },
   ],
   generator: () => eachProcess(new Worker()),
-  checkers: (options) => [mutualExclusion({ permits: SLOTS, leaseMs: LEASE_MS }), ...usualCheckers(options)],
+  checkers: (options) => [
+    mutualExclusion({ permits: SLOTS, leaseMs: LEASE_MS }),
+    answered(),
+    ...usualCheckers(options),
+  ],
 };
 
 export default slots;

@@ -7,7 +7,14 @@
  * what became of all jobs and leases (`ledger.ts`). The last ledger is judged. Workers log `acts`, see
  * `runners.ts`.
  */
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type History,
+  NONE,
+} from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
@@ -40,6 +47,7 @@ const plugin: CheckerPlugin = {
     'unfinished-job': 'A job has not ended, and nothing happens any more, long after the last fault.',
     'double-effect': 'A job took effect more than once.',
     'unasked-job': 'There is a job that nobody has submitted, or only in vain.',
+    'refused-again': 'A job that had been acknowledged was refused when it was submitted again.',
     'unwanted-effect': 'A job took effect, though it had been cancelled or given up.',
     'wrong-end': 'A job ended in a way to which nothing has led.',
     'two-leases': 'A job was given to a worker while another one still had it.',
@@ -74,6 +82,18 @@ function stillSinceNs(history: History, { reads }: Requests, healedNs: number, b
   return lastNs - sinceNs >= boundNs ? sinceNs : Number.NEGATIVE_INFINITY;
 }
 
+/** A client that tries again would believe that its job is not there, and submit it under another id. */
+function judgeRepeats(history: History, { submissions }: Requests, findings: Findings): void {
+  for (const [job, { ok, refused }] of submissions) {
+    if (ok === NONE || refused < history.pairOf(ok)) continue;
+    findings.add('refused-again', () => ({
+      message: `job ${job} was acknowledged, and refused when it was submitted again`,
+      ops: [ok, refused],
+      detail: { job },
+    }));
+  }
+}
+
 function check(history: History, { faults, logs = [] }: CheckContext, boundMs: number): CheckResult {
   const requests = requestsOf(history);
   if (typeof requests === 'string') return unknownResult(NAME, requests);
@@ -83,6 +103,7 @@ function check(history: History, { faults, logs = [] }: CheckContext, boundMs: n
   const endedByNs = stillSinceNs(history, requests, healingOf(history, faults).healedNs, boundMs * NS_PER_MS);
   const fates = new Fates({ history, requests, read, findings, endedByNs });
   fates.judge();
+  judgeRepeats(history, requests, findings);
   judgeLeases({ requests, read, findings });
   const acts = judgeRunners(logs, findings);
   const { acknowledged, early } = fates;

@@ -53,6 +53,21 @@ function typesOf(scene: Scene): string[] {
 }
 
 describe('jobs', () => {
+  it('takes a job again that it has acknowledged, unless it is another one', () => {
+    const again = {
+      process: 4,
+      outcome: 'fail',
+      error: 'precondition-failed',
+      fromMs: 20,
+      toMs: 25,
+    } as const;
+    const after = (other: Told) => typesOf({ told: [submit('a'), other] });
+    expect(after(submit('a', {}, again))).toEqual(['refused-again']);
+    expect(after(submit('a', { cpu: 2 }, again))).toEqual([]);
+    expect(after(submit('a', {}, { ...again, fromMs: 12 }))).toEqual([]);
+    expect(after(submit('a', {}, { ...again, error: 'unavailable' }))).toEqual([]);
+  });
+
   it('is right where each job ended as it should', () => {
     expect(check()).toMatchObject({ valid: true, stats: { acknowledged: 1, leases: 1 } });
     const told = [submit('a', { failing: 1 }), submit('b', { after: ['a'] }), submit('c'), cancel('c')];

@@ -37,6 +37,8 @@ export interface Attempts {
 
 export interface Submission extends Attempts {
   readonly spec: JobSpec;
+  /** The last attempt with that very spec that was refused. */
+  refused: number;
 }
 
 export interface Requests {
@@ -65,9 +67,11 @@ export function requestsOf(history: History): Requests | string {
     };
     if (f === 'submit') {
       if (!isJobSpec(value)) return refuse(`takes ${shown(value)}, which is no job`);
-      const submission = submissions.get(value.id) ?? { spec: value, ...NO_ATTEMPTS };
+      const submission = submissions.get(value.id) ?? { spec: value, refused: NONE, ...NO_ATTEMPTS };
       submissions.set(value.id, submission);
       count(submission, { history, index, outcome });
+      const isRefused = outcome === 'fail' && history.errorAt(completion) === 'precondition-failed';
+      if (isRefused && JSON.stringify(value) === JSON.stringify(submission.spec)) submission.refused = index;
     } else if (f === 'cancel') {
       if (typeof value !== 'string') return refuse(`takes ${shown(value)}, which is no id of a job`);
       const attempts = cancels.get(value) ?? { ...NO_ATTEMPTS };

@@ -5,7 +5,8 @@
  * loads, as an answer takes time to arrive; from many they come where each of them had loaded for itself. A
  * read that took long says nothing: it may have waited for a node that was away, and loaded at any time.
  *
- * It also measures how many reads needed no load of their own.
+ * A cache that keeps nothing is never wrong, and no cache: see `Repeats`. It also measures how many reads
+ * needed no load of their own.
  */
 import type { Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
@@ -17,6 +18,8 @@ const NAME = 'shared-loads';
 /** One whose answer is on its way, one under way, and one more for a copy that has just gone. */
 const LOADS_MAX = 3;
 const QUICK_NS = 100e6;
+/** Any copy may go at any time, but not so many without one that stays. */
+const RELOADS_MAX = 30;
 
 export interface SharedLoadsOptions {
   /** So many loads may lie behind the same answers at one moment. */
@@ -30,7 +33,10 @@ export function sharedLoads({ loadsMax = LOADS_MAX }: SharedLoadsOptions = {}): 
 const plugin: CheckerPlugin = {
   name: NAME,
   summary: 'reads of the same at the same time share a load',
-  anomalies: { stampede: 'Reads that were under way at once each loaded the same value for themselves.' },
+  anomalies: {
+    stampede: 'Reads that were under way at once each loaded the same value for themselves.',
+    'nothing-kept': 'Of many reads of what had just been read, each one loaded it again.',
+  },
   create(options) {
     onlyOptions(NAME, options, ['loadsMax']);
     return sharedLoads({
@@ -59,6 +65,7 @@ function check(history: History, loadsMax: number): CheckResult {
   const open = new Map<string, Read[]>();
   const loads = new Set<string>();
   const { timeNs } = history.columns();
+  const repeats = new Repeats(history);
   let reads = 0;
   let trouble: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
@@ -75,6 +82,7 @@ function check(history: History, loadsMax: number): CheckResult {
     loads.add(JSON.stringify([key, node, load]));
     if (timeNs[completion]! - timeNs[index]! > QUICK_NS) return;
     const same = JSON.stringify([key, node, value]);
+    repeats.add(same, { index, completion, load });
     const others = (open.get(same) ?? []).filter((other) => other.completion > index);
     open.set(same, [...others, { index, completion, load }]);
     const atOnce = onePerLoad(open.get(same)!);
@@ -83,11 +91,41 @@ function check(history: History, loadsMax: number): CheckResult {
   });
   if (trouble !== undefined) return unknownResult(NAME, trouble);
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to judge');
+  repeats.judge(findings);
   const sharedRatio = Math.round((1 - loads.size / reads) * 1000) / 1000;
   const stats = { reads, loads: loads.size, sharedRatio };
   const judged = `${counted(reads, 'read')} from ${counted(loads.size, 'load')}`;
   if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
   return { checker: NAME, valid: true, summary: judged, anomalies: [], stats };
+}
+
+/** Reads that began just after another one had got the same from the same node. */
+class Repeats {
+  readonly #history: History;
+  readonly #last = new Map<string, Read>();
+  readonly #reloads: [before: number, again: number][] = [];
+  #isAnyKept = false;
+
+  constructor(history: History) {
+    this.#history = history;
+  }
+
+  add(same: string, read: Read): void {
+    const before = this.#last.get(same);
+    this.#last.set(same, read);
+    if (before === undefined || before.completion > read.index || this.#isAnyKept) return;
+    this.#isAnyKept = before.load === read.load;
+    if (this.#history.timeNsAt(read.index) - this.#history.timeNsAt(before.index) <= QUICK_NS)
+      this.#reloads.push([before.index, read.index]);
+  }
+
+  judge(findings: Findings): void {
+    if (this.#isAnyKept || this.#reloads.length <= RELOADS_MAX) return;
+    findings.add('nothing-kept', () => ({
+      message: `${this.#reloads.length} reads loaded again what had just been read, and none was answered from a copy`,
+      ops: this.#reloads.at(-1)!,
+    }));
+  }
 }
 
 function answerOf(value: unknown): Answer | undefined {

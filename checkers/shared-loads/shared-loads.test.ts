@@ -32,6 +32,14 @@ it('finds reads that load the same for themselves, and names them', () => {
   expect(result.anomalies[0]).toMatchObject({ type: 'stampede', ops: [0, 1, 2] });
 });
 
+it('finds a cache that keeps nothing, and lets one be that keeps little, or not for long', () => {
+  const inTurn = (gapMs: number, loadOf: (i: number) => number) =>
+    check(Array.from({ length: 40 }, (_, i) => ({ fromMs: i * gapMs, lastsMs: 2, load: loadOf(i) })));
+  expect(inTurn(10, (i) => i).anomalies).toMatchObject([{ type: 'nothing-kept' }]);
+  expect(inTurn(10, (i) => Math.min(i, 38)).valid).toBe(true);
+  expect(inTurn(500, (i) => i).valid).toBe(true);
+});
+
 it('lets nodes load for themselves, and what has changed be loaded again', () => {
   const at = { fromMs: 0, lastsMs: 20 };
   expect(check([1, 2, 3].map((load) => ({ ...at, load, node: `n${load}` }))).valid).toBe(true);

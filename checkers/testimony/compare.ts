@@ -119,8 +119,9 @@ function faultsAgainst(history: readonly NewOp[], felt: readonly FeltFault[]): C
     const wrong = (what: string) => [
       { type: 'wrong-fault', message: `the fault of ${nodes.join(', ')} at ${ms(fromNs)} ${what}` },
     ];
-    if (other === undefined) return effect === 0 ? [] : wrong(`is told to have had an effect, and never was`);
+    if (other === undefined) return wrong('is in the history, and never was');
     if (nodes.join() !== other.node) return wrong(`hit ${other.node}`);
+    if (other.fromNs > fromNs) return wrong(`began only at ${ms(other.fromNs)}`);
     if (untilNs !== null && other.untilNs! < untilNs)
       return wrong(`is told to have lasted until ${ms(untilNs)}, and was over at ${ms(other.untilNs!)}`);
     if (effect !== other.lost)

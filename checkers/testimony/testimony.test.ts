@@ -49,6 +49,8 @@ describe('finds', () => {
     ['not-healed', { faults: report.faults.map((fault) => ({ ...fault, untilNs: null })) }],
     ['wrong-fault', { faults: report.faults.map((fault) => ({ ...fault, node: 's9' })) }],
     ['wrong-fault', { faults: report.faults.map((fault) => ({ ...fault, lost: fault.lost + 1 })) }],
+    ['wrong-fault', { faults: report.faults.map((fault) => ({ ...fault, fromNs: fault.fromNs + 1 })) }],
+    ['wrong-fault', { faults: [] }],
     ['wrong-verdict', { verdict: false }],
     ['wrong-verdict', { verdict: 'unknown' }],
   ])('%s', (type, change) => expect(changed(change)).toEqual([false, type]));

@@ -2,8 +2,10 @@
  * A contract between clients and targets: which operations there are, how they are mixed, and what must
  * hold of any history of them. A target implements a workload by giving a client for it.
  */
+
 import type { Checker } from './checker.ts';
 import type { GeneratorLike } from './generator.ts';
+import type { PlanOp } from './plan.ts';
 
 /** What a workload may know of the scenario when it makes its generators and checkers. */
 export interface WorkloadOptions {
@@ -39,4 +41,9 @@ export interface Workload {
   /** Reads and drains after the last heal, where the contract needs them. */
   finalGenerator?(options: WorkloadOptions): GeneratorLike;
   checkers(options: WorkloadOptions): readonly Checker[];
+  /**
+   * Whether these operations keep what the checkers count on. Shrinking leaves out operations and pauses, and
+   * must not arrive at a run that a correct system fails too. Left out: any do.
+   */
+  isFair?(ops: readonly PlanOp[], nodeCount: number): boolean;
 }

@@ -6,17 +6,21 @@ import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
 import type { Anomaly, CheckResult } from '../core/verdict.ts';
 import { run } from '../run.ts';
 
+const NOT_RUN: Trial = { fails: false, provenNs: 0, witness: [], traceHash: '' };
+
 /** What makes no sense, such as a fault without a victim, does not fail in the same way. */
 export async function tryOut(reproduction: Reproduction, catalog: Catalog): Promise<Trial> {
   try {
     return await trialOf(reproduction, catalog);
   } catch (thrown) {
-    if (thrown instanceof FaultlineError) return { fails: false, provenNs: 0, witness: [], traceHash: '' };
+    if (thrown instanceof FaultlineError) return NOT_RUN;
     throw thrown;
   }
 }
 
 async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Trial> {
+  const { plugin: workload } = await catalog.find('workload', scenario.workload);
+  if (workload.isFair?.(plan.ops, scenario.nodes) === false) return NOT_RUN;
   const { results, history, trace } = await run({ scenario, plan, catalog });
   const traceHash = trace!.hash;
   // The one that is proven first: the rest of the run is not needed for it.

@@ -13,7 +13,7 @@ import { Meter } from './meter/meter.ts';
 import { Office } from './office.ts';
 import { Admission, NoAdmission } from './pressure/admission.ts';
 import { Queries } from './pressure/queries.ts';
-import { RAFT_CONFIG } from './raft-config.ts';
+import { raftConfigOf } from './raft-config.ts';
 import type { Answer } from './requests.ts';
 import { BEAT_MS, configOf, settingsOf } from './settings.ts';
 
@@ -74,14 +74,14 @@ export class LimiterNode implements NodeProgram<Message> {
 
   constructor(env: Env<Message>, others: Partial<Parts> = {}) {
     const parts = { ...PARTS, ...others };
-    const { backpressure } = settingsOf(env);
+    const { backpressure, snapshotEntries } = settingsOf(env);
     const config = configOf(env);
     const gateConfig = gateConfigOf(env);
     this.#env = env;
     const wrap = (message: RaftMessage): Message => ({ kind: 'raft', message });
     const inner = scopedEnv(env, { files: 'ledger-', wrap });
     this.#ledger = parts.ledger(config);
-    this.#raft = new Electorate(inner, { state: this.#ledger, config: RAFT_CONFIG });
+    this.#raft = new Electorate(inner, { state: this.#ledger, config: raftConfigOf(snapshotEntries) });
     this.#office = new Office(env, this.#raft.group, {
       newCoordinator: (nowMs) => parts.coordinator(config, nowMs),
       timeMs: () => parts.timeMs(env),

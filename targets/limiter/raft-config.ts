@@ -2,9 +2,6 @@
 import { CONFIG, type RaftConfig } from '../raft/index.ts';
 
 /** Each decision asks whether this node still leads, so that must not take a round of messages. */
-export const RAFT_CONFIG: RaftConfig = {
-  ...CONFIG,
-  leaseReads: true,
-  snapshotEntries: 1000,
-  trailingEntries: 1000,
-};
+export function raftConfigOf(snapshotEntries: number): RaftConfig {
+  return { ...CONFIG, leaseReads: true, snapshotEntries, trailingEntries: snapshotEntries };
+}

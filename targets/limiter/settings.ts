@@ -26,6 +26,18 @@ export const SETTINGS = {
     simulated: [10_000],
     min: 0,
   },
+  snapshotEntries: {
+    doc: 'entries of the ledger after which a snapshot is due, at the earliest',
+    usual: 1000,
+    simulated: [16, 64, 1000],
+    min: 1,
+  },
+  segmentBytes: {
+    doc: 'size at which a new file of the journal of usage begins',
+    usual: 1 << 20,
+    simulated: [256, 1 << 20],
+    min: 64,
+  },
   decisions: {
     doc: 'who decides what is asked for all the time: nodes, or the clients of the workload permits by themselves',
     usual: 'nodes',

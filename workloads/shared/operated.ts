@@ -209,6 +209,8 @@ export function operated(inner: Workload): Workload {
         untilDone(TRAIL),
         inner.finalGenerator!(options),
       ),
+    isFair: (ops, nodeCount) =>
+      ops.every(({ f, value }) => f !== 'declare' || (value as { size: number }).size <= nodeCount),
     checkers: (options) => [
       rollout({ convergenceMs: 1000 * ((options.recoveryS ?? RECOVERY_S) + CONVERGENCE_S) }),
       ...inner.checkers(options),

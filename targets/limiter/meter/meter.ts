@@ -15,11 +15,11 @@ import {
 } from '../../../src/index.ts';
 import { RecentWrites } from '../../shared/recent-writes.ts';
 import type { Message } from '../messages.ts';
+import { settingsOf } from '../settings.ts';
 import type { CountMin } from './count-min.ts';
 import { HyperLogLog } from './hyper-log-log.ts';
 import type { Tally, Usage } from './tally.ts';
 
-const SEGMENT_BYTES = 1 << 20;
 const PATIENCE_MS = 400;
 /** So long a node remembers which counts it has had. */
 const REMEMBERED_MS = 5000;
@@ -56,7 +56,11 @@ export class Meter {
     this.#env = env;
     this.#counts = counts;
     this.#lastId = life;
-    this.#state = new DurableState(env, { name: 'meter', segmentBytes: SEGMENT_BYTES, owner: this });
+    this.#state = new DurableState(env, {
+      name: 'meter',
+      segmentBytes: settingsOf(env).segmentBytes,
+      owner: this,
+    });
   }
 
   start(): void {

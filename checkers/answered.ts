@@ -1,0 +1,64 @@
+/**
+ * Where nothing is done to a system, its operations get an answer. To every other checker a timeout is an
+ * unknown outcome, so a system that loses each second request passes them all. Only runs without any fault
+ * are judged: what a system owes after one is a matter of `availability`.
+ */
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type History,
+  NONE,
+} from '../src/index.ts';
+import { eachClientOp } from './shared/client-ops.ts';
+import { Findings } from './shared/findings.ts';
+import { onlyOptions } from './shared/options.ts';
+
+const NAME = 'answered';
+/** The first operations may wait for an election, and a few for each other. */
+const SILENT_MIN = 5;
+const SILENT_RATIO_MAX = 0.25;
+
+export function answered(): Checker {
+  return { name: NAME, check };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'in a run without faults, few operations time out',
+  anomalies: {
+    unanswered: 'More than a quarter of the operations of one function timed out without any fault.',
+  },
+  create(options) {
+    onlyOptions(NAME, options, []);
+    return answered();
+  },
+};
+export default plugin;
+
+function check(history: History, { faults }: CheckContext): CheckResult {
+  const passed = (summary: string): CheckResult => ({
+    checker: NAME,
+    valid: true,
+    summary,
+    anomalies: [],
+    stats: {},
+  });
+  if (faults.length > 0) return passed('under faults any operation may time out');
+  const byF = new Map<string, { asked: number; readonly silent: number[] }>();
+  eachClientOp(history, ({ index, completion }) => {
+    const own = byF.get(history.fAt(index)) ?? { asked: 0, silent: [] };
+    byF.set(history.fAt(index), own);
+    own.asked++;
+    if (completion !== NONE && history.errorAt(completion) === 'timeout') own.silent.push(index);
+  });
+  const findings = new Findings();
+  for (const [f, { asked, silent }] of byF) {
+    if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * asked) continue;
+    const message = `without any fault, ${f} timed out ${silent.length} times of ${asked}`;
+    findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
+  }
+  if (findings.count === 0) return passed('few operations timed out, or none');
+  return findings.result({ checker: NAME, judged: 'a run without faults', stats: {} });
+}
