@@ -1,95 +1,65 @@
-/** Runs a reproduction with its program changed, in processes of their own: theirs is instrumented. */
+/** Makes the runs that blame asks for, in processes of their own: their program is instrumented. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Catalog } from '../catalog.ts';
 import { FaultlineError } from '../core/errors.ts';
-import type { SuspectStory } from '../core/report.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { type Lie, type Outcome, type Probe, type RanFunction, rescues } from '../rca/blame.ts';
-import { suspectsAmong } from '../rca/suspects.ts';
-import { suspectStories } from './blame-text.ts';
+import { BROKEN, type Experiment, type Observed, type Probe } from '../rca/blame/probe.ts';
+import { type Blame, type BlameCase, blame } from '../rca/blame.ts';
+import { sourceFolderOf } from './spans/hooks.ts';
+import type { TimeBudget } from './time-budget.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./blame-worker${EXTENSION}`, import.meta.url));
+/**
+ * A patched program may take all memory, or hang where nothing is instrumented. It has so many times as long
+ * as the slowest run without a patch, which may include the start of a process.
+ */
+const PATIENCE = 2;
+const UNPATCHED_MS_MAX = 120_000;
 
 /** What a process is told. */
 export interface BlameOrder {
-  readonly reproduction: Reproduction;
-  readonly lie: Lie | null;
-  /** Tell which functions ran. */
-  readonly listens: boolean;
-  readonly isPatient: boolean;
+  readonly failing: Reproduction;
+  readonly experiment: Experiment;
 }
 
-export interface BlameAnswer {
-  readonly outcome: Outcome;
-  readonly functions: readonly RanFunction[];
-}
+export class BlameLab {
+  readonly #pool: WorkerPool<BlameOrder, Observed>;
+  #slowestMs = 0;
 
-interface LabOptions {
-  readonly reproduction: Reproduction;
-  readonly decidedNs: number;
-  readonly jobs: number;
-  readonly signal: AbortSignal;
-}
-
-/** Functions of the target that may be to blame for the failure; fewer where time is up. */
-export async function suspectsIn(
-  reproduction: Reproduction,
-  decidedNs: number,
-  limits: Pick<LabOptions, 'jobs' | 'signal'>,
-): Promise<SuspectStory[]> {
-  const lab = new BlameLab({ reproduction, decidedNs, ...limits });
-  try {
-    const probe = await lab.open();
-    return probe === null ? [] : suspectStories(await suspectsAmong(probe, await rescues(probe)));
-  } finally {
-    lab.end();
-  }
-}
-
-class BlameLab {
-  readonly #options: LabOptions;
-  readonly #pool: WorkerPool<BlameOrder, BlameAnswer>;
-
-  constructor(options: LabOptions) {
-    this.#options = options;
-    this.#pool = new WorkerPool({ module: MODULE, size: options.jobs, complain });
+  constructor(jobs: number) {
+    const limitMs = ({ experiment }: BlameOrder) =>
+      experiment.patch ? PATIENCE * this.#slowestMs : UNPATCHED_MS_MAX;
+    const patience = { limitMs, answerFor: async () => BROKEN };
+    this.#pool = new WorkerPool({ module: MODULE, size: jobs, patience, complain });
   }
 
-  /** The run as it is, listened to. Null where time is up. */
-  async open(): Promise<Probe | null> {
-    const [heard] = await this.#ask([{ lie: null, listens: true, isPatient: false }]);
-    const [later] = await this.#ask([{ lie: null, listens: false, isPatient: true }]);
-    if (heard === undefined || later === undefined) return null;
-    return {
-      functions: heard.functions,
-      decidedNs: this.#options.decidedNs,
-      answered: later.outcome.answered,
-      tryAll: async (lies, { isPatient } = { isPatient: false }) => {
-        const answers = await this.#ask(lies.map((lie) => ({ lie, listens: false, isPatient })));
-        return answers.map(({ outcome }) => outcome);
-      },
+  async blame(runs: Omit<BlameCase, 'home'>, budget: TimeBudget): Promise<Blame> {
+    const failing = runs.smallest;
+    const { file } = await new Catalog().find('target', failing.scenario.target);
+    const probe: Probe = async (experiments, share) => {
+      const answers: Observed[] = [];
+      let lastMs = performance.now();
+      await this.#pool.run({
+        orders: experiments.map((experiment) => ({ failing, experiment })),
+        signal: budget.part(share).signal(),
+        onAnswer: (_, { experiment }) => {
+          if (!experiment.patch) this.#slowestMs = Math.max(this.#slowestMs, performance.now() - lastMs);
+          lastMs = performance.now();
+        },
+        take: (answer) => answers.push(answer) === experiments.length,
+      });
+      return answers;
     };
+    // Loading the program is not to count against the first step.
+    await probe([{ run: failing }], 1);
+    return blame({ ...runs, home: sourceFolderOf(file) }, probe);
   }
 
   end(): void {
     this.#pool.end();
-  }
-
-  /** Fewer answers than questions where time is up. */
-  async #ask(questions: readonly Omit<BlameOrder, 'reproduction'>[]): Promise<readonly BlameAnswer[]> {
-    const { reproduction, signal } = this.#options;
-    const answers: BlameAnswer[] = [];
-    await this.#pool.run({
-      orders: questions.map((question) => ({ reproduction, ...question })),
-      signal,
-      take: (answer) => {
-        answers.push(answer);
-        return false;
-      },
-    });
-    return answers;
   }
 }
 

@@ -1,48 +1,86 @@
 /** Functions of the target that may be to blame, with what speaks against each. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { SuspectStory } from '../core/report.ts';
-import type { Lie } from '../rca/blame.ts';
-import type { Suspect } from '../rca/suspects.ts';
+import { isCured, type Lead, strengthOf } from '../rca/blame/clues.ts';
+import type { How } from '../rca/blame/probe.ts';
+import { type Blame, suspectsAmong } from '../rca/blame.ts';
 import { moment, shown } from './words.ts';
 
 const SUSPECTS_MAX = 3;
 const LINES_MAX = 12;
+/** A predicate that tells failing from passing runs less well is not worth a sentence. */
+const STRENGTH_MIN = 0.25;
 
-export function suspectStories(suspects: readonly Suspect[]): SuspectStory[] {
-  return suspects.slice(0, SUSPECTS_MAX).map((suspect) => {
-    const [, file, line, name] = /^(.*):(\d+) (.*)$/.exec(suspect.ran.id)!;
-    return {
-      name: name!,
-      place: `${shown(file!)}:${line}`,
-      evidence: evidenceOf(suspect),
-      source: sourceAt(file!, Number(line)),
-    };
+const INSTEAD: Readonly<Record<How, string>> = {
+  'left-out': 'left out',
+  true: 'always true',
+  false: 'always false',
+  zero: 'always 0',
+  half: 'halved',
+  more: 'larger',
+  empty: 'always empty',
+  null: 'always null',
+  argument: 'replaced by the first argument',
+  'true-time': 'untouched by faults of the clock',
+};
+
+export function suspectStories({ leads, marks }: Blame): SuspectStory[] {
+  const suspects = suspectsAmong(leads, ({ way }) => way.site.within);
+  return suspects.slice(0, SUSPECTS_MAX).map((lead) => {
+    const { name, file, line } = lead.way.site.within;
+    const evidence = [...seenOf(lead, marks), ...triedOf(lead)].join(' ');
+    return { name, place: `${shown(file)}:${line}`, evidence, source: sourceAt(file, line) };
   });
 }
 
 export function suspectLines(suspects: readonly SuspectStory[]): string[] {
-  if (suspects.length === 0) return [];
+  if (suspects.length === 0)
+    return ['No function is suspected: there was no time to look; give it more with --budget.'];
   const told = suspects.flatMap(({ name, place, evidence }, i) => {
     return [`  ${i + 1}. ${place} ${name}`, `     ${evidence}`];
   });
-  return ['Functions that could have saved this run by another answer (suspects, not proofs):', ...told];
+  return ['Functions that may be to blame (suspects, not proofs):', ...told];
 }
 
-function evidenceOf({ lie, outcome, isWhole }: Suspect): string {
-  const where = lie.on === null ? '' : ` on ${lie.on}`;
-  const rest = isWhole ? 'and every client had had its answer' : 'though not every client had had its answer';
-  const percent = Math.round(100 * outcome.drift);
-  const same = percent === 0 ? 'Nothing else' : `${percent} % of what happened`;
+function seenOf({ way, predicate, seen }: Lead, marks: Blame['marks']): string[] {
+  const { site, turns } = way;
+  const { phase, failing, passing } = predicate;
+  const code = site.kind === 'entry' ? 'It' : `Line ${site.line}, \`${site.text}\`,`;
+  const did = site.kind === 'test' || site.kind === 'loop' ? `was ${way.isSo}` : 'ran';
+  const where =
+    strengthOf(predicate) < STRENGTH_MIN
+      ? 'in failing and passing runs alike'
+      : `${phaseText(phase, marks)}in ${failing.join(' of ')} failing runs and ${passing.join(' of ')} passing ones`;
   return [
-    `Had it ${lieText(lie)}${where} from ${moment(lie.fromNs)} on, the run had passed, ${rest}.`,
-    `${same} had been different.`,
-  ].join(' ');
+    `${code} ${did} ${where}.`,
+    ...(seen.stuck > 0 && turns.all > 1 ? ['Its result was the same each time.'] : []),
+    ...(turns.witness > 0 ? ['It led to an answer that is part of the anomaly.'] : []),
+    ...(seen.pivot >= 1 / 2 ? ['That was while the failure was decided.'] : []),
+    ...(seen.unsynced > 0 ? ['The node sent a message then, with unsynced writes that a crash took.'] : []),
+  ];
 }
 
-function lieText({ how, value }: Lie): string {
-  if (how === 'nothing') return 'done nothing';
-  if (how === 'opposite') return 'said the opposite';
-  return `returned ${Array.isArray(value) ? 'an empty list' : String(value)}`;
+function phaseText(phase: number | null, marks: Blame['marks']): string {
+  if (phase === null) return '';
+  const side = (word: string, mark: Blame['marks'][number] | undefined) =>
+    mark === undefined ? [] : [`${word} ${mark.f} (${moment(mark.timeNs)})`];
+  return `${[...side('after', marks[phase - 1]), ...side('before', marks[phase])].join(' and ')} `;
+}
+
+function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {
+  if (patch === null || tried === undefined) return ['No change of it was tried.'];
+  const change = `With that ${INSTEAD[patch.how]}`;
+  if (!tried.patched.isSound) return [`${change} the run is still invalid.`];
+  const others = `, and ${nearby.filter(isCured).length} of ${nearby.length} like it pass with all their answers`;
+  const told = [
+    `${change} the run passes${isCured(tried) ? '' : ' with fewer answers'}${nearby.length > 0 ? others : ''}.`,
+  ];
+  if (original === undefined) return told;
+  const { patched, plain } = original;
+  const end = patched.isSound
+    ? `passes too, with ${patched.answered} answers for ${plain.answered}`
+    : 'is still invalid';
+  return [...told, `The run before shrinking ${end}.`];
 }
 
 /** The first lines of a function, as somebody has written them; none where the source is not at hand. */

@@ -1,4 +1,4 @@
-/** A process in which the functions of targets can be made to lie. */
+/** A process in which the functions of targets are watched, and can be patched. */
 import { register } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -15,8 +15,8 @@ import { run } from '../run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
-import { suspectsIn } from './blame-lab.ts';
-import { suspectLines } from './blame-text.ts';
+import { BlameLab } from './blame-lab.ts';
+import { suspectLines, suspectStories } from './blame-text.ts';
 import type { Command, CommandOutcome } from './command.ts';
 import { writeReport } from './draw-report.ts';
 import { explainReal } from './explain-real.ts';
@@ -27,6 +27,10 @@ import { storedRun } from './stored.ts';
 import { twinStoryOf } from './twin-text.ts';
 import { labelled, shown } from './words.ts';
 
+/** Of the time that is left when they begin; the other questions have the rest. */
+const SHRINK_SHARE = 0.5;
+const BLAME_SHARE = 0.4;
+
 export const explain: Command = async (options, session) => {
   const stored = storedRun(options, 'explain');
   const explainStored = (run: StoredRun) => explainSimulated({ options, session, stored: run });
@@ -36,17 +40,14 @@ export const explain: Command = async (options, session) => {
 
 async function explainSimulated(asked: ShrinkRequest): Promise<CommandOutcome> {
   const { terminal } = asked.session;
-  const found = await withShrunk(asked, async (shrunk, lab) => {
+  const found = await withShrunk({ ...asked, share: SHRINK_SHARE }, async (shrunk, lab, { jobs, budget }) => {
     const { smallest: reproduction, pairs } = shrunk;
+    const blameLab = new BlameLab(jobs);
+    const blame = await blameLab.blame(shrunk, budget.part(BLAME_SHARE)).finally(() => blameLab.end());
     const heard = await watch(reproduction);
-    const order = { reproduction, pairs, trials: lab, heard, watch };
-    const explanation = await explanationOf(order);
-    return {
-      shrunk,
-      heard,
-      explanation,
-      suspects: await suspectsIn(reproduction, explanation.decided?.fromNs ?? 0, lab.limits),
-    };
+    lab.goOnUntil(budget.signal());
+    const explanation = await explanationOf({ reproduction, pairs, trials: lab, heard, watch });
+    return { shrunk, heard, explanation, suspects: suspectStories(blame) };
   });
   const { shrunk, explanation, heard, suspects } = found;
   const { smallest } = shrunk;

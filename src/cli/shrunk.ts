@@ -19,6 +19,7 @@ import { reproductionText } from './reproduction-file.ts';
 import { ShrinkProgress } from './shrink-progress.ts';
 import type { Shrinking } from './shrink-text.ts';
 import { planOfStored } from './stored.ts';
+import { type Limits, TimeBudget } from './time-budget.ts';
 import { TrialLab } from './trial-lab.ts';
 import { shown } from './words.ts';
 
@@ -28,6 +29,8 @@ export interface ShrinkRequest {
   readonly options: Options;
   readonly session: Session;
   readonly stored: StoredRun;
+  /** Of the budget, for shrinking; left out: all. */
+  readonly share?: number;
 }
 
 export function budgetMsOf(options: Options): number {
@@ -36,20 +39,19 @@ export function budgetMsOf(options: Options): number {
 
 /** Shrinks the run that the user named, and asks `more` of it while everything is warm. */
 export async function withShrunk<T>(
-  { options, session, stored }: ShrinkRequest,
-  more: (shrunk: Shrinking, lab: TrialLab) => Promise<T>,
+  { options, session, stored, share = 1 }: ShrinkRequest,
+  more: (shrunk: Shrinking, lab: TrialLab, limits: Limits) => Promise<T>,
 ): Promise<T> {
   session.interrupt.notice = 'stopping: the smallest run so far is kept; once more to leave at once';
   const original = reproductionOf(stored);
   const nemeses = await nemesesOf(original, new Catalog());
   const pairs = nemeses.flatMap(({ faults }) => faults);
   const budgetMs = budgetMsOf(options);
-  // A signal of AbortSignal.timeout that only AbortSignal.any holds may be collected, and then never comes.
-  const timeIsUp = new AbortController();
-  const timer = setTimeout(() => timeIsUp.abort(), budgetMs);
+  const budget = new TimeBudget(budgetMs, session.interrupt.signal);
+  const jobs = options.whole('jobs', 1) ?? availableParallelism();
   const lab = new TrialLab({
-    jobs: options.whole('jobs', 1) ?? availableParallelism(),
-    signal: AbortSignal.any([session.interrupt.signal, timeIsUp.signal]),
+    jobs,
+    signal: budget.part(share).signal(),
     log: path.join(stored.dir, FILES.trials),
   });
   const progress = new ShrinkProgress({ lab, pairs, budgetMs, terminal: session.terminal });
@@ -69,9 +71,11 @@ export async function withShrunk<T>(
     guarded({ verb: 'write', path: file }, () => writeFileSync(file, reproductionText(smallest)));
     const { isMinimal } = shrunk;
     const wallMs = performance.now() - begunMs;
-    return await more({ original, smallest, pairs, isMinimal, runs: lab.runs, wallMs, file }, lab);
+    return await more({ original, smallest, pairs, isMinimal, runs: lab.runs, wallMs, file }, lab, {
+      jobs,
+      budget,
+    });
   } finally {
-    clearTimeout(timer);
     progress.end();
     lab.end();
   }
@@ -114,7 +118,7 @@ async function notSeenAgain(
   return new BadInputError('does-not-fail', sentence);
 }
 
-async function nemesesOf({ scenario }: Reproduction, catalog: Catalog): Promise<Nemesis[]> {
+export async function nemesesOf({ scenario }: Reproduction, catalog: Catalog): Promise<Nemesis[]> {
   return Promise.all(scenario.nemeses.map(async (name) => (await catalog.find('nemesis', name)).plugin));
 }
 

@@ -32,20 +32,22 @@ export class TrialLab implements Trials {
   runs = 0;
   readonly #options: LabOptions;
   readonly #pool: WorkerPool<TrialOrder, Trial>;
+  #signal: AbortSignal;
   #log: TrialLog | null = null;
 
   constructor(options: LabOptions) {
     this.#options = options;
+    this.#signal = options.signal;
     this.#pool = new WorkerPool({ module: MODULE, size: options.jobs, complain });
   }
 
-  /** For others who ask about the same run. */
-  get limits(): Pick<LabOptions, 'jobs' | 'signal'> {
-    return this.#options;
+  /** Further trials have time until this signal. */
+  goOnUntil(signal: AbortSignal): void {
+    this.#signal = signal;
   }
 
   get isOver(): boolean {
-    return this.#options.signal.aborted;
+    return this.#signal.aborted;
   }
 
   /** Tries the original, which says what system this is, and whether earlier trials still mean something. */
@@ -54,7 +56,7 @@ export class TrialLab implements Trials {
     const order = orderOf(original, 0);
     await this.#pool.run({
       orders: [order],
-      signal: this.#options.signal,
+      signal: this.#signal,
       take: (trial) => trials.push(trial) > 0,
     });
     const trial = trials[0];
@@ -71,7 +73,7 @@ export class TrialLab implements Trials {
     const found: Failing[] = [];
     await this.#pool.run({
       orders: this.#unknown(candidates, known),
-      signal: this.#options.signal,
+      signal: this.#signal,
       onAnswer: (trial, order) => this.#remember(order, trial),
       take(trial, order) {
         if (trial.fails) found.push({ trial, ...order });
@@ -90,7 +92,7 @@ export class TrialLab implements Trials {
     const trials = orders.map(({ key }) => this.#log?.get(key));
     await this.#pool.run({
       orders: orders.filter((_, place) => trials[place] === undefined),
-      signal: this.#options.signal,
+      signal: this.#signal,
       onAnswer: (trial, order) => {
         this.#remember(order, trial);
         trials[order.place] = trial;

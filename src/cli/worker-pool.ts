@@ -31,7 +31,7 @@ export interface PoolOptions<Order, Answer> {
 /** For work that goes on without the answer of a process that died, or never came to an end. */
 export interface Patience<Order, Answer> {
   /** So long a process may be at one order before it is ended, milliseconds. */
-  readonly limitMs: number;
+  limitMs(order: Order): number;
   /** What stands for the missing answer. */
   answerFor(order: Order, how: string): Promise<Answer>;
 }
@@ -95,7 +95,7 @@ export class WorkerPool<Order extends object, Answer> {
   #assign(worker: ChildProcess): void {
     const task = this.#desk?.next() ?? null;
     const { patience } = this.#options;
-    const limit = task && patience && setTimeout(() => worker.kill('SIGKILL'), patience.limitMs);
+    const limit = task && patience && setTimeout(() => worker.kill('SIGKILL'), patience.limitMs(task.order));
     this.#workers.set(worker, task && { ...task, ...(limit && { limit }) });
     if (task !== null) worker.send(task.order);
   }

@@ -9,4 +9,10 @@ export interface Turn {
   readonly cause: number;
   /** Sender of the message that came in; null for a timer or a disk that is done. */
   readonly from: string | null;
+  /** By how much faults have put the wall clock of the machine wrong. */
+  readonly skewMs: number;
+  /** Its disk has not synced all that was written. */
+  readonly isUnsynced: boolean;
+  /** What crashes have taken from that disk so far. */
+  readonly lostBytes: number;
 }

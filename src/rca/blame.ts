@@ -1,105 +1,121 @@
 /**
- * Which function of the target is to blame? Each one that ran while the failure was decided is made to lie
- * once: it says the opposite, another number, or does nothing. Many such lies save the run, and most of them
- * turn it into another run. The suspects are those whose lie changes least of what the nodes did, and still
- * lets every client have its answer: there the program could have gone right, and did not.
+ * Which function of the target is to blame? First by looking: what does the failing run do that its passing
+ * neighbours do not? Then by trying, the likeliest places first: a condition is forced, a step left out, a
+ * result replaced (Zhang, Gupta and Gupta, ICSE 2006). Many such patches save one run by chance, or by
+ * bringing the system to a halt; so those are tried on the neighbours too, and on the long run that was
+ * shrunk.
  */
-import type { NodeId } from '../core/node.ts';
+import type { FaultPair } from '../core/nemesis.ts';
+import type { PlanOp } from '../core/plan.ts';
+import type { Reproduction } from '../core/reproduction.ts';
+import { type Comparison, Contrast, cluesOf, type Lead } from './blame/clues.ts';
+import { type Neighbour, neighbourhoodOf } from './blame/neighbours.ts';
+import { type Outcome, type Probe, type Site, type Way, wayOf } from './blame/probe.ts';
+import { scoreOf } from './blame/weights.ts';
 
-/** A function of the target, as it ran on its nodes. */
-export interface RanFunction {
-  /** Where it is written, and its name: `targets/raft/consensus/log.ts:22 Log.lastIndex`. */
-  readonly id: string;
-  readonly nodes: readonly NodeId[];
-  readonly calls: number;
-  /** When it was called last. */
-  readonly lastNs: number;
-  /** Functions that called it. */
-  readonly callers: readonly string[];
-  /** What it returned. */
-  readonly results: readonly Result[];
+export interface BlameCase {
+  readonly smallest: Reproduction;
+  readonly original: Reproduction;
+  readonly pairs: readonly FaultPair[];
+  /** Folder of the target, with its last separator: what lies elsewhere is a library to it. */
+  readonly home: string;
 }
 
-/** A kind of result; of numbers the least, the greatest and the last one. */
-export type Result =
-  | { readonly kind: 'nothing' | 'truth' | 'list' | 'null' | 'other' }
-  | { readonly kind: 'number'; readonly least: number; readonly greatest: number; readonly last: number };
-
-/** What a function does instead. */
-export interface Lie {
-  readonly id: string;
-  /** Null: on every node. */
-  readonly on: NodeId | null;
-  readonly fromNs: number;
-  readonly how: 'nothing' | 'opposite' | 'value';
-  readonly value?: number | null | readonly never[];
+export interface Blame {
+  /** The likeliest first; none where there was no time to look. */
+  readonly leads: readonly Lead[];
+  /** The operations with which phases 1, 2, … of predicates begin. */
+  readonly marks: readonly PlanOp[];
 }
 
-/** What became of the run. */
-export interface Outcome {
-  readonly fails: boolean;
-  /** How much of what happened is different, as a share of the original; 0 where nothing is. */
-  readonly drift: number;
-  /** Operations that succeeded. */
-  readonly answered: number;
-  /** No checker complains. */
-  readonly isSound: boolean;
+/** Of each step: how many leads it follows at most, and its share of the time that is left. */
+const PATCHES = { count: 1000, share: 0.5 };
+const NEARBY = { count: 40, share: 0.5 };
+const ORIGINAL = { count: 16, share: 1 };
+const BEGINNING = { ops: 150, ns: 3e9 };
+
+export async function blame(
+  { smallest: run, original, pairs, home }: BlameCase,
+  probe: Probe,
+): Promise<Blame> {
+  const { neighbours, marks, pivot } = await neighbourhoodOf(run, pairs, probe);
+  const [seen] = await probe([{ run, phasesNs: marks.map(({ timeNs }) => timeNs), pivot }], 1);
+  if (seen?.fails !== true) return { leads: [], marks };
+  const { spectrum = {}, ways = [], ...plain } = seen;
+  const busy = beginningOf(original);
+  const [ofBusy, long] = await probe([{ run: busy }, { run: original, phasesNs: [] }], 1);
+  const contrast = new Contrast(spectrum, neighbours, long?.spectrum ?? {});
+  const leads = ways.flatMap((way) => leadsOf(way, contrast, home));
+  const likely = ranked(leads.filter(({ patch }) => patch !== null)).slice(0, PATCHES.count);
+  const outcomes = await probe(
+    likely.map(({ patch }) => ({ run, patch: patch! })),
+    PATCHES.share,
+  );
+  for (const [i, patched] of outcomes.entries()) likely[i]!.tried = { patched, plain };
+  const saving = leads.filter(({ tried }) => tried?.patched.isSound);
+  if (ofBusy !== undefined && long !== undefined) {
+    const near = [...farthest(neighbours), { ...ofBusy, run: busy }];
+    for (const [lead, all] of await compared(saving, { ...NEARBY, runs: near }, probe)) lead.nearby = all;
+    const runs = [{ ...long, run: original }];
+    for (const [lead, [one]] of await compared(saving, { ...ORIGINAL, runs }, probe)) lead.original = one!;
+  }
+  return { leads: ranked(leads), marks };
 }
 
-/** The failing run, open to changes in its program. */
-export interface Probe {
-  readonly functions: readonly RanFunction[];
-  /** When the failure was decided. */
-  readonly decidedNs: number;
-  /** Operations that succeed in the run as it is, given more time. */
-  readonly answered: number;
-  /** Patient runs go on after their proof, so that late answers can come. Fewer outcomes where time is up. */
-  tryAll(lies: readonly Lie[], how?: { readonly isPatient: boolean }): Promise<readonly Outcome[]>;
+/** The first lead of each function. */
+export function suspectsAmong<T>(leads: readonly T[], functionOf: (lead: T) => Site['within']): T[] {
+  const first = new Map<string, T>();
+  for (const lead of leads) {
+    const { file, name } = functionOf(lead);
+    if (!first.has(`${file} ${name}`)) first.set(`${file} ${name}`, lead);
+  }
+  return [...first.values()];
 }
 
-/** A lie that saves the run. */
-export interface Rescue {
-  readonly lie: Lie;
-  readonly outcome: Outcome;
+function leadsOf(way: Way, contrast: Contrast, home: string): Lead[] {
+  const { site, isSo, hows } = way;
+  const seen = contrast.cluesOf(way, site.within.file.startsWith(home));
+  const predicate = contrast.bestPredicate(wayOf(site.id, isSo));
+  const patches = hows.length === 0 ? [null] : hows.map((how) => ({ site: site.id, how }));
+  return patches.map((patch) => ({ way, patch, predicate, seen }));
 }
 
-/** All lies of every node at once that save the run. */
-export async function rescues(probe: Probe): Promise<Rescue[]> {
-  const { functions, decidedNs } = probe;
-  const late = functions.filter(({ lastNs }) => lastNs >= decidedNs).flatMap((ran) => liesOf(ran, decidedNs));
-  const found = await savingAmong(probe, late);
-  if (decidedNs === 0) return found;
-  // What went wrong before the failure was decided can only be mended there.
-  const saved = new Set(found.map(({ lie }) => lie.id));
-  const early = functions.filter(({ id }) => !saved.has(id)).flatMap((ran) => liesOf(ran, 0));
-  return [...found, ...(await savingAmong(probe, early))];
+function ranked(leads: readonly Lead[]): Lead[] {
+  const scored = leads.map((lead) => ({ lead, score: scoreOf(cluesOf(lead)) }));
+  return scored.sort((a, b) => b.score - a.score).map(({ lead }) => lead);
 }
 
-export async function savingAmong({ tryAll }: Probe, lies: readonly Lie[]): Promise<Rescue[]> {
-  const outcomes = await tryAll(lies);
-  return outcomes.flatMap((outcome, i) => (outcome.fails ? [] : [{ lie: lies[i]!, outcome }]));
+/** A shrunk run uses little of the system; this shows at small cost what else a patch breaks. */
+function beginningOf(run: Reproduction): Reproduction {
+  const ops = run.plan.ops.filter(({ timeNs }) => timeNs < BEGINNING.ns).slice(0, BEGINNING.ops);
+  return { ...run, plan: { ...run.plan, ops, endNs: ops.at(-1)?.timeNs ?? 0 } };
 }
 
-function liesOf({ id, results }: RanFunction, fromNs: number): Lie[] {
-  const lies = results.flatMap((result): Omit<Lie, 'id' | 'on' | 'fromNs'>[] => {
-    switch (result.kind) {
-      case 'nothing':
-        return results.length === 1 ? [{ how: 'nothing' }] : [];
-      case 'truth':
-        return [{ how: 'opposite' }];
-      case 'list':
-        return [{ how: 'value', value: [] }];
-      case 'null':
-        return results.length === 1 ? [] : [{ how: 'value', value: null }];
-      case 'number': {
-        const { least, greatest, last } = result;
-        const less = least < last ? least : Math.min(0, 2 * last);
-        const more = greatest > last ? greatest : Math.max(1, 2 * last);
-        return [less, more].filter((value) => value !== last).map((value) => ({ how: 'value', value }));
-      }
-      default:
-        return [];
-    }
-  });
-  return lies.map((lie) => ({ id, on: null, fromNs, ...lie }));
+/** Those that have least in common with the failing run, one of each verdict: luck does not reach so far. */
+function farthest(all: readonly Neighbour[]): Neighbour[] {
+  const far = all.filter(({ kind }) => kind !== 'idle').sort((a, b) => b.drift - a.drift);
+  return [far.find(({ fails }) => fails), far.find(({ isSound }) => isSound)].flatMap((each) => each ?? []);
+}
+
+interface Step {
+  readonly count: number;
+  readonly share: number;
+  /** Each with what it comes to without a patch. */
+  readonly runs: readonly (Outcome & { readonly run: Reproduction })[];
+}
+
+/** The likeliest leads with their patch in each of the runs; those that time was up for are left out. */
+async function compared(
+  all: readonly Lead[],
+  { count, share, runs }: Step,
+  probe: Probe,
+): Promise<[Lead, Comparison[]][]> {
+  const leads = ranked(all).slice(0, count);
+  const outcomes = await probe(
+    leads.flatMap(({ patch }) => runs.map(({ run }) => ({ run, patch: patch! }))),
+    share,
+  );
+  return leads
+    .slice(0, Math.floor(outcomes.length / runs.length))
+    .map((lead, i) => [lead, runs.map((plain, k) => ({ patched: outcomes[i * runs.length + k]!, plain }))]);
 }

@@ -51,6 +51,15 @@ export function changed(run: Reproduction, change: Change, pairs: readonly Fault
   }
 }
 
+/** Seeds of their own: those with which the run was shrunk are not any future, but chosen ones. */
+const FUTURES_SEED = 1_000_000;
+
+/** The run with its own past up to that time, and then the future of this number. */
+export function forked(run: Reproduction, atNs: number, future: number): Reproduction {
+  const past = (run.scenario.forks ?? []).filter((each) => each.atNs < atNs);
+  return { ...run, scenario: { ...run.scenario, forks: [...past, { atNs, seed: FUTURES_SEED + future }] } };
+}
+
 function whatIfOf(change: Exclude<Change, { kind: 'without' | 'moved' }>): WhatIf {
   switch (change.kind) {
     case 'lost':

@@ -8,7 +8,7 @@ import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';
-import { type Change, changed, latestNsOf } from './change.ts';
+import { type Change, changed, forked, latestNsOf } from './change.ts';
 import { isFault, withoutFaults } from './planned-faults.ts';
 import { type Answer, answersTo, lostChanges, otherChanges } from './questions.ts';
 import type { Trials } from './trials.ts';
@@ -143,17 +143,10 @@ async function twinAmong(order: ExplainOrder, answers: readonly Answer[]): Promi
 }
 
 async function likelihood(trials: Trials, of: Reproduction, atNs: number): Promise<Ratio> {
-  const futures = Array.from({ length: FUTURES }, (_, i) => {
-    // Seeds of their own: those with which the run was shrunk are not any future, but chosen ones.
-    const fork = { atNs, seed: FUTURES_SEED + i };
-    const past = (of.scenario.forks ?? []).filter((each) => each.atNs < atNs);
-    return { ...of, scenario: { ...of.scenario, forks: [...past, fork] } };
-  });
+  const futures = Array.from({ length: FUTURES }, (_, i) => forked(of, atNs, i));
   const fails = await trials.tryAll(futures);
   return { failing: fails.filter(Boolean).length, futures: fails.length };
 }
-
-const FUTURES_SEED = 1_000_000;
 
 /** Evenly spaced at first, then again and again between the two moments where it rises most. */
 async function curveOf(likely: (atNs: number) => Promise<Ratio>, endNs: number): Promise<Moment[]> {

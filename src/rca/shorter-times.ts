@@ -31,6 +31,20 @@ export function* shorterTimes(best: Reproduction, noise: 'other' | 'same'): Gene
   if (noise === 'same') yield* inStep(best);
 }
 
+/** Few proposals that make every later replay cheaper. */
+export function* withoutLongestPause(best: Reproduction): Generator<Reproduction> {
+  const { ops, endNs = 0 } = best.plan;
+  const place = ops.findIndex(({ timeNs }, i) => timeNs - (ops[i - 1]?.timeNs ?? 0) > endNs * LONGEST_SHARE);
+  if (place === -1) return;
+  for (const pauseMs of PAUSES_MS.slice(-2)) {
+    const shorter = cut(best, { place, pauseMs, noise: 'same' });
+    if (shorter !== best) yield shorter;
+  }
+}
+
+/** Of the whole run. */
+const LONGEST_SHARE = 1 / 3;
+
 /** A long pause, and how many lengths are tried for it. */
 const LONG_MS = 1500;
 const STEPS = 60;

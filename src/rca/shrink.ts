@@ -9,7 +9,7 @@ import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
-import { shorterTimes } from './shorter-times.ts';
+import { shorterTimes, withoutLongestPause } from './shorter-times.ts';
 import { simplerFaults } from './simpler-faults.ts';
 import { type FirstGood, thin } from './thin.ts';
 import type { Trials } from './trials.ts';
@@ -18,7 +18,7 @@ export interface ShrinkOrder {
   readonly reproduction: Reproduction;
   /** What the nemeses of the run begin and end. */
   readonly pairs: readonly FaultPair[];
-  readonly trials: Trials;
+  readonly trials: Pick<Trials, 'firstFailing' | 'isOver'>;
   /** Called for each smaller run that fails. */
   onSmaller?(best: Reproduction): void;
 }
@@ -50,6 +50,9 @@ const ROUNDS_MAX = 6;
 const FEW = 2;
 const FEW_AMONG_MAX = 12;
 const FUTURES_OF_FEW = 8;
+/** Operations that all those replays may have together; a second of a run costs about as much as so many. */
+const FEW_OPS_MAX = 100_000;
+const OPS_PER_SECOND = 100;
 /** Seconds before the first operation of the witness from which operations are kept, the boldest first. */
 const BEFORE_WITNESS_S = [0, 0.3, 1, 3];
 
@@ -73,8 +76,11 @@ class Shrinker {
 
   async run(): Promise<void> {
     await this.#cutOff();
+    await this.#keepKeysOfWitness();
     await this.#keepNearWitness();
     await this.#thinFaults();
+    await this.#cutOff();
+    await this.#adoptAll(() => withoutLongestPause(this.best));
     await this.#fewFaults();
     for (let round = 0; round < ROUNDS_MAX && !this.#order.trials.isOver; round++) {
       const before = this.best;
@@ -118,6 +124,13 @@ class Shrinker {
     );
   }
 
+  async #keepKeysOfWitness(): Promise<void> {
+    const { ops } = this.best.plan;
+    const keys = new Set(this.trial.witness.map((place) => ops[place]!.key));
+    const kept = ops.filter(({ key }) => key === undefined || keys.has(key));
+    if (kept.length < ops.length) await this.#adopt([withPlan(this.best, kept)]);
+  }
+
   /** Most failures need little of what was done long before. */
   async #keepNearWitness(): Promise<void> {
     const { ops } = this.best.plan;
@@ -144,9 +157,12 @@ class Shrinker {
     const faults = this.#faults();
     if (faults.length <= FEW || faults.length > FEW_AMONG_MAX) return;
     const few = [...faults.map((one) => [one]), ...pairsAmong(faults)];
+    const { ops, endNs = 0 } = this.best.plan;
+    const affordable = Math.floor(FEW_OPS_MAX / (few.length * (ops.length + (OPS_PER_SECOND * endNs) / 1e9)));
+    if (affordable === 0) return;
     await this.#adopt(
       few.map((kept) => this.#changed(this.#onlyFaults(faults, kept))),
-      FUTURES_OF_FEW,
+      Math.min(FUTURES_OF_FEW, affordable),
     );
   }
 

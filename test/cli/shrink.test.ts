@@ -18,6 +18,7 @@ interface Shrunk extends JsonAnswer {
 
 interface Explained {
   readonly counterfactuals: readonly { readonly without: { readonly futures: number } }[];
+  readonly suspects: readonly { readonly name: string; readonly evidence: string }[];
   readonly curve: readonly object[];
   readonly decided: { readonly fromMs: number; readonly toMs: number } | null;
   readonly twin: { readonly partsMs: number; readonly sentences: readonly string[] } | null;
@@ -90,6 +91,13 @@ describe('what would have become of it', () => {
     // With all of its past, the run is the one that failed.
     expect(curve.at(-1)).toMatchObject({ failing: 30, futures: 30 });
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);
+  });
+
+  it('has the planted function among its suspects', () => {
+    const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
+    expect(planted?.evidence).toMatch(
+      /Its result was the same each time.*With that always false the run passes/,
+    );
   });
 
   it('is shown by a run that passes, and answers otherwise', () => {

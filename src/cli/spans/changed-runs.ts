@@ -1,68 +1,95 @@
-/** Runs a reproduction while one function of the target lies, or while all are listened to. */
+/** Makes runs of an instrumented program: with a patch, or while its ways are counted. */
+import { isDeepStrictEqual } from 'node:util';
 import { Catalog } from '../../catalog.ts';
 import { FaultlineError } from '../../core/errors.ts';
-import type { Plan } from '../../core/plan.ts';
+import { type History, NONE } from '../../core/history.ts';
 import { nodeIds } from '../../core/scenario.ts';
 import type { Turn } from '../../core/turn.ts';
-import type { Outcome } from '../../rca/blame.ts';
+import { BROKEN, type Experiment, type Observed, type Period } from '../../rca/blame/probe.ts';
+import { scenesOf } from '../../rca/blame/scenes.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { run } from '../../run.ts';
-import type { BlameAnswer, BlameOrder } from '../blame-lab.ts';
+import type { BlameOrder } from '../blame-lab.ts';
+import { CloseUp } from './close-up.ts';
 import { Spans } from './spans.ts';
 
-const PATIENCE_NS = 1.5e9;
-/** A run that could not be made to its end, because the changed program does nonsense. */
-const BROKEN: Outcome = { fails: true, drift: 1, answered: 0, isSound: false };
+/** A patch that makes so many times the turns is a storm, and no cure. */
+const STORM = 5;
+const STORM_TURNS_MIN = 2000;
 
 export class ChangedRuns {
   readonly #catalog = new Catalog();
   readonly #spans = new Spans();
-  /** What happened in the run as it is; each turn by node and time. */
-  #original: ReadonlySet<string> | null = null;
+  #failing: BlameOrder['failing'] | null = null;
+  /** When that run had its turns. */
+  readonly #failingNs = new Set<number>();
 
   constructor() {
     this.#spans.install();
   }
 
-  async answer(order: BlameOrder): Promise<BlameAnswer> {
-    this.#original ??= (await this.#run({ ...order, lie: null, listens: false, isPatient: false })).turns;
-    const { turns, ...outcome } = await this.#run(order);
-    return { outcome, functions: order.listens ? this.#spans.functions() : [] };
-  }
-
-  async #run(order: BlameOrder): Promise<Outcome & { readonly turns: ReadonlySet<string> }> {
-    const { scenario, plan, failure } = order.reproduction;
-    const { endNs = 0 } = plan;
-    const turns = new Set<string>();
-    const longer: Plan = { ...plan, endNs: endNs + (order.isPatient ? PATIENCE_NS : 0) };
-    this.#spans.begin({ ...order, nodes: new Set(nodeIds(scenario.nodes)) });
-    const onTurn = (turn: Turn | null) => {
-      this.#spans.take(turn);
-      if (turn !== null && turn.timeNs <= endNs) turns.add(`${turn.on} ${turn.timeNs}`);
-    };
+  async answer({ failing, experiment }: BlameOrder): Promise<Observed> {
+    // This also loads the program, whose sites must be known before one is counted or patched.
+    if (!isDeepStrictEqual(failing, this.#failing)) {
+      this.#failing = failing;
+      this.#failingNs.clear();
+      await this.#run({ run: failing }, ({ timeNs }) => this.#failingNs.add(timeNs));
+    }
+    const before = this.#failingNs;
+    const isNear = experiment.patch !== undefined && experiment.run.plan.endNs === failing.plan.endNs;
+    const timesNs = new Set<number>();
     try {
-      const { results, history } = await run({ scenario, plan: longer, catalog: this.#catalog, onTurn });
-      let answered = 0;
-      for (let i = 0; i < history.length; i++) {
-        if (history.isClient(i) && history.typeAt(i) === 'ok') answered++;
-      }
-      return {
-        fails: anomaliesLike(failure, results).length > 0,
-        drift: this.#original === null ? 0 : difference(this.#original, turns),
-        answered,
-        isSound: results.every(({ valid }) => valid !== false),
-        turns,
-      };
+      const seen = await this.#run(experiment, ({ timeNs }) => {
+        if (timesNs.add(timeNs).size > STORM_TURNS_MIN + STORM * before.size && isNear)
+          throw new FaultlineError('storm', 'the patched program does not come to rest');
+      });
+      const common = [...timesNs].filter((timeNs) => before.has(timeNs)).length;
+      return { ...seen, drift: 1 - common / Math.max(1, before.size, timesNs.size) };
     } catch (thrown) {
-      if (thrown instanceof FaultlineError) return { ...BROKEN, turns };
+      // A patched program may answer anything, also what no client or checker is prepared for.
+      if (thrown instanceof FaultlineError || experiment.patch !== undefined) return BROKEN;
       throw thrown;
     }
   }
+
+  async #run(experiment: Experiment, tell: (turn: Turn) => void): Promise<Omit<Observed, 'drift'>> {
+    const { patch, phasesNs, pivot } = experiment;
+    const { scenario, plan, failure } = experiment.run;
+    const spans = this.#spans;
+    const nodes = new Set(nodeIds(scenario.nodes));
+    const closeUp = pivot && new CloseUp(spans);
+    let phase = 0;
+    const onTurn = (turn: Turn | null) => {
+      if (turn === null) return spans.leave();
+      tell(turn);
+      closeUp?.take(turn);
+      while (turn.timeNs >= (phasesNs?.[phase] ?? Number.POSITIVE_INFINITY)) phase++;
+      if (nodes.has(turn.on)) spans.enter(phase, turn.skewMs);
+    };
+    spans.begin(patch, closeUp?.hear);
+    const { results, history, trace } = await run({ scenario, plan, catalog: this.#catalog, onTurn });
+    const [anomaly] = anomaliesLike(failure, results);
+    const witness = periodsOf(history, anomaly?.ops ?? []);
+    return {
+      fails: anomaly !== undefined,
+      isSound: results.every(({ valid }) => valid !== false),
+      answered: answeredIn(history),
+      wayCount: spans.wayCount,
+      traceHash: trace!.hash,
+      ...(phasesNs && { spectrum: spans.spectrum() }),
+      ...(closeUp && { ways: closeUp.ways(scenesOf(closeUp.turns, witness, pivot)) }),
+    };
+  }
 }
 
-/** How much one lacks of the other, both ways. */
-function difference(original: ReadonlySet<string>, other: ReadonlySet<string>): number {
-  let common = 0;
-  for (const each of other) if (original.has(each)) common++;
-  return (original.size + other.size - 2 * common) / Math.max(1, original.size);
+function answeredIn(history: History): number {
+  let answered = 0;
+  for (let i = 0; i < history.length; i++) if (history.isClient(i) && history.typeAt(i) === 'ok') answered++;
+  return answered;
+}
+
+function periodsOf(history: History, invocations: readonly number[]): Period[] {
+  return invocations
+    .filter((index) => history.pairOf(index) !== NONE)
+    .map((index) => ({ fromNs: history.timeNsAt(index), toNs: history.timeNsAt(history.pairOf(index)) }));
 }

@@ -23,12 +23,18 @@ function isOfTarget(url: string): boolean {
   return !file.split(path.sep).includes('node_modules');
 }
 
+/** Where the source of a module lies, with the last separator. */
+export function sourceFolderOf(file: string): string {
+  const code = readFileSync(file, 'utf8');
+  return path.dirname(locator(code, file)(code.split('\n').length, 0).file) + path.sep;
+}
+
 function locator(code: string, file: string): Locate {
   const map = sourceMapOf(code, file);
   return (line, column) => {
     const entry = map?.findEntry(line - 1, column);
-    if (entry === undefined || !('originalSource' in entry)) return `${file}:${line}`;
-    return `${path.resolve(path.dirname(file), entry.originalSource)}:${entry.originalLine + 1}`;
+    if (entry === undefined || !('originalSource' in entry)) return { file, line };
+    return { file: path.resolve(path.dirname(file), entry.originalSource), line: entry.originalLine + 1 };
   };
 }
 

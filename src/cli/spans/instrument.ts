@@ -1,57 +1,74 @@
-/**
- * Makes the functions of a module report their calls: the body of each becomes a closure that is given to
- * `__span`, with the name of the function and where it is written. Lines stay where they are.
- */
+/** Makes the functions of a module report each step that they take. Lines stay where they are. */
 import { type AnyNode, type Function as Fn, parse } from 'acorn';
-
-/** What the functions of instrumented modules call; see `spans.ts`. */
-export const HOOK = '__span';
+import type { Site } from '../../rca/blame/probe.ts';
+import { HOOK, type Wrapping, wrappingsAt } from './sites.ts';
 
 /** Where something stands in the source that a person has written. */
-export type Locate = (line: number, column: number) => string;
+export type Locate = (line: number, column: number) => { readonly file: string; readonly line: number };
 
-interface Insertion {
-  readonly at: number;
-  readonly text: string;
-}
-
-/** `locate` turns a place in this code into one that a reader knows. */
-export function instrumented(code: string, locate: Locate): string {
-  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
-  const insertions: Insertion[] = [];
-  visit(program, { owner: '', name: '', label: '' }, (fn, label) => insertions.push(...wrapping(fn, label)));
-  insertions.sort((a, b) => a.at - b.at);
-  let [out, done] = ['', 0];
-  for (const { at, text } of insertions) {
-    out += code.slice(done, at) + text;
-    done = at;
-  }
-  return out + code.slice(done);
-
-  /** A function within another one counts as that: what it does is written there. */
-  function visit(node: AnyNode, scope: Scope, found: (fn: Fn, label: string) => void): void {
-    let inner = nameScope(node, scope);
-    if (isFunction(node)) {
-      const { line, column } = (named(node, scope) ?? node).loc!.start;
-      if (inner.label === '')
-        inner = { ...inner, label: `${locate(line, column)} ${inner.name || '(anonymous)'}` };
-      found(node, inner.label);
-    }
-    for (const child of childrenOf(node)) visit(child, inner, found);
-  }
-}
+/** Holds the number of the module's first site. */
+const FIRST = '__firstSite';
+const TEXT_MAX = 70;
 
 interface Scope {
   /** The class around it. */
   readonly owner: string;
   readonly name: string;
-  /** Of the outermost function; empty outside of functions. */
-  readonly label: string;
+  /** What gives it that name. */
   readonly holder?: AnyNode;
+  /** The outermost function, and the innermost. */
+  readonly within?: Site['within'];
+  readonly fn?: Fn;
+}
+
+/** `locate` turns a place in this code into one that a reader knows. */
+export function instrumented(code: string, locate: Locate): string {
+  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
+  const placeOf = ({ loc }: AnyNode) => locate(loc!.start.line, loc!.start.column);
+  const sites: Site[] = [];
+  const wrappings: Wrapping[] = [];
+  const visit = (node: AnyNode, outer: Scope): void => {
+    let scope = nameScope(node, outer);
+    if (isFunction(node)) {
+      const within = scope.within ?? { name: scope.name || '(anonymous)', ...placeOf(scope.holder ?? node) };
+      scope = { ...scope, within, fn: node };
+    }
+    for (const wrapping of scope.fn === undefined ? [] : wrappingsAt(node, scope.fn)) {
+      const { kind, shown } = wrapping;
+      const { file, line } = placeOf(shown);
+      const text = kind === 'entry' ? '' : shortened(code.slice(shown.start, shown.end));
+      const id = `${file}:${scope.fn!.start}:${kind}#${sites.length}`;
+      sites.push({ id, kind, line, text, within: scope.within! });
+      wrappings.push(wrapping);
+    }
+    for (const child of childrenOf(node)) visit(child, scope);
+  };
+  visit(program, { owner: '', name: '' });
+  // A `var`: in a circle of imports a function may be called before this line.
+  return `var ${FIRST}=${HOOK}.add(${JSON.stringify(sites)});${wrapped(code, wrappings).replace(/^#!/, '//')}`;
+}
+
+function shortened(code: string): string {
+  const text = code.replace(/\s+/g, ' ');
+  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+}
+
+/** Outer wrappings come first in the list: at the same place they open first, and close last. */
+function wrapped(code: string, wrappings: readonly Wrapping[]): string {
+  const insertions = wrappings.flatMap(({ around, before, after }, i) => [
+    { at: around.start, order: i + 1, text: before.replace('$', `${FIRST}+${i}`) },
+    { at: around.end, order: -i, text: after },
+  ]);
+  let [out, done] = ['', 0];
+  for (const { at, text } of insertions.sort((a, b) => a.at - b.at || a.order - b.order)) {
+    out += code.slice(done, at) + text;
+    done = at;
+  }
+  return out + code.slice(done);
 }
 
 function nameScope(node: AnyNode, scope: Scope): Scope {
-  if (scope.label !== '') return scope;
+  if (scope.within !== undefined) return scope;
   switch (node.type) {
     case 'ClassDeclaration':
     case 'ClassExpression':
@@ -71,10 +88,6 @@ function nameScope(node: AnyNode, scope: Scope): Scope {
   }
 }
 
-function named(_fn: AnyNode, scope: Scope): AnyNode | undefined {
-  return scope.holder;
-}
-
 function keyName(key: AnyNode): string {
   if (key.type === 'Identifier') return key.name;
   return key.type === 'Literal' ? String(key.value) : '[computed]';
@@ -88,20 +101,4 @@ function childrenOf(node: AnyNode): AnyNode[] {
   return Object.values(node)
     .flat()
     .filter((value): value is AnyNode => typeof (value as AnyNode | null)?.type === 'string');
-}
-
-/** What waits or yields cannot be put into a closure, and a constructor has nothing to say. */
-function wrapping(fn: Fn, label: string): Insertion[] {
-  if (fn.async || fn.generator || label.endsWith('.constructor')) return [];
-  const call = `${HOOK}(${JSON.stringify(label)},()=>`;
-  const { body } = fn;
-  if (body.type !== 'BlockStatement')
-    return [
-      { at: body.start, text: `${call}(` },
-      { at: body.end, text: '))' },
-    ];
-  return [
-    { at: body.start + 1, text: `return ${call}{` },
-    { at: body.end - 1, text: '});' },
-  ];
 }

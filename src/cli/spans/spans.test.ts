@@ -1,62 +1,72 @@
-import { beforeEach, describe, expect, it } from 'vitest';
-import type { Lie } from '../../rca/blame.ts';
-import { HOOK } from './instrument.ts';
+import { describe, expect, it } from 'vitest';
+import type { How, SiteKind } from '../../rca/blame/probe.ts';
+import { instrumented } from './instrument.ts';
+import { HOOK } from './sites.ts';
 import { Spans } from './spans.ts';
 
-const nodes = new Set(['n1', 'n2']);
-
-describe('spans', () => {
+/** A module that has a function `main`. */
+function loaded(...lines: string[]) {
   const spans = new Spans();
-  const call = <T>(id: string, body: () => T) => {
-    return (globalThis as unknown as Record<string, (id: string, body: () => T) => T>)[HOOK]!(id, body);
+  const code = instrumented(lines.join('\n'), (line) => ({ file: 'x.ts', line }));
+  const main = new Function(HOOK, `${code}; return main;`)(spans) as () => unknown;
+  const run = (patch?: { kind: SiteKind; text: string; how: How }, phase = 0) => {
+    const site = spans.sites.find(({ kind, text }) => kind === patch?.kind && text === patch.text);
+    spans.begin(patch && { site: site!.id, how: patch.how });
+    spans.enter(phase, 30);
+    return main();
   };
-  const turn = (on: string, timeNs: number) => spans.take({ number: 1, on, timeNs, cause: 0, from: null });
-  const ask = () => call('x.ts:1 Log.isShort', () => call('x.ts:5 Log.size', () => 3) < 4);
-  const tell = (lie: Lie | null) => spans.begin({ lie, nodes, listens: lie === null });
+  return { spans, code, main, run };
+}
 
-  beforeEach(() => spans.install());
+describe('an instrumented module', () => {
+  it('does what it did, on the same lines', () => {
+    const { run, code } = loaded(
+      'class A { constructor(n) { this.n = n; } get() { return(this.n); } none() {} }',
+      'class B extends A { constructor() { super(2); this.m = 3; } get() { return super.get() + this.m; } }',
+      'function* steps() { let a; ({ a } = { a: 1 }); yield a; }',
+      'const main = (no) => [new B().get(), [...steps()], no?.list.map(String), (() => ({ ...{ a: 1 }, no }))()];',
+    );
+    expect(run()).toEqual([5, [1], undefined, { a: 1 }]);
+    expect(code.split('\n')).toHaveLength(4);
+  });
 
-  it('hear what the nodes call, and what comes back', () => {
-    tell(null);
-    turn('n1', 5);
-    ask();
-    turn('c7', 6);
-    ask();
-    spans.take(null);
-    ask();
-    expect(spans.functions()).toEqual([
-      {
-        id: 'x.ts:5 Log.size',
-        nodes: ['n1'],
-        calls: 1,
-        lastNs: 5,
-        callers: ['x.ts:1 Log.isShort'],
-        results: [{ kind: 'number', least: 3, greatest: 3, last: 3 }],
-      },
-      {
-        id: 'x.ts:1 Log.isShort',
-        nodes: ['n1'],
-        calls: 1,
-        lastNs: 5,
-        callers: [],
-        results: [{ kind: 'truth' }],
-      },
+  it('names methods by their class, and callbacks by the function that they are in', () => {
+    const { spans } = loaded('class A { #one() {} }', 'const main = () =>', '[1].some((x) => x);');
+    expect(spans.sites.map(({ within }) => `${within.line} ${within.name}`)).toEqual([
+      '1 A.#one',
+      '2 main',
+      '2 main',
     ]);
   });
 
-  it('take a method and what it hands on to, of the same name, for one', () => {
-    tell(null);
-    turn('n1', 5);
-    call('bug.ts:3 Careless.vote', () => call('x.ts:9 Group.vote', () => true));
-    expect(spans.functions().map(({ id, calls }) => [id, calls])).toEqual([['bug.ts:3 Careless.vote', 1]]);
+  it('counts both ways of a condition, with the phase', () => {
+    const { spans, run } = loaded('function main() { for (const i of [1, 2, 3]) if (i > 1) continue; }');
+    run(undefined, 2);
+    const { id } = spans.sites.find(({ kind }) => kind === 'test')!;
+    expect(spans.spectrum()).toMatchObject({ [`${id}+`]: [2, 0b100], [`${id}-`]: [1, 0b100] });
+  });
+});
+
+describe('a patch', () => {
+  it.each<[string, SiteKind, string, How, unknown]>([
+    ['let a = 1; a++; return a', 'step', 'a++', 'left-out', 1],
+    ['return 1 < 2 && !(3 < 4) ? 5 : 6', 'test', '3 < 4', 'false', 5],
+    ['return 9', 'result', '9', 'half', 4],
+    ['return ((x) => [0, ...x])([1])', 'result', '[0, ...x]', 'argument', [1]],
+    ['return [1, 2].slice(1).map(String)', 'part', 'slice', 'left-out', ['1', '2']],
+    ['return 7 - 2 * 3', 'part', '2 * 3', 'left-out', 7],
+    ['return { ...{ a: 1 }, a: 2 }', 'part', 'a: 2', 'left-out', { a: 1 }],
+    ['const env = { now: () => 100 }; return env.now()', 'clock', 'env.now()', 'true-time', 70],
+  ])('changes %s', (body, kind, text, how, result) => {
+    const { run, spans, main } = loaded(`function main() { ${body}; }`);
+    expect(run({ kind, text, how })).toEqual(result);
+    // But not for clients, which use the same code between the turns of nodes.
+    spans.leave();
+    expect(main()).not.toEqual(result);
   });
 
-  it('lie on one node, from some time on', () => {
-    tell({ id: 'x.ts:5 Log.size', on: 'n2', fromNs: 10, how: 'value', value: 9 });
-    const answers = (['n1', 'n2', 'n2'] as const).map((on, i) => {
-      turn(on, 8 + i);
-      return ask();
-    });
-    expect(answers).toEqual([true, true, false]);
+  it('that makes a loop endless ends the run', () => {
+    const { run } = loaded('function main() { let i = 0; while (i < 3) i++; }');
+    expect(() => run({ kind: 'step', text: 'i++', how: 'left-out' })).toThrow('goes round in circles');
   });
 });

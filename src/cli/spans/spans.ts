@@ -1,126 +1,131 @@
 /**
- * What instrumented functions call. It keeps who called whom and what came back, and makes one of them do
- * something else.
+ * What instrumented functions call. It counts the ways that they take, and makes one site do something else.
  */
-import type { Turn } from '../../core/turn.ts';
-import type { Lie, RanFunction, Result } from '../../rca/blame.ts';
-import { HOOK } from './instrument.ts';
+import { FaultlineError } from '../../core/errors.ts';
+import { type How, type Patch, type Site, type Spectrum, wayOf } from '../../rca/blame/probe.ts';
+import { HOOK, LIST_METHODS } from './sites.ts';
 
-/** A change can make a program call itself without end. */
-const CALLS_MAX = 5_000_000;
+/** A patch can make a program go round in circles. */
+const STEPS_PER_TURN_MAX = 1_000_000;
+const NO_SITE = -1;
+/** What `more` makes of nothing; most such numbers are milliseconds. */
+const MORE_THAN_NOTHING = 1000;
 
-interface Heard {
-  readonly nodes: Set<string>;
-  readonly callers: Set<string>;
-  readonly kinds: Set<Exclude<Result['kind'], 'number'>>;
-  numbers: { least: number; greatest: number; last: number } | null;
-  calls: number;
-  lastNs: number;
-}
-
-interface Order {
-  readonly lie: Lie | null;
-  /** What clients do is no matter. */
-  readonly nodes: ReadonlySet<string>;
-  readonly listens: boolean;
-}
+/** Is told of each step. A way is twice the number of its site, plus one where it was so. */
+export type Listener = (way: number, value: unknown, argument: unknown) => void;
 
 export class Spans {
-  #order: Order = { lie: null, nodes: new Set(), listens: false };
-  #heard = new Map<string, Heard>();
-  #open: string[] = [];
-  #calls = 0;
-  /** Node whose turn it is; empty while nobody lies, or is listened to. */
-  #on = '';
-  #nowNs = 0;
+  readonly sites: Site[] = [];
+  #counts = new Uint32Array(0);
+  #phases = new Uint32Array(0);
+  #patched = NO_SITE;
+  #how: How = 'left-out';
+  #listener: Listener | undefined;
+  /** The bit of this phase; 0 while no node has its turn, and then nothing is counted or changed. */
+  #phase = 0;
+  #skewMs = 0;
+  #steps = 0;
 
-  /** Functions of modules that are loaded from now on find this. */
+  /** Modules that are loaded from now on find this. */
   install(): void {
-    Object.defineProperty(globalThis, HOOK, {
-      configurable: true,
-      value: (id: string, body: () => unknown) => this.#span(id, body),
-    });
+    Object.defineProperty(globalThis, HOOK, { configurable: true, value: this });
   }
 
-  begin(order: Order): void {
-    this.#order = order;
-    this.#heard = new Map();
-    this.#open = [];
-    this.#calls = 0;
-    this.#on = '';
+  /** Before each run. */
+  begin(patch?: Patch, listener?: Listener): void {
+    this.#counts = new Uint32Array(2 * this.sites.length);
+    this.#phases = new Uint32Array(2 * this.sites.length);
+    this.#patched = this.sites.findIndex(({ id }) => id === patch?.site);
+    this.#how = patch?.how ?? 'left-out';
+    this.#listener = listener;
+    this.leave();
   }
 
-  /** Null: the turn is over. */
-  take(turn: Turn | null): void {
-    const { lie, nodes } = this.#order;
-    const counts = turn !== null && nodes.has(turn.on) && turn.timeNs >= (lie?.fromNs ?? 0);
-    this.#on = counts ? turn.on : '';
-    this.#nowNs = turn?.timeNs ?? this.#nowNs;
+  /** A node begins a turn; its wall clock is wrong by so much. */
+  enter(phase: number, skewMs: number): void {
+    this.#phase = 1 << phase;
+    this.#skewMs = skewMs;
+    this.#steps = 0;
   }
 
-  functions(): RanFunction[] {
-    return [...this.#heard].map(([id, { nodes, callers, kinds, numbers, calls, lastNs }]) => ({
-      id,
-      nodes: [...nodes],
-      calls,
-      lastNs,
-      callers: [...callers],
-      results: [
-        ...[...kinds].map((kind): Result => ({ kind })),
-        ...(numbers === null ? [] : [{ kind: 'number' as const, ...numbers }]),
-      ],
-    }));
+  leave(): void {
+    this.#phase = 0;
   }
 
-  #span(id: string, body: () => unknown): unknown {
-    if (++this.#calls > CALLS_MAX) throw new Error('the program calls itself without end');
-    const { lie, listens } = this.#order;
-    if (lie !== null && lie.id === id && this.#on !== '' && (lie.on ?? this.#on) === this.#on) {
-      if (lie.how === 'nothing') return undefined;
-      const truth = body();
-      return lie.how === 'opposite' ? !truth : lie.value;
-    }
-    if (!listens) return body();
-    const caller = this.#open.at(-1);
-    // One that hands on to another of its name is the same to a reader.
-    const known = caller !== undefined && nameOf(caller) === nameOf(id) ? caller : id;
-    this.#open.push(known);
-    try {
-      const value = body();
-      if (this.#on !== '') this.#hear(known, caller, value);
-      return value;
-    } finally {
-      this.#open.pop();
-    }
+  get wayCount(): number {
+    return this.#counts.reduce((sum, count) => sum + Math.sign(count), 0);
   }
 
-  #hear(id: string, caller: string | undefined, value: unknown): void {
-    if (id === caller) return;
-    let heard = this.#heard.get(id);
-    if (heard === undefined) {
-      heard = { nodes: new Set(), callers: new Set(), kinds: new Set(), numbers: null, calls: 0, lastNs: 0 };
-      this.#heard.set(id, heard);
-    }
-    heard.calls++;
-    heard.lastNs = this.#nowNs;
-    heard.nodes.add(this.#on);
-    if (caller !== undefined) heard.callers.add(caller);
-    if (typeof value !== 'number') heard.kinds.add(kindOf(value));
-    else {
-      const { least, greatest } = heard.numbers ?? { least: value, greatest: value };
-      heard.numbers = { least: Math.min(least, value), greatest: Math.max(greatest, value), last: value };
-    }
+  spectrum(): Spectrum {
+    const taken = [...this.#counts.keys()].filter((way) => this.#counts[way]! > 0);
+    return Object.fromEntries(
+      taken.map((way) => [this.nameOf(way), [this.#counts[way]!, this.#phases[way]!]]),
+    );
+  }
+
+  nameOf(way: number): string {
+    return wayOf(this.sites[way >> 1]!.id, way % 2 === 1);
+  }
+
+  // ---- called by instrumented code --------------------------------------------------------------
+
+  /** Gives the number of the first. */
+  add(sites: readonly Site[]): number {
+    for (const site of sites) this.sites.push(site);
+    return this.sites.length - sites.length;
+  }
+
+  skips(site: number): boolean {
+    return this.#takes(2 * site + 1, undefined, undefined);
+  }
+
+  test(site: number, value: unknown): unknown {
+    return this.#takes(2 * site + (value ? 1 : 0), value, undefined) ? this.#how === 'true' : value;
+  }
+
+  result(site: number, value: unknown, argument?: unknown): unknown {
+    const isSo = Array.isArray(value) ? value.length > 0 : value;
+    return this.#takes(2 * site + (isSo ? 1 : 0), value, argument)
+      ? other(this.#how, value, argument)
+      : value;
+  }
+
+  list(site: number, list: unknown): unknown {
+    return this.skips(site) ? Object.fromEntries(LIST_METHODS.map((name) => [name, () => list])) : list;
+  }
+
+  clock(site: number, timeMs: number): number {
+    return this.skips(site) ? timeMs - this.#skewMs : timeMs;
+  }
+
+  /** Whether it is patched. */
+  #takes(way: number, value: unknown, argument: unknown): boolean {
+    if (this.#phase === 0) return false;
+    if (++this.#steps > STEPS_PER_TURN_MAX && this.#patched !== NO_SITE)
+      throw new FaultlineError('endless-turn', 'the patched program goes round in circles');
+    this.#counts[way]!++;
+    this.#phases[way]! |= this.#phase;
+    this.#listener?.(way, value, argument);
+    return way >> 1 === this.#patched;
   }
 }
 
-/** `Log.lastIndex` is `lastIndex`. */
-function nameOf(id: string): string {
-  return id.slice(Math.max(id.lastIndexOf('.'), id.lastIndexOf(' ')) + 1);
-}
-
-function kindOf(value: unknown): Exclude<Result['kind'], 'number'> {
-  if (value === undefined) return 'nothing';
-  if (value === null) return 'null';
-  if (typeof value === 'boolean') return 'truth';
-  return Array.isArray(value) ? 'list' : 'other';
+function other(how: How, value: unknown, argument: unknown): unknown {
+  switch (how) {
+    case 'true':
+    case 'false':
+      return how === 'true';
+    case 'zero':
+      return 0;
+    case 'half':
+      return Math.floor(Number(value) / 2);
+    case 'more':
+      return 2 * Number(value) || MORE_THAN_NOTHING;
+    case 'empty':
+      return [];
+    case 'argument':
+      return argument;
+    default:
+      return null;
+  }
 }

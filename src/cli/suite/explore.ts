@@ -97,7 +97,7 @@ async function inProcesses(
     module: MODULE,
     size: jobs,
     patience: {
-      limitMs: SEED_LIMIT_MS,
+      limitMs: () => SEED_LIMIT_MS,
       answerFor: (order, how) => troubleOf(`the process that ran it ended (${how})`, order, catalog),
     },
     async complain(_, how) {

@@ -3,6 +3,7 @@
  * that two runs of one scenario take the same events in the same order on every machine.
  */
 import type { NodeId } from '../../core/node.ts';
+import type { Turn } from '../../core/turn.ts';
 import type { Process } from './process.ts';
 
 /** Something that is going to happen to one process: a message, or a callback (timer, disk). */
@@ -33,6 +34,14 @@ export class SimEvent {
     this.from = from;
     this.payload = payload;
     this.digest = digest;
+  }
+
+  /** As those who watch a run see it, when it is about to happen. */
+  asTurn(number: number): Turn {
+    const { timeNs, cause, from } = this;
+    const { id: on, clock, storage } = this.process.machine;
+    const { isUnsynced = false, lostBytes = 0 } = storage ?? {};
+    return { number, on, timeNs, cause, from, skewMs: clock.skewMs(timeNs), isUnsynced, lostBytes };
   }
 
   cancel(): void {

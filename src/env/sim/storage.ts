@@ -32,6 +32,13 @@ export class Storage {
   /** Writes and syncs that met them. */
   refusedWrites = 0;
   stalledSyncs = 0;
+  /** What all crashes have taken. */
+  lostBytes = 0;
+
+  get isUnsynced(): boolean {
+    for (const inode of this.#names.values()) if (inode.pendingCount > 0) return true;
+    return false;
+  }
 
   /** Whether the power fails now that this is about to happen. */
   failsBefore(step: FileStep, file: string): boolean {
@@ -136,6 +143,7 @@ export class Storage {
     this.#names = new Map(this.#durable);
     let lost = 0;
     for (const name of this.list()) lost += this.#names.get(name)!.crash(random, loseAllRatio);
+    this.lostBytes += lost;
     return lost;
   }
 }

@@ -333,8 +333,7 @@ export class SimWorld {
     const index = process.machine.index;
     this.trace.add(event.timeNs, event.from === null ? KIND.callback : KIND.deliver, index, event.digest);
     this.#turn = this.eventCount;
-    const { timeNs, cause, from } = event;
-    this.#onTurn?.({ number: this.#turn, on: process.machine.id, timeNs, cause, from });
+    this.#onTurn?.(event.asTurn(this.#turn));
     try {
       if (event.from === null) (payload as () => void)();
       else process.handler?.onMessage(event.from, payload as never);

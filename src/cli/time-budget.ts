@@ -1,0 +1,31 @@
+/**
+ * The time that a command has, shared out among its steps, so that the first leaves something to the last.
+ */
+export class TimeBudget {
+  readonly #endMs: number;
+  readonly #interrupt: AbortSignal;
+
+  constructor(ms: number, interrupt: AbortSignal) {
+    this.#endMs = performance.now() + ms;
+    this.#interrupt = interrupt;
+  }
+
+  /** This share of the time that is left. */
+  part(share: number): TimeBudget {
+    return new TimeBudget(share * (this.#endMs - performance.now()), this.#interrupt);
+  }
+
+  /** Is given when time is up, or the user has had enough. */
+  signal(): AbortSignal {
+    // A signal of AbortSignal.timeout that only AbortSignal.any holds may be collected, and then never comes.
+    const timeIsUp = new AbortController();
+    setTimeout(() => timeIsUp.abort(), Math.max(0, this.#endMs - performance.now())).unref();
+    return AbortSignal.any([this.#interrupt, timeIsUp.signal]);
+  }
+}
+
+/** What a search may use. */
+export interface Limits {
+  readonly jobs: number;
+  readonly budget: TimeBudget;
+}
