@@ -1,81 +1,52 @@
 /**
- * How small does a failure become, how fast, and do the suspects hold what was planted? Each bug of each
- * target is soaked until it is found, and the run that failed is shrunk and explained, by the commands that a
- * user would type.
+ * How small does a failure become, how fast, and do the suspects hold what was planted? The suspects of a
+ * target are put in order by weights that were fitted to the bugs of the other targets alone. At the end come
+ * the weights that all bugs give, for `src/rca/blame/weights.ts`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
-import { Catalog } from '../src/catalog.ts';
-import type { Reproduction } from '../src/core/reproduction.ts';
-import type { Verdict } from '../src/core/verdict.ts';
+import { sizeOf } from '../src/cli/shrink-text.ts';
+import { WorkerPool } from '../src/cli/worker-pool.ts';
 import { type Bench, median, type Row } from './main.ts';
+import { BLAME_S, type Case, type Planted, SHRINK_S } from './root-cause/cases.ts';
+import { fitted, rankOf } from './root-cause/fit.ts';
 
-/** The checkout; compiled benches are one folder deeper. */
-const SOURCES = fileURLToPath(new URL('../..', import.meta.url));
-const COMMAND = fileURLToPath(new URL('../src/cli.js', import.meta.url));
+/** Knows every planted bug, and the seed that shows it. */
+const RESULTS = new URL('../../mutants/results.json', import.meta.url);
 
-interface Size {
-  readonly faults: number;
-  readonly operations: number;
-  readonly nodes: number;
+/** A list for each target. */
+async function allCases(): Promise<Case[][]> {
+  const { planted } = JSON.parse(readFileSync(RESULTS, 'utf8')) as { readonly planted: readonly Planted[] };
+  const targets = [...new Set(planted.map(({ target }) => target))].sort();
+  const pool = new WorkerPool<readonly Planted[], Case[]>({
+    module: fileURLToPath(new URL('./root-cause/worker.js', import.meta.url)),
+    size: availableParallelism(),
+    complain: async (bugs, how) =>
+      new Error(`the process for the bugs of ${bugs?.[0]?.target} died (${how})`),
+  });
+  const cases: Case[][] = [];
+  const orders = targets.map((name) => planted.filter(({ target }) => target === name));
+  await pool.run({ orders, take: (own) => cases.push(own) === orders.length }).finally(() => pool.end());
+  return cases;
 }
 
-interface Shrunk {
-  /** The smallest run. */
-  readonly file: string;
-  readonly size: Size;
-  readonly originalSize: Size;
-  readonly replays: number;
-  readonly shrinkMs: number;
-  readonly isMinimal: boolean;
-}
-
-interface Suspect {
-  /** `Replication.quorumIndex` */
-  readonly name: string;
-  readonly place: string;
-}
-
-/** Whether this is what the bug has changed: a function of its own, or one that it overrides. */
-function isPlanted({ name, place }: Suspect, target: string, bug: string): boolean {
-  const file = `targets/${target}/bugs/${bug}.ts`;
-  if (place.includes(file)) return true;
-  const source = readFileSync(path.join(SOURCES, file), 'utf8');
-  const changed = [...source.matchAll(/ override (?:get )?(\w+)\(/g)].map(([, method]) => method);
-  return changed.includes(name.split('.').at(-1));
-}
-
-async function measureBug(target: string, bug: string, runs: string): Promise<Row> {
-  const answer = async (words: readonly string[]) => {
-    const args = [COMMAND, ...words, '--runs', runs, '--no-report', '--json'];
-    const { stdout } = await execa(process.execPath, args, { reject: false, stdin: 'ignore' });
-    return JSON.parse(stdout) as unknown;
-  };
-  const { run } = (await answer(['soak', target, '--bug', bug])) as { run: string };
-  const found = (await answer(['shrink', run])) as Shrunk;
-  const { suspects } = (await answer(['explain', run])) as { suspects: readonly Suspect[] };
-  const rank = 1 + suspects.findIndex((suspect) => isPlanted(suspect, target, bug));
-  const { faults, operations, nodes } = found.size;
-  // A run that fails without the bug too would prove nothing.
-  const { scenario, ...rest } = JSON.parse(readFileSync(found.file, 'utf8')) as Reproduction;
-  const correct = path.join(runs, 'correct.json');
-  writeFileSync(correct, JSON.stringify({ ...rest, scenario: { ...scenario, bug: null } }));
-  const { valid } = (await answer(['test', correct])) as { valid: Verdict };
+function rowOf({ target, bug, shrunk }: Case, rank: number): Row {
+  const { faults, operations, nodes } = sizeOf(shrunk.smallest, shrunk.pairs);
+  const before = sizeOf(shrunk.original, shrunk.pairs);
   const figures = {
     faults,
     operations,
     nodes,
-    faultsBefore: found.originalSize.faults,
-    operationsBefore: found.originalSize.operations,
-    replays: found.replays,
-    seconds: found.shrinkMs / 1000,
-    isMinimal: Number(found.isMinimal),
-    isFirstSuspect: Number(rank === 1),
-    isAmongSuspects: Number(rank > 0),
-    failsWithoutBug: Number(valid === false),
+    faultsBefore: before.faults,
+    operationsBefore: before.operations,
+    replays: shrunk.runs,
+    seconds: shrunk.wallMs / 1000,
+    isMinimal: Number(shrunk.isMinimal),
+    isFalseAlarm: Number(shrunk.failsWithoutBug),
+    rank: rank === 0 ? Number.POSITIVE_INFINITY : rank,
+    isFirst: Number(rank === 1),
+    isAmongThree: Number(rank >= 1 && rank <= 3),
   };
   return { what: `${target} ${bug}`, figures };
 }
@@ -91,20 +62,15 @@ function summary(rows: readonly Row[]): Row {
 }
 
 const bench: Bench = {
-  about:
-    'Each planted bug: its smallest run, what it took to find it, whether a suspect is right; all cores.',
+  about: `Each planted bug on one core: ${SHRINK_S} s to shrink it, ${BLAME_S} s to find suspects.`,
   async measure() {
-    const runs = mkdtempSync(path.join(tmpdir(), 'faultline-root-cause-'));
-    const catalog = new Catalog();
-    const rows: Row[] = [];
-    try {
-      for (const name of catalog.names('target')) {
-        const target = await catalog.find('target', name);
-        for (const bug of catalog.bugNames(target)) rows.push(await measureBug(name, bug, runs));
-      }
-    } finally {
-      rmSync(runs, { recursive: true, force: true });
-    }
+    const byTarget = await allCases();
+    const fittedTo = (some: readonly Case[][]) => fitted(some.flat().map(({ leads }) => leads));
+    const rows = byTarget.flatMap((own) => {
+      const weights = fittedTo(byTarget.filter((other) => other !== own));
+      return own.map((each) => rowOf(each, rankOf(each.leads, weights)));
+    });
+    console.log('weights', fittedTo(byTarget));
     return [...rows, summary(rows)];
   },
 };

@@ -10,17 +10,16 @@ export const DIST = fileURLToPath(new URL('..', import.meta.url));
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
 /** Short runs under a light load: in the same time they meet more faults, and more settings. */
-export const SHORT_RUN: readonly string[] = ['--time-limit', '10', '--rate', '50', '--no-report'];
+export const SHORT_RUN = { timeLimitS: 10, rate: 50 } as const;
 
 /** The words for a soak of all workloads of a target. */
 export function soakOf(target: string, seeds: number, firstSeed = 0): string[] {
   const range = ['--seeds', String(seeds), '--first-seed', String(firstSeed)];
-  return ['soak', target, '--workload', 'all', ...SHORT_RUN, ...range];
+  const short = ['--time-limit', String(SHORT_RUN.timeLimitS), '--rate', String(SHORT_RUN.rate)];
+  return ['soak', target, '--workload', 'all', ...short, '--no-report', ...range];
 }
 
 export interface Soaked {
-  readonly valid?: boolean | 'unknown';
-  readonly anomalies?: readonly { readonly checker: string; readonly type: string }[];
   readonly totals?: Readonly<Record<'seeds' | 'invalid' | 'unknown' | 'ownMs', number>>;
   readonly seeds?: readonly {
     readonly valid: boolean | 'unknown';
@@ -30,29 +29,13 @@ export interface Soaked {
   readonly error?: { readonly message: string };
 }
 
-export interface Place {
-  /** Another compiled project than this one. */
-  readonly dist?: string;
-  readonly environment?: Readonly<Record<string, string>>;
-  /** CPU time after which each of its processes is ended: a busy machine must not look like a hang. */
-  readonly cpuS?: number;
-}
-
 /** What `--json` prints; null where the process said nothing. */
-export async function faultline(words: readonly string[], place: Place = {}): Promise<Soaked | null> {
-  const { dist = DIST, environment = {}, cpuS } = place;
+export async function faultline(words: readonly string[]): Promise<Soaked | null> {
   const runs = mkdtempSync(path.join(tmpdir(), 'faultline-mutants-'));
-  const args = [path.join(dist, 'src/cli.js'), ...words, '--json', '--runs', runs];
-  const options = {
-    env: { ...process.env, ...environment },
-    maxBuffer: OUTPUT_BYTES_MAX,
-  };
-  const limits = cpuS === undefined ? '' : `ulimit -c 0; ulimit -t ${cpuS}; `;
+  const args = [path.join(DIST, 'src/cli.js'), ...words, '--json', '--runs', runs];
   try {
     const text = await new Promise<string>((resolve) => {
-      execFile('sh', ['-c', `${limits}exec "$0" "$@"`, process.execPath, ...args], options, (_, stdout) =>
-        resolve(stdout),
-      );
+      execFile(process.execPath, args, { maxBuffer: OUTPUT_BYTES_MAX }, (_, stdout) => resolve(stdout));
     });
     return text.trim() === '' ? null : (JSON.parse(text) as Soaked);
   } finally {

@@ -5,6 +5,7 @@
  * that a night can go on with it.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { Catalog } from '../src/catalog.ts';
 import { unknownName } from '../src/core/nearest.ts';
@@ -12,6 +13,7 @@ import { DIST } from './faultline.ts';
 import { tryMutants } from './mechanical.ts';
 import { pageOf, type Results } from './page.ts';
 import { plantedBugs, tryBug, tryCorrect, tryReplay } from './planted.ts';
+import { sampleOf } from './sample.ts';
 
 const FILE = path.join(DIST, '../mutants/results.json');
 const PAGE = path.join(DIST, '../docs/mutation-score.md');
@@ -109,13 +111,13 @@ async function mechanical(
   target: string,
   { sample, signal }: Options & { readonly signal: AbortSignal },
 ): Promise<void> {
-  const known = mutants.results.mutants.filter((each) => each.target === target).length;
-  if (known >= sample || signal.aborted) return;
+  const known = new Set(mutants.results.mutants.map(({ id }) => id));
+  const untried = sampleOf(target, sample).filter(({ id }) => !known.has(id));
+  if (untried.length === 0 || signal.aborted) return;
   await tryMutants({
     target,
-    count: sample - known,
-    // Other ones than before.
-    seed: known,
+    mutants: untried,
+    jobs: availableParallelism(),
     signal,
     onResult(result) {
       const end = result.isReached ? (result.noticedBy ?? 'SURVIVED') : 'not reached';

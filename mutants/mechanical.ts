@@ -1,129 +1,141 @@
 /**
- * Changes that nobody planted: a sample of all small mutations of a target's own code, each tried by the same
- * soak as a correct target. The compiled project is copied once, and one file of the copy is changed at a
- * time.
+ * Changes that nobody planted. All of a sample are built into one copy of the target, behind a switch (mutant
+ * schemata: Untch, Offutt and Harrold, ISSTA 1993), so that a warm process tries one after the other. A soak
+ * of the correct target shows which seeds get to each of them, and only those are run again.
  */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { SourceMap } from 'node:module';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../src/catalog.ts';
-import { KeyedRandom } from '../src/core/random.ts';
-import { coverageOf, isReached } from './coverage.ts';
-import { DIST, faultline, type Soaked, soakOf } from './faultline.ts';
-import { type Mutation, mutated, mutationsOf } from './operators.ts';
+import { WorkerPool } from '../src/cli/worker-pool.ts';
+import type { Scenario } from '../src/core/scenario.ts';
+import { ALL, swarm } from '../src/soak.ts';
+import { SHORT_RUN } from './faultline.ts';
+import { type Mutant, projectWith } from './sample.ts';
+import type { MutantAnswer, MutantOrder } from './worker.ts';
 
-/** Seeds that a mutant must survive. */
-const SEEDS = 30;
-/** A mutant that goes round in circles is noticed, too. */
-const CPU_S_MAX = 240;
-/** Parts of a target that are not its program: bugs of their own, operators' tools, what only tests use. */
-const LEFT_OUT = /(^|\/)(bugs|testing)\/|careless|\.test\./;
+/** Seeds of the soak, and how many of those that get to it a mutant must survive. */
+export const SOAKED_SEEDS = 50;
+export const TRIED_SEEDS = 16;
+/** A mutant hangs where a seed takes so many times as long as the slowest did without it, and this long. */
+const HANG = 8;
+const HANG_MS_MIN = 20_000;
+const CORRECT_MS_MAX = 300_000;
 
-export interface MutantResult {
+export interface MutantResult extends Pick<Mutant, 'id' | 'place' | 'line'> {
   readonly target: string;
-  /** Place in the source: `targets/kv/node.ts:12`. */
-  readonly place: string;
   readonly what: string;
-  /** The line as it was. */
-  readonly line: string;
-  /** How it was noticed: a checker, `crash` (or a hang), or the verdict `unknown`; null: it was not. */
+  /** How it was noticed: a checker, `crash`, `hang`, or the verdict `unknown`; null: it was not. */
   readonly noticedBy: string | null;
   /** False: every run had the very trace that it has without the change. */
   readonly changesRuns: boolean;
-  /** No workload gets there. */
+  /** False: no seed gets there. */
   readonly isReached: boolean;
-}
-
-interface Mutant {
-  readonly file: string;
-  readonly code: string;
-  readonly mutation: Mutation;
 }
 
 export interface Sampling {
   readonly target: string;
-  readonly count: number;
-  readonly seed: number;
+  readonly mutants: readonly Mutant[];
+  readonly jobs: number;
   readonly signal: AbortSignal;
   onResult(result: MutantResult): void;
 }
 
-export async function tryMutants({ target, count, seed, signal, onResult }: Sampling): Promise<void> {
-  const { clients } = (await new Catalog().find('target', target)).plugin;
-  const reached = await coverageOf(target, Object.keys(clients));
-  const correct = await faultline(soakOf(target, SEEDS), { cpuS: CPU_S_MAX / 2 });
-  if (correct?.totals?.invalid !== 0)
-    throw new Error(
-      `${target} must pass \`${soakOf(target, SEEDS).join(' ')}\` in time before it is mutated`,
-    );
-  const sample = new KeyedRandom(seed, `mutants of ${target}`)
-    .at(0)
-    .shuffle(mutantsOf(target))
-    .slice(0, count);
-  const copy = copied();
+type Pool = WorkerPool<MutantOrder, MutantAnswer>;
+type Seed = MutantAnswer & { readonly scenario: Scenario };
+
+export async function tryMutants({ target, mutants, jobs, signal, onResult }: Sampling): Promise<void> {
+  const project = projectWith(mutants);
+  let hangMs = HANG_MS_MIN;
+  const newPool = () => poolIn(project, jobs, ({ mutant }) => (mutant === null ? CORRECT_MS_MAX : hangMs));
+  const warm = newPool();
   try {
-    for (const mutant of sample) {
+    const seeds = await soaked(target, warm);
+    hangMs = Math.max(hangMs, ...seeds.map(({ wallMs }) => HANG * wallMs));
+    for (const [number, { id, place, line, mutation }] of mutants.entries()) {
       if (signal.aborted) return;
-      const isThere = isReached(reached, mutant.file, mutant.mutation.start);
-      const answer = isThere ? await tried(target, mutant, copy) : correct;
-      onResult({ target, ...told(mutant), ...judged(answer, correct), isReached: isThere });
+      // What is done once, when the target is loaded, takes a process that has not loaded it yet.
+      const isAtLoad = seeds.some(({ atLoad }) => number in atLoad);
+      const reaching = isAtLoad ? seeds : seeds.filter(({ passed }) => number in passed);
+      const pool = isAtLoad ? newPool() : warm;
+      const end = await tried(number, likeliest(reaching, number), pool).finally(
+        () => isAtLoad && pool.end(),
+      );
+      onResult({ target, id, place, what: mutation.what, line, ...end, isReached: reaching.length > 0 });
     }
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    warm.end();
+    rmSync(project, { recursive: true, force: true });
   }
 }
 
-function judged(answer: Soaked | null, correct: Soaked): Pick<MutantResult, 'noticedBy' | 'changesRuns'> {
-  const traces = (soaked: Soaked | null) => soaked?.seeds?.map(({ traceHash }) => traceHash).join();
-  return { noticedBy: noticeOf(answer, correct), changesRuns: traces(answer) !== traces(correct) };
+function poolIn(project: string, size: number, limitMs: (order: MutantOrder) => number): Pool {
+  const answerFor = async (_: MutantOrder, how: string): Promise<MutantAnswer> => {
+    return {
+      complaint: how === 'SIGKILL' ? 'hang' : 'crash',
+      traceHash: null,
+      passed: {},
+      atLoad: {},
+      wallMs: 0,
+    };
+  };
+  return new WorkerPool({
+    module: path.join(project, 'dist/mutants/worker.js'),
+    size,
+    patience: { limitMs, answerFor },
+    complain: async (_, how) => new Error(`a process for mutants died at its start (${how})`),
+  });
 }
 
-function noticeOf(answer: Soaked | null, correct: Soaked): string | null {
-  if (answer === null || answer.error !== undefined) return 'crash';
-  if (answer.valid === false) return answer.anomalies?.[0]?.checker ?? 'crash';
-  return answer.valid === 'unknown' && correct.valid === true ? 'unknown' : null;
-}
-
-function mutantsOf(target: string): Mutant[] {
-  const folder = path.join(DIST, 'targets', target);
-  const names = readdirSync(folder, { recursive: true }).map(String).sort();
-  return names
-    .filter((name) => name.endsWith('.js') && !LEFT_OUT.test(name))
-    .flatMap((name) => {
-      const file = path.join(folder, name);
-      const code = readFileSync(file, 'utf8');
-      return mutationsOf(code).map((mutation) => ({ file, code, mutation }));
+/** The seeds that are valid without any mutant. As in a night, each workload runs without faults too. */
+async function soaked(target: string, pool: Pool): Promise<Seed[]> {
+  const catalog = new Catalog();
+  const orders: MutantOrder[] = [];
+  for (let seed = 0; seed < SOAKED_SEEDS; seed++)
+    orders.push({
+      scenario: await swarm({ target, workload: ALL, ...SHORT_RUN }, seed, catalog),
+      mutant: null,
     });
+  for (const workload of new Set(orders.map(({ scenario }) => scenario.workload)))
+    orders.push({
+      scenario: await swarm({ target, workload, nemeses: [], ...SHORT_RUN }, 0, catalog),
+      mutant: null,
+    });
+  const seeds: Seed[] = [];
+  await pool.run({
+    orders,
+    take: (answer, { scenario }) => seeds.push({ ...answer, scenario }) === orders.length,
+  });
+  const bad = seeds.find(({ complaint }) => complaint !== null && complaint !== 'unknown');
+  if (bad !== undefined)
+    throw new Error(
+      `seed ${bad.scenario.seed} of ${target} fails without a mutant (${bad.complaint}); mend that first`,
+    );
+  return seeds.filter(({ complaint }) => complaint === null);
 }
 
-/** The compiled project with all that it finds beside itself. */
-function copied(): string {
-  const copy = mkdtempSync(path.join(tmpdir(), 'faultline-mutant-'));
-  cpSync(DIST, path.join(copy, 'dist'), { recursive: true });
-  for (const name of ['node_modules', 'package.json', 'reports'])
-    symlinkSync(path.join(DIST, '..', name), path.join(copy, name));
-  return copy;
+/** The workloads take turns, each with the seeds that pass the place most often. */
+function likeliest(seeds: readonly Seed[], mutant: number): Seed[] {
+  const sorted = seeds.toSorted((a, b) => (b.passed[mutant] ?? 0) - (a.passed[mutant] ?? 0));
+  const turnOf = (seed: Seed) =>
+    sorted.filter(({ scenario }) => scenario.workload === seed.scenario.workload).indexOf(seed);
+  return sorted.toSorted((a, b) => turnOf(a) - turnOf(b)).slice(0, TRIED_SEEDS);
 }
 
-async function tried(target: string, { file, code, mutation }: Mutant, copy: string): Promise<Soaked | null> {
-  const dist = path.join(copy, 'dist');
-  const changed = path.join(dist, path.relative(DIST, file));
-  writeFileSync(changed, mutated(code, mutation));
-  try {
-    return await faultline(soakOf(target, SEEDS), { dist, cpuS: CPU_S_MAX });
-  } finally {
-    writeFileSync(changed, code);
-  }
-}
-
-/** Where it is in the source, which is where people look. */
-function told({ file, code, mutation }: Mutant): Pick<MutantResult, 'place' | 'what' | 'line'> {
-  const before = code.slice(0, mutation.start).split('\n');
-  const map = new SourceMap(JSON.parse(readFileSync(`${file}.map`, 'utf8')));
-  const entry = map.findEntry(before.length - 1, before.at(-1)!.length);
-  const line = 'originalLine' in entry ? entry.originalLine : before.length - 1;
-  const source = path.relative(DIST, file).replace(/\.js$/, '.ts').split(path.sep).join('/');
-  const text = code.split('\n')[before.length - 1]!.trim();
-  return { place: `${source}:${line + 1}`, what: mutation.what, line: text };
+async function tried(
+  mutant: number,
+  seeds: readonly Seed[],
+  pool: Pool,
+): Promise<Pick<MutantResult, 'noticedBy' | 'changesRuns'>> {
+  const answers: MutantAnswer[] = [];
+  await pool.run({
+    orders: seeds.map(({ scenario }) => ({ scenario, mutant })),
+    take(answer) {
+      answers.push(answer);
+      return answer.complaint !== null;
+    },
+  });
+  return {
+    noticedBy: answers.at(-1)?.complaint ?? null,
+    changesRuns: answers.some(({ traceHash }, i) => traceHash !== seeds[i]!.traceHash),
+  };
 }

@@ -6,7 +6,7 @@
 import { type AnyNode, parse } from 'acorn';
 
 export interface Mutation {
-  /** What is put in the place of this part of the text. */
+  /** What is put in the place of this expression. */
   readonly start: number;
   readonly end: number;
   readonly text: string;
@@ -56,13 +56,20 @@ function mutationAt(node: AnyNode, code: string): Mutation | null {
     // Texts are joined by a plus, too, and a minus there is a crash at once.
     const isText = node.operator === '+' && /['"`]/.test(code.slice(node.start, node.end));
     if (other === undefined || isText) return null;
-    const start = code.indexOf(node.operator, node.left.end);
+    const at = code.indexOf(node.operator, node.left.end);
     const what = `\`${node.operator}\` became \`${other}\``;
-    return { start, end: start + node.operator.length, text: other, what };
+    const { start, end } = node;
+    return {
+      start,
+      end,
+      text: code.slice(start, at) + other + code.slice(at + node.operator.length, end),
+      what,
+    };
   }
   if (node.type === 'ExpressionStatement' && node.expression.type === 'CallExpression') {
     const isIdle = IDLE_CALLS.test(code.slice(node.start, node.end));
-    return isIdle ? null : { start: node.start, end: node.end, text: ';', what: 'a call was left out' };
+    const { start, end } = node.expression;
+    return isIdle ? null : { start, end, text: 'undefined', what: 'a call was left out' };
   }
   if (node.type === 'IfStatement') {
     const { start, end } = node.test;
@@ -78,6 +85,21 @@ function mutationAt(node: AnyNode, code: string): Mutation | null {
   return null;
 }
 
-export function mutated(code: string, { start, end, text }: Mutation): string {
-  return code.slice(0, start) + text + code.slice(end);
+/** The global function that says whether the mutant of a number is on. */
+export const SWITCH = '__isMutant';
+
+/** The code with all of these in it, each behind the switch. They may lie within each other. */
+export function switchable(
+  code: string,
+  mutations: readonly (Mutation & { readonly number: number })[],
+): string {
+  const insertions = mutations
+    .toSorted((a, b) => b.end - a.end)
+    .flatMap(({ start, end, text, number }) => [
+      { at: start, text: `(${SWITCH}(${number})?(${text}):(` },
+      { at: end, text: '))' },
+    ]);
+  return insertions
+    .sort((a, b) => a.at - b.at)
+    .reduceRight((out, { at, text }) => out.slice(0, at) + text + out.slice(at), code);
 }

@@ -1,5 +1,5 @@
 /** docs/mutation-score.md, from all results that there are. */
-import type { MutantResult } from './mechanical.ts';
+import { type MutantResult, SOAKED_SEEDS, TRIED_SEEDS } from './mechanical.ts';
 import type { CorrectResult, PlantedResult, ReplayResult } from './planted.ts';
 
 export interface Results {
@@ -7,7 +7,9 @@ export interface Results {
   readonly correct: readonly CorrectResult[];
   readonly replays: readonly ReplayResult[];
   readonly mutants: readonly MutantResult[];
-  /** Survivors that somebody has looked at: by place and change, why they survive. */
+  /**
+   * Written by hand, by the id of a mutant: why it survives (`equivalent: …`, `harmless: …`), or once did.
+   */
   readonly reasons: Readonly<Record<string, string>>;
 }
 
@@ -81,41 +83,73 @@ function plantedPart({ planted, correct, replays }: Results): string[] {
   ];
 }
 
+const ABOUT_MUTANTS = `## Mutants that nobody planted
+
+A random sample of small changes to the code of each target: a boundary moved, a condition turned round, a call left out.
+The correct target runs ${SOAKED_SEEDS} seeds, and each workload once without faults; a mutant is tried in up to ${TRIED_SEEDS} of those that get to its
+place. It is noticed where a run is invalid or unknown, crashes or hangs. Unit tests have no part in this.
+
+Each survivor was read, and is one of three things. *Equivalent*: the program does the same. *Harmless*: it does something else,
+slower or with more memory, and keeps every promise that a history could show. A *hole*: it is wrong, and no run said so. That
+is a judgement and no proof. The **score** is the share that was noticed of all that are reached and not equivalent; the last
+column leaves out the harmless ones too. Of 20 mutants a score is uncertain by some 20 points.
+`;
+
 function mutantPart({ mutants, reasons }: Results): string[] {
+  const rowOf = (name: string, own: readonly MutantResult[]) => {
+    const reached = own.filter(({ isReached }) => isReached);
+    const survivors = reached.filter(({ noticedBy }) => noticedBy === null);
+    const called = (word: string) => survivors.filter(({ id }) => reasons[id]?.startsWith(word)).length;
+    const [noticed, equivalent, harmless] = [
+      reached.length - survivors.length,
+      called('equivalent'),
+      called('harmless'),
+    ];
+    const holes = survivors.length - equivalent - harmless;
+    const scores = [holes + harmless, holes].map(
+      (missed) => `${Math.round((100 * noticed) / Math.max(1, noticed + missed))} %`,
+    );
+    return [name, own.length, own.length - reached.length, noticed, equivalent, harmless, holes, ...scores];
+  };
   const targets = [...new Set(mutants.map(({ target }) => target))].sort();
-  const reasonOf = ({ place, what }: MutantResult) => reasons[`${place} ${what}`];
-  const isEquivalent = (mutant: MutantResult) => reasonOf(mutant)?.startsWith('equivalent') === true;
-  const rows = targets.map((target) => {
-    const own = mutants.filter((each) => each.target === target);
-    const tried = own.filter((each) => each.isReached);
-    const noticed = tried.filter(({ noticedBy }) => noticedBy !== null).length;
-    const equivalent = tried.filter(isEquivalent).length;
-    const score = Math.round((100 * noticed) / Math.max(1, tried.length - equivalent));
-    return [`\`${target}\``, own.length, own.length - tried.length, noticed, equivalent, `${score} %`];
-  });
-  const survivors = mutants.filter((each) => each.isReached && each.noticedBy === null);
+  const rows = targets.map((name) =>
+    rowOf(
+      `\`${name}\``,
+      mutants.filter(({ target }) => target === name),
+    ),
+  );
+  const listed = (title: string, isListed: (mutant: MutantResult) => boolean) => [
+    `### ${title}\n`,
+    table(
+      ['Place', 'Change', 'Line', 'Why'],
+      mutants.filter(isListed).map(({ id, place, what, line }) => {
+        return [place, what, `\`\` ${line} \`\``, reasons[id] ?? 'nobody has looked at it yet'];
+      }),
+    ),
+  ];
+  const head = [
+    'Target',
+    'Mutants',
+    'Not reached',
+    'Noticed',
+    'Equivalent',
+    'Harmless',
+    'Holes',
+    'Score',
+    'Of the harmful',
+  ];
   return [
-    '## Mutants that nobody planted',
-    '',
-    'A sample of small changes to the code of each target: a boundary moved, a condition turned round, a call left out.',
-    'Each is tried by the soak of a correct target, with all workloads. The score is the share of those that were noticed,',
-    'of all that a workload reaches and that change what the program does.',
-    '',
-    table(['Target', 'Mutants', 'Not reached', 'Noticed', 'Equivalent', 'Score'], rows),
-    ...(survivors.length === 0 ? [] : ['### Survivors', '']),
-    ...(survivors.length === 0
-      ? []
-      : [
-          table(
-            ['Place', 'Change', 'Line', 'Changes runs', 'Why'],
-            survivors.map((each) => [
-              each.place,
-              each.what,
-              `\`${each.line}\``,
-              each.changesRuns ? 'yes' : 'no',
-              reasonOf(each) ?? 'nobody has looked at it yet',
-            ]),
-          ),
-        ]),
+    ABOUT_MUTANTS,
+    table(head, [...rows, rowOf('**all**', mutants)]),
+    ...listed(
+      'Noticed only since a workload was mended for them',
+      ({ id, noticedBy }) => noticedBy !== null && id in reasons,
+    ),
+    ...listed('Survivors that change runs', (each) => each.noticedBy === null && each.changesRuns),
+    ...listed(
+      'Survivors that left every trace as it was',
+      (each) => each.noticedBy === null && each.isReached && !each.changesRuns,
+    ),
+    ...listed('Not reached', ({ isReached }) => !isReached),
   ];
 }

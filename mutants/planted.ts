@@ -5,6 +5,7 @@
 import { Catalog } from '../src/catalog.ts';
 import { Options } from '../src/cli/option.ts';
 import { planSoak } from '../src/cli/soak-plan.ts';
+import type { Scenario } from '../src/core/scenario.ts';
 import { judgedSeed, type SeedResult, swarm } from '../src/soak.ts';
 import { faultline, soakOf } from './faultline.ts';
 
@@ -50,16 +51,25 @@ export async function plantedBugs(
  */
 export async function soakedBug(words: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
   const catalog = new Catalog();
-  const options = new Options(Object.entries(words).map(([where, text]) => [where, { text, where }]));
-  const { input, seeds } = await planSoak(options, catalog);
-  const all = Array.from({ length: seeds }, (_, seed) => seed);
   const results: SeedResult[] = [];
-  for (const seed of all.sort((a, b) => Number(b === likely) - Number(a === likely))) {
-    const scenario = await swarm(input, seed, catalog);
-    results.push(await judgedSeed({ scenario, catalog, recordTrace: seed === likely }));
+  for await (const scenario of scenariosOf(words, likely)) {
+    results.push(await judgedSeed({ scenario, catalog, recordTrace: scenario.seed === likely }));
     if (results.at(-1)!.valid === false) break;
   }
   return results;
+}
+
+/** Those that a soak of the bug runs, the `likely` seed first. */
+export async function* scenariosOf(
+  words: { target: string; bug: string },
+  likely: number,
+): AsyncGenerator<Scenario> {
+  const catalog = new Catalog();
+  const options = new Options(Object.entries(words).map(([where, text]) => [where, { text, where }]));
+  const { input, seeds } = await planSoak(options, catalog);
+  const all = Array.from({ length: seeds }, (_, seed) => seed);
+  for (const seed of all.sort((a, b) => Number(b === likely) - Number(a === likely)))
+    yield await swarm(input, seed, catalog);
 }
 
 /** Why the same run fails without the bug too, in which case it has caught something else; mostly nothing. */

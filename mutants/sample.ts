@@ -1,0 +1,67 @@
+/**
+ * A sample of all small mutations of a target's own code, and a copy of the project that has them built in.
+ */
+import { createHash } from 'node:crypto';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { DIST } from './faultline.ts';
+import { type Mutation, mutationsOf, switchable } from './operators.ts';
+
+/** Parts of a target that are not its program: bugs of their own, and what only tests use. */
+const LEFT_OUT = /(^|\/)(bugs|testing)\/|careless|\.test\./;
+
+export interface Mutant {
+  /** Of the file, the change and its line: it stays when other lines change, and so does the sample. */
+  readonly id: string;
+  /** The compiled one, from the project's folder. */
+  readonly file: string;
+  readonly mutation: Mutation;
+  /** Place in the source: `targets/kv/node.ts:12`. */
+  readonly place: string;
+  /** The line as it was. */
+  readonly line: string;
+}
+
+export function sampleOf(target: string, count: number): Mutant[] {
+  const all = readdirSync(path.join(DIST, 'targets', target), { recursive: true })
+    .map((name) => `targets/${target}/${String(name).split(path.sep).join('/')}`)
+    .filter((file) => file.endsWith('.js') && !LEFT_OUT.test(file))
+    .flatMap(mutantsIn);
+  const byId = new Map(all.map((mutant) => [mutant.id, mutant]));
+  return [...byId.keys()]
+    .sort()
+    .slice(0, count)
+    .map((id) => byId.get(id)!);
+}
+
+function mutantsIn(file: string): Mutant[] {
+  const code = readFileSync(path.join(DIST, file), 'utf8');
+  const map = new SourceMap(JSON.parse(readFileSync(path.join(DIST, `${file}.map`), 'utf8')));
+  const lines = code.split('\n');
+  return mutationsOf(code).map((mutation) => {
+    const before = code.slice(0, mutation.start).split('\n');
+    const entry = map.findEntry(before.length - 1, before.at(-1)!.length);
+    const number = 'originalLine' in entry ? entry.originalLine + 1 : before.length;
+    const line = lines[before.length - 1]!.trim();
+    const id = createHash('sha1').update([file, line, mutation.text].join('\n')).digest('hex').slice(0, 10);
+    return { id, file, mutation, place: `${file.replace(/\.js$/, '.ts')}:${number}`, line };
+  });
+}
+
+/** Gives its folder. The switch knows a mutant by its place in the list. */
+export function projectWith(mutants: readonly Mutant[]): string {
+  const copy = mkdtempSync(path.join(tmpdir(), 'faultline-mutant-'));
+  cpSync(DIST, path.join(copy, 'dist'), { recursive: true });
+  for (const name of ['node_modules', 'package.json', 'reports'])
+    symlinkSync(path.join(DIST, '..', name), path.join(copy, name));
+  for (const file of new Set(mutants.map((each) => each.file))) {
+    const own = mutants.flatMap((each, number) => (each.file === file ? [{ ...each.mutation, number }] : []));
+    writeFileSync(
+      path.join(copy, 'dist', file),
+      switchable(readFileSync(path.join(DIST, file), 'utf8'), own),
+    );
+  }
+  return copy;
+}
