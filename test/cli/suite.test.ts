@@ -2,7 +2,7 @@
  * `faultline suite` and `merge`: one outcome, whether in one piece, interrupted, or made by several
  * machines.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
@@ -86,6 +86,8 @@ describe.concurrent('a suite', PATIENCE, () => {
       stderr: expect.stringMatching(/what is done is kept, and --resume/),
     });
     expect(existsSync(path.join(user.dir, 'cut', 'outcome.json'))).toBe(false);
+    // As a full disk leaves it.
+    appendFileSync(path.join(user.dir, 'cut', 'results.jsonl'), '{"cell":');
     expect(essence(await outcomeOf(user, `${words} cut --resume`))).toEqual(essence(whole));
     const lines = user.read('cut', 'results.jsonl').trim().split('\n');
     const places = lines.map((line) => JSON.parse(line)).map(({ cell, place }) => `${place} ${cell}`);

@@ -3,7 +3,15 @@
  * end the outcome and its page. A suite that was interrupted goes on from there, and the folders of several
  * shards are one outcome.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import type { Provenance } from '../../core/run-result.ts';
@@ -43,6 +51,8 @@ export class SuiteStore {
   readonly lines: UnitLine[];
   readonly failures: Map<string, FailureRecord>;
   readonly #results: AppendFile;
+  /** Where a last line begins that was cut off; its run is made again. */
+  #tornAt: number | null;
 
   /** A new folder, or one that is empty. */
   static create(dir: string, head: SuiteHead): SuiteStore {
@@ -56,12 +66,16 @@ export class SuiteStore {
   constructor(dir: string) {
     this.dir = dir;
     this.head = readHead(dir);
-    this.lines = linesOf(path.join(dir, SUITE_FILES.results));
+    const file = path.join(dir, SUITE_FILES.results);
+    const text = textOf(file) ?? '';
+    const whole = text.slice(0, text.lastIndexOf('\n') + 1);
+    this.#tornAt = whole.length < text.length ? Buffer.byteLength(whole) : null;
+    this.lines = linesOf(whole, file);
     this.failures = new Map(
       readFailures(path.join(dir, SUITE_FILES.failures)).map((each) => [each.id, each]),
     );
     const safe = () => `${plural(this.lines.length, 'result')} are safe, and --resume goes on from there`;
-    this.#results = new AppendFile(path.join(dir, SUITE_FILES.results), safe);
+    this.#results = new AppendFile(file, safe);
   }
 
   /** Where the runs of failures are kept. */
@@ -74,6 +88,9 @@ export class SuiteStore {
   }
 
   addAll(lines: readonly UnitLine[]): void {
+    const [{ path: file }, tornAt] = [this.#results, this.#tornAt];
+    if (tornAt !== null) guarded({ verb: 'write', path: file }, () => truncateSync(file, tornAt));
+    this.#tornAt = null;
     for (const line of lines) this.#results.append(`${JSON.stringify(line)}\n`);
     this.#results.flush();
     this.lines.push(...lines);
@@ -87,12 +104,13 @@ export class SuiteStore {
     );
   }
 
-  /** Writes a file of the outcome, and gives its path. */
+  /** Writes a file of the outcome, whole or not at all, and gives its path. */
   write(name: string, text: string): string {
     const file = path.join(this.dir, name);
     guarded({ verb: 'write', path: file }, () => {
       mkdirSync(path.dirname(file), { recursive: true });
-      writeFileSync(file, text);
+      writeFileSync(`${file}.new`, text);
+      renameSync(`${file}.new`, file);
     });
     return file;
   }
@@ -147,14 +165,12 @@ function textOf(file: string): string | null {
   }
 }
 
-/** A last line may have been cut off: that run is made again. */
-function linesOf(file: string): UnitLine[] {
-  const lines = (textOf(file) ?? '').split('\n').filter((line) => line !== '');
-  return lines.flatMap((line, i) => {
+function linesOf(text: string, file: string): UnitLine[] {
+  const lines = text.split('\n').filter((line) => line !== '');
+  return lines.map((line, i) => {
     try {
-      return [JSON.parse(line) as UnitLine];
+      return JSON.parse(line) as UnitLine;
     } catch (thrown) {
-      if (i === lines.length - 1) return [];
       throw new BadInputError('malformed-suite', `${shown(file)}, line ${i + 1} is damaged`, thrown);
     }
   });
