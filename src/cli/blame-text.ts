@@ -69,7 +69,7 @@ function phaseText(phase: number | null, marks: Blame['marks']): string {
 
 function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {
   if (patch === null || tried === undefined) return ['No change of it was tried.'];
-  const change = `With that ${INSTEAD[patch.how]}`;
+  const change = `With that ${INSTEAD[patch.how]}${patch.on === undefined ? '' : ` on ${patch.on}`}`;
   if (!tried.patched.isSound) return [`${change} the run is still invalid.`];
   const others = `, and ${nearby.filter(isCured).length} of ${nearby.length} like it pass with all their answers`;
   const told = [

@@ -8,7 +8,8 @@
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { type Comparison, Contrast, cluesOf, type Lead } from './blame/clues.ts';
+import { nodeIds } from '../core/scenario.ts';
+import { type Comparison, Contrast, cluesOf, isCured, type Lead } from './blame/clues.ts';
 import { type Neighbour, neighbourhoodOf } from './blame/neighbours.ts';
 import { type Outcome, type Probe, type Site, type Way, wayOf } from './blame/probe.ts';
 import { scoreOf } from './blame/weights.ts';
@@ -30,6 +31,7 @@ export interface Blame {
 
 /** Of each step: how many leads it follows at most, and its share of the time that is left. */
 const PATCHES = { count: 1000, share: 0.5 };
+const NARROW = { count: 20, share: 0.25 };
 const NEARBY = { count: 40, share: 0.5 };
 const ORIGINAL = { count: 16, share: 1 };
 const BEGINNING = { ops: 150, ns: 3e9 };
@@ -53,11 +55,14 @@ export async function blame(
   );
   for (const [i, patched] of outcomes.entries()) likely[i]!.tried = { patched, plain };
   const saving = leads.filter(({ tried }) => tried?.patched.isSound);
+  await narrow(saving, run, probe);
   if (ofBusy !== undefined && long !== undefined) {
     const near = [...farthest(neighbours), { ...ofBusy, run: busy }];
     for (const [lead, all] of await compared(saving, { ...NEARBY, runs: near }, probe)) lead.nearby = all;
     const runs = [{ ...long, run: original }];
-    for (const [lead, [one]] of await compared(saving, { ...ORIGINAL, runs }, probe)) lead.original = one!;
+    // There other nodes go wrong too.
+    const general = saving.filter(({ patch }) => patch!.on === undefined);
+    for (const [lead, [one]] of await compared(general, { ...ORIGINAL, runs }, probe)) lead.original = one!;
   }
   return { leads: ranked(leads), marks };
 }
@@ -83,6 +88,24 @@ function leadsOf(way: Way, contrast: Contrast, home: string): Lead[] {
 function ranked(leads: readonly Lead[]): Lead[] {
   const scored = leads.map((lead) => ({ lead, score: scoreOf(cluesOf(lead)) }));
   return scored.sort((a, b) => b.score - a.score).map(({ lead }) => lead);
+}
+
+/**
+ * A check that always says no leaves clients without answers; often it is enough that it does on one node.
+ */
+async function narrow(saving: readonly Lead[], run: Reproduction, probe: Probe): Promise<void> {
+  const tries = ranked(saving.filter(({ tried }) => !isCured(tried!)))
+    .slice(0, NARROW.count)
+    .flatMap((lead) => nodeIds(run.scenario.nodes).map((on) => ({ lead, patch: { ...lead.patch!, on } })));
+  const outcomes = await probe(
+    tries.map(({ patch }) => ({ run, patch })),
+    NARROW.share,
+  );
+  for (const [i, patched] of outcomes.entries()) {
+    const { lead, patch } = tries[i]!;
+    const tried = { ...lead.tried!, patched };
+    if (isCured(tried)) Object.assign(lead, { patch, tried });
+  }
 }
 
 /** A shrunk run uses little of the system; this shows at small cost what else a patch breaks. */

@@ -64,7 +64,7 @@ export class ChangedRuns {
       tell(turn);
       closeUp?.take(turn);
       while (turn.timeNs >= (phasesNs?.[phase] ?? Number.POSITIVE_INFINITY)) phase++;
-      if (nodes.has(turn.on)) spans.enter(phase, turn.skewMs);
+      if (nodes.has(turn.on)) spans.enter(phase, turn);
     };
     spans.begin(patch, closeUp?.hear);
     const { results, history, trace } = await run({ scenario, plan, catalog: this.#catalog, onTurn });

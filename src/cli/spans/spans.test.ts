@@ -12,7 +12,7 @@ function loaded(...lines: string[]) {
   const run = (patch?: { kind: SiteKind; text: string; how: How }, phase = 0) => {
     const site = spans.sites.find(({ kind, text }) => kind === patch?.kind && text === patch.text);
     spans.begin(patch && { site: site!.id, how: patch.how });
-    spans.enter(phase, 30);
+    spans.enter(phase, { on: 'n1', skewMs: 30 });
     return main();
   };
   return { spans, code, main, run };

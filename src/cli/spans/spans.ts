@@ -2,6 +2,7 @@
  * What instrumented functions call. It counts the ways that they take, and makes one site do something else.
  */
 import { FaultlineError } from '../../core/errors.ts';
+import type { Turn } from '../../core/turn.ts';
 import { type How, type Patch, type Site, type Spectrum, wayOf } from '../../rca/blame/probe.ts';
 import { HOOK, LIST_METHODS } from './sites.ts';
 
@@ -20,6 +21,8 @@ export class Spans {
   #phases = new Uint32Array(0);
   #patched = NO_SITE;
   #how: How = 'left-out';
+  #on: string | undefined;
+  #isPatchedHere = false;
   #listener: Listener | undefined;
   /** The bit of this phase; 0 while no node has its turn, and then nothing is counted or changed. */
   #phase = 0;
@@ -37,12 +40,14 @@ export class Spans {
     this.#phases = new Uint32Array(2 * this.sites.length);
     this.#patched = this.sites.findIndex(({ id }) => id === patch?.site);
     this.#how = patch?.how ?? 'left-out';
+    this.#on = patch?.on;
     this.#listener = listener;
     this.leave();
   }
 
-  /** A node begins a turn; its wall clock is wrong by so much. */
-  enter(phase: number, skewMs: number): void {
+  /** A node begins a turn. */
+  enter(phase: number, { on, skewMs }: Pick<Turn, 'on' | 'skewMs'>): void {
+    this.#isPatchedHere = (this.#on ?? on) === on;
     this.#phase = 1 << phase;
     this.#skewMs = skewMs;
     this.#steps = 0;
@@ -106,7 +111,7 @@ export class Spans {
     this.#counts[way]!++;
     this.#phases[way]! |= this.#phase;
     this.#listener?.(way, value, argument);
-    return way >> 1 === this.#patched;
+    return way >> 1 === this.#patched && this.#isPatchedHere;
   }
 }
 

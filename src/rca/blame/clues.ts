@@ -21,7 +21,7 @@ export interface Comparison {
 export interface Lead {
   readonly way: Way;
   /** Null where nothing can be changed. */
-  readonly patch: Patch | null;
+  patch: Patch | null;
   /** The one that tells failing from passing best. */
   readonly predicate: Predicate;
   readonly seen: ReturnType<Contrast['cluesOf']>;

@@ -36,10 +36,12 @@ export type How =
   | 'argument'
   | 'true-time';
 
-/** A change of the program at one site, on all nodes, from the beginning. */
+/** A change of the program at one site, from the beginning. */
 export interface Patch {
   readonly site: string;
   readonly how: How;
+  /** The node that has it; left out: all. */
+  readonly on?: string;
 }
 
 /** What became of a run. */
