@@ -85,14 +85,16 @@ function plantedPart({ planted, correct, replays }: Results): string[] {
 
 const ABOUT_MUTANTS = `## Mutants that nobody planted
 
-A random sample of small changes to the code of each target: a boundary moved, a condition turned round, a call left out.
-The correct target runs ${SOAKED_SEEDS} seeds, and each workload once without faults; a mutant is tried in up to ${TRIED_SEEDS} of those that get to its
-place. It is noticed where a run is invalid or unknown, crashes or hangs. Unit tests have no part in this.
+A random sample of small changes to the code of each target: a boundary moved, a condition turned round, a
+call left out. The correct target runs ${SOAKED_SEEDS} seeds, and each workload once without faults; a
+mutant is tried in up to ${TRIED_SEEDS} of those that get to its place. It is noticed where a run is invalid
+or unknown, crashes or hangs. Unit tests have no part in this.
 
-Each survivor was read, and is one of three things. *Equivalent*: the program does the same. *Harmless*: it does something else,
-slower or with more memory, and keeps every promise that a history could show. A *hole*: it is wrong, and no run said so. That
-is a judgement and no proof. The **score** is the share that was noticed of all that are reached and not equivalent; the last
-column leaves out the harmless ones too. Of 20 mutants a score is uncertain by some 20 points.
+Each survivor was read, and is one of three things. *Equivalent*: the program does the same. *Harmless*: it
+does something else, slower or with more memory, and keeps every promise that a history could show. A
+*hole*: it is wrong, and no run said so. That is a judgement and no proof. The **score** is the share that
+was noticed of all that are reached and not equivalent; the last column leaves out the harmless ones too. Of
+20 mutants a score is uncertain by some 20 points.
 `;
 
 function mutantPart({ mutants, reasons }: Results): string[] {
