@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sizeOf } from '../src/cli/shrink-text.ts';
 import { WorkerPool } from '../src/cli/worker-pool.ts';
@@ -20,7 +21,7 @@ async function allCases(): Promise<Case[][]> {
   const { planted } = JSON.parse(readFileSync(RESULTS, 'utf8')) as { readonly planted: readonly Planted[] };
   const targets = [...new Set(planted.map(({ target }) => target))].sort();
   const pool = new WorkerPool<readonly Planted[], Case[]>({
-    module: fileURLToPath(new URL('./root-cause/worker.js', import.meta.url)),
+    module: fileURLToPath(new URL(`./root-cause/worker${path.extname(import.meta.url)}`, import.meta.url)),
     size: availableParallelism(),
     complain: async (bugs, how) =>
       new Error(`the process for the bugs of ${bugs?.[0]?.target} died (${how})`),

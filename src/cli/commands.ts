@@ -173,6 +173,7 @@ const explain: CommandSpec = {
       which faults the failure needs, and at what moment it was decided
 
 Each question is asked of many futures: runs with the same past, and other latencies from then on.
+Shrinking has half of the budget at most; the rest is for suspects and questions.
 For a run on a real system, a simulated one that fails in the same way is looked for, and explained.
 ${EXIT_CODES}`,
   load: async () => (await import('./explain.ts')).explain,

@@ -93,13 +93,6 @@ describe('what would have become of it', () => {
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);
   });
 
-  it('has the planted function among its suspects', () => {
-    const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
-    expect(planted?.evidence).toMatch(
-      /Its result was the same each time.*With that always false the run passes/,
-    );
-  });
-
   it('is shown by a run that passes, and answers otherwise', () => {
     const { twin, story } = explained;
     const [change, ...answers] = twin!.sentences;
@@ -118,6 +111,16 @@ describe('what would have become of it', () => {
     expect(real.around.map(({ kind }) => kind)).toContain('result');
     expect(real.search.found).not.toContain(run);
     expect(real.twin).not.toBeNull();
+  });
+});
+
+it('suspects the function whose patch mends the long run too', { timeout: TIMEOUT_MS }, async () => {
+  const user = new User();
+  await user.asks('soak crdt --bug latest-clock-wins --no-report');
+  const { suspects } = (await user.asks('explain latest')) as unknown as Explained;
+  expect(suspects[0]).toMatchObject({
+    name: 'LatestClockWins.writesOf',
+    evidence: expect.stringContaining('The run before shrinking passes too'),
   });
 });
 
