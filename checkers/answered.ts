@@ -12,7 +12,7 @@ import {
   NONE,
 } from '../src/index.ts';
 import { eachClientOp } from './shared/client-ops.ts';
-import { Findings } from './shared/findings.ts';
+import { Findings, unknownResult } from './shared/findings.ts';
 import { onlyOptions } from './shared/options.ts';
 
 const NAME = 'answered';
@@ -45,14 +45,17 @@ function check(history: History, { faults }: CheckContext): CheckResult {
     anomalies: [],
     stats: {},
   });
-  if (faults.length > 0) return passed('under faults any operation may time out');
+  let succeeded = 0;
   const byF = new Map<string, { asked: number; readonly silent: number[] }>();
-  eachClientOp(history, ({ index, completion }) => {
+  eachClientOp(history, ({ index, completion, outcome }) => {
+    if (outcome === 'ok') succeeded++;
     const own = byF.get(history.fAt(index)) ?? { asked: 0, silent: [] };
     byF.set(history.fAt(index), own);
     own.asked++;
     if (completion !== NONE && history.errorAt(completion) === 'timeout') own.silent.push(index);
   });
+  if (succeeded === 0) return unknownResult(NAME, 'no operation succeeded');
+  if (faults.length > 0) return passed('under faults any operation may time out');
   const findings = new Findings();
   for (const [f, { asked, silent }] of byF) {
     if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * asked) continue;
