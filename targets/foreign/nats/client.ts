@@ -62,7 +62,8 @@ export class SetClient implements AsyncClient {
     const found: number[] = [];
     for await (const message of subscription) {
       found.push(Number(message.string()));
-      if (message.info.pending === 0) break;
+      // The consumer may live on a follower, which has nothing pending of what it has not applied yet.
+      if (message.info.pending === 0 && found.length >= count) break;
     }
     return found;
   }

@@ -3,9 +3,7 @@
 target: redis-sentinel
 workload: set
 on: netns
-nemesis: partition
-nemesis-targets: leader
-nemesis-interval: 5
+schedule: targets/foreign/redis-sentinel/primary-cut-off.yaml
 time-limit: 14
 # Only after ten seconds do the Sentinels make a replica of the one that is back.
 recovery: 15
