@@ -34,6 +34,13 @@ export function hashString(text: string): number {
   return mix32(h);
 }
 
+/** 32 bits from `bytes[start, end)`; of ASCII the same as `hashString` gives. */
+export function hashBytes(bytes: Uint8Array, start: number, end: number): number {
+  let h = 0x811c9dc5;
+  for (let i = start; i < end; i++) h = Math.imul(h ^ bytes[i]!, 0x01000193);
+  return mix32(h);
+}
+
 /** 32 bits from a key of three numbers; equal keys, equal bits, on every machine. */
 export function hash3(a: number, b: number, c: number): number {
   let h = mix32(a ^ 0x9e3779b9);

@@ -42,6 +42,11 @@ export const SETTINGS = {
     simulated: [1000, 5000, 60_000],
     min: 100,
   },
+  compareKeys: {
+    doc: 'keys that one step of a comparison looks at: a node that is new to a large store gets it in many',
+    usual: 16_384,
+    min: 1,
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums'> | 'segmentBytes';

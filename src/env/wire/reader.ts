@@ -75,9 +75,20 @@ export class Reader {
   }
 
   #longVarint(first: number): number {
-    let byte = first;
-    let value = byte & 0x7f;
-    let scale = 128;
+    let value = first & 0x7f;
+    // Four bytes need no floating point.
+    for (let shift = 7; shift < 28; shift += 7) {
+      const byte = this.u8();
+      value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    return this.#hugeVarint(value);
+  }
+
+  #hugeVarint(lowest: number): number {
+    let byte: number;
+    let value = lowest;
+    let scale = 2 ** 28;
     do {
       byte = this.u8();
       value += (byte & 0x7f) * scale;

@@ -8,8 +8,6 @@ const SLAB_BYTES = 8192;
 /** Up to here an array lies in the heap of the engine itself, and is cheap. */
 const SHORT_BYTES_MAX = 64;
 const SHARED_BYTES_MAX = 1024;
-/** Up to here a loop costs less than the view that `set` would need. */
-const LOOP_BYTES_MAX = 128;
 const NO_BYTES = new Uint8Array(0);
 
 export class Slab {
@@ -21,7 +19,7 @@ export class Slab {
     if (size === 0) return NO_BYTES;
     if (size > SHARED_BYTES_MAX) return bytes.slice(start, end);
     const copy = size <= SHORT_BYTES_MAX ? new Uint8Array(size) : this.#part(size);
-    if (size > LOOP_BYTES_MAX) copy.set(bytes.subarray(start, end));
+    if (size > SHORT_BYTES_MAX) copy.set(bytes.subarray(start, end));
     else for (let i = 0; i < size; i++) copy[i] = bytes[start + i]!;
     return copy;
   }

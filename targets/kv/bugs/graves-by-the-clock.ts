@@ -12,7 +12,7 @@ class GravesByTheClock extends Replica {
   protected override onBeat(): void {
     super.onBeat();
     const nowMs = this.env.monotonic();
-    const deleted = [...this.store.graves].map(({ key }) => key);
+    const deleted = [...this.store.graves.keys()];
     for (const key of deleted) if (!this.#since.has(key)) this.#since.set(key, nowMs);
     const old = deleted.filter((key) => nowMs - this.#since.get(key)! > GRACE_MS);
     for (const key of old) this.#since.delete(key);

@@ -8,7 +8,7 @@ import { KvNode } from '../node.ts';
 class LastWriteWins extends Replica {
   protected override merge(own: KeyState, other: KeyState): KeyState {
     const both = super.merge(own, other);
-    return both === own ? own : { seen: both.seen, siblings: both.siblings.slice(-1) };
+    return { seen: both.seen, siblings: both.siblings.slice(-1) };
   }
 }
 

@@ -10,7 +10,7 @@ const NODES_MAX = 2;
 class VectorPruned extends Replica {
   protected override merge(own: KeyState, other: KeyState): KeyState {
     const both = super.merge(own, other);
-    return both === own ? own : { ...both, seen: pruned(both.seen) };
+    return { ...both, seen: pruned(both.seen) };
   }
 }
 

@@ -1,14 +1,13 @@
 /** Only the reads of a session are told what it has seen. */
 import type { Bug } from '../../../src/index.ts';
 import { Replica } from '../eventual/replica.ts';
-import type { Entry } from '../eventual/store.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 import type { Request } from '../requests.ts';
 
 class WritesWithoutToken extends Replica {
-  protected override write(entry: Entry, request: Request): number {
-    return super.write(entry, { ...request, session: null });
+  protected override write(request: Request): number {
+    return super.write({ ...request, session: null });
   }
 }
 

@@ -9,11 +9,12 @@
  */
 import { Writer } from '../../../src/index.ts';
 import { PATIENCE_MS } from '../settings.ts';
+import { UNWRITTEN } from './key-state.ts';
 import type { Copied, Copies, Keys, Leaves, Roots, SumAt, Wanted } from './messages.ts';
 import { writeRecord } from './records.ts';
 import type { RingState } from './ring.ts';
 import { Sessions } from './sessions.ts';
-import { type Entry, LEAVES, PARTITIONS, type Sum } from './store.ts';
+import { LEAVES, PARTITIONS } from './store.ts';
 
 /** One that is under way, with one other node. */
 interface Comparison {
@@ -24,7 +25,7 @@ interface Comparison {
   readonly position: number;
   readonly sinceMs: number;
   /** Keys whose digests were sent; null before. */
-  offered: readonly Entry[] | null;
+  offered: readonly string[] | null;
   /** More leaves differ than were looked at: another comparison must follow. */
   isPartial: boolean;
   /** Packets of states that the other one has not confirmed. */
@@ -32,8 +33,6 @@ interface Comparison {
 }
 
 const PACKET_BYTES = 64 << 10;
-/** Keys that one comparison looks at: a node that is new to a large store gets it in many steps. */
-const KEYS_MAX = 16_384;
 
 export abstract class Comparisons extends Sessions {
   /** By the number of the other node. */
@@ -94,29 +93,35 @@ export abstract class Comparisons extends Sessions {
     if (comparison?.round !== round || comparison.offered !== null) return;
     const others = new Map(sums.map((sum) => [sum.at, sum]));
     const leaves: number[] = [];
-    const offered: Entry[] = [];
+    const offered: string[] = [];
     for (const partition of partitions) {
       for (let at = partition * LEAVES; at < (partition + 1) * LEAVES; at++) {
         const leaf = this.store.leafAt(at);
         const other = others.get(at);
         if (leaf === undefined || (leaf.low === (other?.low ?? 0) && leaf.high === (other?.high ?? 0)))
           continue;
-        if (offered.length >= KEYS_MAX) comparison.isPartial = true;
+        if (offered.length >= this.settings.compareKeys) comparison.isPartial = true;
         else {
           leaves.push(at);
-          offered.push(...leaf.entries.values());
+          offered.push(...this.store.keysAt(at));
         }
       }
     }
     comparison.offered = offered;
     if (offered.length === 0) this.#endIfDone(from, comparison);
-    else this.say(from, { kind: 'keys', round, leaves, digests: offered.map(digestOf) });
+    else
+      this.say(from, {
+        kind: 'keys',
+        round,
+        leaves,
+        digests: leaves.flatMap((at) => this.store.digestsAt(at)),
+      });
   }
 
   protected onKeys(from: number, { round, leaves, digests }: Keys): void {
     const own = new Map<number, number>();
     for (const at of leaves) {
-      for (const { low, high } of this.store.leafAt(at)?.entries.values() ?? []) own.set(low, high);
+      for (const { low, high } of this.store.digestsAt(at)) own.set(low, high);
     }
     const keys = digests.flatMap(({ low, high }, i) => (own.get(low) === high ? [] : i));
     this.say(from, { kind: 'wanted', round, keys });
@@ -127,10 +132,11 @@ export abstract class Comparisons extends Sessions {
     // The answer may come twice.
     if (comparison?.round !== round || !comparison.offered?.length) return;
     for (const each of keys) {
-      const entry = this.store.get(comparison.offered[each]!.key);
+      const key = comparison.offered[each]!;
+      const state = this.store.stateOf(key);
       // What was forgotten meanwhile must not come back.
-      if (entry === undefined) continue;
-      writeRecord(entry.key, entry.state, this.#packet);
+      if (state === UNWRITTEN) continue;
+      writeRecord(key, state, this.#packet);
       if (this.#packet.length >= PACKET_BYTES) this.#sendPacket(from, comparison);
     }
     this.#sendPacket(from, comparison);
@@ -171,8 +177,4 @@ export abstract class Comparisons extends Sessions {
     stream.isWhole = true;
     stream.comparedAt = position;
   }
-}
-
-function digestOf({ low, high }: Entry): Sum {
-  return { low, high };
 }

@@ -3,16 +3,16 @@
  * `endTurn`: what it has written begins its way to the disk, and what it has to say goes out, one message
  * for each receiver.
  */
-import { type Env, type NodeId, Reader, type Writer } from '../../../src/index.ts';
+import { type Env, type NodeId, type Reader, Writer } from '../../../src/index.ts';
 import { Outbox } from '../../shared/outbox.ts';
-import { joined, latestIn, type VersionVector } from '../../shared/version-vector.ts';
+import { covers, joined, latestIn, type VersionVector } from '../../shared/version-vector.ts';
 import type { Message } from '../messages.ts';
 import type { Reply, Request } from '../requests.ts';
 import { BEAT_MS, SILENCE_MS } from '../settings.ts';
 import { Durable, RECORD } from './durable.ts';
 import { type KeyState, merged, UNWRITTEN } from './key-state.ts';
 import type { PeerItem } from './messages.ts';
-import { eachRecord } from './records.ts';
+import { RecordView, writeRecord } from './records.ts';
 import { NO_RING, Ring, type RingState, ringState } from './ring.ts';
 
 /** Numbers of questions begin anywhere below this. */
@@ -37,7 +37,9 @@ export abstract class Core extends Durable {
   protected readonly heardMs: number[];
   /** The highest number of a write that this node has given or seen: the next one is higher. */
   protected latest = 0;
-  readonly #records = new Reader(new Uint8Array(0));
+  readonly #record = new RecordView();
+  readonly #merged = new RecordView();
+  readonly #writer = new Writer(256);
   #lastId: number;
 
   constructor(env: Env<Message>) {
@@ -114,39 +116,41 @@ export abstract class Core extends Durable {
 
   // ---- keys -------------------------------------------------------------------------------------
 
-  protected stateOf(key: string): KeyState {
-    return this.store.get(key)?.state ?? UNWRITTEN;
-  }
-
-  /** Where the journal has what this node knows of the key. */
-  protected positionOf(key: string): number {
-    return this.store.get(key)?.position ?? 0;
-  }
-
+  /** Of two states of which each has seen a write that the other one has not. */
   protected merge(own: KeyState, other: KeyState): KeyState {
     return merged(own, other);
   }
 
   /** What another replica has of a key becomes part of what this one has. False: nothing was new. */
-  protected take(key: string, state: KeyState, position: number): boolean {
-    // Who has forgotten a key meanwhile has nothing to tell of it.
-    if (state.seen.length === 0) return false;
-    const entry = this.store.getOrAdd(key);
-    const both = this.merge(entry.state, state);
-    if (both === entry.state) return false;
-    this.latest = Math.max(this.latest, latestIn(state.seen));
-    this.store.set(entry, both, position);
+  protected take(record: RecordView, position: number): boolean {
+    const own = this.store.seenOf(record);
+    if (covers(own, record.seen)) return false;
+    this.latest = Math.max(this.latest, latestIn(record.seen));
+    this.store.set(covers(record.seen, own) ? record : this.#mergedWithOwn(record), position);
     return true;
+  }
+
+  #mergedWithOwn(record: RecordView): RecordView {
+    const key = record.key();
+    const both = this.merge(this.store.stateOf(key), record.state());
+    return this.#merged.at(this.recordOf(key, both), 0);
+  }
+
+  protected recordOf(key: string, state: KeyState): Uint8Array {
+    writeRecord(key, state, this.#writer.clear());
+    return this.#writer.bytesCopy();
   }
 
   /** Merges records, and writes them down as they came. */
   protected takeRecords(records: Uint8Array): void {
     this.journal.record().u8(RECORD.states).raw(records);
-    this.mergeRecords(this.#records.reset(records), this.journal.position);
+    this.mergeRecords(records, this.journal.position);
   }
 
-  protected override mergeRecords(from: Reader, position: number): void {
-    eachRecord(from, (key, state) => this.take(key, state, position));
+  protected override mergeRecords(records: Uint8Array, position: number): void {
+    const record = this.#record;
+    for (let start = 0; start < records.length; start = record.end)
+      this.take(record.at(records, start), position);
   }
 
   // ---- others -----------------------------------------------------------------------------------

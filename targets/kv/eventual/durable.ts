@@ -81,11 +81,11 @@ export abstract class Durable implements StateOwner {
 
   /** Does again what was done when the record was written. */
   protected recoverRecord(_kind: number, from: Reader, position: number): void {
-    this.mergeRecords(from, position);
+    this.mergeRecords(from.rest(), position);
   }
 
   /** Merges keys with their states into what is there. */
-  protected abstract mergeRecords(from: Reader, position: number): void;
+  protected abstract mergeRecords(records: Uint8Array, position: number): void;
 
   // ---- checkpoints ------------------------------------------------------------------------------
 
@@ -104,7 +104,7 @@ export abstract class Durable implements StateOwner {
     const kind = from.u8();
     if (kind === PART.header) this.readHeader(from);
     else if (kind === PART.removals) this.#restoreRemovals(from);
-    else this.mergeRecords(from, 0);
+    else this.mergeRecords(part.subarray(from.offset), 0);
   }
 
   #restoreRemovals(from: Reader): void {

@@ -8,7 +8,6 @@
  * A value that only few owners have may not be shown either: who writes after that was read would not find
  * it, and could be taken for older. So a changed key is read from most owners once, and then from this one.
  */
-import { hashString } from '../../../src/index.ts';
 import { covers } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
 import type { Asker } from './core.ts';
@@ -16,7 +15,6 @@ import type { Beat } from './messages.ts';
 import { MOST } from './quorum.ts';
 import { type OpenRead, Reads } from './reads.ts';
 import type { RingState } from './ring.ts';
-import { partitionOf } from './store.ts';
 
 /** Of the time that a read allows: no clock may run slower than that. */
 const CLOCK_RATIO = 0.9;
@@ -27,19 +25,13 @@ export abstract class Freshness extends Reads {
 
   protected override onRead(asker: Asker, request: Request): void {
     const { staleMs, key } = request;
-    const isGood = staleMs === null || (this.#isShown(key) && this.#isFresh(key, CLOCK_RATIO * staleMs));
+    const isGood = staleMs === null || (this.store.isShown(key) && this.#isFresh(key, CLOCK_RATIO * staleMs));
     super.onRead(asker, isGood ? request : { ...request, copies: MOST });
-  }
-
-  /** Whether most owners are known to have what this one has. */
-  #isShown(key: string): boolean {
-    const entry = this.store.get(key);
-    return entry === undefined || entry.shown === entry.state;
   }
 
   #isFresh(key: string, staleMs: number): boolean {
     const sinceMs = this.env.monotonic() - staleMs;
-    const owners = this.ring.ownersOf(partitionOf(hashString(key)));
+    const owners = this.ring.ownersOf(this.store.partitionOf(key));
     return owners.every((owner) => owner === this.me || this.freshMs(owner) >= sinceMs);
   }
 
@@ -48,9 +40,7 @@ export abstract class Freshness extends Reads {
   }
 
   protected override onShown({ request: { key, copies }, shown }: OpenRead): void {
-    const entry = this.store.get(key);
-    if (copies === MOST && entry !== undefined && covers(shown!.seen, entry.state.seen))
-      entry.shown = entry.state;
+    if (copies === MOST && covers(shown!.seen, this.store.seenOf(key))) this.store.markShown(key);
   }
 
   protected override onPeerBeat(from: number, beat: Beat): void {

@@ -17,18 +17,19 @@ import { Comparisons } from './comparisons.ts';
 import { RECORD } from './durable.ts';
 import type { KeyState } from './key-state.ts';
 import type { Beat, Farewell, Funeral } from './messages.ts';
-import { eachRecord, writeRecord } from './records.ts';
+import { eachRecord, type RecordView, writeRecord } from './records.ts';
 import type { RingState } from './ring.ts';
-import type { Entry } from './store.ts';
 
 /** Keys that are forgotten together. */
 const KEYS_MAX = 256;
+
+type Grave = readonly [key: string, state: KeyState];
 
 /** One that this node holds. */
 interface OwnFuneral {
   readonly number: number;
   readonly sinceMs: number;
-  readonly keys: readonly { readonly entry: Entry; readonly state: KeyState }[];
+  readonly graves: readonly Grave[];
   /** Members that have agreed. */
   readonly agreed: Set<number>;
 }
@@ -59,17 +60,12 @@ export abstract class Graves extends Comparisons {
     this.#own = null;
     const { members } = this.ring.state;
     if (this.store.graves.size === 0 || members.some(({ phase }) => phase !== 'member')) return;
-    const entries = this.#graves();
-    if (entries.length === 0) return;
+    const graves = this.#graves();
+    if (graves.length === 0) return;
     const number = this.nextId();
-    this.#own = {
-      number,
-      sinceMs,
-      keys: entries.map((entry) => ({ entry, state: entry.state })),
-      agreed: new Set(),
-    };
+    this.#own = { number, sinceMs, graves, agreed: new Set() };
     const writer = new Writer();
-    for (const { key, state } of entries) writeRecord(key, state, writer);
+    for (const [key, state] of graves) writeRecord(key, state, writer);
     const records = writer.bytesCopy();
     for (const { node } of members)
       if (node !== this.me) this.sayDurable(node, { kind: 'funeral', number, records });
@@ -77,13 +73,13 @@ export abstract class Graves extends Comparisons {
   }
 
   /** Some that no stream of this node brings to anybody as they were before. */
-  #graves(): Entry[] {
-    const entries: Entry[] = [];
-    for (const entry of this.store.graves) {
-      if (this.#hasLeft(entry.state)) entries.push(entry);
-      if (entries.length === KEYS_MAX) break;
+  #graves(): Grave[] {
+    const graves: Grave[] = [];
+    for (const [key, state] of this.store.graves) {
+      if (this.#hasLeft(state)) graves.push([key, state]);
+      if (graves.length === KEYS_MAX) break;
     }
-    return entries;
+    return graves;
   }
 
   /** Whether all that this node has written to the key is confirmed, and will not be sent again. */
@@ -100,9 +96,9 @@ export abstract class Graves extends Comparisons {
   }
 
   /** Forgets all that are still as they were. */
-  #end({ keys }: OwnFuneral): void {
+  #end({ graves }: OwnFuneral): void {
     this.#own = null;
-    this.forget(keys.flatMap(({ entry, state }) => (entry.state === state ? entry.key : [])));
+    this.forget(graves.flatMap(([key, state]) => (this.store.graves.get(key) === state ? key : [])));
   }
 
   protected forget(keys: readonly string[]): void {
@@ -136,7 +132,7 @@ export abstract class Graves extends Comparisons {
 
   /** Whether this node has nothing of the key that a funeral does not cover. */
   #isCovered(key: string, seen: VersionVector): boolean {
-    const own = this.stateOf(key);
+    const own = this.store.stateOf(key);
     return own.siblings.length === 0 && covers(seen, own.seen) && this.#hasLeft(own);
   }
 
@@ -146,9 +142,10 @@ export abstract class Graves extends Comparisons {
   }
 
   /** What comes from others may be what some funeral is for. */
-  protected override take(key: string, state: KeyState, position: number): boolean {
-    const isNew = super.take(key, state, position);
-    if (isNew && state.siblings.length > 0) {
+  protected override take(record: RecordView, position: number): boolean {
+    const isNew = super.take(record, position);
+    if (isNew && !record.isDeleted && this.#attended.size > 0) {
+      const key = record.key();
       for (const [holder, { number, keys }] of this.#attended)
         if (keys.has(key)) this.#object(holder, number);
     }

@@ -53,7 +53,7 @@ export abstract class Handover extends Graves {
 
   #dropIfTaken(partition: number): void {
     if (this.ring.epoch === 0 || this.ring.owns(this.me, partition)) return;
-    const position = this.store.positionOf(partition);
+    const position = this.store.lastChangeOf(partition);
     if (position < 0) return;
     const lacking = this.ring.ownersOf(partition).filter((owner) => !this.hasAll(owner, position));
     for (const owner of lacking)

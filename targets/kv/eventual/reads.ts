@@ -3,7 +3,6 @@
  * itself, and merges what is new. Before it answers it makes sure that as many owners as were asked for have
  * all that it shows (*read repair*): else the next reader might ask others, and see less.
  */
-import { hashString, Writer } from '../../../src/index.ts';
 import { covers, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
 import { PATIENCE_MS } from '../settings.ts';
@@ -11,9 +10,7 @@ import type { Asker } from './core.ts';
 import { type KeyState, merged } from './key-state.ts';
 import type { Ask, Mend, Mended, Told } from './messages.ts';
 import { isEnough } from './quorum.ts';
-import { writeRecord } from './records.ts';
 import type { Group, RingState } from './ring.ts';
-import { partitionOf } from './store.ts';
 import { Writes } from './writes.ts';
 
 export interface OpenRead {
@@ -29,19 +26,18 @@ export interface OpenRead {
 
 export abstract class Reads extends Writes {
   readonly #open = new Map<number, OpenRead>();
-  readonly #writer = new Writer(256);
 
   protected onRead(asker: Asker, request: Request): void {
     const { key, copies } = request;
-    const state = this.stateOf(key);
+    const state = this.store.stateOf(key);
     if (copies === 1) {
-      this.answer(asker, request, state, this.positionOf(key));
+      this.answer(asker, request, state, this.store.positionOf(key));
       return;
     }
     const told = new Map([[this.me, state]]);
     const sinceMs = this.env.monotonic();
     const id = this.nextId();
-    const partition = partitionOf(hashString(key));
+    const partition = this.store.partitionOf(key);
     const groups = this.ring.groupsOf(partition);
     this.#open.set(id, { asker, request, groups, sinceMs, told, shown: null });
     const ask: Ask = { kind: 'ask', id, key, seen: state.seen };
@@ -50,10 +46,10 @@ export abstract class Reads extends Writes {
 
   /** Only what the other one has not seen needs to travel. */
   protected onAsk(from: number, { id, key, seen }: Ask): void {
-    const state = this.stateOf(key);
+    const state = this.store.stateOf(key);
     const isNews = !covers(seen, state.seen);
     const told: Told = { kind: 'told', id, state: isNews ? state : { seen: state.seen, siblings: [] } };
-    this.say(from, told, this.positionOf(key));
+    this.say(from, told, this.store.positionOf(key));
   }
 
   protected onTold(from: number, { id, state }: Told): void {
@@ -62,7 +58,7 @@ export abstract class Reads extends Writes {
     const { groups, request, told, shown } = read;
     const { key, copies } = request;
     // What is new is kept at once: nothing may be under way that no node has (`graves.ts`).
-    if (!covers(this.stateOf(key).seen, state.seen)) this.takeRecords(this.#recordOf(key, state));
+    if (!covers(this.store.seenOf(key), state.seen)) this.takeRecords(this.recordOf(key, state));
     told.set(from, state);
     if (shown === null && isEnough(groups, copies, (node) => told.has(node))) this.#show(id, read);
   }
@@ -78,7 +74,7 @@ export abstract class Reads extends Writes {
 
   /** They get what this node has by now, which is that or more. */
   #mend(id: number, { request: { key }, told }: OpenRead, shown: KeyState): void {
-    const mend: Mend = { kind: 'mend', id, records: this.#recordOf(key, this.stateOf(key)) };
+    const mend: Mend = { kind: 'mend', id, records: this.recordOf(key, this.store.stateOf(key)) };
     for (const [owner, state] of told) if (!covers(state.seen, shown.seen)) this.sayDurable(owner, mend);
   }
 
@@ -104,7 +100,7 @@ export abstract class Reads extends Writes {
     const { asker, request, shown } = read;
     this.#open.delete(id);
     this.onShown(read);
-    this.answer(asker, request, shown!, this.positionOf(request.key));
+    this.answer(asker, request, shown!, this.store.positionOf(request.key));
   }
 
   /** As many owners have what is shown as the read was for. */
@@ -127,10 +123,5 @@ export abstract class Reads extends Writes {
       this.#open.delete(id);
       this.refuse(asker, request, 'unavailable');
     }
-  }
-
-  #recordOf(key: string, state: KeyState): Uint8Array {
-    writeRecord(key, state, this.#writer.clear());
-    return this.#writer.bytesCopy();
   }
 }

@@ -1,11 +1,10 @@
 /** The eventual part of a node: hands each message to the layer that it concerns. */
-import { hashString, type NodeId } from '../../../src/index.ts';
+import type { NodeId } from '../../../src/index.ts';
 import type { Request } from '../requests.ts';
 import type { Asker } from './core.ts';
 import { Handover } from './handover.ts';
 import type { PeerItem } from './messages.ts';
 import type { RingState } from './ring.ts';
-import { partitionOf } from './store.ts';
 
 /** Whoever hears them, and whatever ring he knows. */
 const FOR_ALL: readonly PeerItem['kind'][] = ['news', 'forward', 'back'];
@@ -19,7 +18,7 @@ export class Replica extends Handover {
 
   /** Only owners of a key can answer for it. */
   #onRequest(asker: Asker, request: Request): void {
-    const takers = this.ring.takersOf(partitionOf(hashString(request.key)));
+    const takers = this.ring.takersOf(this.store.partitionOf(request.key));
     if (!takers.includes(this.me)) this.#forward(asker, request, takers);
     else if (request.f === 'get') this.onRead(asker, request);
     else this.onWrite(asker, request);
@@ -119,7 +118,7 @@ export class Replica extends Handover {
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
-    const { size: keys, graves } = this.store;
-    return { keys, deleted: graves.size, latest: this.latest, epoch: this.ring.epoch };
+    const { size: keys, bytes, graves } = this.store;
+    return { keys, bytes, deleted: graves.size, latest: this.latest, epoch: this.ring.epoch };
   }
 }

@@ -4,8 +4,7 @@
  * begun gets the same, wherever the checkpoint is newer than it had to be.
  */
 import { type Capture, Writer } from '../../../src/index.ts';
-import { writeRecord } from './records.ts';
-import { LEAVES, type Leaf, PARTITIONS, type Store } from './store.ts';
+import { LEAVES, PARTITIONS, type Store } from './store.ts';
 
 /** What a part holds: first what there is to know besides the keys, then what was removed, then keys. */
 export const PART = { header: 0, removals: 1, keys: 2 } as const;
@@ -38,17 +37,9 @@ export class Snapshot implements Capture {
     const first = this.#first.shift();
     if (first !== undefined) return first;
     const part = this.#part.clear().u8(PART.keys);
-    while (part.length < PART_BYTES && this.#next < PARTITIONS * LEAVES) {
-      const leaf = this.#store.leafAt(this.#next++);
-      if (leaf !== undefined && leaf.position >= this.since) this.#add(leaf);
-    }
+    while (part.length < PART_BYTES && this.#next < PARTITIONS * LEAVES)
+      this.#store.writeLeaf(this.#next++, this.since, part);
     return part.length === 1 ? null : part.bytesView();
-  }
-
-  #add(leaf: Leaf): void {
-    for (const { key, state, position } of leaf.entries.values()) {
-      if (position >= this.since) writeRecord(key, state, this.#part);
-    }
   }
 
   close(): void {}

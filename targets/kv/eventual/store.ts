@@ -3,9 +3,16 @@
  * the next ones the *leaf* in it. Each leaf keeps a sum over the digests of its keys, brought up to date with
  * every change; sums of sums are made when they are asked for. So the Merkle tree of a partition (DeCandia et
  * al., "Dynamo", section 4.7) costs two additions for each write, and equal sums mean equal content.
+ *
+ * Keys are kept as the records in which they travel, and not as objects: ten million cost the garbage
+ * collector nothing.
  */
-import { hashString, mix32 } from '../../../src/index.ts';
-import { type KeyState, UNWRITTEN } from './key-state.ts';
+import { Reader, Writer } from '../../../src/index.ts';
+import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
+import { Cells, FIELD, NO_CELL } from './cells.ts';
+import { type KeyState, readState, UNWRITTEN } from './key-state.ts';
+import { Leaf, type Sum } from './leaf.ts';
+import { KeyBytes, type RecordView } from './records.ts';
 
 const PARTITION_BITS = 5;
 const LEAF_BITS = 8;
@@ -13,51 +20,9 @@ const LEAF_BITS = 8;
 export const PARTITIONS = 1 << PARTITION_BITS;
 export const LEAVES = 1 << LEAF_BITS;
 
-/** The place of a key on the ring. */
-export function partitionOf(hash: number): number {
-  return hash >>> (32 - PARTITION_BITS);
-}
-
-/** The place of its leaf among those of all partitions. */
-export function leafOf(hash: number): number {
+/** The place of a key's leaf among those of all partitions. */
+function leafOf(hash: number): number {
   return hash >>> (32 - PARTITION_BITS - LEAF_BITS);
-}
-
-/** A digest, or a sum of digests: 64 bits in two halves. */
-export interface Sum {
-  readonly low: number;
-  readonly high: number;
-}
-
-/** A key and what is known of it. */
-export class Entry implements Sum {
-  readonly key: string;
-  readonly hash: number;
-  state: KeyState = UNWRITTEN;
-  /** The last state that most owners were known to have. */
-  shown: KeyState | null = null;
-  /** The record in the journal with which this state becomes durable. */
-  position = 0;
-  low = 0;
-  high = 0;
-
-  constructor(key: string, hash: number) {
-    this.key = key;
-    this.hash = hash;
-  }
-}
-
-export class Leaf implements Sum {
-  readonly entries = new Map<string, Entry>();
-  /** Of the last change. */
-  position = 0;
-  low = 0;
-  high = 0;
-
-  count({ low, high }: Entry, sign: 1 | -1): void {
-    this.low = (this.low + sign * low) | 0;
-    this.high = (this.high + sign * high) | 0;
-  }
 }
 
 /** Something that is not kept any more, since this position in the journal: a key, or all of a partition. */
@@ -78,62 +43,185 @@ export class Store {
   /** Keys, those deleted included. */
   size = 0;
   /** Keys that were deleted, and are kept so that nobody brings back what they had. */
-  readonly graves = new Set<Entry>();
+  readonly graves = new Map<string, KeyState>();
   /** For checkpoints that build on earlier ones. */
   #removals: Removal[] = [];
+  readonly #cells = new Cells();
+  readonly #reader = new Reader(new Uint8Array(0));
+  readonly #writer = new Writer(64);
+  /** The key that was last asked for: a request asks several things of it. */
+  #key: string | null = null;
+  readonly #keyBytes = new KeyBytes();
+  /** How often keys have got or lost their cells. */
+  #moves = 0;
 
-  get(key: string, hash = hashString(key)): Entry | undefined {
-    return this.#leaves[leafOf(hash)]?.entries.get(key);
+  /** Memory taken for keys and values. */
+  get bytes(): number {
+    return this.#cells.bytes;
   }
 
-  getOrAdd(key: string, hash = hashString(key)): Entry {
-    const place = leafOf(hash);
-    let leaf = this.#leaves[place];
-    if (leaf === undefined) {
-      leaf = new Leaf();
-      this.#leaves[place] = leaf;
-    }
-    let entry = leaf.entries.get(key);
-    if (entry === undefined) {
-      entry = new Entry(key, hash);
-      leaf.entries.set(key, entry);
-      this.size++;
-    }
-    return entry;
+  // ---- single keys ------------------------------------------------------------------------------
+
+  /** The place of a key on the ring. */
+  partitionOf(key: string): number {
+    return this.#bytesOf(key).hash >>> (32 - PARTITION_BITS);
   }
 
-  /** Gives the entry another state. */
-  set(entry: Entry, state: KeyState, position: number): void {
-    const leaf = this.#leaves[leafOf(entry.hash)]!;
-    leaf.count(entry, -1);
-    entry.state = state;
-    entry.position = position;
-    digest(entry);
-    leaf.count(entry, 1);
+  /** A copy, which later changes leave alone. */
+  stateOf(key: string): KeyState {
+    const cell = this.#find(this.#bytesOf(key));
+    return cell === NO_CELL ? UNWRITTEN : readState(this.#behindKey(cell));
+  }
+
+  /** Costs less than the whole state. */
+  seenOf(key: string | KeyBytes): VersionVector {
+    const cell = this.#find(typeof key === 'string' ? this.#bytesOf(key) : key);
+    return cell === NO_CELL ? NOTHING_SEEN : readVector(this.#behindKey(cell));
+  }
+
+  /** The record in the journal with which the key's state becomes durable. */
+  positionOf(key: string): number {
+    const cell = this.#find(this.#bytesOf(key));
+    return cell === NO_CELL ? 0 : this.#cells.positionOf(cell);
+  }
+
+  /** Whether the key has not changed since `markShown`, or is not there. */
+  isShown(key: string): boolean {
+    const cell = this.#find(this.#bytesOf(key));
+    return cell === NO_CELL || this.#cells.get(cell, FIELD.isShown) === 1;
+  }
+
+  /** Most owners are known to have its state. */
+  markShown(key: string): void {
+    const cell = this.#find(this.#bytesOf(key));
+    if (cell !== NO_CELL) this.#cells.set(cell, FIELD.isShown, 1);
+  }
+
+  /** The record takes the place of what there was of its key. */
+  set(record: RecordView, position: number): void {
+    const cells = this.#cells;
+    const place = leafOf(record.hash);
+    this.#leaves[place] ??= new Leaf(cells);
+    const leaf = this.#leaves[place];
+    const cell = this.#emptyCellFor(record, leaf);
+    cells.fill(cell, record.bytes.subarray(record.start, record.end), position);
+    cells.set(cell, FIELD.low, record.low);
+    cells.set(cell, FIELD.high, record.high);
+    cells.set(cell, FIELD.isShown, 0);
+    leaf.count(cell, 1);
     leaf.position = position;
-    if (state.siblings.length === 0) this.graves.add(entry);
-    else if (this.graves.size > 0) this.graves.delete(entry);
+    if (record.isDeleted) this.graves.set(record.key(), record.state());
+    else if (this.graves.size > 0) this.graves.delete(record.key());
+  }
+
+  /** In the leaf, but not in its sum. */
+  #emptyCellFor(record: RecordView, leaf: Leaf): number {
+    const length = record.end - record.start;
+    const old = this.#find(record);
+    if (old === NO_CELL) this.size++;
+    else {
+      leaf.count(old, -1);
+      if (this.#cells.fits(old, length)) return old;
+      leaf.remove(old);
+    }
+    const cell = this.#cells.allocate(length);
+    this.#cells.set(cell, FIELD.hash, record.hash);
+    leaf.add(cell);
+    this.#moves++;
+    return cell;
   }
 
   remove(key: string, position: number): void {
-    const hash = hashString(key);
-    const leaf = this.#leaves[leafOf(hash)];
-    const entry = leaf?.entries.get(key);
-    if (leaf === undefined || entry === undefined) return;
-    leaf.count(entry, -1);
-    leaf.entries.delete(key);
-    this.graves.delete(entry);
+    const bytes = this.#bytesOf(key);
+    const cell = this.#find(bytes);
+    if (cell === NO_CELL) return;
+    const leaf = this.#leaves[leafOf(bytes.hash)]!;
+    leaf.count(cell, -1);
+    leaf.remove(cell);
+    this.graves.delete(key);
     this.size--;
+    this.#moves++;
     this.#removals.push({ position, key, partition: ONE_KEY });
+  }
+
+  #bytesOf(key: string): KeyBytes {
+    if (key === this.#key) return this.#keyBytes;
+    const { buffer, length } = this.#writer.clear().rawString(key);
+    this.#key = key;
+    return this.#keyBytes.pointAt(buffer, 0, length);
+  }
+
+  #find(key: KeyBytes): number {
+    if (key.foundAt !== this.#moves) {
+      key.cell = this.#search(key);
+      key.foundAt = this.#moves;
+    }
+    return key.cell;
+  }
+
+  #search(key: KeyBytes): number {
+    const cells = this.#cells;
+    let cell = this.#leaves[leafOf(key.hash)]?.chainOf(key.hash) ?? NO_CELL;
+    while (cell !== NO_CELL && !(cells.get(cell, FIELD.hash) === key.hash && this.#hasKey(cell, key)))
+      cell = cells.get(cell, FIELD.next);
+    return cell;
+  }
+
+  #hasKey(cell: number, { bytes, keyStart, keyEnd }: KeyBytes): boolean {
+    const from = this.#open(cell);
+    if (from.varint() !== keyEnd - keyStart) return false;
+    const page = this.#cells.pageOf(cell);
+    for (let i = keyStart, at = from.offset; i < keyEnd; i++, at++) if (page[at] !== bytes[i]) return false;
+    return true;
+  }
+
+  #open(cell: number): Reader {
+    const cells = this.#cells;
+    return this.#reader.reset(cells.pageOf(cell), cells.startOf(cell), cells.endOf(cell));
+  }
+
+  #behindKey(cell: number): Reader {
+    const from = this.#open(cell);
+    from.skipBytes();
+    return from;
+  }
+
+  // ---- leaves and partitions --------------------------------------------------------------------
+
+  /** Those under a leaf, in the order of `digestsAt`. */
+  keysAt(place: number): string[] {
+    return this.#cellsAt(place).map((cell) => this.#open(cell).string());
+  }
+
+  digestsAt(place: number): Sum[] {
+    const cells = this.#cells;
+    return this.#cellsAt(place).map((cell) => ({
+      low: cells.get(cell, FIELD.low),
+      high: cells.get(cell, FIELD.high),
+    }));
+  }
+
+  /** Writes the records under a leaf that have changed from this position on. */
+  writeLeaf(place: number, since: number, to: Writer): void {
+    if ((this.#leaves[place]?.position ?? -1) < since) return;
+    const cells = this.#cells;
+    for (const cell of this.#cellsAt(place))
+      if (cells.positionOf(cell) >= since) to.raw(cells.pageOf(cell), cells.startOf(cell), cells.endOf(cell));
+  }
+
+  #cellsAt(place: number): number[] {
+    return this.#leaves[place]?.all() ?? [];
   }
 
   /** Forgets all keys of a partition. */
   drop(partition: number, position: number): void {
     for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++) {
-      this.size -= this.#leaves[place]?.entries.size ?? 0;
+      for (const cell of this.#cellsAt(place)) this.#cells.release(cell);
+      this.size -= this.#leaves[place]?.size ?? 0;
       this.#leaves[place] = undefined;
     }
-    for (const entry of this.graves) if (partitionOf(entry.hash) === partition) this.graves.delete(entry);
+    for (const key of this.graves.keys()) if (this.partitionOf(key) === partition) this.graves.delete(key);
+    this.#moves++;
     this.#removals.push({ position, key: '', partition });
   }
 
@@ -144,7 +232,7 @@ export class Store {
   }
 
   /** Position in the journal of the last change of a partition; -1: it has no keys. */
-  positionOf(partition: number): number {
+  lastChangeOf(partition: number): number {
     let last = -1;
     for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++) {
       const leaf = this.#leaves[place];
@@ -154,7 +242,7 @@ export class Store {
   }
 
   /** By place: see `leafOf`. */
-  leafAt(place: number): Leaf | undefined {
+  leafAt(place: number): Sum | undefined {
     return this.#leaves[place];
   }
 
@@ -170,19 +258,4 @@ export class Store {
     }
     return { low, high };
   }
-}
-
-/** Digest of the key, of what was seen of it, and of which siblings are there. */
-function digest(entry: Entry): void {
-  const { seen, siblings } = entry.state;
-  let low = entry.hash;
-  let high = ~entry.hash;
-  const take = (node: number, seq: number) => {
-    low = mix32(Math.imul(low, 31) + seq + node);
-    high = mix32(Math.imul(high, 37) + seq - node);
-  };
-  for (let node = 0; node < seen.length; node++) if (seen[node]! > 0) take(node, seen[node]!);
-  for (const { node, seq } of siblings) take(node, seq);
-  entry.low = low;
-  entry.high = high;
 }

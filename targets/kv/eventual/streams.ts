@@ -3,14 +3,14 @@
  * when it is on the own disk, so that no other node has ever seen a write which a crash can take back: else
  * its number would be given again, to another value.
  */
-import { Reader, type Writer } from '../../../src/index.ts';
+import type { Reader, Writer } from '../../../src/index.ts';
 import { Core } from './core.ts';
 import { RECORD } from './durable.ts';
+import type { KeyState } from './key-state.ts';
 import type { Batch, Beat, Taken } from './messages.ts';
-import { writeRecord } from './records.ts';
+import { RecordView, writeRecord } from './records.ts';
 import type { RingState } from './ring.ts';
 import { Source } from './source.ts';
-import { type Entry, partitionOf } from './store.ts';
 import { Stream } from './stream.ts';
 import { NOBODY, substitutesIn } from './substitutes.ts';
 
@@ -24,7 +24,7 @@ export abstract class Streams extends Core {
   protected sources: readonly Source[] = this.env.nodes.map(() => new Source(-1));
   /** Number of the last write that this node has taken. */
   protected ownLatest = 0;
-  readonly #records = new Reader(new Uint8Array(0));
+  readonly #record = new RecordView();
   readonly #firstStamp = this.env.random.int(STAMPS) * STAMPS_APART;
   /** By node: the stamp of its last beat. */
   readonly #echoes: number[] = this.env.nodes.map(() => 0);
@@ -74,14 +74,15 @@ export abstract class Streams extends Core {
     return substitutesIn(this.ring, partition, (node) => this.isHeard(node));
   }
 
-  /** Writes down a write that this node has taken, and puts it into the streams to all who keep it. */
-  protected publish(entry: Entry, seq: number): void {
+  /** Keeps a write that this node has taken, and puts it into the streams to all others who keep it. */
+  protected publish(key: string, state: KeyState, seq: number): void {
     this.ownLatest = seq;
     const to = this.journal.record().u8(RECORD.states);
     const start = to.length;
-    writeRecord(entry.key, entry.state, to);
+    writeRecord(key, state, to);
+    this.store.set(this.#record.at(to.buffer, start), this.journal.position);
     const record = to.buffer.subarray(start, to.length);
-    for (const keeper of this.keepersOf(partitionOf(entry.hash))) {
+    for (const keeper of this.keepersOf(this.store.partitionOf(key))) {
       if (keeper !== this.me && !this.streams[keeper]!.isBroken) this.streams[keeper]!.records.raw(record);
     }
   }
@@ -143,7 +144,7 @@ export abstract class Streams extends Core {
     if (source.isNext(batch)) {
       const { start, to, records } = batch;
       this.journal.record().u8(RECORD.batch).varint(from).varint(start).varint(to).raw(records);
-      this.mergeRecords(this.#records.reset(records), this.journal.position);
+      this.mergeRecords(records, this.journal.position);
       source.take(start, to);
     }
     if (batch.start === source.start)

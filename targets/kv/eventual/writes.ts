@@ -3,16 +3,14 @@
  * their disks. Too few of them by now is no failure: the write is there, and stays. It is one only where the
  * node knows before it begins that it would not find enough.
  */
-import { hashString } from '../../../src/index.ts';
 import { RecentWrites } from '../../shared/recent-writes.ts';
-import { advanced, latestIn, NOTHING_SEEN } from '../../shared/version-vector.ts';
+import { advanced, covers, latestIn, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
 import { PATIENCE_MS } from '../settings.ts';
 import type { Asker } from './core.ts';
-import { changed, type KeyState } from './key-state.ts';
+import { changed, type KeyState, UNWRITTEN } from './key-state.ts';
 import { isEnough } from './quorum.ts';
 import type { RingState } from './ring.ts';
-import { type Entry, partitionOf } from './store.ts';
 import { Streams } from './streams.ts';
 import { type WaitingWrite, WriteQueue } from './write-queue.ts';
 
@@ -33,15 +31,14 @@ export abstract class Writes extends Streams {
   protected onWrite(asker: Asker, request: Request): void {
     if (!this.#recent.isNew(asker.client, request.id)) return;
     const { key, copies } = request;
-    const hash = hashString(key);
-    const partition = partitionOf(hash);
+    const partition = this.store.partitionOf(key);
     const substitutes = this.substitutesOf(partition);
     const isHeard = (node: number) => this.isHeard(node);
     if (!isEnough(this.ring.groupsOf(partition), copies, isHeard, substitutes.length)) {
       this.refuse(asker, request, 'unavailable');
       return;
     }
-    const seq = this.write(this.store.getOrAdd(key, hash), request);
+    const seq = this.write(request);
     const { position } = this.journal;
     if (copies === 1) this.answer(asker, request, this.#onlyWrite(seq), position);
     else
@@ -56,7 +53,7 @@ export abstract class Writes extends Streams {
   }
 
   /** Gives the write its number, one that is higher than all that it may replace or follow. */
-  protected write(entry: Entry, { f, context, value, session }: Request): number {
+  protected write({ f, key, context, value, session }: Request): number {
     const after = session ?? NOTHING_SEEN;
     const seq = Math.max(this.latest, latestIn(context), latestIn(after)) + 1;
     this.latest = seq;
@@ -67,8 +64,8 @@ export abstract class Writes extends Streams {
       value: f === 'remove' ? null : value,
       after,
     };
-    this.store.set(entry, changed(entry.state, change), this.journal.position + 1);
-    this.publish(entry, seq);
+    const replacesAll = covers(context, this.store.seenOf(key));
+    this.publish(key, changed(replacesAll ? UNWRITTEN : this.store.stateOf(key), change), seq);
     return seq;
   }
 

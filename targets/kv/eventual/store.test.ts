@@ -1,0 +1,76 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { hashString, Reader, Writer } from '../../../src/index.ts';
+import { type KeyState, UNWRITTEN } from './key-state.ts';
+import { eachRecord, RecordView, writeRecord } from './records.ts';
+import { LEAVES, PARTITIONS, Store } from './store.ts';
+
+/** Without a size: deleted. */
+function stateOf(seq: number, size: number | null): KeyState {
+  const value = new Uint8Array(size ?? 0).fill(seq);
+  return { seen: [seq], siblings: size === null ? [] : [{ node: 0, seq, value, after: [] }] };
+}
+
+function set(store: Store, key: string, state: KeyState): void {
+  const to = new Writer(64);
+  writeRecord(key, state, to);
+  store.set(new RecordView().at(to.bytesView(), 0), state.seen[0]!);
+}
+
+function contentOf(store: Store): Map<string, KeyState> {
+  const to = new Writer();
+  for (let place = 0; place < PARTITIONS * LEAVES; place++) store.writeLeaf(place, 0, to);
+  const content = new Map<string, KeyState>();
+  eachRecord(new Reader(to.bytesView()), (key, state) => content.set(key, state));
+  return content;
+}
+
+const ofOneLeaf = Array.from({ length: 100_000 }, (_, i) => `k${i}`).filter(
+  (key) => hashString(key) >>> 19 === 0,
+);
+const ofOneHash = ['declinate', 'macallums', 'costarring', 'liquid'];
+const anyStep = fc.record({
+  f: fc.constantFrom('set', 'set', 'set', 'set', 'set', 'set', 'remove', 'remove', 'drop'),
+  key: fc.constantFrom(...ofOneLeaf, ...ofOneHash, '', 'schlüssel', 'k'.repeat(300)),
+  size: fc.option(fc.nat(200)),
+});
+
+it('is a map, whose sums depend on nothing but what is in it', () => {
+  expect(new Set(ofOneHash.map(hashString)).size).toBe(2);
+  fc.assert(
+    fc.property(fc.array(anyStep, { maxLength: 150, size: 'max' }), (steps) => {
+      const store = new Store();
+      const model = new Map<string, KeyState>();
+      for (const [i, { f, key, size }] of steps.entries()) {
+        const partition = store.partitionOf(key);
+        const isHit = (each: string) => (f === 'drop' ? store.partitionOf(each) === partition : each === key);
+        const before = model.get(key) ?? UNWRITTEN;
+        for (const each of [...model.keys()].filter(isHit)) model.delete(each);
+        const read = store.stateOf(key);
+        if (f === 'set') set(store, key, model.set(key, stateOf(i + 1, size)).get(key)!);
+        else if (f === 'remove') store.remove(key, i);
+        else store.drop(partition, i);
+        expect([read, store.stateOf(key)]).toEqual([before, model.get(key) ?? UNWRITTEN]);
+      }
+      expect([store.size, contentOf(store)]).toEqual([model.size, model]);
+      const fresh = new Store();
+      for (const [key, state] of model) set(fresh, key, state);
+      expect(store.graves).toEqual(fresh.graves);
+      for (let each = 0; each < PARTITIONS; each++) expect(store.sumOf(each)).toEqual(fresh.sumOf(each));
+    }),
+    { numRuns: 60 },
+  );
+});
+
+it('uses again what is released, and has room for values that are larger than a page', () => {
+  const store = new Store();
+  const round = () => {
+    for (const size of [10, 3 << 20, 5000, 100]) {
+      for (const key of ['a', 'b']) set(store, key, stateOf(7, size));
+      const { value } = store.stateOf('a').siblings[0]!;
+      expect([value.length, value.at(-1)]).toEqual([size, 7]);
+    }
+    return store.bytes;
+  };
+  expect(round()).toBe(round());
+});
