@@ -2,7 +2,7 @@
  * Do the stores and logs stay as large as their state, however long they are written to? Four systems side by
  * side, three nodes each, for an hour at a fixed rate; `FAULTLINE_MINUTES` says another time.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import kv from '../targets/kv/index.ts';
@@ -22,7 +22,6 @@ const PER_S = 1000;
 /** Small, so that files go and caches are full within minutes. */
 const RETENTION = { segmentBytes: 1 << 20, retentionBytes: 2 << 20, cacheBytes: 1 << 20 };
 const BYTES_PER_MB = 1e6;
-const KB_PER_MB = 1000;
 
 /** What all files of a node take; one may go in the middle of the look. */
 function diskMb(folder: string): number {
@@ -32,12 +31,8 @@ function diskMb(folder: string): number {
   return sizes.reduce((sum, size) => sum + size, 0) / BYTES_PER_MB;
 }
 
-function memoryMb(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / KB_PER_MB;
-}
-
 interface System {
-  readonly nodes: Pick<Nodes<never>, 'ids' | 'of' | 'folderOf' | 'close'>;
+  readonly nodes: Pick<Nodes<never>, 'ids' | 'memoryMb' | 'folderOf' | 'close'>;
   /** The writes of one second, which begin with this number. */
   write(first: number): Promise<unknown>;
 }
@@ -79,7 +74,7 @@ async function watched(name: string, { nodes, write }: System): Promise<Row[]> {
     const figures = {
       writes,
       diskMb: Math.max(...nodes.ids.map((id) => diskMb(nodes.folderOf(id)))),
-      memoryMb: Math.max(...nodes.ids.map((id) => memoryMb(nodes.of(id).pid!))),
+      memoryMb: nodes.memoryMb(),
     };
     rows.push({ what: `${name} after ${minutes} min`, figures });
     console.error(JSON.stringify(rows.at(-1)));

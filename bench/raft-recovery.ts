@@ -6,6 +6,7 @@
 import raft from '../targets/raft/index.ts';
 import type { Message } from '../targets/raft/messages.ts';
 import { type Bench, median, type Row } from './main.ts';
+import { driveAll } from './shared/drive.ts';
 import { Nodes } from './shared/nodes.ts';
 import { RaftLoad } from './shared/raft-load.ts';
 
@@ -54,7 +55,7 @@ async function restart(): Promise<Row> {
   try {
     const leader = await nodes.withRole('leader');
     const client = nodes.client((env) => new RaftLoad(env, leader, WINDOW));
-    await writeAll(client, ENTRIES);
+    await driveAll(client.put, { count: ENTRIES, window: WINDOW });
     const follower = nodes.of(await nodes.withRole('follower'));
     const away: number[] = [];
     for (let i = 0; i < RESTARTS; i++) {
@@ -71,21 +72,6 @@ async function restart(): Promise<Row> {
   } finally {
     await nodes.close();
   }
-}
-
-function writeAll(client: RaftLoad, count: number): Promise<void> {
-  return new Promise((resolve) => {
-    let begun = 0;
-    let done = 0;
-    const next = (): void => {
-      if (begun < count) client.put(begun++, onDone);
-    };
-    const onDone = (): void => {
-      if (++done === count) resolve();
-      else next();
-    };
-    for (let i = 0; i < WINDOW; i++) next();
-  });
 }
 
 const bench: Bench = {

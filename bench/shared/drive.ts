@@ -37,6 +37,22 @@ export async function drive(load: Drive): Promise<Pace> {
   return pace;
 }
 
+/** So many operations, however long they take. */
+export function driveAll(issue: Issue, { count, window }: { count: number; window: number }): Promise<void> {
+  return new Promise((resolve) => {
+    let begun = 0;
+    let done = 0;
+    const next = (): void => {
+      if (begun < count) issue(begun++, onDone);
+    };
+    const onDone = (): void => {
+      if (++done === count) resolve();
+      else next();
+    };
+    for (let i = 0; i < window; i++) next();
+  });
+}
+
 class Loop {
   readonly #load: Drive;
   /** Microseconds. */
@@ -49,7 +65,7 @@ class Loop {
 
   constructor(load: Drive) {
     this.#load = load;
-    for (let i = 0; i < load.window; i++) this.#next();
+    for (let i = 0; i < load.window; i++) this.#next(performance.now());
   }
 
   async run(seconds: number): Promise<Pace> {
@@ -75,14 +91,14 @@ class Loop {
     });
   }
 
-  #next(): void {
-    const startMs = performance.now();
+  #next(startMs: number): void {
     this.#underWay++;
     this.#load.issue(this.#issued++, () => {
-      this.#latencies.record(Math.max(1, Math.round((performance.now() - startMs) * 1000)));
+      const endMs = performance.now();
+      this.#latencies.record(Math.max(1, Math.round((endMs - startMs) * 1000)));
       this.#done++;
       this.#underWay--;
-      if (!this.#isEnding) this.#next();
+      if (!this.#isEnding) this.#next(endMs);
       else if (this.#underWay === 0) this.#onEmpty();
     });
   }

@@ -2,13 +2,13 @@
  * Reads and writes of the eventual part of `kv`, each answered by one replica, over one connection to each
  * node.
  */
-import { type Env, hashString, type NodeId } from '../../src/index.ts';
+import type { Env, NodeId } from '../../src/index.ts';
 import type { Message } from '../../targets/kv/messages.ts';
 import type { Reply, Request } from '../../targets/kv/requests.ts';
 import { joined, NOTHING_SEEN, type VersionVector } from '../../targets/shared/version-vector.ts';
 import { Batched } from './batched.ts';
 import type { Issue } from './drive.ts';
-import { KEYS, keyOf, VALUE } from './put-load.ts';
+import { KEYS, keyOf, placeOf, VALUE } from './put-load.ts';
 import { Waiting } from './waiting.ts';
 
 const VALUE_BYTES = new TextEncoder().encode(VALUE);
@@ -18,10 +18,13 @@ export class KvLoad {
   readonly #nodes: number;
   readonly #requests: Batched<Request>;
   readonly #waiting = new Waiting();
-  /** What was read and written of each key: a write replaces that, and makes no siblings. */
-  readonly #seen = new Array<VersionVector>(KEYS).fill(NOTHING_SEEN);
+  readonly #keys: number;
+  /** By node, as each key goes to one: what was read and written there. A write replaces that. */
+  readonly #seen: VersionVector[];
 
-  constructor(env: Env<Message>) {
+  constructor(env: Env<Message>, keys = KEYS) {
+    this.#keys = keys;
+    this.#seen = env.nodes.map(() => NOTHING_SEEN);
     this.#nodes = env.nodes.length;
     const send = (node: number, items: readonly Request[]) =>
       env.send(env.nodes[node]!, { kind: 'requests', items });
@@ -32,10 +35,11 @@ export class KvLoad {
   readonly put: Issue = (number, done) => this.#ask('put', number, done);
 
   #ask(f: 'get' | 'put', id: number, done: () => void): void {
-    const key = keyOf(id);
-    const context = f === 'put' ? this.#seen[id % KEYS]! : NOTHING_SEEN;
+    const key = keyOf(id, this.#keys);
+    const node = this.#nodeOf(id);
+    const context = f === 'put' ? this.#seen[node]! : NOTHING_SEEN;
     this.#waiting.add(id, done);
-    this.#requests.add((hashString(key) >>> 0) % this.#nodes, {
+    this.#requests.add(node, {
       id,
       f,
       key,
@@ -47,13 +51,18 @@ export class KvLoad {
     });
   }
 
+  #nodeOf(id: number): number {
+    return placeOf(id, this.#keys) % this.#nodes;
+  }
+
   onMessage(_from: NodeId, message: Message): void {
     if (message.kind === 'replies') for (const reply of message.items) this.#onReply(reply);
   }
 
   #onReply({ id, status, state }: Reply): void {
     if (status !== 'ok') throw new Error(`kv answered ${status}`);
-    this.#seen[id % KEYS] = joined(this.#seen[id % KEYS]!, state.seen);
+    const node = this.#nodeOf(id);
+    this.#seen[node] = joined(this.#seen[node]!, state.seen);
     this.#waiting.answer(id);
   }
 }

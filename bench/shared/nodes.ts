@@ -3,7 +3,7 @@
  * stands between them, so that what is measured is the system alone. Clients live in the bench's own process.
  */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NodeRunner } from '../../src/deployments/linux/node-runner.ts';
@@ -23,6 +23,7 @@ import { freePorts } from './free-ports.ts';
 import { cpuMsOf } from './process-cpu.ts';
 
 const HOST = '127.0.0.1';
+const KB_PER_MB = 1000;
 const POLL_MS = 1;
 const PATIENCE_MS = 20_000;
 
@@ -102,6 +103,11 @@ export class Nodes<M> {
   /** What all nodes and this process have used. */
   readonly cpuMs = (): number => cpuMs() + cpuMsOf(this.ids.flatMap((id) => this.of(id).pid ?? []));
 
+  /** Resident size of the largest node. */
+  memoryMb(): number {
+    return Math.max(...this.ids.map((id) => memoryMb(this.of(id).pid!)));
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.stop()));
     await Promise.all(this.ids.map((id) => this.of(id).retire()));
@@ -136,6 +142,10 @@ export class Nodes<M> {
       addresses: Object.fromEntries(this.ids.map((each) => [each, this.#address(each)])),
     };
   }
+}
+
+function memoryMb(pid: number): number {
+  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / KB_PER_MB;
 }
 
 async function found<T>(look: () => T | undefined, complaint: string): Promise<T> {

@@ -10,9 +10,14 @@ const nameOf = (place: number) => ['key-', String(place).padStart(12, '0')].join
 /** Made once: to make them is no work of the store's. */
 const NAMES = Array.from({ length: KEYS }, (_, place) => nameOf(place));
 
-/** 16 bytes; of so many keys, each has its turn. */
+/** Of so many keys, each has its turn. */
+export function placeOf(number: number, keys: number): number {
+  return ((number % keys) * STRIDE) % keys;
+}
+
+/** 16 bytes. */
 export function keyOf(number: number, keys = KEYS): string {
-  const place = (number * STRIDE) % keys;
+  const place = placeOf(number, keys);
   return place < KEYS ? NAMES[place]! : nameOf(place);
 }
 
