@@ -45,6 +45,7 @@ export const SETTINGS = {
   compareKeys: {
     doc: 'keys that one step of a comparison looks at: a node that is new to a large store gets it in many',
     usual: 16_384,
+    simulated: [8, 16_384],
     min: 1,
   },
 } as const satisfies Readonly<Record<string, Setting>>;

@@ -16,18 +16,25 @@ import type { RingState } from './ring.ts';
 import { Sessions } from './sessions.ts';
 import { LEAVES, PARTITIONS } from './store.ts';
 
-/** One that is under way, with one other node. */
-interface Comparison {
-  readonly round: number;
+/** A walk along all leaves, in as many comparisons as it takes. */
+interface Walk {
   /** The stream that is whole when it ends. */
   readonly start: number;
   /** Of the journal, when it began. */
   readonly position: number;
+  /** Those before it are done with, though they may differ still: the other one may have more. */
+  readonly firstLeaf: number;
+}
+
+/** One that is under way, with one other node. */
+interface Comparison {
+  readonly walk: Walk;
+  readonly round: number;
   readonly sinceMs: number;
   /** Keys whose digests were sent; null before. */
   offered: readonly string[] | null;
-  /** More leaves differ than were looked at: another comparison must follow. */
-  isPartial: boolean;
+  /** Where more leaves differ than were looked at: the one with which the next comparison goes on. */
+  nextLeaf: number | null;
   /** Packets of states that the other one has not confirmed. */
   readonly open: Set<number>;
 }
@@ -57,16 +64,19 @@ export abstract class Comparisons extends Sessions {
 
   /** Begins a comparison, unless one is under way. */
   protected compareWith(peer: number): void {
-    const sinceMs = this.env.monotonic();
     const known = this.#comparisons.get(peer);
-    if (known !== undefined && sinceMs - known.sinceMs < PATIENCE_MS) return;
-    const round = this.nextId();
+    if (known !== undefined && this.env.monotonic() - known.sinceMs < PATIENCE_MS) return;
     const { start } = this.streams[peer]!;
     const { position } = this.journal;
-    const open = new Set<number>();
-    this.#comparisons.set(peer, { round, start, position, sinceMs, offered: null, isPartial: false, open });
+    this.#begin(peer, known?.walk.start === start ? known.walk : { start, position, firstLeaf: 0 });
+  }
+
+  #begin(peer: number, walk: Walk): void {
+    const round = this.nextId();
+    const sinceMs = this.env.monotonic();
+    this.#comparisons.set(peer, { walk, round, sinceMs, offered: null, nextLeaf: null, open: new Set() });
     const sums: SumAt[] = [];
-    for (let partition = 0; partition < PARTITIONS; partition++) {
+    for (let partition = Math.floor(walk.firstLeaf / LEAVES); partition < PARTITIONS; partition++) {
       if (this.ring.owns(peer, partition)) sums.push({ at: partition, ...this.store.sumOf(partition) });
     }
     this.say(peer, { kind: 'roots', round, sums });
@@ -85,7 +95,8 @@ export abstract class Comparisons extends Sessions {
         if (leaf !== undefined) leaves.push({ at, low: leaf.low, high: leaf.high });
       }
     }
-    this.say(from, { kind: 'leaves', round, partitions, sums: leaves });
+    // The other one counts on whatever is the same here.
+    this.sayDurable(from, { kind: 'leaves', round, partitions, sums: leaves });
   }
 
   protected onLeaves(from: number, { round, partitions, sums }: Leaves): void {
@@ -95,12 +106,13 @@ export abstract class Comparisons extends Sessions {
     const leaves: number[] = [];
     const offered: string[] = [];
     for (const partition of partitions) {
-      for (let at = partition * LEAVES; at < (partition + 1) * LEAVES; at++) {
+      const first = Math.max(partition * LEAVES, comparison.walk.firstLeaf);
+      for (let at = first; at < (partition + 1) * LEAVES; at++) {
         const leaf = this.store.leafAt(at);
         const other = others.get(at);
         if (leaf === undefined || (leaf.low === (other?.low ?? 0) && leaf.high === (other?.high ?? 0)))
           continue;
-        if (offered.length >= this.settings.compareKeys) comparison.isPartial = true;
+        if (offered.length >= this.settings.compareKeys) comparison.nextLeaf ??= at;
         else {
           leaves.push(at);
           offered.push(...this.store.keysAt(at));
@@ -124,7 +136,7 @@ export abstract class Comparisons extends Sessions {
       for (const { low, high } of this.store.digestsAt(at)) own.set(low, high);
     }
     const keys = digests.flatMap(({ low, high }, i) => (own.get(low) === high ? [] : i));
-    this.say(from, { kind: 'wanted', round, keys });
+    this.sayDurable(from, { kind: 'wanted', round, keys });
   }
 
   protected onWanted(from: number, { round, keys }: Wanted): void {
@@ -164,17 +176,17 @@ export abstract class Comparisons extends Sessions {
     this.#endIfDone(from, comparison);
   }
 
-  #endIfDone(peer: number, { start, position, open, isPartial }: Comparison): void {
+  #endIfDone(peer: number, { walk, open, nextLeaf }: Comparison): void {
     if (open.size > 0) return;
     this.#comparisons.delete(peer);
-    if (isPartial) {
-      this.compareWith(peer);
+    if (nextLeaf !== null) {
+      this.#begin(peer, { ...walk, firstLeaf: nextLeaf });
       return;
     }
     this.#comparedMs.set(peer, this.env.monotonic());
     const stream = this.streams[peer]!;
-    if (stream.start !== start) return;
+    if (stream.start !== walk.start) return;
     stream.isWhole = true;
-    stream.comparedAt = position;
+    stream.comparedAt = walk.position;
   }
 }
