@@ -2,6 +2,7 @@
 import { type Codec, wire } from '../../src/index.ts';
 import { readVector, type VersionVector, writeVector } from '../shared/version-vector.ts';
 import { type KeyState, readState, writeState } from './eventual/key-state.ts';
+import { PackedState } from './eventual/packed-state.ts';
 
 const { bytes, oneOf, orNull, record, text, uint } = wire;
 
@@ -38,12 +39,15 @@ export interface Reply {
 }
 
 export const vector: Codec<VersionVector> = { encode: writeVector, decode: readVector };
-export const keyState: Codec<KeyState> = { encode: writeState, decode: readState };
+export const keyState: Codec<KeyState> = {
+  encode: (state, to) => (state instanceof PackedState ? state.write(to) : writeState(state, to)),
+  decode: readState,
+};
 
 export const request: Codec<Request> = record({
   id: uint,
   f: oneOf(['get', 'put', 'remove'] as const),
-  key: text,
+  key: { encode: text.encode, decode: (from) => from.newString() },
   copies: uint,
   context: vector,
   value: bytes,

@@ -25,9 +25,8 @@ export function covers(a: VersionVector, b: VersionVector): boolean {
 export function joined(a: VersionVector, b: VersionVector): VersionVector {
   if (covers(a, b)) return a;
   if (covers(b, a)) return b;
-  const both: number[] = [];
-  for (let node = 0; node < a.length || node < b.length; node++)
-    both.push(Math.max(a[node] ?? 0, b[node] ?? 0));
+  const both = new Array<number>(Math.max(a.length, b.length));
+  for (let node = 0; node < both.length; node++) both[node] = Math.max(a[node] ?? 0, b[node] ?? 0);
   return both;
 }
 

@@ -105,6 +105,11 @@ export class Reader {
     return recent === null ? textOfUtf8(this.#bytes, at, at + size) : recent.of(this.#bytes, at, at + size);
   }
 
+  /** The same without a look at recent ones, which costs more than it saves where there are thousands. */
+  newString(): string {
+    return textOfUtf8(this.#bytes, this.skipBytes(), this.offset);
+  }
+
   /** A copy, so that no one holds on to the buffer that it came in. */
   bytes(): Uint8Array {
     const size = this.varint();

@@ -3,6 +3,7 @@
  * the bytes of one record. Cells come in sizes that are at most an eighth apart, and one that is released
  * waits for the next record of its size, as in memcached. Pages are never given back.
  */
+import type { RecordView } from './records.ts';
 
 /** Where the 32-bit numbers of a cell are. */
 export const FIELD = { next: 0, hash: 4, low: 8, high: 12, length: 16, isShown: 20 } as const;
@@ -77,27 +78,36 @@ export class Cells {
   }
 
   /** `position`: that in the journal with which the record becomes durable. */
-  fill(cell: number, record: Uint8Array, position: number): void {
-    this.set(cell, FIELD.length, record.length);
-    this.#views[cell >>> PLACE_BITS]!.setFloat64(offsetOf(cell) + POSITION, position, true);
-    this.pageOf(cell).set(record, this.startOf(cell));
+  fill(cell: number, { view, start, end }: RecordView, position: number): void {
+    const page = this.viewOf(cell);
+    this.set(cell, FIELD.length, end - start);
+    page.setFloat64(offsetOf(cell) + POSITION, position, true);
+    // For `set` a view would have to be made, which costs more than this.
+    let from = start;
+    let to = this.startOf(cell);
+    for (; from + 4 <= end; from += 4, to += 4) page.setInt32(to, view.getInt32(from, true), true);
+    for (; from < end; from++, to++) page.setUint8(to, view.getUint8(from));
   }
 
   get(cell: number, field: Field): number {
-    return this.#views[cell >>> PLACE_BITS]!.getInt32(offsetOf(cell) + field, true);
+    return this.viewOf(cell).getInt32(offsetOf(cell) + field, true);
   }
 
   set(cell: number, field: Field, value: number): void {
-    this.#views[cell >>> PLACE_BITS]!.setInt32(offsetOf(cell) + field, value, true);
+    this.viewOf(cell).setInt32(offsetOf(cell) + field, value, true);
   }
 
   positionOf(cell: number): number {
-    return this.#views[cell >>> PLACE_BITS]!.getFloat64(offsetOf(cell) + POSITION, true);
+    return this.viewOf(cell).getFloat64(offsetOf(cell) + POSITION, true);
   }
 
   /** The record is `pageOf(cell)` from `startOf(cell)` to `endOf(cell)`. */
   pageOf(cell: number): Uint8Array {
     return this.#pages[cell >>> PLACE_BITS]!;
+  }
+
+  viewOf(cell: number): DataView {
+    return this.#views[cell >>> PLACE_BITS]!;
   }
 
   startOf(cell: number): number {

@@ -14,7 +14,7 @@ import type { Copied, Copies, Keys, Leaves, Roots, SumAt, Wanted } from './messa
 import { writeRecord } from './records.ts';
 import type { RingState } from './ring.ts';
 import { Sessions } from './sessions.ts';
-import { LEAVES, PARTITIONS } from './store.ts';
+import { LEAVES, PARTITIONS } from './tree.ts';
 
 /** A walk along all leaves, in as many comparisons as it takes. */
 interface Walk {

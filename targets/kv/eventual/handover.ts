@@ -10,7 +10,7 @@ import { Graves } from './graves.ts';
 import { isEnough, MOST } from './quorum.ts';
 import type { RingState } from './ring.ts';
 import type { RingStep } from './ring-machine.ts';
-import { PARTITIONS } from './store.ts';
+import { PARTITIONS } from './tree.ts';
 
 export abstract class Handover extends Graves {
   /** The step of a change that this node can take by now, to be put before all. */

@@ -6,8 +6,8 @@ import { type Codec, wire } from '../../../src/index.ts';
 import type { VersionVector } from '../../shared/version-vector.ts';
 import { keyState, type Reply, type Request, reply, request, vector } from '../requests.ts';
 import type { KeyState } from './key-state.ts';
-import type { Sum } from './leaf.ts';
 import { type RingState, ringState } from './ring.ts';
+import type { Sum } from './tree.ts';
 
 const { bytes, flag, list, record, text, uint, union, word } = wire;
 

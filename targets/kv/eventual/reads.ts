@@ -29,11 +29,11 @@ export abstract class Reads extends Writes {
 
   protected onRead(asker: Asker, request: Request): void {
     const { key, copies } = request;
-    const state = this.store.stateOf(key);
     if (copies === 1) {
-      this.answer(asker, request, state, this.store.positionOf(key));
+      this.answer(asker, request, this.store.packedStateOf(key), this.store.positionOf(key));
       return;
     }
+    const state = this.store.stateOf(key);
     const told = new Map([[this.me, state]]);
     const sinceMs = this.env.monotonic();
     const id = this.nextId();

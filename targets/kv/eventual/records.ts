@@ -37,6 +37,8 @@ export class KeyBytes {
  * as they come: for that no text and no value has to be made of them. Used again for the next record.
  */
 export class RecordView extends KeyBytes {
+  /** Of the same bytes. */
+  view = new DataView(this.bytes.buffer);
   start = 0;
   end = 0;
   seen = NOTHING_SEEN;
@@ -49,6 +51,7 @@ export class RecordView extends KeyBytes {
   /** Throws `MalformedError` where no record begins at `start`. */
   at(bytes: Uint8Array, start: number): this {
     const from = this.#from.reset(bytes, start);
+    if (bytes !== this.bytes) this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.start = start;
     this.pointAt(bytes, from.skipBytes(), from.offset);
     this.low = this.hash;

@@ -10,7 +10,7 @@
  * not taken for who it was.
  */
 import { type Codec, hash3, hashString, type NodeId, wire } from '../../../src/index.ts';
-import { PARTITIONS } from './store.ts';
+import { PARTITIONS } from './tree.ts';
 
 const { list, oneOf, record, uint } = wire;
 

@@ -4,7 +4,8 @@
  * begun gets the same, wherever the checkpoint is newer than it had to be.
  */
 import { type Capture, Writer } from '../../../src/index.ts';
-import { LEAVES, PARTITIONS, type Store } from './store.ts';
+import type { Store } from './store.ts';
+import { LEAVES, PARTITIONS } from './tree.ts';
 
 /** What a part holds: first what there is to know besides the keys, then what was removed, then keys. */
 export const PART = { header: 0, removals: 1, keys: 2 } as const;

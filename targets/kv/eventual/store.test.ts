@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { hashString, Reader, Writer } from '../../../src/index.ts';
+import { hashString, Reader, Writer, wire } from '../../../src/index.ts';
+import { keyState } from '../requests.ts';
 import { type KeyState, UNWRITTEN } from './key-state.ts';
 import { eachRecord, RecordView, writeRecord } from './records.ts';
-import { LEAVES, PARTITIONS, Store } from './store.ts';
+import { Store } from './store.ts';
+import { LEAVES, PARTITIONS } from './tree.ts';
 
 /** Without a size: deleted. */
 function stateOf(seq: number, size: number | null): KeyState {
@@ -73,4 +75,33 @@ it('uses again what is released, and has room for values that are larger than a 
     return store.bytes;
   };
   expect(round()).toBe(round());
+});
+
+it('finds, lists and removes every key while its tables grow', () => {
+  const store = new Store();
+  const keys = Array.from({ length: 40_000 }, (_, i) => `k${i}`).filter(
+    (key) => store.partitionOf(key) === 7,
+  );
+  const model = new Map<string, KeyState>();
+  for (const [i, key] of keys.entries()) {
+    set(store, key, model.set(key, stateOf(i + 1, 1)).get(key)!);
+    if (i % 3 === 2 && model.delete(keys[i >> 1]!)) store.remove(keys[i >> 1]!, i);
+    if (i % 100 !== 0) continue;
+    expect(contentOf(store)).toEqual(model);
+    for (const [each, { seen }] of model) expect(store.seenOf(each)).toEqual(seen);
+  }
+  expect(store.size).toBeGreaterThan(3 * LEAVES);
+});
+
+it('gives packed states that later changes leave alone, and that are written as others are', () => {
+  const store = new Store();
+  const states = [10, 10, 20_000, null, 5000, 5000].map((size, i) => stateOf(i + 1, size));
+  const packed = states.map((state) => {
+    set(store, 'k', state);
+    return store.packedStateOf('k');
+  });
+  expect(packed.map(({ seen, siblings }) => ({ seen, siblings }))).toEqual(states);
+  const to = new Writer();
+  wire.list(keyState).encode(packed, to);
+  expect(wire.list(keyState).decode(new Reader(to.bytesView()))).toEqual(states);
 });

@@ -11,19 +11,9 @@ import { Reader, Writer } from '../../../src/index.ts';
 import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
 import { Cells, FIELD, NO_CELL } from './cells.ts';
 import { type KeyState, readState, UNWRITTEN } from './key-state.ts';
-import { Leaf, type Sum } from './leaf.ts';
+import { Packer } from './packed-state.ts';
 import { KeyBytes, type RecordView } from './records.ts';
-
-const PARTITION_BITS = 5;
-const LEAF_BITS = 8;
-/** A power of two, many more than there are nodes, so that each has about the same share. */
-export const PARTITIONS = 1 << PARTITION_BITS;
-export const LEAVES = 1 << LEAF_BITS;
-
-/** The place of a key's leaf among those of all partitions. */
-function leafOf(hash: number): number {
-  return hash >>> (32 - PARTITION_BITS - LEAF_BITS);
-}
+import { LEAVES, PARTITIONS, partitionOfHash, type Sum, Tree } from './tree.ts';
 
 /** Something that is not kept any more, since this position in the journal: a key, or all of a partition. */
 export interface Removal {
@@ -36,10 +26,8 @@ export interface Removal {
 export const ONE_KEY = -1;
 
 export class Store {
-  /**
-   * Those of the first partition, then those of the second one, and so on; undefined while there is no key.
-   */
-  readonly #leaves: (Leaf | undefined)[] = new Array(PARTITIONS * LEAVES).fill(undefined);
+  /** By partition; undefined while there is no key. */
+  readonly #trees: (Tree | undefined)[] = new Array(PARTITIONS).fill(undefined);
   /** Keys, those deleted included. */
   size = 0;
   /** Keys that were deleted, and are kept so that nobody brings back what they had. */
@@ -47,6 +35,7 @@ export class Store {
   /** For checkpoints that build on earlier ones. */
   #removals: Removal[] = [];
   readonly #cells = new Cells();
+  readonly #packer = new Packer();
   readonly #reader = new Reader(new Uint8Array(0));
   readonly #writer = new Writer(64);
   /** The key that was last asked for: a request asks several things of it. */
@@ -64,13 +53,20 @@ export class Store {
 
   /** The place of a key on the ring. */
   partitionOf(key: string): number {
-    return this.#bytesOf(key).hash >>> (32 - PARTITION_BITS);
+    return partitionOfHash(this.#bytesOf(key).hash);
   }
 
   /** A copy, which later changes leave alone. */
   stateOf(key: string): KeyState {
     const cell = this.#find(this.#bytesOf(key));
     return cell === NO_CELL ? UNWRITTEN : readState(this.#behindKey(cell));
+  }
+
+  /** The same, for those who may never look at it. */
+  packedStateOf(key: string): KeyState {
+    const cell = this.#find(this.#bytesOf(key));
+    if (cell === NO_CELL) return UNWRITTEN;
+    return this.#packer.pack(this.#cells.viewOf(cell), this.#behindKey(cell).offset, this.#cells.endOf(cell));
   }
 
   /** Costs less than the whole state. */
@@ -100,33 +96,32 @@ export class Store {
   /** The record takes the place of what there was of its key. */
   set(record: RecordView, position: number): void {
     const cells = this.#cells;
-    const place = leafOf(record.hash);
-    this.#leaves[place] ??= new Leaf(cells);
-    const leaf = this.#leaves[place];
-    const cell = this.#emptyCellFor(record, leaf);
-    cells.fill(cell, record.bytes.subarray(record.start, record.end), position);
+    const partition = partitionOfHash(record.hash);
+    this.#trees[partition] ??= new Tree(cells);
+    const tree = this.#trees[partition];
+    const cell = this.#emptyCellFor(record, tree);
+    cells.fill(cell, record, position);
     cells.set(cell, FIELD.low, record.low);
     cells.set(cell, FIELD.high, record.high);
     cells.set(cell, FIELD.isShown, 0);
-    leaf.count(cell, 1);
-    leaf.position = position;
+    tree.count(cell, 1);
     if (record.isDeleted) this.graves.set(record.key(), record.state());
     else if (this.graves.size > 0) this.graves.delete(record.key());
   }
 
-  /** In the leaf, but not in its sum. */
-  #emptyCellFor(record: RecordView, leaf: Leaf): number {
+  /** In the tree, but not in its sums. */
+  #emptyCellFor(record: RecordView, tree: Tree): number {
     const length = record.end - record.start;
     const old = this.#find(record);
     if (old === NO_CELL) this.size++;
     else {
-      leaf.count(old, -1);
+      tree.count(old, -1);
       if (this.#cells.fits(old, length)) return old;
-      leaf.remove(old);
+      tree.remove(old);
     }
     const cell = this.#cells.allocate(length);
     this.#cells.set(cell, FIELD.hash, record.hash);
-    leaf.add(cell);
+    tree.add(cell);
     this.#moves++;
     return cell;
   }
@@ -135,9 +130,9 @@ export class Store {
     const bytes = this.#bytesOf(key);
     const cell = this.#find(bytes);
     if (cell === NO_CELL) return;
-    const leaf = this.#leaves[leafOf(bytes.hash)]!;
-    leaf.count(cell, -1);
-    leaf.remove(cell);
+    const tree = this.#trees[partitionOfHash(bytes.hash)]!;
+    tree.count(cell, -1);
+    tree.remove(cell);
     this.graves.delete(key);
     this.size--;
     this.#moves++;
@@ -161,7 +156,7 @@ export class Store {
 
   #search(key: KeyBytes): number {
     const cells = this.#cells;
-    let cell = this.#leaves[leafOf(key.hash)]?.chainOf(key.hash) ?? NO_CELL;
+    let cell = this.#trees[partitionOfHash(key.hash)]?.chainOf(key.hash) ?? NO_CELL;
     while (cell !== NO_CELL && !(cells.get(cell, FIELD.hash) === key.hash && this.#hasKey(cell, key)))
       cell = cells.get(cell, FIELD.next);
     return cell;
@@ -188,7 +183,10 @@ export class Store {
 
   // ---- leaves and partitions --------------------------------------------------------------------
 
-  /** Those under a leaf, in the order of `digestsAt`. */
+  /**
+   * Those under a leaf, in the order of `digestsAt`. Places count the leaves of the first partition, then
+   * those of the second one, and so on.
+   */
   keysAt(place: number): string[] {
     return this.#cellsAt(place).map((cell) => this.#open(cell).string());
   }
@@ -203,23 +201,27 @@ export class Store {
 
   /** Writes the records under a leaf that have changed from this position on. */
   writeLeaf(place: number, since: number, to: Writer): void {
-    if ((this.#leaves[place]?.position ?? -1) < since) return;
+    if ((this.#treeAt(place)?.positions[place % LEAVES] ?? -1) < since) return;
     const cells = this.#cells;
     for (const cell of this.#cellsAt(place))
-      if (cells.positionOf(cell) >= since) to.raw(cells.pageOf(cell), cells.startOf(cell), cells.endOf(cell));
+      if (cells.positionOf(cell) >= since)
+        to.rawWords(cells.viewOf(cell), cells.startOf(cell), cells.endOf(cell));
+  }
+
+  #treeAt(place: number): Tree | undefined {
+    return this.#trees[Math.floor(place / LEAVES)];
   }
 
   #cellsAt(place: number): number[] {
-    return this.#leaves[place]?.all() ?? [];
+    return this.#treeAt(place)?.cellsAt(place % LEAVES) ?? [];
   }
 
   /** Forgets all keys of a partition. */
   drop(partition: number, position: number): void {
-    for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++) {
+    for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++)
       for (const cell of this.#cellsAt(place)) this.#cells.release(cell);
-      this.size -= this.#leaves[place]?.size ?? 0;
-      this.#leaves[place] = undefined;
-    }
+    this.size -= this.#trees[partition]?.size ?? 0;
+    this.#trees[partition] = undefined;
     for (const key of this.graves.keys()) if (this.partitionOf(key) === partition) this.graves.delete(key);
     this.#moves++;
     this.#removals.push({ position, key: '', partition });
@@ -233,29 +235,17 @@ export class Store {
 
   /** Position in the journal of the last change of a partition; -1: it has no keys. */
   lastChangeOf(partition: number): number {
-    let last = -1;
-    for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++) {
-      const leaf = this.#leaves[place];
-      if (leaf !== undefined && leaf.position > last) last = leaf.position;
-    }
-    return last;
+    return Math.max(-1, ...(this.#trees[partition]?.positions ?? []));
   }
 
-  /** By place: see `leafOf`. */
+  /** Undefined where there never was a key. */
   leafAt(place: number): Sum | undefined {
-    return this.#leaves[place];
+    const tree = this.#treeAt(place);
+    return tree === undefined || tree.positions[place % LEAVES]! < 0 ? undefined : tree.sumAt(place % LEAVES);
   }
 
   /** The root of the partition's tree. */
   sumOf(partition: number): Sum {
-    let low = 0;
-    let high = 0;
-    for (let place = partition * LEAVES; place < (partition + 1) * LEAVES; place++) {
-      const leaf = this.#leaves[place];
-      if (leaf === undefined) continue;
-      low = (low + leaf.low) | 0;
-      high = (high + leaf.high) | 0;
-    }
-    return { low, high };
+    return this.#trees[partition]?.root() ?? { low: 0, high: 0 };
   }
 }

@@ -80,10 +80,11 @@ export abstract class Streams extends Core {
     const to = this.journal.record().u8(RECORD.states);
     const start = to.length;
     writeRecord(key, state, to);
-    this.store.set(this.#record.at(to.buffer, start), this.journal.position);
-    const record = to.buffer.subarray(start, to.length);
+    const record = this.#record.at(to.buffer, start);
+    this.store.set(record, this.journal.position);
     for (const keeper of this.keepersOf(this.store.partitionOf(key))) {
-      if (keeper !== this.me && !this.streams[keeper]!.isBroken) this.streams[keeper]!.records.raw(record);
+      if (keeper !== this.me && !this.streams[keeper]!.isBroken)
+        this.streams[keeper]!.records.rawWords(record.view, start, record.end);
     }
   }
 
