@@ -75,7 +75,8 @@ export abstract class Writes extends Streams {
   }
 
   #queueFor(partition: number, copies: number): WriteQueue {
-    const place = partition * this.env.nodes.length + Math.min(copies, this.env.nodes.length - 1);
+    const { length: all } = this.env.nodes;
+    const place = partition * (all + 1) + Math.min(copies, all);
     let queue = this.#queues.get(place);
     if (queue === undefined) {
       queue = new WriteQueue(this.ring.groupsOf(partition), copies);
