@@ -1,7 +1,7 @@
 /**
  * Jobs of three tenants for a scheduler: some wait for others, some fail once or always, some are cancelled,
- * some are submitted again, as a client does that got no answer. Quotas are small, so that they bind. At the
- * end all jobs must have ended, and a ledger tells how.
+ * some are submitted again, as a client does that got no answer. Quotas are small, so that they bind. One
+ * worker is drained. At the end all jobs must have ended, and a ledger tells how.
  */
 import { jobs as judge } from '../checkers/jobs/index.ts';
 import {
@@ -32,10 +32,10 @@ const MS_MAX = 50;
 const SLOW_EVERY = 40;
 const SLOW_MS = 2000;
 
-/** Part of the operations that are no new job, and what they are: a job is cancelled, a tenant defined … */
+/** Part of the operations that are no new job, and what they are: a job is cancelled, the set-up repeated … */
 const OTHER_RATIO = 0.2;
 const CANCEL_RATIO = 0.4;
-const TENANT_RATIO = 0.15;
+const SET_UP_RATIO = 0.15;
 /** … or one is submitted again, which like a cancelled one is among so many of the latest. */
 const LATEST_MAX = 20;
 
@@ -46,6 +46,10 @@ const GAP_NS = 4e6;
 const READ_GAP_NS = 1e9;
 const READS_MAX = 60;
 
+/** A smaller cluster has no such worker, and none to spare. */
+const DRAIN: Invocation = { f: 'drain', value: 5 };
+/** Asked for at the beginning, and again now and then, as the first time may be in vain. */
+const SET_UP: readonly Invocation[] = [...TENANTS.map((value) => ({ f: 'tenant', value })), DRAIN];
 const LEDGER: Invocation = { f: 'ledger', value: null };
 
 function isSlow(number: number): boolean {
@@ -91,7 +95,7 @@ class Load implements Generator {
   #other(random: Random): Invocation {
     const number = this.#next - 1 - random.int(Math.min(this.#next, LATEST_MAX));
     if (random.chance(CANCEL_RATIO)) return { f: 'cancel', value: `j${number}` };
-    if (random.chance(TENANT_RATIO)) return { f: 'tenant', value: random.pick(TENANTS) };
+    if (random.chance(SET_UP_RATIO)) return random.pick(SET_UP);
     return { f: 'submit', value: jobOf(number) };
   }
 
@@ -139,6 +143,12 @@ const jobsWorkload: Workload = {
       doc: 'The job takes no effect any more. Fails with `precondition-failed` where it has ended otherwise.',
     },
     {
+      f: 'drain',
+      takes: 'the number of a worker, from 1 on',
+      gives: 'the same',
+      doc: 'The worker gets no more jobs; those that it has go on. Succeeds also where there is no such worker.',
+    },
+    {
       f: 'ledger',
       takes: 'null',
       gives: '{open, jobs: [{id, number, state}], leases: [{job, token, until, …}], charged}',
@@ -147,7 +157,7 @@ const jobsWorkload: Workload = {
         'Does not wait for anything.',
     },
   ],
-  generator: () => [...TENANTS.map((value) => ({ f: 'tenant', value })), delay(GAP_NS, new Load(0))],
+  generator: () => [...SET_UP, delay(GAP_NS, new Load(0))],
   finalGenerator: () => limit(READS_MAX, delay(READ_GAP_NS, new UntilEnded())),
   checkers: (options) => [judge(), ...usualCheckers(options)],
 };

@@ -203,7 +203,7 @@ const logWorkload: Workload = {
       onThreads((thread) => thread < FINAL_CONSUMERS, drains),
     );
   },
-  checkers: (options) => [log(), ...usualCheckers(options)],
+  checkers: (options) => [log({ pollsCommit: true }), ...usualCheckers(options)],
 };
 
 export default logWorkload;

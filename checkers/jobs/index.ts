@@ -3,9 +3,9 @@
  * gave; nobody has more than his quota; and no job has two workers at a time, neither by the ledger of the
  * scheduler nor by what the workers did.
  *
- * Operations: `submit` takes a job (`requests.ts`), `cancel` the id of one, `tenant` a quota; `ledger` gives
- * what became of all jobs and leases (`ledger.ts`). The last ledger is judged. Workers log `acts`, see
- * `runners.ts`.
+ * Operations: `submit` takes a job (`requests.ts`), `cancel` the id of one, `tenant` a quota, `drain` the
+ * number of a worker; `ledger` gives what became of all jobs and leases (`ledger.ts`). The last ledger is
+ * judged. Workers log `acts`, see `runners.ts`.
  */
 import {
   type CheckContext,
@@ -54,6 +54,7 @@ const plugin: CheckerPlugin = {
     'two-runners': 'A worker went on with a job that another one had begun since.',
     'dependency-ignored': 'A job began before one had succeeded for which it waits.',
     'priority-ignored': 'A job began before a more urgent one of the same tenant that could have.',
+    'drain-ignored': 'A job was given to a worker that had been drained before it was submitted.',
     'over-quota': 'The jobs of a tenant had more at a time than it may have.',
     'wrong-account': 'A tenant was charged something else than what its jobs have used.',
   },
@@ -94,6 +95,20 @@ function judgeRepeats(history: History, { submissions }: Requests, findings: Fin
   }
 }
 
+/** Whoever has drained a worker is about to switch it off. */
+function judgeDrains(history: History, { drains, submissions, last }: Requests, findings: Findings): void {
+  for (const { job, node } of last!.ledger.leases) {
+    const drained = drains.get(node)?.ok ?? NONE;
+    const submitted = submissions.get(job)?.any ?? NONE;
+    if (drained === NONE || submitted < history.pairOf(drained)) continue;
+    findings.add('drain-ignored', () => ({
+      message: `job ${job} was submitted after worker ${node} had been drained, and was given to it`,
+      ops: [drained, submitted, last!.op],
+      detail: { job, node },
+    }));
+  }
+}
+
 function check(history: History, { faults, logs = [] }: CheckContext, boundMs: number): CheckResult {
   const requests = requestsOf(history);
   if (typeof requests === 'string') return unknownResult(NAME, requests);
@@ -104,6 +119,7 @@ function check(history: History, { faults, logs = [] }: CheckContext, boundMs: n
   const fates = new Fates({ history, requests, read, findings, endedByNs });
   fates.judge();
   judgeRepeats(history, requests, findings);
+  judgeDrains(history, requests, findings);
   judgeLeases({ requests, read, findings });
   const acts = judgeRunners(logs, findings);
   const { acknowledged, early } = fates;

@@ -122,6 +122,13 @@ describe('jobs', () => {
     ]);
   });
 
+  it('gives no job to a worker that was drained before it came', () => {
+    const drain = (value: number, toMs: number): Told => ({ process: 5, f: 'drain', value, fromMs: 3, toMs });
+    expect(typesOf({ told: [drain(1, 9), submit('a')] })).toEqual(['drain-ignored']);
+    expect(typesOf({ told: [drain(2, 9), submit('a')] })).toEqual([]);
+    expect(typesOf({ told: [drain(1, 11), submit('a')] })).toEqual([]);
+  });
+
   it('finds tenants that have too much, and wrong accounts', () => {
     expect(typesOf({ leases: [lease('a', 5, 6, { cpu: 3 })] })).toEqual(['over-quota']);
     const charged = { red: { cpuMs: 7, memoryMs: 8 } };

@@ -45,6 +45,8 @@ export interface Requests {
   readonly submissions: ReadonlyMap<string, Submission>;
   readonly cancels: ReadonlyMap<string, Attempts>;
   readonly quotas: ReadonlyMap<string, Quota>;
+  /** By the number of the worker. */
+  readonly drains: ReadonlyMap<number, Attempts>;
   /** The last ledger that was read, and the operation that read it; null: there is none. */
   readonly last: { readonly op: number; readonly ledger: Ledger } | null;
   /** Every ledger that was read, in short: see `latestOf`. */
@@ -56,6 +58,7 @@ export function requestsOf(history: History): Requests | string {
   const submissions = new Map<string, Submission>();
   const cancels = new Map<string, Attempts>();
   const quotas = new Map<string, Quota>();
+  const drains = new Map<number, Attempts>();
   let last: Requests['last'] = null;
   const reads: { op: number; latest: number }[] = [];
   let trouble: string | undefined;
@@ -74,9 +77,10 @@ export function requestsOf(history: History): Requests | string {
       if (isRefused && JSON.stringify(value) === JSON.stringify(submission.spec)) submission.refused = index;
     } else if (f === 'cancel') {
       if (typeof value !== 'string') return refuse(`takes ${shown(value)}, which is no id of a job`);
-      const attempts = cancels.get(value) ?? { ...NO_ATTEMPTS };
-      cancels.set(value, attempts);
-      count(attempts, { history, index, outcome });
+      count(attemptsAt(cancels, value), { history, index, outcome });
+    } else if (f === 'drain') {
+      if (typeof value !== 'number') return refuse(`takes ${shown(value)}, which is no number of a worker`);
+      count(attemptsAt(drains, value), { history, index, outcome });
     } else if (f === 'tenant') {
       if (!isQuota(value)) return refuse(`takes ${shown(value)}, which is no tenant`);
       quotas.set(value.name, value);
@@ -87,10 +91,15 @@ export function requestsOf(history: History): Requests | string {
       reads.push({ op: index, latest: latestOf(ledger) });
     }
   });
-  return trouble ?? { submissions, cancels, quotas, last, reads };
+  return trouble ?? { submissions, cancels, quotas, drains, last, reads };
 }
 
 const NO_ATTEMPTS: Attempts = { ok: NONE, possible: NONE, any: NONE };
+
+function attemptsAt<Key>(all: Map<Key, Attempts>, key: Key): Attempts {
+  if (!all.has(key)) all.set(key, { ...NO_ATTEMPTS });
+  return all.get(key)!;
+}
 
 interface Attempt {
   readonly history: History;

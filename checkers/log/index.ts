@@ -50,6 +50,11 @@ export interface LogOptions {
    * consumers that are subscribed. `none` alone allows nothing.
    */
   readonly allow?: readonly string[];
+  /**
+   * A poll that succeeds has moved its group on. Then a consumer that is subscribed may skip what others
+   * had, but not get again what it had itself.
+   */
+  readonly pollsCommit?: boolean;
 }
 
 export function log(options: LogOptions = {}): Checker {
@@ -74,7 +79,11 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, context: CheckContext, { allow }: LogOptions): CheckResult {
+function check(
+  history: History,
+  context: CheckContext,
+  { allow, pollsCommit = false }: LogOptions,
+): CheckResult {
   const table = readLog(history);
   if (typeof table === 'string') return unknownResult(NAME, table);
   const allowed = new Set(allow ?? ALLOWED);
@@ -92,7 +101,7 @@ function check(history: History, context: CheckContext, { allow }: LogOptions): 
   };
   judgeOffsets(subject);
   judgeReads(subject);
-  judgePollOrder(subject, { subscribersMayJump: allow === undefined });
+  judgePollOrder(subject, { subscribersMayJump: allow === undefined, pollsCommit });
   judgeSendOrder(subject);
   const unsure = judgeLosses(subject);
   judgeCycles(subject, context);

@@ -76,6 +76,15 @@ describe('the order of polls', () => {
     expect(Object.keys(strict.stats!.anomalies as object)).toEqual(['poll-skip', 'nonmonotonic-poll']);
   });
 
+  it('lets them only skip where each poll moves their group on', () => {
+    const typesOf = (...steps: readonly Step[]) =>
+      check(story(sent, all, ...steps), {}, { pollsCommit: true }).anomalies.map(({ type }) => type);
+    const [first, last] = [poll(1, [0, 'a']), poll(1, [2, 'c'])];
+    expect(typesOf(subscribe(1), first, last)).toEqual([]);
+    expect(typesOf(subscribe(1), first, first)).toEqual(['nonmonotonic-poll']);
+    expect(typesOf(assign(1), first, subscribe(1), first)).toEqual([]);
+  });
+
   it('leaves out nothing where what stands between may not have been sent', () => {
     const told = story(send(0, [0, 'a'], [2, 'c']), info(send(5, [null, 'b'])), poll(1, [0, 'a'], [2, 'c']));
     expect(check(told).valid).toBe(true);

@@ -22,6 +22,8 @@ interface Consumer {
 export interface PollOrderOptions {
   /** Skips and steps back between operations of a consumer that is subscribed are no violation. */
   readonly subscribersMayJump: boolean;
+  /** Steps back are one all the same. */
+  readonly pollsCommit: boolean;
 }
 
 export function judgePollOrder(subject: Subject, options: PollOrderOptions): void {
@@ -34,13 +36,15 @@ export function judgePollOrder(subject: Subject, options: PollOrderOptions): voi
     consumers.set(process, consumer);
     const assignment = table.assignments.get(op);
     if (assignment === undefined) judgeOp({ subject, consumer, op, options });
-    else reassign(consumer, assignment);
+    else reassign(consumer, assignment, options);
   }
 }
 
-function reassign(consumer: Consumer, { keyCodes, isSubscription, isFromBeginning }: Assignment): void {
-  // What was subscribed may have been lost and gone on without it.
-  const isAnew = isFromBeginning || (consumer.isSubscribed && !isSubscription);
+function reassign(consumer: Consumer, assignment: Assignment, { pollsCommit }: PollOrderOptions): void {
+  const { keyCodes, isSubscription, isFromBeginning } = assignment;
+  // What was subscribed may have been lost and gone on without it; of what was assigned no group knows.
+  const isSwitch = consumer.isSubscribed ? !isSubscription : isSubscription && pollsCommit;
+  const isAnew = isFromBeginning || isSwitch;
   consumer.isSubscribed = isSubscription;
   for (const key of consumer.lastRow.keys()) {
     if (isAnew || !keyCodes.has(key)) consumer.lastRow.delete(key);
@@ -56,14 +60,15 @@ interface Judging {
 
 function judgeOp({ subject, consumer, op, options }: Judging): void {
   const { polls, messages } = subject.table;
-  const mayJump = consumer.isSubscribed && options.subscribersMayJump;
+  const maySkip = consumer.isSubscribed && options.subscribersMayJump;
+  const mayGoBack = maySkip && !options.pollsCommit;
   const rebalances = subject.table.rebalances.get(op)?.slice() ?? [];
   const end = polls.endOf(op);
   for (let row = polls.startOf(op); row < end; row++) {
     while (rebalances.length > 0 && rebalances[0]!.row <= row) forget(consumer, rebalances.shift()!);
     const key = messages.keyOf.at(polls.message.at(row));
     const before = consumer.lastRow.get(key);
-    if (before !== undefined) judgePair({ subject, before, row, mayJump });
+    if (before !== undefined) judgePair({ subject, before, row, maySkip, mayGoBack });
     consumer.lastRow.set(key, row);
   }
   for (const rebalance of rebalances) forget(consumer, rebalance);
@@ -77,10 +82,11 @@ interface Pair {
   readonly subject: Subject;
   readonly before: number;
   readonly row: number;
-  readonly mayJump: boolean;
+  readonly maySkip: boolean;
+  readonly mayGoBack: boolean;
 }
 
-function judgePair({ subject, before, row, mayJump }: Pair): void {
+function judgePair({ subject, before, row, maySkip, mayGoBack }: Pair): void {
   const { table, positions, findings } = subject;
   const { polls } = table;
   const from = positions.ofRow(polls, before);
@@ -91,7 +97,7 @@ function judgePair({ subject, before, row, mayJump }: Pair): void {
   const leftOut = isBack ? NONE : firstLeftOut(subject, { message: polls.message.at(row), from, to });
   if (!isBack && leftOut === NONE) return;
   const type = `${isInternal ? 'int-' : ''}${isBack ? 'nonmonotonic-poll' : 'poll-skip'}`;
-  if (!isInternal && mayJump) findings.allow(type);
+  if (!isInternal && (isBack ? mayGoBack : maySkip)) findings.allow(type);
   else findings.add(type, () => explainPair(subject, { rows: polls, before, row, leftOut }));
 }
 

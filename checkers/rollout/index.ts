@@ -18,7 +18,7 @@ import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { toldOp } from '../shared/told-op.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { BROKEN, gapOf, isSaidDone, memberGapOf, type Observation, observationOf } from './observation.ts';
+import { BROKEN, gapOf, isSaidDone, type Observation, observationOf, untruthOf } from './observation.ts';
 import { isTrail, TrailJudge } from './trail.ts';
 
 export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
@@ -47,7 +47,7 @@ const plugin: CheckerPlugin = {
   summary: 'a cluster becomes what was declared, and its operator takes nothing away that it lives by',
   anomalies: {
     'not-settled': 'Long after the last fault and the last declaration, something is not as it was wanted.',
-    'untrue-status': 'The operator says that all is as wanted, and it is not.',
+    'untrue-status': 'The operator says that all is as wanted, or was rolled back, and it is not so.',
     'untrue-event': 'An event says that a member was added or removed, and it was not.',
     'below-quorum': 'The operator removed a member, and the others that were ready were no majority.',
     'doubled-member': 'A member was added that was there already.',
@@ -74,6 +74,8 @@ interface Scanned {
   readonly seen: readonly Seen[];
   /** Completion of the last declaration that may have counted; infinity where it has none. */
   readonly declaredNs: number;
+  /** The same, of those that made the cluster anew. */
+  readonly rebuiltNs: number;
   readonly declarations: number;
   /** The last operation that gave a trail, or `NONE`. */
   readonly trail: number;
@@ -83,14 +85,17 @@ interface Scanned {
 function scan(history: History): Scanned | string {
   const seen: Seen[] = [];
   let [declaredNs, declarations, trail] = [Number.NEGATIVE_INFINITY, 0, NONE];
+  let rebuiltNs = Number.NEGATIVE_INFINITY;
   let trouble: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
+    // One that nobody knows of counts as made when it was given up: a later one shows in the generation.
+    const madeNs = history.timeNsAt(completion === NONE ? index : completion);
     if ((f === 'declare' || f === 'migrate') && outcome !== 'fail') {
       declarations++;
-      // One that nobody knows of counts as made when it was given up: a later one shows in the generation.
-      declaredNs = Math.max(declaredNs, history.timeNsAt(completion === NONE ? index : completion));
+      declaredNs = Math.max(declaredNs, madeNs);
     }
+    if (f === 'rebuild' && outcome !== 'fail') rebuiltNs = Math.max(rebuiltNs, madeNs);
     if (outcome !== 'ok' || (f !== 'observe' && f !== 'trail')) return;
     const value = history.valueAt(completion);
     const observation = f === 'observe' ? observationOf(value) : undefined;
@@ -98,7 +103,7 @@ function scan(history: History): Scanned | string {
     else if (f === 'trail' && isTrail(value)) trail = index;
     else if (value !== null) trouble ??= malformed({ index, f }, 'gave something else than it should');
   });
-  return trouble ?? { seen, declaredNs, declarations, trail };
+  return trouble ?? { seen, declaredNs, rebuiltNs, declarations, trail };
 }
 
 function check(history: History, context: CheckContext, convergenceMs: number): CheckResult {
@@ -113,7 +118,7 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
   const { healedNs } = healingOf(history, context.faults);
   const sinceNs = Math.max(healedNs, scanned.declaredNs, 0);
   const gap = gapOf(last.observation);
-  const waitedMs = msOf(history.timeNsAt(last.index) - sinceNs);
+  const waitedMs = msOf(history.timeNsAt(last.index) - Math.max(sinceNs, scanned.rebuiltNs));
   const isLate = waitedMs >= convergenceMs;
   const isHopeless =
     String(last.observation.wanted.version).endsWith(BROKEN) &&
@@ -146,9 +151,9 @@ function settledMs(history: History, seen: readonly Seen[], sinceNs: number): nu
 
 function judgeWords(history: History, seen: readonly Seen[], findings: Findings): void {
   for (const { index, observation } of seen) {
-    const gap = memberGapOf(observation);
-    if (!isSaidDone(observation) || gap === undefined) continue;
-    const message = `${toldOp(history, index)} shows that all is said to be as wanted, and ${gap}`;
+    const untruth = untruthOf(observation);
+    if (untruth === undefined) continue;
+    const message = `${toldOp(history, index)} shows that ${untruth}`;
     findings.add('untrue-status', () => ({ message, ops: [index], detail: observation }));
   }
 }

@@ -51,8 +51,18 @@ export function gapOf(seen: Observation): string | undefined {
   return undefined;
 }
 
-/** The same, of which members there are, and of their versions. */
-export function memberGapOf({ wanted, members, said }: Observation): string | undefined {
+/** What is untrue of all that the operator says, as a sentence; undefined where nothing is. */
+export function untruthOf(seen: Observation): string | undefined {
+  if (!isSaidDone(seen)) return undefined;
+  const { wanted, said } = seen;
+  if (said.rolledBackTo === wanted.version)
+    return `version ${wanted.version} is said to be rolled back, and to be the one that runs`;
+  const gap = memberGapOf(seen);
+  return gap === undefined ? undefined : `all is said to be as wanted, and ${gap}`;
+}
+
+/** The same as `gapOf`, of which members there are, and of their versions. */
+function memberGapOf({ wanted, members, said }: Observation): string | undefined {
   if (new Set(members.map(([member]) => member)).size < members.length) return 'a member is there twice';
   if (members.length !== wanted.size)
     return `${members.length} members are there, and ${wanted.size} are wanted`;

@@ -74,6 +74,17 @@ describe('what a cluster becomes', () => {
     expect(typesOf(result)).toEqual(['untrue-status']);
     expect(result.anomalies[0]!.message).toContain('db-2 has version 1, and 2 is wanted');
   });
+
+  it('has time again after it was made anew', () => {
+    const rebuilt: Told = { process: 3, f: 'rebuild', fromMs: 59_000, toMs: 59_001 };
+    const rest = [observed(seen({ volumes: [] })), trailed([])];
+    expect([check(rest).valid, check([rebuilt, ...rest]).valid]).toEqual([false, 'unknown']);
+  });
+
+  it('is not rolled back to the very version that is wanted', () => {
+    const said = { isReady: false, generation: 4, rolledBackTo: '2' };
+    expect(typesOf(check([observed(seen({ said })), trailed([])]))).toEqual(['untrue-status']);
+  });
 });
 
 describe('what an operator does', () => {

@@ -7,7 +7,7 @@ import { SetClient } from './clients/set.ts';
 import { TableClient } from './clients/table.ts';
 import { type Message, protocol } from './messages.ts';
 import { LogNode } from './node.ts';
-import { SETTINGS } from './settings.ts';
+import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
 
 const log: Target<Message> = {
   name: 'log',
@@ -15,7 +15,7 @@ const log: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new LogNode(env),
-  settings: SETTINGS,
+  settings: { ...SETTINGS, ...CLIENT_SETTINGS },
   // A read of a set goes through its whole partition, which may lie in a thousand small files.
   // All clients of the bank stand in line for one desk.
   slowestOpS: { set: 5, bank: 3 },

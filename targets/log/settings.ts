@@ -71,6 +71,16 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
+/** Of no concern to a broker, or to who builds on one. */
+export const CLIENT_SETTINGS = {
+  pollBytes: {
+    doc: 'what the clients of the workload log fetch at a time; a batch that is larger comes all the same',
+    usual: 1 << 20,
+    simulated: [50, 1 << 20, 1 << 20],
+    min: 1,
+  },
+} as const satisfies Readonly<Record<string, Setting>>;
+
 type NumberName = Exclude<keyof typeof SETTINGS, 'flush'>;
 
 export type LogSettings = { readonly [Name in NumberName]: number } & {

@@ -33,6 +33,12 @@ export const SETTINGS = {
     simulated: [2, CONFIG.batchEntries],
     min: 1,
   },
+  pendingEntries: {
+    doc: 'entries that may wait for their commit; with more, clients are told to come again',
+    usual: CONFIG.pendingEntries,
+    simulated: [4, CONFIG.pendingEntries, CONFIG.pendingEntries],
+    min: 1,
+  },
   segmentBytes: {
     doc: 'size of a file of the log',
     usual: CONFIG.segmentBytes,

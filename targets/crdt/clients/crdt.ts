@@ -42,9 +42,9 @@ function numbersIn(value: unknown): unknown {
   return value === null ? null : Number(value);
 }
 
-/** Every other object is a field of a map, for a change. */
+/** Every other object is a field of a map, for a change; and all g-counters, so that it has two of a type. */
 function placeOf(key: string): { readonly key: string; readonly path: readonly string[] } {
-  return Number(key.slice(key.lastIndexOf('-') + 1)) % 2 === 0
+  return Number(key.slice(key.lastIndexOf('-') + 1)) % 2 === 0 && crdtTypeOf(key) !== 'g-counter'
     ? { key, path: [] }
     : { key: 'objects', path: ['of', key] };
 }

@@ -40,7 +40,7 @@ export class LogClient implements ClientProgram<Message> {
     this.#link = new Link(env, node);
     this.#single = new Producer(this.#link, { name: '', topics: this.#topics });
     this.#transactional = new Producer(this.#link, { name: env.id, topics: this.#topics });
-    this.#consumer = new Consumer(this.#link, { waitMs: WAIT_MS });
+    this.#consumer = new Consumer(this.#link, { waitMs: WAIT_MS, bytesMax: Number(env.settings.pollBytes) });
     this.#member = new Member(this.#link, { group: GROUP, topics: this.#topics });
   }
 

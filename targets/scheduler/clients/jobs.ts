@@ -35,6 +35,8 @@ export class JobsClient implements ClientProgram<Message> {
     if (f === 'submit') this.#link.command({ kind: 'submit', jobs: [jobOf(value as WantedJob)] }, settle);
     else if (f === 'cancel') this.#link.command({ kind: 'cancel', job: value as string }, settle);
     else if (f === 'tenant') this.#define(value as WantedTenant, settle);
+    else if (f === 'drain')
+      this.#link.command({ kind: 'drain', node: value as number, isDraining: true }, settle);
     else if (f === 'ledger') this.#read(done);
     else done({ type: 'fail', error: 'not-supported' });
   }
