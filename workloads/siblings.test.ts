@@ -11,10 +11,14 @@ interface Asked {
 /** One replica, which keeps side by side what nobody has replaced. */
 class Store {
   readonly #values = new Map<Key, readonly number[]>();
+  /** By process and key. */
+  readonly #read = new Map<string, readonly number[]>();
 
-  answer({ f, key = '', value }: Invocation): Completion {
+  answer({ f, key = '', value }: Invocation, process: number): Completion {
     const values = this.#values.get(key) ?? [];
-    if (f !== 'read') this.#values.set(key, this.changed(values, value as Asked));
+    const over = this.#read.get(`${process} ${key}`) ?? [];
+    if (f === 'read') this.#read.set(`${process} ${key}`, values);
+    else this.#values.set(key, this.changed(values, { ...(value as object), over }));
     return { type: 'ok', value: f === 'read' ? values : value };
   }
 
@@ -41,7 +45,7 @@ class Hoarder extends Store {
 function judge(store: Store) {
   return judged(
     siblings,
-    playedAgainst(siblings, (op) => store.answer(op)),
+    playedAgainst(siblings, (op, process) => store.answer(op, process)),
   );
 }
 

@@ -16,9 +16,7 @@ import {
   cycle,
   eachThread,
   type Generator,
-  type GeneratorEvent,
   type GeneratorLike,
-  type Key,
   onThreads,
   type PlannedOp,
   sleep,
@@ -46,54 +44,32 @@ function keyCountOf({ keyCount }: WorkloadOptions): number {
   return keyCount > 0 ? keyCount : KEYS;
 }
 
-/** What a process has read last, by key. */
-interface Seen {
-  readonly process: number;
-  readonly values: ReadonlyMap<Key, readonly unknown[]>;
-}
-
-interface State {
-  readonly ops: number;
-  /** By thread. */
-  readonly seen: ReadonlyMap<number, Seen>;
-}
-
+/** No operation names what another one has answered, so that any of them can be left out of a plan. */
 class Operations implements Generator {
   readonly #keyCount: number;
-  readonly #state: State;
+  readonly #ops: number;
 
-  constructor(keyCount: number, state: State = { ops: 0, seen: new Map() }) {
+  constructor(keyCount: number, ops = 0) {
     this.#keyCount = keyCount;
-    this.#state = state;
+    this.#ops = ops;
   }
 
   op(context: Context): Asked {
     const { random } = context;
-    const { ops } = this.#state;
+    const ops = this.#ops;
     const inUse = Math.min(KEYS_IN_USE, this.#keyCount);
     const key = (Math.floor(ops / OPS_PER_TURN) + random.int(inUse)) % this.#keyCount;
     const answer = asked({ f: 'read', key, value: null }, context);
     if (!Array.isArray(answer)) return answer;
     const [read] = answer as [PlannedOp, GeneratorLike];
-    const next = new Operations(this.#keyCount, { ...this.#state, ops: ops + 1 });
+    const next = new Operations(this.#keyCount, ops + 1);
     if (random.chance(READ_RATIO)) return [read, next];
-    const seen = this.#state.seen.get(read.thread);
-    // A new process has read nothing yet.
-    const over = (seen?.process === context.processOf(read.thread) && seen.values.get(key)) || [];
-    if (random.chance(REMOVE_RATIO)) return [{ ...read, f: 'remove', value: { over } }, next];
-    return [{ ...read, f: 'write', value: { value: ops, over } }, next];
+    if (random.chance(REMOVE_RATIO)) return [{ ...read, f: 'remove', value: {} }, next];
+    return [{ ...read, f: 'write', value: { value: ops } }, next];
   }
 
-  update(context: Context, { op, thread }: GeneratorEvent): Generator {
-    if (op.type !== 'ok' || op.f !== 'read' || op.key === undefined) return this;
-    const before = this.#state.seen.get(thread);
-    const process = context.processOf(thread);
-    const values = new Map(before?.process === process ? before.values : []);
-    const seen = { process, values: values.set(op.key, op.value as unknown[]) };
-    return new Operations(this.#keyCount, {
-      ...this.#state,
-      seen: new Map(this.#state.seen).set(thread, seen),
-    });
+  update(): Generator {
+    return this;
   }
 }
 
@@ -122,23 +98,23 @@ const siblings: Workload = {
     },
     {
       f: 'write',
-      takes: '{value, over}: a whole number, and the list of values that the process has read last, or []',
+      takes: '{value}: a whole number',
       gives: 'the same',
       doc:
-        'Writes the value, and replaces what the process had read; what it had not read stays beside it. Each ' +
+        'Writes the value, and replaces what the process has read last of the key; all else stays beside it. Each ' +
         'number is written once.',
     },
     {
       f: 'remove',
-      takes: '{over}: the list of values that the process has read last, or []',
+      takes: '{}',
       gives: 'the same',
-      doc: 'Removes what the process had read; what it had not read stays.',
+      doc: 'Removes what the process has read last of the key; all else stays.',
     },
   ],
   generator: (options) => new Operations(keyCountOf(options)),
   finalGenerator,
   checkers: (options) => [
-    siblingsChecker({ convergenceMs: 1000 * convergenceS(options), ownReads: true }),
+    siblingsChecker({ convergenceMs: 1000 * convergenceS(options) }),
     ...usualCheckers(options),
   ],
 };

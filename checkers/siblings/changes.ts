@@ -2,7 +2,7 @@
  * Writes and removals of one key, as a graph: each says which values its client had read, and so replaces.
  * What those had replaced is replaced too.
  */
-import { type History, type Key, NONE } from '../../src/index.ts';
+import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
 import { malformed, shown } from '../shared/findings.ts';
@@ -31,7 +31,7 @@ export interface KeyChanges {
 
 interface Asked {
   readonly value?: unknown;
-  readonly over: readonly unknown[];
+  readonly over?: readonly unknown[];
 }
 
 /** Changes by key. A text says why the history cannot be judged. */
@@ -44,16 +44,10 @@ export function changesOf(history: History): ReadonlyMap<Key | undefined, KeyCha
     const key = history.keyAt(op.index);
     const draft = keys.get(key) ?? new Draft(key);
     keys.set(key, draft);
-    const problem = f === 'read' ? readProblem(history, op) : draft.add(history, op, f);
+    const problem = f === 'read' ? draft.read(history, op) : draft.add(history, op, f);
     if (problem !== undefined) trouble = malformed({ index: op.index, f }, problem);
   });
   return trouble ?? keys;
-}
-
-function readProblem(history: History, { completion, outcome }: ClientOp): string | undefined {
-  if (outcome !== 'ok' || completion === NONE) return undefined;
-  const value = history.valueAt(completion);
-  return Array.isArray(value) ? undefined : `gave ${shown(value)}, which is no list of values`;
 }
 
 class Draft implements KeyChanges {
@@ -61,9 +55,19 @@ class Draft implements KeyChanges {
   readonly changes = new Map<number, Change>();
   readonly writers = new Map<number, Change>();
   readonly codes = new ElementCodes();
+  /** What each process has read last. */
+  readonly #read = new Map<ProcessId, readonly unknown[]>();
 
   constructor(key: Key | undefined) {
     this.key = key;
+  }
+
+  read(history: History, { index, completion, outcome }: ClientOp): string | undefined {
+    if (outcome !== 'ok' || completion === NONE) return undefined;
+    const value = history.valueAt(completion);
+    if (!Array.isArray(value)) return `gave ${shown(value)}, which is no list of values`;
+    this.#read.set(history.processAt(index), value);
+    return undefined;
   }
 
   /** Values can only be read after they were written, so all that is replaced is there already. */
@@ -71,7 +75,8 @@ class Draft implements KeyChanges {
     const asked = askedIn(history.valueAt(index), f);
     if (asked === undefined) return `takes ${shown(history.valueAt(index))}, and not what it replaces`;
     const hasFailed = outcome === 'fail';
-    const over = asked.over.flatMap((value) => this.writers.get(this.codes.code(value)) ?? []);
+    const replaced = asked.over ?? this.#read.get(history.processAt(index)) ?? [];
+    const over = replaced.flatMap((value) => this.writers.get(this.codes.code(value)) ?? []);
     const change = { index, value: asked.value, hasFailed, over, replacedBy: [] };
     this.changes.set(index, change);
     if (!hasFailed) for (const each of over) each.replacedBy.push(change);
@@ -85,7 +90,7 @@ class Draft implements KeyChanges {
 
 function askedIn(value: unknown, f: string): Asked | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const asked = value as Partial<Asked>;
-  if (!Array.isArray(asked.over) || (f === 'write') !== (asked.value !== undefined)) return undefined;
-  return asked as Asked;
+  const asked = value as Asked;
+  if (!Array.isArray(asked.over ?? []) || (f === 'write') !== (asked.value !== undefined)) return undefined;
+  return asked;
 }

@@ -5,8 +5,8 @@
  * replaced may come back, and no value may stand beside one that had replaced it.
  *
  * Operations, each key by itself: `write` takes {value, over}, where `over` is the list of values that the
- * client had read, `remove` takes {over}, `read` gives the list of values. Each value of a key is written
- * once.
+ * client had read, `remove` takes {over}, `read` gives the list of values. Without `over` it is what the
+ * process has read last of the key. Each value of a key is written once.
  *
  * Replicas may be behind: what was acknowledged, or shown to anybody, must be everywhere only so long after
  * it and after the last fault as replicas take to converge (`convergenceMs`); with the option `fresh` at
@@ -21,7 +21,6 @@ import { counted } from '../shared/wording.ts';
 import { changesOf } from './changes.ts';
 import { Explainer } from './explain.ts';
 import { type Read, ReadJudge } from './judge.ts';
-import { strangeChange } from './own-reads.ts';
 
 const NAME = 'siblings';
 const CONVERGENCE_MS = 10_000;
@@ -32,11 +31,6 @@ export interface SiblingsOptions {
   readonly convergenceMs?: number;
   /** Reads must show all that was acknowledged or shown before they began. */
   readonly fresh?: boolean;
-  /**
-   * Each process replaces just what it has read last itself, whatever it says. A history in which one says
-   * otherwise, as where its read was cut out, proves nothing, and is not judged.
-   */
-  readonly ownReads?: boolean;
 }
 
 export function siblings(options: SiblingsOptions = {}): Checker {
@@ -54,7 +48,7 @@ const plugin: CheckerPlugin = {
     resurrected: 'A read shows a value that its replica must have seen replaced.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['convergenceMs', 'fresh', 'ownReads']);
+    onlyOptions(NAME, options, ['convergenceMs', 'fresh']);
     const convergenceMs = positiveOption({
       checker: NAME,
       name: 'convergenceMs',
@@ -64,7 +58,6 @@ const plugin: CheckerPlugin = {
     return siblings({
       convergenceMs,
       fresh: booleanOption({ checker: NAME, name: 'fresh', options, otherwise: false }),
-      ownReads: booleanOption({ checker: NAME, name: 'ownReads', options, otherwise: false }),
     });
   },
 };
@@ -83,8 +76,6 @@ function check(history: History, context: CheckContext, options: SiblingsOptions
       'without the order of events in time nothing can be said of what a read must show',
     );
   }
-  const foreign = options.ownReads === true ? strangeChange(history) : undefined;
-  if (foreign !== undefined) return unknownResult(NAME, foreign);
   const keys = changesOf(history);
   if (typeof keys === 'string') return unknownResult(NAME, keys);
   const findings = new Findings();

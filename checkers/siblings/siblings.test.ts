@@ -134,24 +134,17 @@ describe('siblings', () => {
   it('agrees with the definition', () => expectAgreement(fuzz, { runs: 500 }));
 });
 
-describe('with clients that replace what they have read themselves', () => {
-  const told = (process: number, over: number[]): Told[] => [
-    { process: 0, fromMs: 0, toMs: 5, f: 'write', value: { value: 1, over: [] } },
-    { process: 1, fromMs: 10, toMs: 15, f: 'read', gave: [1] },
-    { process, fromMs: 20, toMs: 25, f: 'write', value: { value: 2, over } },
-    { process: 3, fromMs: 30, toMs: 35, f: 'read', gave: [1, 2] },
-  ];
-  const judge = (all: Told[]) => siblings({ fresh: true, ownReads: true }).check(historyOf(all), contextOf());
+describe('a write that does not say what it replaces', () => {
+  const judge = (process: number) => {
+    const told: Told[] = [
+      { process: 0, fromMs: 0, toMs: 5, f: 'write', value: { value: 1 } },
+      { process: 1, fromMs: 10, toMs: 15, f: 'read', gave: [1] },
+      { process, fromMs: 20, toMs: 25, f: 'write', value: { value: 2 } },
+      { process: 3, fromMs: 30, toMs: 35, f: 'read', gave: [1, 2] },
+    ];
+    return siblings({ fresh: true }).check(historyOf(told), contextOf()).valid;
+  };
 
-  it('is judged where all of them do', () => {
-    expect(judge(told(1, [1])).valid).toBe(false);
-    expect(judge(told(2, [])).valid).toBe(true);
-  });
-
-  it('refuses a history in which a read is missing', () => {
-    const { valid, summary } = judge(told(2, [1]));
-    expect(valid).toBe('unknown');
-    expect(summary).toContain('says that it replaces [1], but its process has read []');
-    expect(judge(told(1, [])).valid).toBe('unknown');
-  });
+  it('replaces what its process has read', () => expect(judge(1)).toBe(false));
+  it('replaces nothing where that has read nothing', () => expect(judge(2)).toBe(true));
 });

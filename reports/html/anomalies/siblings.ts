@@ -2,7 +2,7 @@
  * Values that are written at once stay side by side until somebody who has read them writes again. Shown is
  * each value that matters: who wrote it, what it replaced, and whether the read had it.
  */
-import type { Anomaly, History } from '../../../src/index.ts';
+import type { Anomaly, History, ProcessId } from '../../../src/index.ts';
 import { TYPE } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
 import { answerOf, endedText, positionsOf } from '../fates.ts';
@@ -33,9 +33,12 @@ const view: AnomalyView = {
   explain({ anomaly, history }) {
     const headline = HEADLINES[anomaly.type] ?? 'Values that were written at once got mixed up';
     const { read } = (anomaly.detail ?? {}) as { read?: number };
-    const changes = anomaly.ops.filter((op) => history.fAt(op) !== 'read');
-    const told = new Map(changes.map((op) => [op, toldChange(changeAt(history, op))]));
-    return { headline, pictures: read === undefined ? [] : [versions(anomaly, history, read)], told };
+    const changes = changesOf(history, anomaly.key);
+    const named = changes.filter(({ op }) => anomaly.ops.includes(op));
+    const told = new Map(named.map((change) => [change.op, toldChange(change)]));
+    if (read === undefined) return { headline, pictures: [], told };
+    const before = changes.filter(({ op }) => op < history.pairOf(read) && history.outcomeOf(op) !== 'fail');
+    return { headline, pictures: [versions(anomaly, history, read, before)], told };
   },
 };
 export default view;
@@ -46,8 +49,13 @@ function toldChange({ value, over }: Change): string {
   return `write ${valueText(value)}${over.length === 0 ? '' : ` over ${plural(over.length, 'value')}`}`;
 }
 
-function versions({ ops, key, type }: Anomaly, history: History, read: number): Picture {
-  const changes = changesOf(history, key, read);
+/** `changes`: those that had begun when the read ended, and did not fail. */
+function versions(
+  { ops, type }: Anomaly,
+  history: History,
+  read: number,
+  changes: readonly Change[],
+): Picture {
   const shown = answerOf(history, read);
   const isThere = (value: unknown) => positionsOf(shown, value).length > 0;
   const writes = changes.filter(({ value }) => value !== undefined);
@@ -80,21 +88,19 @@ function laterText(history: History, later: readonly Change[]): string {
   return texts.join(', ') || 'nobody';
 }
 
-/** Writes and removals of the key that had begun when the read ended. */
-function changesOf(history: History, key: Anomaly['key'], read: number): Change[] {
+/** Writes and removals of the key. One that does not say what it replaces does so with what it has read. */
+function changesOf(history: History, key: Anomaly['key']): Change[] {
   const code = key === undefined ? -1 : history.keys.indexOf(key);
   const columns = history.columns();
+  const read = new Map<ProcessId, unknown>();
   const changes: Change[] = [];
-  for (let op = 0; op < history.pairOf(read); op++) {
-    if (columns.key[op] !== code || columns.type[op] !== TYPE.invoke || history.outcomeOf(op) === 'fail')
-      continue;
-    if (history.fAt(op) === 'read') continue;
-    changes.push(changeAt(history, op));
+  for (let op = 0; op < history.length; op++) {
+    if (columns.key[op] !== code || columns.type[op] !== TYPE.invoke || !history.isClient(op)) continue;
+    const [process, isCertain] = [history.processAt(op), history.outcomeOf(op) === 'ok'];
+    if (history.fAt(op) !== 'read') {
+      const { value, over = read.get(process) ?? [] } = (history.valueAt(op) ?? {}) as Partial<Change>;
+      changes.push({ op, value, over: over as readonly unknown[], isCertain });
+    } else if (isCertain) read.set(process, answerOf(history, op));
   }
   return changes;
-}
-
-function changeAt(history: History, op: number): Change {
-  const { value, over = [] } = history.valueAt(op) as Partial<Change>;
-  return { op, value, over, isCertain: history.outcomeOf(op) === 'ok' };
 }

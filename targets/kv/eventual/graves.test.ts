@@ -7,12 +7,12 @@ it('forgets deleted keys when all have them, and not before', async () => {
   await stage.pass(1000);
   const ask = stage.client('n1');
   for (let i = 0; i < 10; i++) {
-    expect((await ask('write', `k${i}`, { value: i, over: [] })).type).toBe('ok');
+    expect((await ask('write', `k${i}`, { value: i })).type).toBe('ok');
     await ask('read', `k${i}`, null);
   }
   await stage.pass(500);
   stage.cluster.faults.process.pause(['n3']);
-  for (let i = 0; i < 10; i++) expect((await ask('remove', `k${i}`, { over: [i] })).type).toBe('ok');
+  for (let i = 0; i < 10; i++) expect((await ask('remove', `k${i}`, {})).type).toBe('ok');
   await stage.pass(5000);
   expect(stage.status('n1')).toMatchObject({ keys: 10, deleted: 10 });
   stage.cluster.faults.process.resume(['n3']);
