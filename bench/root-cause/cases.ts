@@ -67,6 +67,7 @@ export function shrunkCase(planted: Planted): Promise<ShrunkCase> {
 export function leadsOf(planted: Planted, lab: BlameLab): Promise<KnownLead[]> {
   return kept(planted, 'leads', async () => {
     const shrunk = await shrunkCase(planted);
+    await lab.ready(shrunk.smallest);
     const { leads } = await lab.blame(shrunk, new TimeBudget(1000 * BLAME_S, new AbortController().signal));
     const isPlanted = plantedAmong(
       leads.map(({ way }) => way.site),

@@ -14,9 +14,10 @@ const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./blame-worker${EXTENSION}`, import.meta.url));
 /**
  * A patched program may take all memory, or hang where nothing is instrumented. It has so many times as long
- * as the slowest run without a patch, which may include the start of a process.
+ * as the slowest run without a patch, which may include the start of a process. That is generous, as a run
+ * that is ended counts as invalid: on a busy machine it must not be one that would have passed.
  */
-const PATIENCE = 2;
+const PATIENCE = 10;
 const UNPATCHED_MS_MAX = 120_000;
 
 /** What a process is told. */
@@ -36,26 +37,38 @@ export class BlameLab {
     this.#pool = new WorkerPool({ module: MODULE, size: jobs, patience, complain });
   }
 
+  /** Resolves when a process has the program, and has done what an earlier search had left it at. */
+  async ready(failing: Reproduction): Promise<void> {
+    await this.#observe(failing, [{ run: failing }]);
+  }
+
   async blame(runs: Omit<BlameCase, 'home'>, budget: TimeBudget): Promise<Blame> {
     const failing = runs.smallest;
     const { file } = await new Catalog().find('target', failing.scenario.target);
-    const probe: Probe = async (experiments, share) => {
-      const answers: Observed[] = [];
-      let lastMs = performance.now();
-      await this.#pool.run({
-        orders: experiments.map((experiment) => ({ failing, experiment })),
-        signal: budget.part(share).signal(),
-        onAnswer: (_, { experiment }) => {
-          if (!experiment.patch) this.#slowestMs = Math.max(this.#slowestMs, performance.now() - lastMs);
-          lastMs = performance.now();
-        },
-        take: (answer) => answers.push(answer) === experiments.length,
-      });
-      return answers;
-    };
+    const probe: Probe = (experiments, share) =>
+      this.#observe(failing, experiments, budget.part(share).signal());
     // Loading the program is not to count against the first step.
     await probe([{ run: failing }], 1);
     return blame({ ...runs, home: sourceFolderOf(file) }, probe);
+  }
+
+  async #observe(
+    failing: Reproduction,
+    experiments: readonly Experiment[],
+    signal?: AbortSignal,
+  ): Promise<Observed[]> {
+    const answers: Observed[] = [];
+    let lastMs = performance.now();
+    await this.#pool.run({
+      orders: experiments.map((experiment) => ({ failing, experiment })),
+      ...(signal && { signal }),
+      onAnswer: (_, { experiment }) => {
+        if (!experiment.patch) this.#slowestMs = Math.max(this.#slowestMs, performance.now() - lastMs);
+        lastMs = performance.now();
+      },
+      take: (answer) => answers.push(answer) === experiments.length,
+    });
+    return answers;
   }
 
   end(): void {

@@ -1,7 +1,8 @@
 /** Functions of the target that may be to blame, with what speaks against each. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { SuspectStory } from '../core/report.ts';
-import { isCured, type Lead, strengthOf } from '../rca/blame/clues.ts';
+import { type Lead, strengthOf } from '../rca/blame/clues.ts';
+import { isCured } from '../rca/blame/comparison.ts';
 import type { How } from '../rca/blame/probe.ts';
 import { type Blame, suspectsAmong } from '../rca/blame.ts';
 import { moment, shown } from './words.ts';
@@ -71,7 +72,7 @@ function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {
   if (patch === null || tried === undefined) return ['No change of it was tried.'];
   const change = `With that ${INSTEAD[patch.how]}${patch.on === undefined ? '' : ` on ${patch.on}`}`;
   if (!tried.patched.isSound) return [`${change} the run is still invalid.`];
-  const others = `, and ${nearby.filter(isCured).length} of ${nearby.length} like it pass with all their answers`;
+  const others = `, and ${nearby.filter(isCured).length} of ${nearby.length} like it pass and keep their answers`;
   const told = [
     `${change} the run passes${isCured(tried) ? '' : ' with fewer answers'}${nearby.length > 0 ? others : ''}.`,
   ];

@@ -9,9 +9,19 @@ import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { nodeIds } from '../core/scenario.ts';
-import { type Comparison, Contrast, cluesOf, isCured, type Lead } from './blame/clues.ts';
+import { Contrast, cluesOf, type Lead } from './blame/clues.ts';
+import { type Comparison, comparer, isCured } from './blame/comparison.ts';
 import { type Neighbour, neighbourhoodOf } from './blame/neighbours.ts';
-import { type Outcome, type Probe, type Site, type Way, wayOf } from './blame/probe.ts';
+import {
+  type Experiment,
+  type Observed,
+  type Outcome,
+  type Patch,
+  type Probe,
+  type Site,
+  type Way,
+  wayOf,
+} from './blame/probe.ts';
 import { scoreOf } from './blame/weights.ts';
 
 export interface BlameCase {
@@ -30,35 +40,50 @@ export interface Blame {
 }
 
 /** Of each step: how many leads it follows at most, and its share of the time that is left. */
-const PATCHES = { count: 1000, share: 0.5 };
-const NARROW = { count: 20, share: 0.25 };
-const NEARBY = { count: 40, share: 0.5 };
+const PATCHES = { count: 1000, share: 0.4 };
+const NARROW = { count: 20, share: 0.15 };
+const BUSY = { count: 200, share: 0.5 };
+const NEARBY = { count: 40, share: 0.3 };
 const ORIGINAL = { count: 16, share: 1 };
-const BEGINNING = { ops: 150, ns: 3e9 };
+/** A patch that makes so many times the steps is a storm, and no cure. */
+const STORM = { times: 5, stepsMin: 200_000 };
+const BEGINNING = { first: 30, more: 100, fromNs: 1.5e9, toNs: 3e9 };
 
 export async function blame(
   { smallest: run, original, pairs, home }: BlameCase,
   probe: Probe,
 ): Promise<Blame> {
   const { neighbours, marks, pivot } = await neighbourhoodOf(run, pairs, probe);
-  const [seen] = await probe([{ run, phasesNs: marks.map(({ timeNs }) => timeNs), pivot }], 1);
-  if (seen?.fails !== true) return { leads: [], marks };
-  const { spectrum = {}, ways = [], ...plain } = seen;
-  const busy = beginningOf(original);
-  const [ofBusy, long] = await probe([{ run: busy }, { run: original, phasesNs: [] }], 1);
-  const contrast = new Contrast(spectrum, neighbours, long?.spectrum ?? {});
-  const leads = ways.flatMap((way) => leadsOf(way, contrast, home));
-  const likely = ranked(leads.filter(({ patch }) => patch !== null)).slice(0, PATCHES.count);
-  const outcomes = await probe(
-    likely.map(({ patch }) => ({ run, patch: patch! })),
-    PATCHES.share,
+  const beginning = beginningOf(original);
+  const phasesNs = marks.map(({ timeNs }) => timeNs);
+  const [seen, busy] = await probe(
+    [
+      { run, phasesNs, pivot },
+      { run: beginning, phasesNs: [] },
+    ],
+    1,
   );
-  for (const [i, patched] of outcomes.entries()) likely[i]!.tried = { patched, plain };
+  if (seen?.fails !== true) return { leads: [], marks };
+  const contrastWith = (long?: Observed) =>
+    new Contrast(seen.spectrum!, neighbours, { long: long?.spectrum ?? {}, home });
+  const early = contrastWith(busy);
+  const leads = seen.ways!.flatMap((way) => leadsOf(way, early));
+  const patchable = leads.filter(({ patch }) => patch !== null);
+  for (const [lead, [one]] of await compared(patchable, { ...PATCHES, runs: [{ ...seen, run }] }, probe))
+    lead.tried = one!;
+  await narrow(leads, { ...seen, run }, probe);
   const saving = leads.filter(({ tried }) => tried?.patched.isSound);
-  await narrow(saving, run, probe);
-  if (ofBusy !== undefined && long !== undefined) {
-    const near = [...farthest(neighbours), { ...ofBusy, run: busy }];
-    for (const [lead, all] of await compared(saving, { ...NEARBY, runs: near }, probe)) lead.nearby = all;
+  if (busy !== undefined) {
+    const runs = [{ ...busy, run: beginning }];
+    for (const [lead, [one]] of await compared(saving, { ...BUSY, runs }, probe)) lead.busy = one!;
+  }
+  const near = farthest(neighbours);
+  for (const [lead, all] of await compared(saving, { ...NEARBY, runs: near }, probe)) lead.nearby = all;
+  // Last, as it may take all the time that there is.
+  const [long] = await probe([{ run: original, phasesNs: [] }], 1);
+  if (long !== undefined) {
+    const contrast = contrastWith(long);
+    for (const lead of leads) lead.seen = contrast.cluesOf(lead.way);
     const runs = [{ ...long, run: original }];
     // There other nodes go wrong too.
     const general = saving.filter(({ patch }) => patch!.on === undefined);
@@ -77,9 +102,9 @@ export function suspectsAmong<T>(leads: readonly T[], functionOf: (lead: T) => S
   return [...first.values()];
 }
 
-function leadsOf(way: Way, contrast: Contrast, home: string): Lead[] {
+function leadsOf(way: Way, contrast: Contrast): Lead[] {
   const { site, isSo, hows } = way;
-  const seen = contrast.cluesOf(way, site.within.file.startsWith(home));
+  const seen = contrast.cluesOf(way);
   const predicate = contrast.bestPredicate(wayOf(site.id, isSo));
   const patches = hows.length === 0 ? [null] : hows.map((how) => ({ site: site.id, how }));
   return patches.map((patch) => ({ way, patch, predicate, seen }));
@@ -93,24 +118,34 @@ function ranked(leads: readonly Lead[]): Lead[] {
 /**
  * A check that always says no leaves clients without answers; often it is enough that it does on one node.
  */
-async function narrow(saving: readonly Lead[], run: Reproduction, probe: Probe): Promise<void> {
-  const tries = ranked(saving.filter(({ tried }) => !isCured(tried!)))
+async function narrow(leads: readonly Lead[], plain: Plain, probe: Probe): Promise<void> {
+  const patched = patching(plain);
+  const compare = comparer(plain);
+  const tries = ranked(leads.filter(({ tried }) => tried?.patched.fails === false && !isCured(tried)))
     .slice(0, NARROW.count)
-    .flatMap((lead) => nodeIds(run.scenario.nodes).map((on) => ({ lead, patch: { ...lead.patch!, on } })));
+    .flatMap((lead) =>
+      nodeIds(plain.run.scenario.nodes).map((on) => ({ lead, patch: { ...lead.patch!, on } })),
+    );
   const outcomes = await probe(
-    tries.map(({ patch }) => ({ run, patch })),
+    tries.map(({ patch }) => patched(patch)),
     NARROW.share,
   );
-  for (const [i, patched] of outcomes.entries()) {
+  for (const [i, outcome] of outcomes.entries()) {
     const { lead, patch } = tries[i]!;
-    const tried = { ...lead.tried!, patched };
+    const tried = compare(outcome);
     if (isCured(tried)) Object.assign(lead, { patch, tried });
   }
 }
 
-/** A shrunk run uses little of the system; this shows at small cost what else a patch breaks. */
+/**
+ * A shrunk run uses little of the system; this shows at small cost what else a patch breaks. It has no
+ * faults, and of the operations the first, which may set things up, and some from when all has settled.
+ */
 function beginningOf(run: Reproduction): Reproduction {
-  const ops = run.plan.ops.filter(({ timeNs }) => timeNs < BEGINNING.ns).slice(0, BEGINNING.ops);
+  const { first, more, fromNs, toNs } = BEGINNING;
+  const all = run.plan.ops.filter(({ thread, timeNs }) => thread >= 0 && timeNs < toNs);
+  const later = all.slice(first).filter(({ timeNs }) => timeNs >= fromNs);
+  const ops = [...all.slice(0, first), ...later.slice(0, more)];
   return { ...run, plan: { ...run.plan, ops, endNs: ops.at(-1)?.timeNs ?? 0 } };
 }
 
@@ -120,11 +155,18 @@ function farthest(all: readonly Neighbour[]): Neighbour[] {
   return [far.find(({ fails }) => fails), far.find(({ isSound }) => isSound)].flatMap((each) => each ?? []);
 }
 
+/** A run with what it comes to without a patch. */
+type Plain = Outcome & { readonly run: Reproduction };
+
+function patching({ run, usage }: Plain): (patch: Patch) => Experiment {
+  const stepsMax = STORM.stepsMin + STORM.times * usage.counts.reduce((sum, count) => sum + count, 0);
+  return (patch) => ({ run, patch, stepsMax });
+}
+
 interface Step {
   readonly count: number;
   readonly share: number;
-  /** Each with what it comes to without a patch. */
-  readonly runs: readonly (Outcome & { readonly run: Reproduction })[];
+  readonly runs: readonly Plain[];
 }
 
 /** The likeliest leads with their patch in each of the runs; those that time was up for are left out. */
@@ -133,12 +175,15 @@ async function compared(
   { count, share, runs }: Step,
   probe: Probe,
 ): Promise<[Lead, Comparison[]][]> {
+  if (runs.length === 0) return [];
   const leads = ranked(all).slice(0, count);
+  const patchers = runs.map(patching);
+  const comparers = runs.map(comparer);
   const outcomes = await probe(
-    leads.flatMap(({ patch }) => runs.map(({ run }) => ({ run, patch: patch! }))),
+    leads.flatMap(({ patch }) => patchers.map((patched) => patched(patch!))),
     share,
   );
   return leads
     .slice(0, Math.floor(outcomes.length / runs.length))
-    .map((lead, i) => [lead, runs.map((plain, k) => ({ patched: outcomes[i * runs.length + k]!, plain }))]);
+    .map((lead, i) => [lead, comparers.map((compare, k) => compare(outcomes[i * runs.length + k]!))]);
 }

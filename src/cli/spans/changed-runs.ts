@@ -13,10 +13,6 @@ import type { BlameOrder } from '../blame-lab.ts';
 import { CloseUp } from './close-up.ts';
 import { Spans } from './spans.ts';
 
-/** A patch that makes so many times the turns is a storm, and no cure. */
-const STORM = 5;
-const STORM_TURNS_MIN = 2000;
-
 export class ChangedRuns {
   readonly #catalog = new Catalog();
   readonly #spans = new Spans();
@@ -36,13 +32,9 @@ export class ChangedRuns {
       await this.#run({ run: failing }, ({ timeNs }) => this.#failingNs.add(timeNs));
     }
     const before = this.#failingNs;
-    const isNear = experiment.patch !== undefined && experiment.run.plan.endNs === failing.plan.endNs;
     const timesNs = new Set<number>();
     try {
-      const seen = await this.#run(experiment, ({ timeNs }) => {
-        if (timesNs.add(timeNs).size > STORM_TURNS_MIN + STORM * before.size && isNear)
-          throw new FaultlineError('storm', 'the patched program does not come to rest');
-      });
+      const seen = await this.#run(experiment, ({ timeNs }) => timesNs.add(timeNs));
       const common = [...timesNs].filter((timeNs) => before.has(timeNs)).length;
       return { ...seen, drift: 1 - common / Math.max(1, before.size, timesNs.size) };
     } catch (thrown) {
@@ -53,7 +45,7 @@ export class ChangedRuns {
   }
 
   async #run(experiment: Experiment, tell: (turn: Turn) => void): Promise<Omit<Observed, 'drift'>> {
-    const { patch, phasesNs, pivot } = experiment;
+    const { phasesNs, pivot } = experiment;
     const { scenario, plan, failure } = experiment.run;
     const spans = this.#spans;
     const nodes = new Set(nodeIds(scenario.nodes));
@@ -66,7 +58,7 @@ export class ChangedRuns {
       while (turn.timeNs >= (phasesNs?.[phase] ?? Number.POSITIVE_INFINITY)) phase++;
       if (nodes.has(turn.on)) spans.enter(phase, turn);
     };
-    spans.begin(patch, closeUp?.hear);
+    spans.begin(experiment, closeUp?.hear);
     const { results, history, trace } = await run({ scenario, plan, catalog: this.#catalog, onTurn });
     const [anomaly] = anomaliesLike(failure, results);
     const witness = periodsOf(history, anomaly?.ops ?? []);
@@ -74,7 +66,7 @@ export class ChangedRuns {
       fails: anomaly !== undefined,
       isSound: results.every(({ valid }) => valid !== false),
       answered: answeredIn(history),
-      wayCount: spans.wayCount,
+      usage: spans.usage(),
       traceHash: trace!.hash,
       ...(phasesNs && { spectrum: spans.spectrum() }),
       ...(closeUp && { ways: closeUp.ways(scenesOf(closeUp.turns, witness, pivot)) }),

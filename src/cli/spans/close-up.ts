@@ -7,8 +7,6 @@ interface Heard {
   readonly hows: Set<How>;
   readonly turns: number[];
   readonly after: number | null;
-  readonly value: unknown;
-  isConstant: boolean;
   isEcho: boolean;
 }
 
@@ -34,13 +32,12 @@ export class CloseUp {
     const after = this.#lastWay;
     let heard = this.#heard.get(way);
     if (heard === undefined) {
-      heard = { hows: new Set(), turns: [], after, value, isConstant: true, isEcho: true };
+      heard = { hows: new Set(), turns: [], after, isEcho: true };
       this.#heard.set(way, heard);
     }
     const { number } = this.turns.at(-1)!;
     if (heard.turns.at(-1) !== number) heard.turns.push(number);
     for (const how of howsOf(sites[way >> 1]!.kind, value, argument)) heard.hows.add(how);
-    heard.isConstant &&= way % 2 === 0 || heard.value === value;
     const isHandedOn = after !== null && sites[after >> 1]!.kind === 'result' && value === this.#lastValue;
     heard.isEcho &&= isHandedOn && value !== undefined;
     this.#lastWay = way;
@@ -48,14 +45,13 @@ export class CloseUp {
   };
 
   ways(scenes: Readonly<Record<Scene, ReadonlySet<number>>>): Way[] {
-    return [...this.#heard].map(([way, { hows, turns, after, isConstant, isEcho }]) => {
+    return [...this.#heard].map(([way, { hows, turns, after, isEcho }]) => {
       const among = (scene: Scene) => turns.filter((turn) => scenes[scene].has(turn)).length;
       return {
         site: this.#spans.sites[way >> 1]!,
         isSo: way % 2 === 1,
         hows: [...hows],
         after: after === null ? null : this.#spans.nameOf(after),
-        isConstant,
         isEcho,
         turns: {
           all: turns.length,
@@ -73,6 +69,7 @@ function howsOf(kind: SiteKind, value: unknown, argument: unknown): How[] {
   if (kind === 'step' || kind === 'part') return ['left-out'];
   if (kind === 'clock') return ['true-time'];
   if (kind === 'test' || typeof value === 'boolean') return [value ? 'false' : 'true'];
+  if (typeof value === 'number' && !Number.isFinite(value)) return ['zero'];
   if (typeof value === 'number') return value === 0 ? ['more'] : ['zero', 'half', 'more'];
   if (value === null || value === undefined) return [];
   const same: How[] = value !== argument && isAlike(value, argument) ? ['argument'] : [];

@@ -11,7 +11,7 @@ function loaded(...lines: string[]) {
   const main = new Function(HOOK, `${code}; return main;`)(spans) as () => unknown;
   const run = (patch?: { kind: SiteKind; text: string; how: How }, phase = 0) => {
     const site = spans.sites.find(({ kind, text }) => kind === patch?.kind && text === patch.text);
-    spans.begin(patch && { site: site!.id, how: patch.how });
+    spans.begin({ ...(patch && { patch: { site: site!.id, how: patch.how } }), stepsMax: 1000 });
     spans.enter(phase, { on: 'n1', skewMs: 30 });
     return main();
   };
@@ -43,7 +43,18 @@ describe('an instrumented module', () => {
     const { spans, run } = loaded('function main() { for (const i of [1, 2, 3]) if (i > 1) continue; }');
     run(undefined, 2);
     const { id } = spans.sites.find(({ kind }) => kind === 'test')!;
-    expect(spans.spectrum()).toMatchObject({ [`${id}+`]: [2, 0b100], [`${id}-`]: [1, 0b100] });
+    expect(spans.spectrum()).toMatchObject({ [`${id}+`]: [2, 0b100, false], [`${id}-`]: [1, 0b100, false] });
+  });
+
+  it('tells results that vary from those that do not', () => {
+    const { spans, run } = loaded(
+      'const own = (i) => i, one = () => 1;',
+      'const main = () => [1, 2].map(own).map(one);',
+    );
+    run();
+    const varies = (text: string) =>
+      spans.spectrum()[`${spans.sites.find((site) => site.text === text)!.id}+`]![2];
+    expect([varies('i'), varies('1')]).toEqual([true, false]);
   });
 });
 
@@ -66,7 +77,8 @@ describe('a patch', () => {
   });
 
   it('that makes a loop endless ends the run', () => {
-    const { run } = loaded('function main() { let i = 0; while (i < 3) i++; }');
+    const { run, spans } = loaded('function main() { let i = 0; while (i < 3) i++; }');
     expect(() => run({ kind: 'step', text: 'i++', how: 'left-out' })).toThrow('goes round in circles');
+    expect(() => spans.enter(0, { on: 'n2', skewMs: 0 })).toThrow('goes round in circles');
   });
 });

@@ -2,13 +2,20 @@
  * What instrumented functions call. It counts the ways that they take, and makes one site do something else.
  */
 import { FaultlineError } from '../../core/errors.ts';
+import { hashString } from '../../core/random.ts';
 import type { Turn } from '../../core/turn.ts';
-import { type How, type Patch, type Site, type Spectrum, wayOf } from '../../rca/blame/probe.ts';
+import {
+  type Experiment,
+  type How,
+  type Outcome,
+  type Site,
+  type Spectrum,
+  wayOf,
+} from '../../rca/blame/probe.ts';
 import { HOOK, LIST_METHODS } from './sites.ts';
 
-/** A patch can make a program go round in circles. */
-const STEPS_PER_TURN_MAX = 1_000_000;
 const NO_SITE = -1;
+const VARIES = Symbol('varies');
 /** What `more` makes of nothing; most such numbers are milliseconds. */
 const MORE_THAN_NOTHING = 1000;
 
@@ -17,8 +24,12 @@ export type Listener = (way: number, value: unknown, argument: unknown) => void;
 
 export class Spans {
   readonly sites: Site[] = [];
+  /** Of the names of ways. */
+  readonly #hashes: number[] = [];
   #counts = new Uint32Array(0);
   #phases = new Uint32Array(0);
+  /** By site, its first result that was something; `VARIES` once there was another. */
+  #results: unknown[] = [];
   #patched = NO_SITE;
   #how: How = 'left-out';
   #on: string | undefined;
@@ -27,7 +38,7 @@ export class Spans {
   /** The bit of this phase; 0 while no node has its turn, and then nothing is counted or changed. */
   #phase = 0;
   #skewMs = 0;
-  #steps = 0;
+  #stepsLeft = 0;
 
   /** Modules that are loaded from now on find this. */
   install(): void {
@@ -35,9 +46,11 @@ export class Spans {
   }
 
   /** Before each run. */
-  begin(patch?: Patch, listener?: Listener): void {
+  begin({ patch, stepsMax = Number.POSITIVE_INFINITY }: Omit<Experiment, 'run'>, listener?: Listener): void {
+    this.#stepsLeft = stepsMax;
     this.#counts = new Uint32Array(2 * this.sites.length);
     this.#phases = new Uint32Array(2 * this.sites.length);
+    this.#results = new Array(this.sites.length).fill(undefined);
     this.#patched = this.sites.findIndex(({ id }) => id === patch?.site);
     this.#how = patch?.how ?? 'left-out';
     this.#on = patch?.on;
@@ -45,27 +58,34 @@ export class Spans {
     this.leave();
   }
 
-  /** A node begins a turn. */
+  /** A node begins a turn. Throws where steps are used up: what is thrown within a turn ends only the node. */
   enter(phase: number, { on, skewMs }: Pick<Turn, 'on' | 'skewMs'>): void {
+    if (this.#stepsLeft < 0) throw endless();
     this.#isPatchedHere = (this.#on ?? on) === on;
     this.#phase = 1 << phase;
     this.#skewMs = skewMs;
-    this.#steps = 0;
   }
 
   leave(): void {
     this.#phase = 0;
   }
 
-  get wayCount(): number {
-    return this.#counts.reduce((sum, count) => sum + Math.sign(count), 0);
+  usage(): Outcome['usage'] {
+    const taken = this.#taken();
+    return { ways: taken.map((way) => this.#hashes[way]!), counts: taken.map((way) => this.#counts[way]!) };
   }
 
   spectrum(): Spectrum {
-    const taken = [...this.#counts.keys()].filter((way) => this.#counts[way]! > 0);
+    const varies = (way: number) => this.#results[way >> 1] === VARIES;
     return Object.fromEntries(
-      taken.map((way) => [this.nameOf(way), [this.#counts[way]!, this.#phases[way]!]]),
+      this.#taken().map((way) => [this.nameOf(way), [this.#counts[way]!, this.#phases[way]!, varies(way)]]),
     );
+  }
+
+  #taken(): number[] {
+    const taken: number[] = [];
+    for (let way = 0; way < this.#counts.length; way++) if (this.#counts[way]! > 0) taken.push(way);
+    return taken;
   }
 
   nameOf(way: number): string {
@@ -76,7 +96,10 @@ export class Spans {
 
   /** Gives the number of the first. */
   add(sites: readonly Site[]): number {
-    for (const site of sites) this.sites.push(site);
+    for (const site of sites) {
+      this.sites.push(site);
+      this.#hashes.push(hashString(wayOf(site.id, false)), hashString(wayOf(site.id, true)));
+    }
     return this.sites.length - sites.length;
   }
 
@@ -90,6 +113,8 @@ export class Spans {
 
   result(site: number, value: unknown, argument?: unknown): unknown {
     const isSo = Array.isArray(value) ? value.length > 0 : value;
+    if (isSo && this.#patched === NO_SITE && this.#phase !== 0)
+      this.#results[site] = (this.#results[site] ?? value) === value ? value : VARIES;
     return this.#takes(2 * site + (isSo ? 1 : 0), value, argument)
       ? other(this.#how, value, argument)
       : value;
@@ -106,13 +131,16 @@ export class Spans {
   /** Whether it is patched. */
   #takes(way: number, value: unknown, argument: unknown): boolean {
     if (this.#phase === 0) return false;
-    if (++this.#steps > STEPS_PER_TURN_MAX && this.#patched !== NO_SITE)
-      throw new FaultlineError('endless-turn', 'the patched program goes round in circles');
+    if (--this.#stepsLeft < 0) throw endless();
     this.#counts[way]!++;
     this.#phases[way]! |= this.#phase;
     this.#listener?.(way, value, argument);
     return way >> 1 === this.#patched && this.#isPatchedHere;
   }
+}
+
+function endless(): FaultlineError {
+  return new FaultlineError('endless-run', 'the patched program goes round in circles');
 }
 
 function other(how: How, value: unknown, argument: unknown): unknown {

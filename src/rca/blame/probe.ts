@@ -54,8 +54,8 @@ export interface Outcome {
   readonly answered: number;
   /** Share of the turns, by their times, that it has not in common with the failing run. */
   readonly drift: number;
-  /** How many different ways it took: a patch that switches a feature off leaves fewer. */
-  readonly wayCount: number;
+  /** The ways that it took, by the hashes of their names, and how often each. */
+  readonly usage: { readonly ways: readonly number[]; readonly counts: readonly number[] };
   readonly traceHash: string;
 }
 
@@ -65,12 +65,15 @@ export const BROKEN: Outcome = {
   isSound: false,
   answered: 0,
   drift: 1,
-  wayCount: 0,
+  usage: { ways: [], counts: [] },
   traceHash: '',
 };
 
-/** How often a run took each way, and in which phases (a bit each). A way is a site with `+` or `-`. */
-export type Spectrum = Readonly<Record<string, readonly [count: number, phases: number]>>;
+/**
+ * How often a run took each way, in which phases (a bit each), and whether with different results. A way is
+ * a site with `+` or `-`.
+ */
+export type Spectrum = Readonly<Record<string, readonly [count: number, phases: number, varies: boolean]>>;
 
 /** The way of a site: the condition held, or there was a result; or else not. */
 export function wayOf(site: string, isSo: boolean): string {
@@ -87,8 +90,6 @@ export interface Way {
   readonly after: string | null;
   /** It only hands on what another function has returned. */
   readonly isEcho: boolean;
-  /** It was the same value each time. */
-  readonly isConstant: boolean;
   /** Turns in which it was taken: all, and those of each scene. */
   readonly turns: Readonly<Record<'all' | Scene, number>>;
 }
@@ -108,6 +109,8 @@ export interface Period {
 export interface Experiment {
   readonly run: Reproduction;
   readonly patch?: Patch;
+  /** A patch can make a program go round in circles: after so many steps the run is `BROKEN`. */
+  readonly stepsMax?: number;
   /** Asks for the spectrum: the times at which the second phase begins, the third, and so on. */
   readonly phasesNs?: readonly number[];
   /** Asks for the ways too. */
