@@ -32,7 +32,7 @@ const MS_MAX = 50;
 const SLOW_EVERY = 40;
 const SLOW_MS = 2000;
 
-/** Part of the operations that are no new job, and what they are: a job is cancelled, the set-up repeated … */
+/** Part of the operations that are no new job, and what they are: a job is cancelled, the set-up redone … */
 const OTHER_RATIO = 0.2;
 const CANCEL_RATIO = 0.4;
 const SET_UP_RATIO = 0.15;

@@ -88,7 +88,7 @@ export class Reader {
   #hugeVarint(lowest: number): number {
     let byte: number;
     let value = lowest;
-    let scale = 2 ** 28;
+    let scale = 1 << 28;
     do {
       byte = this.u8();
       value += (byte & 0x7f) * scale;
