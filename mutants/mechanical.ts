@@ -113,9 +113,14 @@ async function soaked(target: string, pool: Pool): Promise<Seed[]> {
   return seeds.filter(({ complaint }) => complaint === null);
 }
 
-/** The workloads take turns, each with the seeds that pass the place most often. */
+/**
+ * The workloads take turns: each with its run without faults, where nothing excuses a timeout, and then with
+ * the seeds that pass the place most often.
+ */
 function likeliest(seeds: readonly Seed[], mutant: number): Seed[] {
-  const sorted = seeds.toSorted((a, b) => (b.passed[mutant] ?? 0) - (a.passed[mutant] ?? 0));
+  const isCalm = ({ scenario }: Seed) => Number(scenario.nemeses.length === 0);
+  const passes = ({ passed }: Seed) => passed[mutant] ?? 0;
+  const sorted = seeds.toSorted((a, b) => isCalm(b) - isCalm(a) || passes(b) - passes(a));
   const turnOf = (seed: Seed) =>
     sorted.filter(({ scenario }) => scenario.workload === seed.scenario.workload).indexOf(seed);
   return sorted.toSorted((a, b) => turnOf(a) - turnOf(b)).slice(0, TRIED_SEEDS);
