@@ -8,6 +8,8 @@ import type { Reproduction } from '../../src/core/reproduction.ts';
 import { type JsonAnswer, User } from './user.ts';
 
 const TIMEOUT_MS = 400_000;
+/** Time for every step, so that who is suspected does not depend on the machine. */
+const NO_HURRY = '--budget 3600';
 
 interface Shrunk extends JsonAnswer {
   readonly isMinimal: boolean;
@@ -81,7 +83,7 @@ describe('what would have become of it', () => {
   beforeAll(async () => {
     await user.asks('soak raft --bug stale-read --no-report');
     run = `runs/${user.runs()[0]}`;
-    explained = (await user.asks(`explain ${run}`)) as unknown as Explained;
+    explained = (await user.asks(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);
 
   it('is told of each fault, and over time', () => {
@@ -91,6 +93,11 @@ describe('what would have become of it', () => {
     // With all of its past, the run is the one that failed.
     expect(curve.at(-1)).toMatchObject({ failing: 30, futures: 30 });
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);
+  });
+
+  it('has the planted function among its suspects', () => {
+    const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
+    expect(planted?.evidence).toMatch(/Its result was the same each time.*With that always false/);
   });
 
   it('is shown by a run that passes, and answers otherwise', () => {
@@ -116,10 +123,10 @@ describe('what would have become of it', () => {
 
 it('suspects the function whose patch mends the long run too', { timeout: TIMEOUT_MS }, async () => {
   const user = new User();
-  await user.asks('soak crdt --bug latest-clock-wins --no-report');
-  const { suspects } = (await user.asks('explain latest')) as unknown as Explained;
+  await user.asks('soak crdt --bug dots-given-again --no-report');
+  const { suspects } = (await user.asks(`explain latest ${NO_HURRY}`)) as unknown as Explained;
   expect(suspects[0]).toMatchObject({
-    name: 'LatestClockWins.writesOf',
+    name: 'DotsGivenAgain.onRecovered',
     evidence: expect.stringContaining('The run before shrinking passes too'),
   });
 });

@@ -58,7 +58,7 @@ export class Spans {
     this.leave();
   }
 
-  /** A node begins a turn. Throws where steps are used up: what is thrown within a turn ends only the node. */
+  /** A node begins a turn. Throws where steps are used up: within a turn that ends only the node. */
   enter(phase: number, { on, skewMs }: Pick<Turn, 'on' | 'skewMs'>): void {
     if (this.#stepsLeft < 0) throw endless();
     this.#isPatchedHere = (this.#on ?? on) === on;

@@ -6,57 +6,61 @@ import type { Clues } from './clues.ts';
 export const WEIGHTS: Clues = {
   // Where it is, and what it is.
   /** In the target's own folder. */
-  own: 2.8,
-  entry: 2,
-  step: -0.6,
+  own: 3.4,
+  entry: 1.7,
+  step: -1,
   test: -1.5,
   /** It only hands on another function's result. */
-  echo: -1,
+  echo: -0.6,
   /** It ran often in the run before shrinking. */
-  common: -1.3,
+  common: -1.1,
+  /** It ran in few turns of the failing run. */
+  seldom: -0.2,
   /** The function was asked often, and never gave another answer. */
-  stuck: 4.2,
-  stuckNothing: -1,
-  seldom: -0.4,
-  /** And that answer is yes or no. */
-  stuckVerdict: 0,
+  stuck: 2.5,
+  /** And that answer is nothing; or it is yes or no. */
+  stuckNothing: -0.6,
+  stuckVerdict: 0.2,
 
   // The failing run against its neighbours.
   /** Only failing runs take this way: at all, and in some phase. */
-  onlyFailing: -0.2,
-  onlyFailingThen: 0.5,
+  onlyFailing: -0.1,
+  onlyFailingThen: 0.4,
   /** That is not so of the step before. */
-  parts: -1.2,
+  parts: -0.1,
   /** Passing runs take it less often; so do the one without any operation, and the one without faults. */
-  oftener: 1.4,
-  needsClients: 1.5,
-  needsFaults: 0,
+  oftener: 1.3,
+  needsClients: 1.3,
+  needsFaults: -0.4,
   /** Share of its turns that belong to each `Scene`. */
-  witness: -0.5,
-  pivot: -0.3,
-  unsynced: -0.3,
+  witness: -0.2,
+  pivot: 0.2,
+  unsynced: 0.4,
   /** It reads the wall clock, and with true clocks the run passes. */
-  wrongClock: 4.9,
+  wrongClock: 3.2,
 
   // With the patch, the failing run …
-  inVain: 0.2,
-  averts: 0.4,
-  saves: 2.2,
-  avertsStuck: 0.5,
-  /** … keeps its answers, keeps its turns, or uses less of the program. */
-  answers: 0.6,
-  gentle: 0.1,
-  loses: -2.3,
-  gains: 0.2,
-  curesBusy: 1,
-  sparesBusy: 0.9,
-  keepsFeatures: 0.8,
+  /** … is invalid still; is so in another way; passes; is rid of its failure by a function that is stuck; */
+  inVain: -0.4,
+  averts: 0.2,
+  saves: 1,
+  avertsStuck: -0.4,
+  /** … keeps its answers, keeps its turns, leaves parts of the program idle, or puts others to work. */
+  answers: -0.4,
+  gentle: -0.2,
+  loses: -1,
+  gains: 0.3,
+  /** A busy run without faults passes with its answers, or stays just as it was. */
+  curesBusy: 0,
+  sparesBusy: 1.3,
+  /** How much of the program stays at work there and in the run before shrinking, and how much does not. */
+  keepsFeatures: 1,
   dropsFeatures: -0.2,
-  /** Other runs pass with their answers, or stay just as they were. */
-  curesNearby: -0.1,
-  sparesNearby: 1.9,
-  curesOriginal: 2,
-  failsOriginal: -0.8,
+  /** Neighbours, and the run before shrinking, pass with their answers, or stay just as they were. */
+  curesNearby: 1,
+  sparesNearby: 2,
+  curesOriginal: 2.6,
+  failsOriginal: 0.2,
 };
 
 /** The logarithm of the odds that this is the mistake, but for a constant. */
