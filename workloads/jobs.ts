@@ -32,10 +32,10 @@ const MS_MAX = 50;
 const SLOW_EVERY = 40;
 const SLOW_MS = 2000;
 
-/** Part of the operations that are no new job, and what they are: a job is cancelled, the set-up redone … */
+/** Part of the operations that are no new job, and what they are: a job is cancelled, a tenant defined … */
 const OTHER_RATIO = 0.2;
 const CANCEL_RATIO = 0.4;
-const SET_UP_RATIO = 0.15;
+const TENANT_RATIO = 0.15;
 /** … or one is submitted again, which like a cancelled one is among so many of the latest. */
 const LATEST_MAX = 20;
 
@@ -46,10 +46,8 @@ const GAP_NS = 4e6;
 const READ_GAP_NS = 1e9;
 const READS_MAX = 60;
 
-/** A smaller cluster has no such worker, and none to spare. */
+/** Asked for until it succeeds. A smaller cluster has no such worker, and none to spare. */
 const DRAIN: Invocation = { f: 'drain', value: 5 };
-/** Asked for at the beginning, and again now and then, as the first time may be in vain. */
-const SET_UP: readonly Invocation[] = [...TENANTS.map((value) => ({ f: 'tenant', value })), DRAIN];
 const LEDGER: Invocation = { f: 'ledger', value: null };
 
 function isSlow(number: number): boolean {
@@ -77,30 +75,39 @@ class Load implements Generator {
   readonly #next: number;
   /** The job that was submitted last is to be cancelled. */
   readonly #cancels: boolean;
+  readonly #isDrained: boolean;
 
-  constructor(next: number, cancels = false) {
+  constructor(next: number, { cancels = false, isDrained = false } = {}) {
     this.#next = next;
     this.#cancels = cancels;
+    this.#isDrained = isDrained;
   }
 
   op(context: Context): Asked {
-    const next = this.#next;
-    if (this.#cancels) return askedThen({ f: 'cancel', value: `j${next - 1}` }, context, new Load(next));
+    const [next, isDrained] = [this.#next, this.#isDrained];
+    if (this.#cancels)
+      return askedThen({ f: 'cancel', value: `j${next - 1}` }, context, new Load(next, { isDrained }));
     const isOther = next > 0 && context.random.chance(OTHER_RATIO);
     if (isOther) return askedThen(this.#other(context.random), context, this);
     const cancels = isSlow(next) && next % (2 * SLOW_EVERY) > SLOW_EVERY;
-    return askedThen({ f: 'submit', value: jobOf(next) }, context, new Load(next + 1, cancels));
+    return askedThen(
+      { f: 'submit', value: jobOf(next) },
+      context,
+      new Load(next + 1, { cancels, isDrained }),
+    );
   }
 
   #other(random: Random): Invocation {
+    if (!this.#isDrained) return DRAIN;
     const number = this.#next - 1 - random.int(Math.min(this.#next, LATEST_MAX));
     if (random.chance(CANCEL_RATIO)) return { f: 'cancel', value: `j${number}` };
-    if (random.chance(SET_UP_RATIO)) return random.pick(SET_UP);
+    if (random.chance(TENANT_RATIO)) return { f: 'tenant', value: random.pick(TENANTS) };
     return { f: 'submit', value: jobOf(number) };
   }
 
-  update(): Generator {
-    return this;
+  update(_context: Context, { op }: GeneratorEvent): Generator {
+    const isDrained = op.f === DRAIN.f && op.type === 'ok';
+    return isDrained ? new Load(this.#next, { cancels: this.#cancels, isDrained }) : this;
   }
 }
 
@@ -157,7 +164,7 @@ const jobsWorkload: Workload = {
         'Does not wait for anything.',
     },
   ],
-  generator: () => [...SET_UP, delay(GAP_NS, new Load(0))],
+  generator: () => [...TENANTS.map((value) => ({ f: 'tenant', value })), delay(GAP_NS, new Load(0))],
   finalGenerator: () => limit(READS_MAX, delay(READ_GAP_NS, new UntilEnded())),
   checkers: (options) => [judge(), ...usualCheckers(options)],
 };
