@@ -49,7 +49,6 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
   readonly #copies: Copies;
   readonly #writer = new Writer();
   /** Commands that this node has proposed by itself. */
-  #proposed = 0;
 
   constructor(env: Env<Message>, options: ServerOptions) {
     const { state, parts = PARTS, config = configOf(env.settings), ...members } = options;
@@ -106,7 +105,10 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
 
   /** Proposes a command of the node itself. It may get lost, and nobody waits for an answer. */
   protected propose(command: Uint8Array): void {
-    const own = { session: `${this.#env.id}.own`, born: this.group.lastApplied, sequence: ++this.#proposed };
+    // Born at the end of the log, so each is younger than all before it. What is applied goes back with a
+    // restart: what a node proposed before it had caught up again was taken for an old copy.
+    const born = this.group.lastApplied + this.group.pendingCount;
+    const own = { session: `${this.#env.id}.own`, born, sequence: 1 };
     writeRequest(own, this.#writer.clear());
     this.group.propose(this.#writer.raw(command).bytesCopy());
   }

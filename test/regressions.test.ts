@@ -1,0 +1,13 @@
+/** Each shrunk run of a bug that was mended stays mended, and does not wait for the night to say so. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import type { Reproduction } from '../src/core/reproduction.ts';
+import { run } from '../src/run.ts';
+
+const FOLDER = new URL('../suites/regressions/', import.meta.url);
+
+it.each(readdirSync(FOLDER).filter((name) => name.endsWith('.json')))('%s passes', async (name) => {
+  const { scenario, plan, failure } = JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')) as Reproduction;
+  const { results } = await run({ scenario, plan });
+  expect(results.find(({ checker }) => checker === failure.checker)).toMatchObject({ anomalies: [] });
+});
