@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../src/catalog.ts';
+import type { Plan } from '../src/core/plan.ts';
 import type { LogLine } from '../src/index.ts';
 import { assemble } from '../src/run/assemble.ts';
 import { planOfRun } from '../src/run/plan-of-run.ts';
@@ -20,10 +21,10 @@ function scenarioOf(input: Partial<ScenarioInput>) {
 }
 
 /** Runs it, and gives what the nodes found on their disks when they started. */
-async function logged(input: Partial<ScenarioInput>): Promise<{ outcome: RunOutcome; starts: string[] }> {
+async function logged(input: Partial<ScenarioInput>, plan?: Plan) {
   const lines: LogLine[] = [];
   const recorder = { dir: '', op: () => {}, log: (line: LogLine) => void lines.push(line) };
-  const outcome = await run({ scenario: await scenarioOf(input), catalog, recorder });
+  const outcome = await run({ scenario: await scenarioOf(input), catalog, recorder, ...(plan && { plan }) });
   const starts = lines.flatMap(({ text }) => /started.*"bytes":(\d+)/.exec(text)?.[1] ?? []);
   return { outcome, starts };
 }
@@ -33,7 +34,11 @@ function evidenceOf({ faults }: RunOutcome, f: string, field: string): unknown[]
 }
 
 it.each(['sim', 'local'])('lets nodes leave, lose their disks and join again, on %s', async (on) => {
-  const { outcome, starts } = await logged({ on, rate: 200, timeLimitS: on === 'sim' ? 30 : 10 });
+  // In real time the same seed draws other faults each time, and now and then wipes nothing.
+  const input = { rate: 200, timeLimitS: 10 };
+  const scenario = await scenarioOf(input);
+  const plan = planOfRun(await run({ scenario, catalog }), scenario);
+  const { outcome, starts } = await logged({ ...input, on }, plan);
   expect({ valid: outcome.valid, reasons: outcome.reasons }).toEqual({ valid: true, reasons: [] });
   const wiped = evidenceOf(outcome, 'wipe-member', 'wiped');
   expect(wiped.length).toBeGreaterThan(0);
