@@ -22,7 +22,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { shown, unknownResult } from '../shared/findings.ts';
-import { namesOption, onlyOptions } from '../shared/options.ts';
+import { booleanOption, namesOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
 import { ANOMALIES } from './anomalies.ts';
 import { judgeCycles } from './cycles.ts';
@@ -66,12 +66,13 @@ const plugin: CheckerPlugin = {
   summary: 'logs with offsets lose, double and reorder nothing, and consumers see what is committed',
   anomalies: ANOMALIES,
   create(options) {
-    onlyOptions(NAME, options, ['allow']);
-    if (options.allow === undefined) return log();
+    onlyOptions(NAME, options, ['allow', 'pollsCommit']);
+    const pollsCommit = booleanOption({ checker: NAME, name: 'pollsCommit', options, otherwise: false });
+    if (options.allow === undefined) return log({ pollsCommit });
     const allow = namesOption({ checker: NAME, name: 'allow', options, otherwise: [] });
     const known = [...Object.keys(ANOMALIES), ALLOW_NOTHING];
     const stranger = allow.find((name) => !known.includes(name));
-    if (stranger === undefined) return log({ allow });
+    if (stranger === undefined) return log({ allow, pollsCommit });
     const takes = `takes names of its anomalies, or ${ALLOW_NOTHING}, not ${shown(stranger)}`;
     throw new BadInputError('bad-argument', `option "allow" of checker ${NAME} ${takes}`);
   },

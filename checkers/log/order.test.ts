@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Told } from '../testing/history.ts';
+import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import plugin from './index.ts';
 import { assign, check, found, info, poll, type Step, send, story, subscribe } from './testing/story.ts';
 
 describe('the order of polls', () => {
@@ -77,8 +78,9 @@ describe('the order of polls', () => {
   });
 
   it('lets them only skip where each poll moves their group on', () => {
+    const checker = plugin.create({ pollsCommit: true });
     const typesOf = (...steps: readonly Step[]) =>
-      check(story(sent, all, ...steps), {}, { pollsCommit: true }).anomalies.map(({ type }) => type);
+      checker.check(historyOf(story(sent, all, ...steps)), contextOf()).anomalies.map(({ type }) => type);
     const [first, last] = [poll(1, [0, 'a']), poll(1, [2, 'c'])];
     expect(typesOf(subscribe(1), first, last)).toEqual([]);
     expect(typesOf(subscribe(1), first, first)).toEqual(['nonmonotonic-poll']);
