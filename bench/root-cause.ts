@@ -1,38 +1,44 @@
 /**
- * How small does a failure become, how fast, and do the suspects hold what was planted? The suspects of a
- * target are put in order by weights that were fitted to the bugs of the other targets alone. At the end come
- * the weights that all bugs give, for `src/rca/blame/weights.ts`.
+ * How small does a failure become, how fast, and do the suspects hold the mistake? The suspects of a target
+ * are put in order by weights that were fitted to the mistakes of the other targets alone. The weights that
+ * all mistakes give are printed too, for `src/rca/blame/weights.ts`.
  */
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { execaNode } from 'execa';
 import { sizeOf } from '../src/cli/shrink-text.ts';
-import { WorkerPool } from '../src/cli/worker-pool.ts';
 import { type Bench, median, type Row } from './main.ts';
-import { BLAME_S, type Case, type Planted, SHRINK_S } from './root-cause/cases.ts';
+import { BLAME_S, type Case, SHRINK_S } from './root-cause/cases.ts';
 import { fitted, rankOf } from './root-cause/fit.ts';
+import { allMistakes, type Mistake } from './root-cause/mistakes.ts';
 
-/** Knows every planted bug, and the seed that shows it. */
-const RESULTS = new URL('../../mutants/results.json', import.meta.url);
+const EXTENSION = path.extname(import.meta.url);
+const WORKER = new URL(`./root-cause/worker${EXTENSION}`, import.meta.url);
+const MUTATE = new URL(`./root-cause/mutate${EXTENSION}`, import.meta.url);
 
-/** A list for each target. */
-async function allCases(): Promise<Case[][]> {
-  const { planted } = JSON.parse(readFileSync(RESULTS, 'utf8')) as { readonly planted: readonly Planted[] };
-  const targets = [...new Set(planted.map(({ target }) => target))].sort();
-  const pool = new WorkerPool<readonly Planted[], Case[]>({
-    module: fileURLToPath(new URL(`./root-cause/worker${path.extname(import.meta.url)}`, import.meta.url)),
-    size: availableParallelism(),
-    complain: async (bugs, how) =>
-      new Error(`the process for the bugs of ${bugs?.[0]?.target} died (${how})`),
+/** In a process of their own; a mutant is in all that it loads, and in all processes that it starts. */
+async function casesOf(mistakes: readonly Mistake[]): Promise<Case[]> {
+  const hooks = mistakes.flatMap((each) => {
+    if (each.kind !== 'mutant') return [];
+    return `--import=${MUTATE}?${new URLSearchParams({ mutant: JSON.stringify(each.mutant) })}`;
   });
-  const cases: Case[][] = [];
-  const orders = targets.map((name) => planted.filter(({ target }) => target === name));
-  await pool.run({ orders, take: (own) => cases.push(own) === orders.length }).finally(() => pool.end());
-  return cases;
+  const options = { nodeOptions: [...process.execArgv, ...hooks], stderr: 'inherit', ipc: true } as const;
+  const { ipcOutput } = await execaNode(WORKER, [JSON.stringify(mistakes)], options);
+  return ipcOutput[0] as Case[];
 }
 
-function rowOf({ target, bug, shrunk }: Case, rank: number): Row {
+async function allCases(): Promise<Case[]> {
+  const lists = allMistakes();
+  const cases: Case[][] = [];
+  const left = lists.entries();
+  const work = async () => {
+    for (const [i, mistakes] of left) cases[i] = await casesOf(mistakes);
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  return cases.flat();
+}
+
+function rowOf({ mistake, shrunk }: Case, rank: number): Row {
   const { faults, operations, nodes } = sizeOf(shrunk.smallest, shrunk.pairs);
   const before = sizeOf(shrunk.original, shrunk.pairs);
   const figures = {
@@ -49,30 +55,36 @@ function rowOf({ target, bug, shrunk }: Case, rank: number): Row {
     isFirst: Number(rank === 1),
     isAmongThree: Number(rank >= 1 && rank <= 3),
   };
-  return { what: `${target} ${bug}`, figures };
+  const mutant = mistake.kind === 'mutant' ? mistake.mutant : null;
+  const what = mutant ? `${mutant.place} ${mutant.mutation.what}` : `${mistake.target} ${mistake.name}`;
+  return { what, figures };
 }
 
-/** The last row: medians, and how often the suspects were right. */
-function summary(rows: readonly Row[]): Row {
+/** Medians, and how often the suspects were right. */
+function summary(what: string, rows: readonly Row[]): Row {
   const figures = Object.keys(rows[0]!.figures).map((name) => {
     const all = rows.map((row) => row.figures[name]!);
     const mean = all.reduce((sum, each) => sum + each, 0) / all.length;
     return [name, name.startsWith('is') ? mean : median(all)];
   });
-  return { what: 'median, or share', figures: Object.fromEntries(figures) as Row['figures'] };
+  return { what: `${what}: median, or share`, figures: Object.fromEntries(figures) as Row['figures'] };
 }
 
 const bench: Bench = {
-  about: `Each planted bug on one core: ${SHRINK_S} s to shrink it, ${BLAME_S} s to find suspects.`,
+  about: `Each mistake on one core: ${SHRINK_S} s to shrink it, ${BLAME_S} s of replays to find suspects.`,
   async measure() {
-    const byTarget = await allCases();
-    const fittedTo = (some: readonly Case[][]) => fitted(some.flat().map(({ leads }) => leads));
-    const rows = byTarget.flatMap((own) => {
-      const weights = fittedTo(byTarget.filter((other) => other !== own));
-      return own.map((each) => rowOf(each, rankOf(each.leads, weights)));
+    const cases = await allCases();
+    const fittedWithout = (target?: string) =>
+      fitted(cases.filter(({ mistake }) => mistake.target !== target).map(({ leads }) => leads));
+    const targets = new Set(cases.map(({ mistake }) => mistake.target));
+    const weights = new Map([...targets].map((target) => [target, fittedWithout(target)]));
+    console.log('weights', fittedWithout());
+    return (['planted', 'mutant'] as const).flatMap((kind) => {
+      const rows = cases
+        .filter(({ mistake }) => mistake.kind === kind)
+        .map((each) => rowOf(each, rankOf(each.leads, weights.get(each.mistake.target)!)));
+      return [...rows, summary(kind, rows)];
     });
-    console.log('weights', fittedTo(byTarget));
-    return [...rows, summary(rows)];
   },
 };
 

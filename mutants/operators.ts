@@ -43,6 +43,17 @@ export function mutationsOf(code: string): Mutation[] {
   return found;
 }
 
+/** Whether it is made in a function, and not in what a module or class begins with. */
+export function isInFunction({ start, end }: Mutation, code: string): boolean {
+  let isIn = false;
+  visit(parse(code, { ecmaVersion: 2022, sourceType: 'module' }), (node) => {
+    const isAround = node.start <= start && end <= node.end;
+    isIn ||= isAround && node.type.includes('Function');
+    return isAround;
+  });
+  return isIn;
+}
+
 function visit(node: AnyNode, enter: (node: AnyNode) => boolean): void {
   if (!enter(node)) return;
   for (const value of Object.values(node))

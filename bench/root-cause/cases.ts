@@ -1,36 +1,28 @@
 /**
- * One planted bug, found, shrunk and blamed on one core. What each step gives is kept in `.cache/root-cause`,
- * so that the bench goes on where it was; delete a file there to have it measured again.
+ * One mistake, found, shrunk and blamed on one core. What each step gives is kept in `.cache/root-cause`, so
+ * that the bench goes on where it was; delete a file there to have it measured again.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { scenariosOf } from '../../mutants/planted.ts';
 import { Catalog } from '../../src/catalog.ts';
-import type { BlameLab } from '../../src/cli/blame-lab.ts';
+import { type BlameLab, blameCaseOf } from '../../src/cli/blame-lab.ts';
 import type { Shrinking } from '../../src/cli/shrink-text.ts';
 import { nemesesOf } from '../../src/cli/shrunk.ts';
-import { TimeBudget } from '../../src/cli/time-budget.ts';
 import type { Reproduction, Trial } from '../../src/core/reproduction.ts';
 import { type Clues, cluesOf } from '../../src/rca/blame/clues.ts';
 import type { Site } from '../../src/rca/blame/probe.ts';
+import { blame } from '../../src/rca/blame.ts';
 import { type ShrinkOrder, shrink } from '../../src/rca/shrink.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
+import { culpritsAmong, type Mistake, PROJECT, scenariosFor } from './mistakes.ts';
+import { Replays } from './replays.ts';
 
-const PROJECT = fileURLToPath(new URL('../../..', import.meta.url));
 const KEPT = path.join(PROJECT, '.cache/root-cause');
-/** A tenth of what the commands take by default on two cores, or less: there are many bugs. */
-export const SHRINK_S = 30;
-export const BLAME_S = 15;
-
-export interface Planted {
-  readonly target: string;
-  readonly bug: string;
-  /** Seeds that a soak takes to find it. */
-  readonly seeds: number;
-}
+/** Less than half of what `explain` gives them by default on two cores: there are many mistakes. */
+export const SHRINK_S = 120;
+export const BLAME_S = 40;
 
 export interface ShrunkCase extends Omit<Shrinking, 'file'> {
   /** Then it would prove nothing. */
@@ -40,66 +32,54 @@ export interface ShrunkCase extends Omit<Shrinking, 'file'> {
 export interface KnownLead {
   readonly within: Site['within'];
   readonly clues: Clues;
-  /** The function is one that the bug has brought. Only the bench knows that. */
-  readonly isPlanted: boolean;
+  /** The function holds the mistake. */
+  readonly isCulprit: boolean;
 }
 
-export interface Case extends Planted {
+export interface Case {
+  readonly mistake: Mistake;
   readonly shrunk: ShrunkCase;
   readonly leads: readonly KnownLead[];
 }
 
-export function shrunkCase(planted: Planted): Promise<ShrunkCase> {
-  return kept(planted, 'shrunk', async () => {
+export function shrunkCase(mistake: Mistake): Promise<ShrunkCase> {
+  return kept(fileOf(mistake, 'shrunk.json'), async () => {
     const catalog = new Catalog();
-    const original = await failingRun(planted);
+    const original = await failingRun(mistake);
     const pairs = (await nemesesOf(original, catalog)).flatMap(({ faults }) => faults);
     const known = new Map<string, Trial>();
     const begunMs = performance.now();
     const trials = trialsUntil(begunMs + 1000 * SHRINK_S, known);
     const { reproduction: smallest, isMinimal } = (await shrink({ reproduction: original, pairs, trials }))!;
     const wallMs = performance.now() - begunMs;
-    const { fails } = await tryOut({ ...smallest, scenario: { ...smallest.scenario, bug: null } }, catalog);
-    return { original, smallest, pairs, isMinimal, runs: known.size, wallMs, failsWithoutBug: fails };
+    const correct = { ...smallest, scenario: { ...smallest.scenario, bug: null } };
+    const failsWithoutBug = mistake.kind === 'planted' && (await tryOut(correct, catalog)).fails;
+    return { original, smallest, pairs, isMinimal, runs: known.size, wallMs, failsWithoutBug };
   });
 }
 
-export function leadsOf(planted: Planted, lab: BlameLab): Promise<KnownLead[]> {
-  return kept(planted, 'leads', async () => {
-    const shrunk = await shrunkCase(planted);
-    await lab.ready(shrunk.smallest);
-    const { leads } = await lab.blame(shrunk, new TimeBudget(1000 * BLAME_S, new AbortController().signal));
-    const isPlanted = plantedAmong(
-      leads.map(({ way }) => way.site),
-      planted,
-    );
-    return leads.map((lead) => ({
-      within: lead.way.site.within,
-      clues: cluesOf(lead),
-      isPlanted: isPlanted(lead.way.site),
-    }));
-  });
+export async function leadsOf(mistake: Mistake, shrunk: ShrunkCase, lab: BlameLab): Promise<KnownLead[]> {
+  const replays = new Replays(fileOf(mistake, 'replays'), shrunk.smallest, lab);
+  const { leads } = await blame(await blameCaseOf(shrunk), replays.probe(1000 * BLAME_S));
+  replays.save();
+  const sites = leads.map(({ way }) => way.site);
+  const isCulprit = culpritsAmong(sites, mistake);
+  return cluesOf(leads).map((clues, i) => ({
+    within: sites[i]!.within,
+    clues,
+    isCulprit: isCulprit(sites[i]!),
+  }));
 }
 
-/** The functions in the file of the bug, but for those that only put its classes in place. */
-function plantedAmong(sites: readonly Site[], { target, bug }: Planted): (site: Site) => boolean {
-  const file = path.join(PROJECT, 'targets', target, 'bugs', `${bug}.ts`);
-  const classes = [...readFileSync(file, 'utf8').matchAll(/^class (\w+)/gm)].map(([, name]) => name);
-  const makers = sites.filter(({ text }) => classes.some((name) => text.includes(`new ${name}(`)));
-  const wiring = new Set(makers.map(({ within }) => within.name));
-  if (classes.length > 0) wiring.add('program');
-  return ({ within }) => within.file === file && !wiring.has(within.name);
-}
-
-async function failingRun({ target, bug, seeds }: Planted): Promise<Reproduction> {
-  for await (const scenario of scenariosOf({ target, bug }, seeds - 1)) {
+async function failingRun(mistake: Mistake): Promise<Reproduction> {
+  for await (const scenario of scenariosFor(mistake)) {
     const outcome = await run({ scenario });
     const bad = outcome.results.find(({ valid, anomalies }) => valid === false && anomalies.length > 0);
     if (bad === undefined) continue;
     const failure = { checker: bad.checker, type: bad.anomalies[0]!.type };
     return { version: 1, scenario, plan: planOfRun(outcome, scenario), failure };
   }
-  throw new Error(`no seed shows ${bug} of ${target}`);
+  throw new Error(`no seed shows ${mistake.name} of ${mistake.target}`);
 }
 
 /** In this process, which is warm from the bugs before. */
@@ -124,8 +104,11 @@ function trialsUntil(endMs: number, known: Map<string, Trial>): ShrinkOrder['tri
   };
 }
 
-async function kept<T>({ target, bug }: Planted, step: string, make: () => Promise<T>): Promise<T> {
-  const file = path.join(KEPT, `${target}.${bug}.${step}.json`);
+function fileOf({ target, name }: Mistake, step: string): string {
+  return path.join(KEPT, `${target}.${name}.${step}`);
+}
+
+async function kept<T>(file: string, make: () => Promise<T>): Promise<T> {
   if (!existsSync(file)) {
     mkdirSync(KEPT, { recursive: true });
     writeFileSync(`${file}.new`, JSON.stringify(await make()));

@@ -19,16 +19,16 @@ export function rankOf(leads: readonly KnownLead[], weights: Clues): number {
   const scored = leads.map((lead) => ({ ...lead, score: scoreOf(lead.clues, weights) }));
   const suspects = suspectsAmong(
     scored.sort((a, b) => b.score - a.score),
-    ({ within }) => within,
+    (lead) => lead,
   );
-  return 1 + suspects.findIndex(({ isPlanted }) => isPlanted);
+  return 1 + suspects.findIndex(({ isCulprit }) => isCulprit);
 }
 
 export function fitted(cases: readonly (readonly KnownLead[])[]): Clues {
   const rowsOf = (leads: readonly KnownLead[]) =>
     leads.map(({ clues }) => Float64Array.from(NAMES, (name) => clues[name]));
   const lessons = cases
-    .map((leads) => ({ all: rowsOf(leads), planted: rowsOf(leads.filter(({ isPlanted }) => isPlanted)) }))
+    .map((leads) => ({ all: rowsOf(leads), planted: rowsOf(leads.filter(({ isCulprit }) => isCulprit)) }))
     .filter(({ planted }) => planted.length > 0);
   const weights = new Float64Array(NAMES.length);
   const speed = new Float64Array(NAMES.length);

@@ -1,16 +1,16 @@
-/** A process that takes all bugs of a target, one after the other. */
+/** A process that takes some mistakes, one after the other, and prints them as cases. */
 import { BlameLab } from '../../src/cli/blame-lab.ts';
-import { carryOut } from '../../src/cli/worker.ts';
-import { type Case, leadsOf, type Planted, shrunkCase } from './cases.ts';
+import { type Case, leadsOf, shrunkCase } from './cases.ts';
+import type { Mistake } from './mistakes.ts';
 
-carryOut(async (bugs: readonly Planted[]): Promise<Case[]> => {
-  const lab = new BlameLab(1);
-  const cases: Case[] = [];
-  try {
-    for (const planted of bugs)
-      cases.push({ ...planted, shrunk: await shrunkCase(planted), leads: await leadsOf(planted, lab) });
-  } finally {
-    lab.end();
+const lab = new BlameLab(1);
+const cases: Case[] = [];
+try {
+  for (const mistake of JSON.parse(process.argv[2]!) as Mistake[]) {
+    const shrunk = await shrunkCase(mistake);
+    cases.push({ mistake, shrunk, leads: await leadsOf(mistake, shrunk, lab) });
   }
-  return cases;
-});
+} finally {
+  lab.end();
+}
+process.send!(cases, () => process.disconnect());

@@ -2,10 +2,12 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Catalog } from '../catalog.ts';
-import { FaultlineError } from '../core/errors.ts';
+import { BadInputError, FaultlineError } from '../core/errors.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { BROKEN, type Experiment, type Observed, type Probe } from '../rca/blame/probe.ts';
+import type { Scenario } from '../core/scenario.ts';
+import { BROKEN, type Experiment, type Observed } from '../rca/blame/probe.ts';
 import { type Blame, type BlameCase, blame } from '../rca/blame.ts';
+import { ALL, swarm } from '../soak.ts';
 import { sourceFolderOf } from './spans/hooks.ts';
 import type { TimeBudget } from './time-budget.ts';
 import { WorkerPool } from './worker-pool.ts';
@@ -13,12 +15,12 @@ import { WorkerPool } from './worker-pool.ts';
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./blame-worker${EXTENSION}`, import.meta.url));
 /**
- * A patched program may take all memory, or hang where nothing is instrumented. It has so many times as long
- * as the slowest run without a patch, which may include the start of a process. That is generous, as a run
- * that is ended counts as invalid: on a busy machine it must not be one that would have passed.
+ * A patched program may hang where nothing is instrumented. This is many times what a run takes, as one that
+ * is ended counts as invalid: on a busy machine it must not be one that would have passed.
  */
-const PATIENCE = 10;
-const UNPATCHED_MS_MAX = 120_000;
+const PATIENCE = { ms: 3000, msPerStep: 0.002, coldMs: 120_000 };
+/** Short runs under a light load: in the same time they meet more faults, and more settings. */
+const OTHERS = { count: 24, timeLimitS: 6, rate: 50 };
 
 /** What a process is told. */
 export interface BlameOrder {
@@ -26,46 +28,35 @@ export interface BlameOrder {
   readonly experiment: Experiment;
 }
 
+type Runs = Pick<BlameCase, 'smallest' | 'original' | 'pairs'>;
+
 export class BlameLab {
   readonly #pool: WorkerPool<BlameOrder, Observed>;
-  #slowestMs = 0;
 
   constructor(jobs: number) {
-    const limitMs = ({ experiment }: BlameOrder) =>
-      experiment.patch ? PATIENCE * this.#slowestMs : UNPATCHED_MS_MAX;
     const patience = { limitMs, answerFor: async () => BROKEN };
     this.#pool = new WorkerPool({ module: MODULE, size: jobs, patience, complain });
   }
 
-  /** Resolves when a process has the program, and has done what an earlier search had left it at. */
-  async ready(failing: Reproduction): Promise<void> {
-    await this.#observe(failing, [{ run: failing }]);
-  }
-
-  async blame(runs: Omit<BlameCase, 'home'>, budget: TimeBudget): Promise<Blame> {
+  async blame(runs: Runs, budget: TimeBudget): Promise<Blame> {
     const failing = runs.smallest;
-    const { file } = await new Catalog().find('target', failing.scenario.target);
-    const probe: Probe = (experiments, share) =>
-      this.#observe(failing, experiments, budget.part(share).signal());
     // Loading the program is not to count against the first step.
-    await probe([{ run: failing }], 1);
-    return blame({ ...runs, home: sourceFolderOf(file) }, probe);
+    await this.observe(failing, [{ run: failing }], budget.signal());
+    return blame(await blameCaseOf(runs), (experiments, share) =>
+      this.observe(failing, experiments, budget.part(share).signal()),
+    );
   }
 
-  async #observe(
+  /** In the order of the experiments; fewer where the signal was given. */
+  async observe(
     failing: Reproduction,
     experiments: readonly Experiment[],
     signal?: AbortSignal,
   ): Promise<Observed[]> {
     const answers: Observed[] = [];
-    let lastMs = performance.now();
     await this.#pool.run({
       orders: experiments.map((experiment) => ({ failing, experiment })),
       ...(signal && { signal }),
-      onAnswer: (_, { experiment }) => {
-        if (!experiment.patch) this.#slowestMs = Math.max(this.#slowestMs, performance.now() - lastMs);
-        lastMs = performance.now();
-      },
       take: (answer) => answers.push(answer) === experiments.length,
     });
     return answers;
@@ -74,6 +65,28 @@ export class BlameLab {
   end(): void {
     this.#pool.end();
   }
+}
+
+export async function blameCaseOf(runs: Runs): Promise<BlameCase> {
+  const catalog = new Catalog();
+  const { target, bug, workload: own } = runs.original.scenario;
+  const { count, ...light } = OTHERS;
+  const others: Scenario[] = [];
+  for (let seed = 0; seed < count; seed++) {
+    const workload = seed % 2 === 0 ? own : ALL;
+    try {
+      others.push(await swarm({ target, bug, workload, ...light }, seed, catalog));
+    } catch (thrown) {
+      // A target may serve a workload that is a file of its user, and cannot be found by its name.
+      if (!(thrown instanceof BadInputError)) throw thrown;
+    }
+  }
+  return { ...runs, others, home: sourceFolderOf((await catalog.find('target', target)).file) };
+}
+
+function limitMs({ experiment: { patch, stepsMax = 0 } }: BlameOrder, isCold: boolean): number {
+  const { ms, msPerStep, coldMs } = PATIENCE;
+  return isCold || patch === undefined ? coldMs : ms + msPerStep * stepsMax;
 }
 
 async function complain(_order: BlameOrder | null, how: string): Promise<Error> {

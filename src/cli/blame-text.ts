@@ -5,12 +5,15 @@ import { type Lead, strengthOf } from '../rca/blame/clues.ts';
 import { isCured } from '../rca/blame/comparison.ts';
 import type { How } from '../rca/blame/probe.ts';
 import { type Blame, suspectsAmong } from '../rca/blame.ts';
-import { moment, shown } from './words.ts';
+import { moment, plural, shown } from './words.ts';
 
 const SUSPECTS_MAX = 3;
 const LINES_MAX = 12;
 /** A predicate that tells failing from passing runs less well is not worth a sentence. */
 const STRENGTH_MIN = 0.25;
+/** Nor is a function that did the same a few times only, or a patch with which little code lies idle. */
+const OFTEN = 0.5;
+const MUCH_LOST = 0.6;
 
 const INSTEAD: Readonly<Record<How, string>> = {
   'left-out': 'left out',
@@ -26,7 +29,7 @@ const INSTEAD: Readonly<Record<How, string>> = {
 };
 
 export function suspectStories({ leads, marks }: Blame): SuspectStory[] {
-  const suspects = suspectsAmong(leads, ({ way }) => way.site.within);
+  const suspects = suspectsAmong(leads, ({ way }) => way.site);
   return suspects.slice(0, SUSPECTS_MAX).map((lead) => {
     const { name, file, line } = lead.way.site.within;
     const evidence = [...seenOf(lead, marks), ...triedOf(lead)].join(' ');
@@ -43,7 +46,8 @@ export function suspectLines(suspects: readonly SuspectStory[]): string[] {
   return ['Functions that may be to blame (suspects, not proofs):', ...told];
 }
 
-function seenOf({ way, predicate, seen }: Lead, marks: Blame['marks']): string[] {
+function seenOf(lead: Lead, marks: Blame['marks']): string[] {
+  const { way, predicate, seen } = lead;
   const { site, turns } = way;
   const { phase, failing, passing } = predicate;
   const code = site.kind === 'entry' ? 'It' : `Line ${site.line}, \`${site.text}\`,`;
@@ -53,12 +57,19 @@ function seenOf({ way, predicate, seen }: Lead, marks: Blame['marks']): string[]
       ? 'in failing and passing runs alike'
       : `${phaseText(phase, marks)}in ${failing.join(' of ')} failing runs and ${passing.join(' of ')} passing ones`;
   return [
-    `${code} ${did} ${where}.`,
-    ...(seen.stuck > 0 && turns.all > 1 ? ['Its result was the same each time.'] : []),
+    `${code} ${did} ${way.isOfClients ? 'in a client, ' : ''}${where}.`,
+    ...surveyedOf(lead),
     ...(turns.witness > 0 ? ['It led to an answer that is part of the anomaly.'] : []),
     ...(seen.pivot >= 1 / 2 ? ['That was while the failure was decided.'] : []),
     ...(seen.unsynced > 0 ? ['The node sent a message then, with unsynced writes that a crash took.'] : []),
   ];
+}
+
+function surveyedOf({ seen, tally }: Lead): string[] {
+  const often = `${plural(tally.count, 'time')} in ${plural(tally.runs, 'run')}`;
+  const about = seen.deaf > 0 ? ', whatever it was given' : '';
+  if (seen.stuck >= OFTEN) return [`It was asked ${often}, and never gave another answer${about}.`];
+  return seen.idle >= OFTEN ? [`It was called ${often}, and never did anything${about}.`] : [];
 }
 
 function phaseText(phase: number | null, marks: Blame['marks']): string {
@@ -69,7 +80,8 @@ function phaseText(phase: number | null, marks: Blame['marks']): string {
 }
 
 function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {
-  if (patch === null || tried === undefined) return ['No change of it was tried.'];
+  if (patch === null) return [];
+  if (tried === undefined) return ['No change of it was tried.'];
   const change = `With that ${INSTEAD[patch.how]}${patch.on === undefined ? '' : ` on ${patch.on}`}`;
   if (!tried.patched.isSound) return [`${change} the run is still invalid.`];
   const others = `, and ${nearby.filter(isCured).length} of ${nearby.length} like it pass and keep their answers`;
@@ -81,7 +93,9 @@ function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {
   const end = patched.isSound
     ? `passes too, with ${patched.answered} answers for ${plain.answered}`
     : 'is still invalid';
-  return [...told, `The run before shrinking ${end}.`];
+  const isIdle = patched.isSound && original.lost >= MUCH_LOST;
+  const but = isIdle ? '; but much code lies idle then, so this may only switch something off' : '';
+  return [...told, `The run before shrinking ${end}${but}.`];
 }
 
 /** The first lines of a function, as somebody has written them; none where the source is not at hand. */

@@ -30,8 +30,8 @@ export interface PoolOptions<Order, Answer> {
 
 /** For work that goes on without the answer of a process that died, or never came to an end. */
 export interface Patience<Order, Answer> {
-  /** So long a process may be at one order before it is ended, milliseconds. */
-  limitMs(order: Order): number;
+  /** So long a process may be at one order before it is ended, milliseconds. `isCold`: it is its first. */
+  limitMs(order: Order, isCold: boolean): number;
   /** What stands for the missing answer. */
   answerFor(order: Order, how: string): Promise<Answer>;
 }
@@ -49,6 +49,8 @@ export class WorkerPool<Order extends object, Answer> {
   readonly #options: PoolOptions<Order, Answer>;
   /** Undefined: it has not said yet that it is ready; null: it has nothing to do. */
   readonly #workers = new Map<ChildProcess, Task<Order, Answer> | null | undefined>();
+  /** Those that have answered. */
+  readonly #warm = new WeakSet<ChildProcess>();
   #desk: Desk<Order, Answer> | null = null;
   #isEnded = false;
 
@@ -87,6 +89,7 @@ export class WorkerPool<Order extends object, Answer> {
     if (this.#isEnded) return;
     const task = this.#workers.get(worker);
     clearTimeout(task?.limit);
+    if (report.kind !== 'ready') this.#warm.add(worker);
     if (report.kind === 'error') task!.desk.fail(thrownBy(report.error));
     if (report.kind === 'answer') task!.desk.take(report.answer, task!);
     this.#assign(worker);
@@ -94,8 +97,8 @@ export class WorkerPool<Order extends object, Answer> {
 
   #assign(worker: ChildProcess): void {
     const task = this.#desk?.next() ?? null;
-    const { patience } = this.#options;
-    const limit = task && patience && setTimeout(() => worker.kill('SIGKILL'), patience.limitMs(task.order));
+    const limitMs = task && this.#options.patience?.limitMs(task.order, !this.#warm.has(worker));
+    const limit = limitMs && setTimeout(() => worker.kill('SIGKILL'), limitMs);
     this.#workers.set(worker, task && { ...task, ...(limit && { limit }) });
     if (task !== null) worker.send(task.order);
   }

@@ -1,20 +1,21 @@
 /**
  * Which function of the target is to blame? First by looking: what does the failing run do that its passing
- * neighbours do not? Then by trying, the likeliest places first: a condition is forced, a step left out, a
- * result replaced (Zhang, Gupta and Gupta, ICSE 2006). Many such patches save one run by chance, or by
- * bringing the system to a halt; so those are tried on the neighbours too, and on the long run that was
- * shrunk.
+ * neighbours do not, and what never varies in a survey of other runs? Then by trying, the likeliest places
+ * first: a condition is forced, a step left out, a result replaced (Zhang, Gupta and Gupta, ICSE 2006). Many
+ * such patches save one run by chance, or by bringing the system to a halt; so those are tried on the
+ * neighbours too, and on the long run that was shrunk.
  */
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { nodeIds } from '../core/scenario.ts';
+import { nodeIds, type Scenario } from '../core/scenario.ts';
 import { Contrast, cluesOf, type Lead } from './blame/clues.ts';
 import { type Comparison, comparer, isCured } from './blame/comparison.ts';
 import { type Neighbour, neighbourhoodOf } from './blame/neighbours.ts';
 import {
   type Experiment,
-  type Observed,
+  functionOf,
+  isBroken,
   type Outcome,
   type Patch,
   type Probe,
@@ -22,12 +23,15 @@ import {
   type Way,
   wayOf,
 } from './blame/probe.ts';
+import { Survey } from './blame/survey.ts';
 import { scoreOf } from './blame/weights.ts';
 
 export interface BlameCase {
   readonly smallest: Reproduction;
   readonly original: Reproduction;
   readonly pairs: readonly FaultPair[];
+  /** Other runs of the same program, under all kinds of load and faults. */
+  readonly others: readonly Scenario[];
   /** Folder of the target, with its last separator: what lies elsewhere is a library to it. */
   readonly home: string;
 }
@@ -40,78 +44,75 @@ export interface Blame {
 }
 
 /** Of each step: how many leads it follows at most, and its share of the time that is left. */
-const PATCHES = { count: 1000, share: 0.4 };
-const NARROW = { count: 20, share: 0.15 };
-const BUSY = { count: 200, share: 0.5 };
-const NEARBY = { count: 40, share: 0.3 };
-const ORIGINAL = { count: 16, share: 1 };
+const PATCHES = { count: 1000, share: 0.5 };
+const NARROW = { count: 20, share: 0.1 };
+const BUSY = { count: 200, share: 0.25 };
+const NEARBY = { count: 40, share: 0.25 };
+const ORIGINAL = { count: 50, share: 1 };
+/** Runs that are only looked at are cut short: many beginnings show more than one whole. */
+const SURVEY = { share: 0.25, stepsMax: 5e6, originalStepsMax: 2e8 };
 /** A patch that makes so many times the steps is a storm, and no cure. */
 const STORM = { times: 5, stepsMin: 200_000 };
 const BEGINNING = { first: 30, more: 100, fromNs: 1.5e9, toNs: 3e9 };
 
-export async function blame(
-  { smallest: run, original, pairs, home }: BlameCase,
-  probe: Probe,
-): Promise<Blame> {
+export async function blame(asked: BlameCase, probe: Probe): Promise<Blame> {
+  const { smallest: run, original, pairs, home } = asked;
   const { neighbours, marks, pivot } = await neighbourhoodOf(run, pairs, probe);
-  const beginning = beginningOf(original);
-  const phasesNs = marks.map(({ timeNs }) => timeNs);
-  const [seen, busy] = await probe(
-    [
-      { run, phasesNs, pivot },
-      { run: beginning, phasesNs: [] },
-    ],
-    1,
-  );
+  const [seen] = await probe([{ run, phasesNs: marks.map(({ timeNs }) => timeNs), pivot }], 1);
   if (seen?.fails !== true) return { leads: [], marks };
-  const contrastWith = (long?: Observed) =>
-    new Contrast(seen.spectrum!, neighbours, { long: long?.spectrum ?? {}, home });
-  const early = contrastWith(busy);
-  const leads = seen.ways!.flatMap((way) => leadsOf(way, early));
-  const patchable = leads.filter(({ patch }) => patch !== null);
-  for (const [lead, [one]] of await compared(patchable, { ...PATCHES, runs: [{ ...seen, run }] }, probe))
+  const surveyed = await probe(surveyOf(asked), SURVEY.share);
+  const survey = new Survey([seen, ...neighbours, ...surveyed].map(({ spectrum = {} }) => spectrum));
+  const contrast = new Contrast(seen.spectrum!, neighbours, home);
+  const leads = seen.ways!.flatMap((way) => leadsOf(way, contrast, survey));
+  const compared = (step: Step, isWanted: (lead: Lead) => boolean) =>
+    comparedIn(step, ranked(leads).filter(isWanted), probe);
+
+  const failing = { ...seen, run };
+  for (const [lead, [one]] of await compared({ ...PATCHES, runs: [failing] }, ({ patch }) => patch !== null))
     lead.tried = one!;
-  await narrow(leads, { ...seen, run }, probe);
-  const saving = leads.filter(({ tried }) => tried?.patched.isSound);
-  if (busy !== undefined) {
-    const runs = [{ ...busy, run: beginning }];
-    for (const [lead, [one]] of await compared(saving, { ...BUSY, runs }, probe)) lead.busy = one!;
-  }
-  const near = farthest(neighbours);
-  for (const [lead, all] of await compared(saving, { ...NEARBY, runs: near }, probe)) lead.nearby = all;
-  // Last, as it may take all the time that there is.
-  const [long] = await probe([{ run: original, phasesNs: [] }], 1);
-  if (long !== undefined) {
-    const contrast = contrastWith(long);
-    for (const lead of leads) lead.seen = contrast.cluesOf(lead.way);
-    const runs = [{ ...long, run: original }];
-    // There other nodes go wrong too.
-    const general = saving.filter(({ patch }) => patch!.on === undefined);
-    for (const [lead, [one]] of await compared(general, { ...ORIGINAL, runs }, probe)) lead.original = one!;
-  }
+  await narrow(leads, failing, probe);
+  const saves = ({ tried }: Lead) => tried?.patched.isSound === true;
+  const beginning = beginningOf(original);
+  const busy = (await probe([{ run: beginning }], BUSY.share)).map((each) => ({ ...each, run: beginning }));
+  for (const [lead, [one]] of await compared({ ...BUSY, runs: busy }, saves)) lead.busy = one!;
+  for (const [lead, all] of await compared({ ...NEARBY, runs: farthest(neighbours) }, saves))
+    lead.nearby = all;
+  const [long] = surveyed;
+  const runs = long === undefined || isBroken(long) ? [] : [{ ...long, run: original, mayExit: true }];
+  // There other nodes go wrong too.
+  const isGeneral = (lead: Lead) => saves(lead) && lead.patch!.on === undefined;
+  for (const [lead, [one]] of await compared({ ...ORIGINAL, runs }, isGeneral)) lead.original = one!;
   return { leads: ranked(leads), marks };
 }
 
 /** The first lead of each function. */
-export function suspectsAmong<T>(leads: readonly T[], functionOf: (lead: T) => Site['within']): T[] {
+export function suspectsAmong<T>(leads: readonly T[], siteOf: (lead: T) => Pick<Site, 'within'>): T[] {
   const first = new Map<string, T>();
-  for (const lead of leads) {
-    const { file, name } = functionOf(lead);
-    if (!first.has(`${file} ${name}`)) first.set(`${file} ${name}`, lead);
-  }
+  for (const lead of leads)
+    if (!first.has(functionOf(siteOf(lead)))) first.set(functionOf(siteOf(lead)), lead);
   return [...first.values()];
 }
 
-function leadsOf(way: Way, contrast: Contrast): Lead[] {
+/** The run before shrinking, and then the others. */
+function surveyOf({ original, others }: BlameCase): Experiment[] {
+  const { version, failure } = original;
+  const { stepsMax, originalStepsMax } = SURVEY;
+  return [
+    { run: original, phasesNs: [], stepsMax: originalStepsMax },
+    ...others.map((scenario) => ({ run: { version, scenario, failure }, phasesNs: [], stepsMax })),
+  ];
+}
+
+function leadsOf(way: Way, contrast: Contrast, survey: Survey): Lead[] {
   const { site, isSo, hows } = way;
-  const seen = contrast.cluesOf(way);
+  const seen = { ...contrast.cluesOf(way), ...survey.cluesOf(way) };
   const predicate = contrast.bestPredicate(wayOf(site.id, isSo));
   const patches = hows.length === 0 ? [null] : hows.map((how) => ({ site: site.id, how }));
-  return patches.map((patch) => ({ way, patch, predicate, seen }));
+  return patches.map((patch) => ({ way, patch, predicate, tally: survey.tallyOf(way), seen }));
 }
 
 function ranked(leads: readonly Lead[]): Lead[] {
-  const scored = leads.map((lead) => ({ lead, score: scoreOf(cluesOf(lead)) }));
+  const scored = cluesOf(leads).map((clues, i) => ({ lead: leads[i]!, score: scoreOf(clues) }));
   return scored.sort((a, b) => b.score - a.score).map(({ lead }) => lead);
 }
 
@@ -121,7 +122,8 @@ function ranked(leads: readonly Lead[]): Lead[] {
 async function narrow(leads: readonly Lead[], plain: Plain, probe: Probe): Promise<void> {
   const patched = patching(plain);
   const compare = comparer(plain);
-  const tries = ranked(leads.filter(({ tried }) => tried?.patched.fails === false && !isCured(tried)))
+  const tries = ranked(leads)
+    .filter(({ way, tried }) => !way.isOfClients && tried?.patched.fails === false && !isCured(tried))
     .slice(0, NARROW.count)
     .flatMap((lead) =>
       nodeIds(plain.run.scenario.nodes).map((on) => ({ lead, patch: { ...lead.patch!, on } })),
@@ -155,12 +157,12 @@ function farthest(all: readonly Neighbour[]): Neighbour[] {
   return [far.find(({ fails }) => fails), far.find(({ isSound }) => isSound)].flatMap((each) => each ?? []);
 }
 
-/** A run with what it comes to without a patch. */
-type Plain = Outcome & { readonly run: Reproduction };
+/** A run with what it comes to without a patch. `mayExit`: some of its many faults may excuse that. */
+type Plain = Outcome & { readonly run: Reproduction; readonly mayExit?: boolean };
 
-function patching({ run, usage }: Plain): (patch: Patch) => Experiment {
+function patching({ run, usage, hasExit, mayExit = hasExit }: Plain): (patch: Patch) => Experiment {
   const stepsMax = STORM.stepsMin + STORM.times * usage.counts.reduce((sum, count) => sum + count, 0);
-  return (patch) => ({ run, patch, stepsMax });
+  return (patch) => ({ run, patch, stepsMax, endsAtExit: !mayExit });
 }
 
 interface Step {
@@ -169,14 +171,14 @@ interface Step {
   readonly runs: readonly Plain[];
 }
 
-/** The likeliest leads with their patch in each of the runs; those that time was up for are left out. */
-async function compared(
-  all: readonly Lead[],
+/** The first leads with their patch in each of the runs; those that time was up for are left out. */
+async function comparedIn(
   { count, share, runs }: Step,
+  all: readonly Lead[],
   probe: Probe,
 ): Promise<[Lead, Comparison[]][]> {
   if (runs.length === 0) return [];
-  const leads = ranked(all).slice(0, count);
+  const leads = all.slice(0, count);
   const patchers = runs.map(patching);
   const comparers = runs.map(comparer);
   const outcomes = await probe(

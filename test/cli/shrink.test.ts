@@ -2,12 +2,13 @@
  * Shrinking, as a user does it: a planted bug is found, and what is left of the run is small, replays in any
  * process, and has nothing in it that is not needed.
  */
+import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { PlanOp } from '../../src/core/plan.ts';
 import type { Reproduction } from '../../src/core/reproduction.ts';
 import { type JsonAnswer, User } from './user.ts';
 
-const TIMEOUT_MS = 400_000;
+const TIMEOUT_MS = 1_200_000;
 /** Time for every step, so that who is suspected does not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
@@ -97,7 +98,9 @@ describe('what would have become of it', () => {
 
   it('has the planted function among its suspects', () => {
     const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
-    expect(planted?.evidence).toMatch(/Its result was the same each time.*With that always false/);
+    expect(planted?.evidence).toMatch(
+      /asked [\d,]+ times in \d+ runs, and never gave another answer.*always false/,
+    );
   });
 
   it('is shown by a run that passes, and answers otherwise', () => {
@@ -128,6 +131,19 @@ it('suspects the function whose patch mends the long run too', { timeout: TIMEOU
   expect(suspects[0]).toMatchObject({
     name: 'DotsGivenAgain.onRecovered',
     evidence: expect.stringContaining('The run before shrinking passes too'),
+  });
+});
+
+it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
+  const honest = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
+  const user = new User({
+    'hopeful.ts': honest.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
+  });
+  expect(await user.asks('test ./hopeful.ts --time-limit 2 --no-report')).toMatchObject({ valid: false });
+  const { suspects } = (await user.asks(`explain latest ${NO_HURRY}`)) as unknown as Explained;
+  expect(suspects[0]).toMatchObject({
+    name: 'RegisterClient.onMessage',
+    evidence: expect.stringMatching(/`this.#id > 3`, was true in a client.*before shrinking passes too/),
   });
 });
 

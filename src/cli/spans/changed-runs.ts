@@ -1,10 +1,12 @@
 /** Makes runs of an instrumented program: with a patch, or while its ways are counted. */
 import { isDeepStrictEqual } from 'node:util';
 import { Catalog } from '../../catalog.ts';
+import type { LogLine } from '../../core/cluster.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import { type History, NONE } from '../../core/history.ts';
 import { nodeIds } from '../../core/scenario.ts';
 import type { Turn } from '../../core/turn.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { BROKEN, type Experiment, type Observed, type Period } from '../../rca/blame/probe.ts';
 import { scenesOf } from '../../rca/blame/scenes.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -39,32 +41,40 @@ export class ChangedRuns {
       return { ...seen, drift: 1 - common / Math.max(1, before.size, timesNs.size) };
     } catch (thrown) {
       // A patched program may answer anything, also what no client or checker is prepared for.
-      if (thrown instanceof FaultlineError || experiment.patch !== undefined) return BROKEN;
-      throw thrown;
+      if (experiment.patch !== undefined) return BROKEN;
+      // A run of the survey is none that the user has asked for, and may be one that never worked.
+      if (!(thrown instanceof FaultlineError) && experiment.run.plan !== undefined) throw thrown;
+      return { ...BROKEN, ...(experiment.phasesNs && { spectrum: this.#spans.spectrum() }) };
     }
   }
 
   async #run(experiment: Experiment, tell: (turn: Turn) => void): Promise<Omit<Observed, 'drift'>> {
-    const { phasesNs, pivot } = experiment;
+    const { phasesNs, pivot, endsAtExit } = experiment;
     const { scenario, plan, failure } = experiment.run;
     const spans = this.#spans;
-    const nodes = new Set(nodeIds(scenario.nodes));
-    const closeUp = pivot && new CloseUp(spans);
+    const closeUp = pivot && new CloseUp(spans, nodeIds(scenario.nodes));
     let phase = 0;
+    let hasExit = false;
+    const log = ({ text }: LogLine) => {
+      hasExit ||= text.startsWith('exited ');
+    };
     const onTurn = (turn: Turn | null) => {
-      if (turn === null) return spans.leave();
-      tell(turn);
       closeUp?.take(turn);
+      if (turn === null) return spans.leave();
+      if (hasExit && endsAtExit) throw new FaultlineError('node-died', 'a node of the patched program ended');
+      tell(turn);
       while (turn.timeNs >= (phasesNs?.[phase] ?? Number.POSITIVE_INFINITY)) phase++;
-      if (nodes.has(turn.on)) spans.enter(phase, turn);
+      spans.enter(phase, turn);
     };
     spans.begin(experiment, closeUp?.hear);
-    const { results, history, trace } = await run({ scenario, plan, catalog: this.#catalog, onTurn });
+    const request = { scenario, catalog: this.#catalog, onTurn, recorder: { dir: '', op() {}, log } };
+    const { results, history, trace } = await run({ ...request, ...(plan && { plan }) });
     const [anomaly] = anomaliesLike(failure, results);
-    const witness = periodsOf(history, anomaly?.ops ?? []);
+    const witness = anomaly === undefined ? [] : periodsOf(history, anomaly);
     return {
       fails: anomaly !== undefined,
       isSound: results.every(({ valid }) => valid !== false),
+      hasExit,
       answered: answeredIn(history),
       usage: spans.usage(),
       traceHash: trace!.hash,
@@ -80,8 +90,9 @@ function answeredIn(history: History): number {
   return answered;
 }
 
-function periodsOf(history: History, invocations: readonly number[]): Period[] {
-  return invocations
+function periodsOf(history: History, { ops, atNs }: Anomaly): Period[] {
+  if (ops.length === 0 && atNs !== undefined) return [{ fromNs: atNs, toNs: atNs }];
+  return ops
     .filter((index) => history.pairOf(index) !== NONE)
     .map((index) => ({ fromNs: history.timeNsAt(index), toNs: history.timeNsAt(history.pairOf(index)) }));
 }

@@ -8,6 +8,7 @@ interface Heard {
   readonly turns: number[];
   readonly after: number | null;
   isEcho: boolean;
+  isOfClients: boolean;
 }
 
 export class CloseUp {
@@ -15,15 +16,20 @@ export class CloseUp {
   readonly turns: Turn[] = [];
   readonly #spans: Spans;
   readonly #heard = new Map<number, Heard>();
+  readonly #nodes: readonly string[];
+  #isOnNode = false;
   #lastWay: number | null = null;
   #lastValue: unknown;
 
-  constructor(spans: Spans) {
+  constructor(spans: Spans, nodes: readonly string[]) {
     this.#spans = spans;
+    this.#nodes = nodes;
   }
 
-  take(turn: Turn): void {
-    this.turns.push(turn);
+  /** Null: the turn is over. */
+  take(turn: Turn | null): void {
+    if (turn !== null) this.turns.push(turn);
+    this.#isOnNode = turn !== null && this.#nodes.includes(turn.on);
     this.#lastWay = null;
   }
 
@@ -32,10 +38,11 @@ export class CloseUp {
     const after = this.#lastWay;
     let heard = this.#heard.get(way);
     if (heard === undefined) {
-      heard = { hows: new Set(), turns: [], after, isEcho: true };
+      heard = { hows: new Set(), turns: [], after, isEcho: true, isOfClients: true };
       this.#heard.set(way, heard);
     }
-    const { number } = this.turns.at(-1)!;
+    const number = this.turns.at(-1)?.number ?? 0;
+    heard.isOfClients &&= !this.#isOnNode;
     if (heard.turns.at(-1) !== number) heard.turns.push(number);
     for (const how of howsOf(sites[way >> 1]!.kind, value, argument)) heard.hows.add(how);
     const isHandedOn = after !== null && sites[after >> 1]!.kind === 'result' && value === this.#lastValue;
@@ -45,7 +52,7 @@ export class CloseUp {
   };
 
   ways(scenes: Readonly<Record<Scene, ReadonlySet<number>>>): Way[] {
-    return [...this.#heard].map(([way, { hows, turns, after, isEcho }]) => {
+    return [...this.#heard].map(([way, { hows, turns, after, isEcho, isOfClients }]) => {
       const among = (scene: Scene) => turns.filter((turn) => scenes[scene].has(turn)).length;
       return {
         site: this.#spans.sites[way >> 1]!,
@@ -53,6 +60,7 @@ export class CloseUp {
         hows: [...hows],
         after: after === null ? null : this.#spans.nameOf(after),
         isEcho,
+        isOfClients,
         turns: {
           all: turns.length,
           witness: among('witness'),

@@ -19,6 +19,7 @@ interface Scope {
   /** The outermost function, and the innermost. */
   readonly within?: Site['within'];
   readonly fn?: Fn;
+  readonly isInCallback?: boolean;
 }
 
 /** `locate` turns a place in this code into one that a reader knows. */
@@ -31,14 +32,15 @@ export function instrumented(code: string, locate: Locate): string {
     let scope = nameScope(node, outer);
     if (isFunction(node)) {
       const within = scope.within ?? { name: scope.name || '(anonymous)', ...placeOf(scope.holder ?? node) };
-      scope = { ...scope, within, fn: node };
+      scope = { ...scope, within, fn: node, isInCallback: scope.fn !== undefined };
     }
     for (const wrapping of scope.fn === undefined ? [] : wrappingsAt(node, scope.fn)) {
       const { kind, shown } = wrapping;
       const { file, line } = placeOf(shown);
       const text = kind === 'entry' ? '' : shortened(code.slice(shown.start, shown.end));
       const id = `${file}:${scope.fn!.start}:${kind}#${sites.length}`;
-      sites.push({ id, kind, line, text, within: scope.within! });
+      const isDeed = isDeedOf(shown);
+      sites.push({ id, kind, line, text, isDeed, isInCallback: scope.isInCallback!, within: scope.within! });
       wrappings.push(wrapping);
     }
     for (const child of childrenOf(node)) visit(child, scope);
@@ -46,6 +48,12 @@ export function instrumented(code: string, locate: Locate): string {
   visit(program, { owner: '', name: '' });
   // A `var`: in a circle of imports a function may be called before this line.
   return `var ${FIRST}=${HOOK}.add(${JSON.stringify(sites)});${wrapped(code, wrappings).replace(/^#!/, '//')}`;
+}
+
+function isDeedOf(node: AnyNode): boolean {
+  if (node.type === 'ChainExpression') return isDeedOf(node.expression);
+  if (node.type === 'UnaryExpression') return node.operator === 'void';
+  return node.type === 'CallExpression' || node.type === 'AssignmentExpression';
 }
 
 function shortened(code: string): string {

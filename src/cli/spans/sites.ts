@@ -26,14 +26,17 @@ export function wrappingsAt(node: AnyNode, fn: Fn): Wrapping[] {
     case 'FunctionDeclaration':
     case 'FunctionExpression':
     case 'ArrowFunctionExpression':
-      return [node.body.type === 'BlockStatement' ? entry(node.body) : result(node.body, node)];
+      return [node.body.type === 'BlockStatement' ? entry(node) : result(node.body, node)];
     case 'ReturnStatement':
       return node.argument ? [result(node.argument, fn)] : [];
     case 'ExpressionStatement':
       return [wrapping('step', node.expression, [`${HOOK}.skips($)||(`, ')'])];
     case 'IfStatement':
     case 'ConditionalExpression':
-      return operandsOf(node.test).map((each) => wrapping('test', each, [`${HOOK}.test($,(`, '))']));
+      return tests(node.test);
+    case 'LogicalExpression':
+      if (node.operator !== '??') return [...tests(node.left), ...tests(node.right)];
+      return [wrapping('part', node.left, [`(${HOOK}.skips($)?null:(`, '))'])];
     case 'WhileStatement':
     case 'DoWhileStatement':
     case 'ForStatement':
@@ -49,21 +52,25 @@ function wrapping(kind: SiteKind, node: AnyNode, [before, after]: readonly [stri
   return { kind, around: node, shown: node, before: ` ${before}`, after };
 }
 
-function entry(body: AnyNode): Wrapping {
-  const around = { start: body.start + 1, end: body.end - 1 };
-  return { ...wrapping('entry', body, [`${HOOK}.skips($);`, '']), around };
+function entry(fn: Fn): Wrapping {
+  const around = { start: fn.body.start + 1, end: fn.body.end - 1 };
+  return { ...wrapping('entry', fn.body, [`${HOOK}.begins($,${firstArgumentOf(fn)});`, '']), around };
 }
 
-function result(value: AnyNode, { params: [first] }: Fn): Wrapping {
-  const given = first?.type === 'Identifier' ? `,${first.name}` : '';
-  return wrapping('result', value, [`${HOOK}.result($,(`, `)${given})`]);
+function result(value: AnyNode, fn: Fn): Wrapping {
+  return wrapping('result', value, [`${HOOK}.result($,(`, `),${firstArgumentOf(fn)})`]);
 }
 
-/** `a`, `b` and `c` of `a && !(b || c)`. */
-function operandsOf(test: AnyNode): AnyNode[] {
-  if (test.type === 'UnaryExpression' && test.operator === '!') return operandsOf(test.argument);
-  if (test.type !== 'LogicalExpression' || test.operator === '??') return [test];
-  return [...operandsOf(test.left), ...operandsOf(test.right)];
+function firstArgumentOf({ type, params: [first] }: Fn): string {
+  if (type !== 'ArrowFunctionExpression') return 'arguments[0]';
+  return first?.type === 'Identifier' ? first.name : 'void 0';
+}
+
+/** None where it is made of others: `a`, `b` and `c` are the conditions of `a && !(b || c)`. */
+function tests(test: AnyNode): Wrapping[] {
+  if (test.type === 'UnaryExpression' && test.operator === '!') return tests(test.argument);
+  if (test.type === 'LogicalExpression' && test.operator !== '??') return [];
+  return [wrapping('test', test, [`${HOOK}.test($,(`, '))'])];
 }
 
 function ofCall(call: CallExpression): Wrapping[] {

@@ -6,16 +6,19 @@ import { hashString } from '../../core/random.ts';
 import type { Turn } from '../../core/turn.ts';
 import {
   type Experiment,
+  GIVEN_BACK,
   type How,
   type Outcome,
   type Site,
   type Spectrum,
   wayOf,
 } from '../../rca/blame/probe.ts';
+import { Sameness } from './sameness.ts';
 import { HOOK, LIST_METHODS } from './sites.ts';
 
 const NO_SITE = -1;
-const VARIES = Symbol('varies');
+/** Minutes of work, and still a small integer. */
+const STEPS_MAX = 2_000_000_000;
 /** What `more` makes of nothing; most such numbers are milliseconds. */
 const MORE_THAN_NOTHING = 1000;
 
@@ -28,15 +31,15 @@ export class Spans {
   readonly #hashes: number[] = [];
   #counts = new Uint32Array(0);
   #phases = new Uint32Array(0);
-  /** By site, its first result that was something; `VARIES` once there was another. */
-  #results: unknown[] = [];
+  /** By way; null where no spectrum is asked for. */
+  #values: { readonly given: Sameness; readonly results: Sameness } | null = null;
   #patched = NO_SITE;
   #how: How = 'left-out';
   #on: string | undefined;
   #isPatchedHere = false;
   #listener: Listener | undefined;
-  /** The bit of this phase; 0 while no node has its turn, and then nothing is counted or changed. */
-  #phase = 0;
+  /** The bit of this phase. */
+  #phase = 1;
   #skewMs = 0;
   #stepsLeft = 0;
 
@@ -46,19 +49,21 @@ export class Spans {
   }
 
   /** Before each run. */
-  begin({ patch, stepsMax = Number.POSITIVE_INFINITY }: Omit<Experiment, 'run'>, listener?: Listener): void {
-    this.#stepsLeft = stepsMax;
-    this.#counts = new Uint32Array(2 * this.sites.length);
-    this.#phases = new Uint32Array(2 * this.sites.length);
-    this.#results = new Array(this.sites.length).fill(undefined);
+  begin({ patch, phasesNs, stepsMax = STEPS_MAX }: Omit<Experiment, 'run'>, listener?: Listener): void {
+    const ways = 2 * this.sites.length;
+    this.#stepsLeft = Math.min(stepsMax, STEPS_MAX);
+    this.#counts = new Uint32Array(ways);
+    this.#phases = new Uint32Array(ways);
+    this.#values = phasesNs ? { given: new Sameness(ways), results: new Sameness(ways) } : null;
     this.#patched = this.sites.findIndex(({ id }) => id === patch?.site);
     this.#how = patch?.how ?? 'left-out';
     this.#on = patch?.on;
     this.#listener = listener;
+    this.#phase = 1;
     this.leave();
   }
 
-  /** A node begins a turn. Throws where steps are used up: within a turn that ends only the node. */
+  /** A node or a client begins a turn. Throws where steps are used up, as the program may catch that. */
   enter(phase: number, { on, skewMs }: Pick<Turn, 'on' | 'skewMs'>): void {
     if (this.#stepsLeft < 0) throw endless();
     this.#isPatchedHere = (this.#on ?? on) === on;
@@ -66,8 +71,10 @@ export class Spans {
     this.#skewMs = skewMs;
   }
 
+  /** Between turns clients are given their operations. */
   leave(): void {
-    this.#phase = 0;
+    this.#isPatchedHere = this.#on === undefined;
+    this.#skewMs = 0;
   }
 
   usage(): Outcome['usage'] {
@@ -76,9 +83,12 @@ export class Spans {
   }
 
   spectrum(): Spectrum {
-    const varies = (way: number) => this.#results[way >> 1] === VARIES;
+    const { given, results } = this.#values!;
     return Object.fromEntries(
-      this.#taken().map((way) => [this.nameOf(way), [this.#counts[way]!, this.#phases[way]!, varies(way)]]),
+      this.#taken().map((way) => [
+        this.nameOf(way),
+        [this.#counts[way]!, this.#phases[way]!, given.of(way), results.of(way)],
+      ]),
     );
   }
 
@@ -103,6 +113,11 @@ export class Spans {
     return this.sites.length - sites.length;
   }
 
+  begins(site: number, argument: unknown): void {
+    this.#values?.given.see(2 * site + 1, argument);
+    this.skips(site);
+  }
+
   skips(site: number): boolean {
     return this.#takes(2 * site + 1, undefined, undefined);
   }
@@ -113,11 +128,13 @@ export class Spans {
 
   result(site: number, value: unknown, argument?: unknown): unknown {
     const isSo = Array.isArray(value) ? value.length > 0 : value;
-    if (isSo && this.#patched === NO_SITE && this.#phase !== 0)
-      this.#results[site] = (this.#results[site] ?? value) === value ? value : VARIES;
-    return this.#takes(2 * site + (isSo ? 1 : 0), value, argument)
-      ? other(this.#how, value, argument)
-      : value;
+    const way = 2 * site + (isSo ? 1 : 0);
+    if (this.#values !== null) {
+      const isGivenBack = typeof value === 'object' && value === argument;
+      this.#values.given.see(way, argument);
+      this.#values.results.see(way, isSo ? (isGivenBack ? GIVEN_BACK : value) : 'nothing');
+    }
+    return this.#takes(way, value, argument) ? other(this.#how, value, argument) : value;
   }
 
   list(site: number, list: unknown): unknown {
@@ -130,7 +147,6 @@ export class Spans {
 
   /** Whether it is patched. */
   #takes(way: number, value: unknown, argument: unknown): boolean {
-    if (this.#phase === 0) return false;
     if (--this.#stepsLeft < 0) throw endless();
     this.#counts[way]!++;
     this.#phases[way]! |= this.#phase;

@@ -1,9 +1,10 @@
 /**
  * What speaks against a way that the failing run took, as numbers of about 0 to 1. `weights.ts` weighs them.
  */
-import { type Comparison, isCured, isSame } from './comparison.ts';
+import { type Comparison, isCured, isInVain, isSame } from './comparison.ts';
 import type { Neighbour } from './neighbours.ts';
-import { type Patch, type Spectrum, type Way, wayOf } from './probe.ts';
+import { functionOf, isBroken, type Patch, type Spectrum, type Way, wayOf } from './probe.ts';
+import type { Survey, Tally } from './survey.ts';
 
 /** "This way was taken", at all or in one phase, and in how many of the neighbours that is so. */
 export interface Predicate {
@@ -19,7 +20,8 @@ export interface Lead {
   patch: Patch | null;
   /** The one that tells failing from passing best. */
   readonly predicate: Predicate;
-  seen: ReturnType<Contrast['cluesOf']>;
+  readonly tally: Readonly<Tally>;
+  readonly seen: ReturnType<Contrast['cluesOf']> & ReturnType<Survey['cluesOf']>;
   /** The patch in the failing run, */
   tried?: Comparison;
   /** in the beginning of the long run, */
@@ -30,10 +32,26 @@ export interface Lead {
   original?: Comparison;
 }
 
-export type Clues = Lead['seen'] & ReturnType<typeof cluesOfPatch>;
+export type Clues = Lead['seen'] &
+  ReturnType<typeof cluesOfPatch> &
+  ReturnType<typeof cluesOfOtherRuns> &
+  Record<'stuckForClients' | 'idleSeldom' | 'bystander', number>;
 
-export function cluesOf(lead: Lead): Clues {
-  return { ...lead.seen, ...cluesOfPatch(lead) };
+/** Share of the answers that counts as all: a patched run has other luck with its faults. */
+const ALL_ANSWERS = 0.99;
+
+/** Of each lead, in their order. */
+export function cluesOf(leads: readonly Lead[]): Clues[] {
+  const triedIn = new Map(leads.map(({ way }) => [functionOf(way.site), [] as Comparison[]]));
+  for (const { way, tried } of leads) if (tried !== undefined) triedIn.get(functionOf(way.site))!.push(tried);
+  return leads.map((lead) => ({
+    ...lead.seen,
+    ...cluesOfPatch(lead),
+    ...cluesOfOtherRuns(lead),
+    stuckForClients: lead.seen.stuck * lead.seen.needsClients,
+    idleSeldom: lead.seen.idle * lead.seen.seldom,
+    bystander: shareOf(triedIn.get(functionOf(lead.way.site))!, isInVain),
+  }));
 }
 
 /** The failing run against its neighbours. */
@@ -42,27 +60,11 @@ export class Contrast {
   readonly #neighbours: readonly Neighbour[];
   readonly #failing: readonly Spectrum[];
   readonly #passing: readonly Spectrum[];
-  readonly #long: Spectrum;
   readonly #home: string;
-  /** In how many ways each function has come to each kind of end, in all of these runs. */
-  readonly #variety = new Map<string, number>();
-  /** Ways with more than one result. */
-  readonly #varying = new Set<string>();
 
-  /** `long`: that of the run before shrinking, or of a part of it. `home`: see `BlameCase`. */
-  constructor(
-    own: Spectrum,
-    neighbours: readonly Neighbour[],
-    { long, home }: { long: Spectrum; home: string },
-  ) {
+  /** `home`: see `BlameCase`. */
+  constructor(own: Spectrum, neighbours: readonly Neighbour[], home: string) {
     this.#home = home;
-    this.#long = long;
-    const all = [own, long, ...neighbours.map(({ spectrum }) => spectrum)].flatMap((each) =>
-      Object.entries(each),
-    );
-    for (const [name, [, , varies]] of all) if (varies) this.#varying.add(name);
-    for (const name of new Set(all.map(([name]) => name)))
-      this.#variety.set(familyOf(name), 1 + (this.#variety.get(familyOf(name)) ?? 0));
     this.#own = own;
     this.#neighbours = neighbours;
     this.#failing = [own, ...neighbours.filter(({ fails }) => fails).map(({ spectrum }) => spectrum)];
@@ -78,37 +80,32 @@ export class Contrast {
     return best;
   }
 
-  cluesOf({ site, isSo, after, turns, hows, isEcho }: Way) {
+  cluesOf({ site, isSo, after, turns, isOfClients }: Way) {
     const name = wayOf(site.id, isSo);
     const count = (spectrum: Spectrum | undefined) => spectrum?.[name]?.[0] ?? 0;
     const only = (kind: Neighbour['kind']) => this.#neighbours.find((each) => each.kind === kind);
-    const beyond = (kind: Neighbour['kind']) =>
-      Math.max(0, 1 - count(only(kind)?.spectrum) / count(this.#own));
+    const withoutClients = count(only('idle')?.spectrum) / count(this.#own);
     const strength = strengthOf(this.bestPredicate(name));
-    const common = Math.log2(1 + count(this.#long)) / 10;
-    const isStuck =
-      site.kind === 'result' && !this.#varying.has(name) && this.#variety.get(familyOf(name)) === 1;
-    const stuck = Number(isStuck) * Math.min(1, 2 * common);
     return {
       own: Number(site.within.file.startsWith(this.#home)),
-      onlyFailing: strengthOf(this.#predicate(name, null)),
-      onlyFailingThen: strength,
+      client: Number(isOfClients),
+      entry: Number(site.kind === 'entry'),
+      step: Number(site.kind === 'step'),
+      test: Number(site.kind === 'test'),
+      part: Number(site.kind === 'part'),
+      clock: Number(site.kind === 'clock'),
+      seldom: 1 / turns.all,
+      onlyFailing: strength,
       // Where failing and passing part: what follows from there tells them apart too (Liblit et al., PLDI
       // 2005).
       parts: after === null ? 0 : Math.max(0, strength - strengthOf(this.bestPredicate(after))),
       oftener: shareOf(this.#passing, (each) => count(each) < count(this.#own)),
-      needsClients: beyond('idle'),
-      needsFaults: beyond('calm'),
+      needsClients: Math.max(0, 1 - withoutClients),
+      routine: Number(withoutClients === 1),
       witness: turns.witness / turns.all,
       pivot: turns.pivot / turns.all,
       unsynced: only('durable')?.fails === false ? turns.unsynced / turns.all : 0,
       wrongClock: Number(site.kind === 'clock' && only('true-clocks')?.fails === false),
-      stuck,
-      stuckNothing: isSo ? 0 : stuck,
-      seldom: 1 / turns.all,
-      stuckVerdict: hows.includes('true') || hows.includes('false') ? stuck : 0,
-      echo: Number(isEcho),
-      common,
     };
   }
 
@@ -120,10 +117,6 @@ export class Contrast {
   }
 }
 
-function familyOf(way: string): string {
-  return way.slice(0, way.lastIndexOf('#'));
-}
-
 /** 1: it holds in every failing run, and in no passing one. */
 export function strengthOf({ failing, passing }: Predicate): number {
   return passing[1] === 0 ? 0 : Math.max(0, failing[0] / failing[1] - passing[0] / passing[1]);
@@ -132,29 +125,38 @@ export function strengthOf({ failing, passing }: Predicate): number {
 /**
  * As in MUSE (Moon et al., ICST 2014): a change at the fault mends failing runs, and breaks no passing ones.
  */
-function cluesOfPatch({ way, seen, tried, busy, nearby = [], original }: Lead) {
+function cluesOfPatch({ patch, seen, tried }: Lead) {
+  const isRid = tried?.patched.fails === false;
   const saves = tried?.patched.isSound === true;
-  const known = [busy, original].flatMap((each) => each ?? []);
+  const answers = saves && isCured(tried);
   return {
-    entry: Number(way.site.kind === 'entry'),
-    step: Number(way.site.kind === 'step'),
-    test: Number(way.site.kind === 'test'),
-    inVain: Number(tried !== undefined && !saves),
-    averts: Number(tried?.patched.fails === false && !saves),
+    nulled: Number(patch?.how === 'null' || patch?.how === 'empty'),
+    narrowed: Number(patch?.on !== undefined),
+    inVain: Number(tried !== undefined && isInVain(tried)),
+    breaks: Number(tried !== undefined && isBroken(tried.patched)),
+    averts: Number(isRid && !saves),
     saves: Number(saves),
-    avertsStuck: Number(tried?.patched.fails === false) * seen.stuck,
-    answers: Number(saves && isCured(tried)),
-    gentle: saves ? 1 - tried.patched.drift : 0,
+    answers: Number(answers),
     loses: saves ? tried.lost : 0,
     gains: saves ? tried.gained : 0,
+    stuckAverts: isRid ? seen.stuck : 0,
+    stuckAnswers: answers ? seen.stuck : 0,
+  };
+}
+
+function cluesOfOtherRuns({ seen, busy, nearby = [], original }: Lead) {
+  const isMended = original !== undefined && isCured(original);
+  return {
     curesBusy: Number(busy !== undefined && isCured(busy)),
     sparesBusy: Number(busy !== undefined && isSame(busy)),
-    keepsFeatures: known.length === 0 ? 0 : 1 - Math.max(...known.map(({ lost }) => lost)),
-    dropsFeatures: Math.max(0, ...known.map(({ lost }) => lost)),
     curesNearby: Number(nearby.length > 0 && nearby.every(isCured)),
     sparesNearby: shareOf(nearby, isSame),
-    curesOriginal: Number(original !== undefined && isCured(original)),
-    failsOriginal: Number(original !== undefined && !isCured(original)),
+    failsNearby: Number(nearby.some(({ patched }) => !patched.isSound)),
+    mendsOriginal: isMended ? 1 - original.lost : 0,
+    keepsAllAnswers: Number(isMended && original.patched.answered >= ALL_ANSWERS * original.plain.answered),
+    failsOriginal: Number(original !== undefined && isInVain(original)),
+    stuckAvertsOriginal: original?.patched.fails === false ? seen.stuck : 0,
+    dropsFeatures: Math.max(busy?.lost ?? 0, original?.lost ?? 0),
   };
 }
 

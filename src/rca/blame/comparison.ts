@@ -3,7 +3,7 @@
  * something off: a cache that never has a copy never serves an old one. No checker minds that, but the code
  * that served copies does not run any more. The mend of a mistake leaves at work what was.
  */
-import type { Outcome } from './probe.ts';
+import { isBroken, type Outcome } from './probe.ts';
 
 type Ending = Omit<Outcome, 'usage'>;
 
@@ -20,14 +20,13 @@ const ANSWERS_KEPT = 0.9;
 const FEATURE = 30;
 
 /** Compares patched runs with this one. */
-export function comparer(plain: Outcome): (patched: Outcome) => Comparison {
-  const before = new Set(plain.usage.ways);
-  return ({ usage, ...patched }) => ({
-    patched,
-    plain,
-    lost: beyond(plain.usage, new Set(usage.ways)),
-    gained: beyond(usage, before),
-  });
+export function comparer({ usage: usual, ...plain }: Outcome): (patched: Outcome) => Comparison {
+  const before = new Set(usual.ways);
+  return ({ usage, ...patched }) => {
+    // What is done once in a process, such as making a buffer larger, is in one of two equal runs only.
+    if (patched.traceHash === plain.traceHash) return { patched, plain, lost: 0, gained: 0 };
+    return { patched, plain, lost: beyond(usual, new Set(usage.ways)), gained: beyond(usage, before) };
+  };
 }
 
 function beyond({ ways, counts }: Outcome['usage'], others: ReadonlySet<number>): number {
@@ -43,6 +42,11 @@ function weightOf(count: number): number {
 /** A system that stands still does nothing wrong: a cure leaves clients their answers. */
 export function isCured({ patched, plain }: Comparison): boolean {
   return patched.isSound && patched.answered >= ANSWERS_KEPT * plain.answered;
+}
+
+/** The run comes to its end, and fails as it did. */
+export function isInVain({ patched }: Comparison): boolean {
+  return patched.fails && !isBroken(patched);
 }
 
 export function isSame({ patched, plain }: Comparison): boolean {

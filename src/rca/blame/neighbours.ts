@@ -8,7 +8,7 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { nodeIds } from '../../core/scenario.ts';
 import { changed, forked } from '../change.ts';
 import { isFault } from '../planned-faults.ts';
-import type { Outcome, Period, Probe, Spectrum } from './probe.ts';
+import { isBroken, type Outcome, type Period, type Probe, type Spectrum } from './probe.ts';
 
 /** `calm`: without faults. `idle`: without clients too. `less`: without one fault or operation. */
 type Kind = 'idle' | 'calm' | 'durable' | 'true-clocks' | 'less' | 'moved' | 'fork';
@@ -37,8 +37,8 @@ const OPS_MAX = 6;
 const MOVES_MS = [-200, 200];
 const ROUNDS = 3;
 const FORKS_PER_ROUND = 6;
-const VARIANTS_SHARE = 0.25;
-const ROUND_SHARE = 0.08;
+const VARIANTS_SHARE = 0.08;
+const ROUND_SHARE = 0.025;
 
 export async function neighbourhoodOf(
   run: Reproduction,
@@ -71,7 +71,7 @@ export async function neighbourhoodOf(
     pivot = { fromNs, toNs: fromNs + 2 * stepNs };
   }
   // What could not be run, such as an operation that needs the one that was left out, tells nothing.
-  return { neighbours: neighbours.filter(({ spectrum }) => Object.keys(spectrum).length > 0), marks, pivot };
+  return { neighbours: neighbours.filter((each) => !isBroken(each)), marks, pivot };
 }
 
 function variantsOf(run: Reproduction, pairs: readonly FaultPair[]): Variant[] {

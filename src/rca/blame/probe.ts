@@ -13,14 +13,22 @@ export type SiteKind = 'entry' | 'step' | 'test' | 'loop' | 'result' | 'part' | 
 
 /** A place in the program. */
 export interface Site {
-  /** Those of one kind in one function differ only after the last `#`. */
+  /** `FUNCTION:KIND#NUMBER`, where a callback is a function of its own. */
   readonly id: string;
   readonly kind: SiteKind;
   readonly line: number;
   /** The code, cut short. */
   readonly text: string;
+  /** It is a call or an assignment: where that yields nothing, nothing was asked for. */
+  readonly isDeed: boolean;
+  readonly isInCallback: boolean;
   /** The outermost function around it: a callback counts as the function that it is written in. */
   readonly within: { readonly name: string; readonly file: string; readonly line: number };
+}
+
+/** Names the function that is suspected where this site is. */
+export function functionOf({ within }: Pick<Site, 'within'>): string {
+  return `${within.file} ${within.name}`;
 }
 
 /** What a site can be made to do instead. `argument`: the function gives back what it was given. */
@@ -50,6 +58,8 @@ export interface Outcome {
   readonly fails: boolean;
   /** No checker complains of anything. */
   readonly isSound: boolean;
+  /** A node has ended by itself, with an excuse or without. */
+  readonly hasExit: boolean;
   /** Operations that succeeded. */
   readonly answered: number;
   /** Share of the turns, by their times, that it has not in common with the failing run. */
@@ -63,17 +73,29 @@ export interface Outcome {
 export const BROKEN: Outcome = {
   fails: true,
   isSound: false,
+  hasExit: false,
   answered: 0,
   drift: 1,
   usage: { ways: [], counts: [] },
   traceHash: '',
 };
 
+export function isBroken({ traceHash }: Pick<Outcome, 'traceHash'>): boolean {
+  return traceHash === BROKEN.traceHash;
+}
+
+/** A value that was the same each time, in words; null where there were several. */
+export type Constant = string | null;
+export const ONE_OBJECT = 'the same object';
+export const GIVEN_BACK = 'what it was given';
+
 /**
- * How often a run took each way, in which phases (a bit each), and whether with different results. A way is
- * a site with `+` or `-`.
+ * How often a run took each way, and in which phases (a bit each); at an entry or a result, with what first
+ * argument and what result. A way is a site with `+` or `-`.
  */
-export type Spectrum = Readonly<Record<string, readonly [count: number, phases: number, varies: boolean]>>;
+export type Spectrum = Readonly<
+  Record<string, readonly [count: number, phases: number, given: Constant, result: Constant]>
+>;
 
 /** The way of a site: the condition held, or there was a result; or else not. */
 export function wayOf(site: string, isSo: boolean): string {
@@ -90,6 +112,8 @@ export interface Way {
   readonly after: string | null;
   /** It only hands on what another function has returned. */
   readonly isEcho: boolean;
+  /** No node took it. */
+  readonly isOfClients: boolean;
   /** Turns in which it was taken: all, and those of each scene. */
   readonly turns: Readonly<Record<'all' | Scene, number>>;
 }
@@ -107,11 +131,14 @@ export interface Period {
 }
 
 export interface Experiment {
-  readonly run: Reproduction;
+  /** Without a plan the generators are asked. */
+  readonly run: Omit<Reproduction, 'plan'> & Partial<Reproduction>;
   readonly patch?: Patch;
   /** A patch can make a program go round in circles: after so many steps the run is `BROKEN`. */
   readonly stepsMax?: number;
-  /** Asks for the spectrum: the times at which the second phase begins, the third, and so on. */
+  /** And so it is as soon as a node ends by itself. */
+  readonly endsAtExit?: boolean;
+  /** Asks for the spectrum, of a broken run too: when the second phase begins, the third, and so on. */
   readonly phasesNs?: readonly number[];
   /** Asks for the ways too. */
   readonly pivot?: Period;

@@ -1,66 +1,85 @@
 /**
- * What each clue counts for. Fitted to the planted bugs by `npm run bench -- root-cause`, which prints them.
+ * What each clue counts for. Fitted to planted bugs and mechanical mutants by
+ * `npm run bench -- root-cause`, which prints them.
  */
 import type { Clues } from './clues.ts';
 
 export const WEIGHTS: Clues = {
   // Where it is, and what it is.
   /** In the target's own folder. */
-  own: 3.4,
-  entry: 1.7,
-  step: -1,
-  test: -1.5,
-  /** It only hands on another function's result. */
-  echo: -0.6,
-  /** It ran often in the run before shrinking. */
-  common: -1.1,
+  own: 3.5,
+  /** Only clients ran it. */
+  client: -1.7,
+  entry: 1.9,
+  step: -0.6,
+  test: -0.4,
+  part: 0.2,
+  clock: 2.3,
   /** It ran in few turns of the failing run. */
-  seldom: -0.2,
-  /** The function was asked often, and never gave another answer. */
-  stuck: 2.5,
-  /** And that answer is nothing; or it is yes or no. */
-  stuckNothing: -0.6,
-  stuckVerdict: 0.2,
+  seldom: -0.5,
 
   // The failing run against its neighbours.
-  /** Only failing runs take this way: at all, and in some phase. */
-  onlyFailing: -0.1,
-  onlyFailingThen: 0.4,
-  /** That is not so of the step before. */
-  parts: -0.1,
-  /** Passing runs take it less often; so do the one without any operation, and the one without faults. */
-  oftener: 1.3,
-  needsClients: 1.3,
-  needsFaults: -0.4,
+  /** Only failing runs take this way, at all or in some phase; that is not so of the step before. */
+  onlyFailing: 0.5,
+  parts: 0.3,
+  /** Passing runs take it less often; so does the one without any operation; that one just as often. */
+  oftener: 0.9,
+  needsClients: 0.1,
+  routine: -1.1,
   /** Share of its turns that belong to each `Scene`. */
-  witness: -0.2,
-  pivot: 0.2,
-  unsynced: 0.4,
+  witness: -0.1,
+  pivot: 0.9,
+  unsynced: 0.2,
   /** It reads the wall clock, and with true clocks the run passes. */
-  wrongClock: 3.2,
+  wrongClock: 2.1,
+
+  // In all runs of the survey.
+  /** It has a large share of all steps; it is taken few times in a run. */
+  hot: -1,
+  rare: 1.5,
+  /** The function was asked often, and never gave another answer; that is an object; clients made it ask. */
+  stuck: 2.2,
+  stuckThing: -1.1,
+  stuckForClients: 0.9,
+  /** It was called often, and never did anything; and in the failing run seldom. */
+  idle: 1.1,
+  idleSeldom: 0.8,
+  /** It is stuck or idle, though it was given different things. */
+  deaf: 1.5,
+
+  // The patch takes a result away; it is on one node only.
+  nulled: -0.9,
+  narrowed: 0,
 
   // With the patch, the failing run …
-  /** … is invalid still; is so in another way; passes; is rid of its failure by a function that is stuck; */
-  inVain: -0.4,
-  averts: 0.2,
-  saves: 1,
-  avertsStuck: -0.4,
-  /** … keeps its answers, keeps its turns, leaves parts of the program idle, or puts others to work. */
-  answers: -0.4,
-  gentle: -0.2,
-  loses: -1,
-  gains: 0.3,
-  /** A busy run without faults passes with its answers, or stays just as it was. */
-  curesBusy: 0,
-  sparesBusy: 1.3,
-  /** How much of the program stays at work there and in the run before shrinking, and how much does not. */
-  keepsFeatures: 1,
-  dropsFeatures: -0.2,
-  /** Neighbours, and the run before shrinking, pass with their answers, or stay just as they were. */
-  curesNearby: 1,
-  sparesNearby: 2,
-  curesOriginal: 2.6,
-  failsOriginal: 0.2,
+  /** … fails as it did, as with all patches of this function; cannot be made; is invalid in another way; */
+  inVain: -0.5,
+  bystander: -0.9,
+  breaks: 0.6,
+  averts: -0.7,
+  /** … passes; keeps its answers; leaves parts of the program idle, or puts others to work. */
+  saves: 0.6,
+  answers: 0.7,
+  loses: -1.6,
+  gains: 1.6,
+  /** The function is stuck, and with its other answer the failure is gone; and yet no answer is missed. */
+  stuckAverts: 1.4,
+  stuckAnswers: -1.5,
+
+  // With the patch, other runs …
+  /** A busy one without faults, and neighbours, pass with their answers, stay just as they were, or fail. */
+  curesBusy: 1.1,
+  sparesBusy: 1.2,
+  curesNearby: -0.1,
+  sparesNearby: 1.8,
+  failsNearby: -1.3,
+  /** The run before shrinking passes with all code at work; with all its answers; or fails as it did. */
+  mendsOriginal: 2.4,
+  keepsAllAnswers: 1.7,
+  failsOriginal: -1,
+  stuckAvertsOriginal: -0.4,
+  /** How much of the program lies idle there, or in the busy run. */
+  dropsFeatures: 0.2,
 };
 
 /** The logarithm of the odds that this is the mistake, but for a constant. */
