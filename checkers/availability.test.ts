@@ -86,6 +86,17 @@ describe('availability', () => {
     expect(check(slow.slice(1), []).valid).toBe(true);
   });
 
+  it('is unknown where nobody has asked early, or nobody to the end', () => {
+    const early: Line = [1, 'write 1', 600, 700, 'info'];
+    const late: Line = [2, 'write 1', 1350, 1450, 'info'];
+    expect(check([late])).toMatchObject({
+      valid: 'unknown',
+      summary: 'too little was asked in the 1 s after the last heal to call it an outage',
+    });
+    expect(check([early, [2, 'read 1', 1900, 2000]]).valid).toBe('unknown');
+    expect(check([early, late]).valid).toBe(false);
+  });
+
   it('is unknown where it could not be seen', () => {
     const before: Line[] = [[1, 'read 1', 0, 10]];
     expect(check([]).summary).toBe('the history has no client operations');

@@ -27,6 +27,8 @@ const SHOWN_MAX = 8;
 const ASKED_MIN = 3;
 /** Part of the bound that the history must cover: a run stops its load at about the time when it is over. */
 const SEEN_RATIO = 0.8;
+/** Part of the bound in which the asking must begin. */
+const EARLY_RATIO = 0.5;
 /** Failures that are answers: the system looked at its state and refused. */
 const ANSWERS: readonly string[] = [
   'precondition-failed',
@@ -141,6 +143,8 @@ function judge(input: Input): Judged {
       return unknown(`the history ends ${seconds(seenMs)} after ${healed}, before an answer had to come`);
     if (after[0]!.atNs > limitNs)
       return unknown(`nothing was asked in the ${seconds(boundMs)} after ${healed}`);
+    if (!isWaitedFor(after, { healMs, boundMs }))
+      return unknown(`too little was asked in the ${seconds(boundMs)} after ${healed} to call it an outage`);
     return unavailable(after, { healMs, boundMs: Math.min(boundMs, seenMs), healed, limitNs });
   }
   const silent = ended ? [] : silentFunctions(input, { after, limitNs, healMs });
@@ -152,6 +156,19 @@ function judge(input: Input): Judged {
     summary: `an operation was answered ${seconds(recoveryMs)} after ${healed}`,
     anomalies: [],
   };
+}
+
+/**
+ * One request without an answer is no outage: the first one may have had to set things going, and one that
+ * was given up early says nothing of the time that the system had left.
+ */
+function isWaitedFor(
+  after: readonly Asked[],
+  { healMs, boundMs }: Pick<Deadline, 'healMs' | 'boundMs'>,
+): boolean {
+  const atNs = (ratio: number) => (healMs + ratio * boundMs) * NS_PER_MS;
+  const isStillAsked = after.some((op) => op.atNs <= atNs(1) && op.doneNs >= atNs(SEEN_RATIO));
+  return after[0]!.atNs <= atNs(EARLY_RATIO) && isStillAsked;
 }
 
 function lastHealMs(faults: readonly FaultRecord[], asked: readonly Asked[]): number {
@@ -193,7 +210,7 @@ function silentFunctions(
 ): (readonly Asked[])[] {
   const healNs = healMs * NS_PER_MS;
   const worked = new Set(asked.filter((op) => op.answered && op.doneNs < healNs).map((op) => op.f));
-  const early = after.filter((op) => op.atNs <= (healNs + limitNs) / 2);
+  const early = after.filter((op) => op.atNs <= healNs + EARLY_RATIO * (limitNs - healNs));
   return [...worked]
     .filter((f) => !after.some((op) => op.f === f && op.answered && op.doneNs <= limitNs))
     .map((f) => early.filter((op) => op.f === f))
