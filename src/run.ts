@@ -9,6 +9,7 @@ import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults.ts';
 import { History, type NewOp } from './core/history.ts';
 import { Interpreter } from './core/interpreter.ts';
+import type { NodeEvent } from './core/node-event.ts';
 import type { Plan } from './core/plan.ts';
 import { planGenerator } from './core/plan.ts';
 import type { Counts } from './core/run-result.ts';
@@ -44,6 +45,8 @@ export interface RunRequest {
   readonly onSend?: (sent: SentMessage) => void;
   /** Is told of each turn before it is taken, and null after it; simulated runs only. */
   readonly onTurn?: (turn: Turn | null) => void;
+  /** Is told of starts, crashes and syncs; simulated runs only. */
+  readonly onNodeEvent?: (event: NodeEvent) => void;
   /** Called once when the load begins: a window into the run, for progress. */
   onBegin?(progress: Progress): void;
 }
@@ -122,6 +125,7 @@ async function startCluster(request: RunRequest, parts: Parts, logs?: LogLine[])
     whatIf: scenario.whatIf,
     onSend: request.onSend,
     onTurn: request.onTurn,
+    onNodeEvent: request.onNodeEvent,
     needs: [...new Set(parts.nemeses.flatMap((nemesis) => nemesis.needs))],
     recordTrace: request.recordTrace ?? false,
     runDir: recorder?.dir ?? '',

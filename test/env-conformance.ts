@@ -8,6 +8,7 @@
 import { afterEach, describe } from 'vitest';
 import { diskTests } from './env-conformance/disk.ts';
 import { incarnationTests } from './env-conformance/incarnations.ts';
+import { logTests } from './env-conformance/logs.ts';
 import { messageTests } from './env-conformance/messages.ts';
 import { partitionTests } from './env-conformance/partitions.ts';
 import { timerTests } from './env-conformance/timers.ts';
@@ -46,4 +47,5 @@ export function conformance(name: string, makeWorld: MakeWorld): void {
   describe(`${name}: incarnations`, () => incarnationTests(stage));
   describe(`${name}: partitions`, () => partitionTests(stage));
   describe(`${name}: disk`, () => diskTests(stage));
+  describe(`${name}: events of the log`, () => logTests(stage));
 }

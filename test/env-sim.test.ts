@@ -13,9 +13,10 @@ class World implements ConformanceWorld {
   readonly #world: SimWorld;
   readonly #programs = new Map<NodeId, TestFactory>();
   readonly #cut = new Set<SimLink>();
+  onLog: ConformanceWorld['onLog'] = () => {};
 
   constructor(nodes: readonly NodeId[], seed: number) {
-    this.#world = new SimWorld({ nodes, seed });
+    this.#world = new SimWorld({ nodes, seed, onLog: (_node, _timeNs, event) => this.onLog(event) });
   }
 
   spawn(node: NodeId, program: TestFactory): void {

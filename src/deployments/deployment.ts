@@ -3,6 +3,7 @@ import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { NodeId } from '../core/node.ts';
+import type { NodeEvent } from '../core/node-event.ts';
 import type { Fork } from '../core/random.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
@@ -36,6 +37,8 @@ export interface ClusterSpec {
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   /** Simulated runs: is told of each turn before it is taken, and null after it. */
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
+  /** Simulated runs: is told of starts, crashes and syncs. */
+  readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
   /** What will be done to the cluster: a deployment prepares for that, and for no more. */
   readonly needs: readonly Capability[];
   /** Keep each trace entry, to find where two runs part; only deterministic deployments do. */

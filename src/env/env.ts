@@ -44,7 +44,11 @@ export interface Env<M> {
   send(to: NodeId, message: M): void;
   /** Runs `fn` once, at the earliest after `ms` milliseconds of the monotonic clock. */
   after(ms: number, fn: () => void): Timer;
-  /** Writes to the node's log. Cheap; not for use per message on hot paths. */
+  /**
+   * Writes to the node's log, and adds what has led to it as the field `cause`, unless there is one:
+   * `vote from n2`, `timer of 300 ms` or `disk`. In `onTurnEnd` that is what came in last. Cheap; not for use
+   * per message on hot paths.
+   */
   log(event: LogEvent): void;
 }
 

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Link } from '../../src/core/cluster.ts';
 import type { MaybePromise } from '../../src/core/maybe-promise.ts';
 import type { NodeId } from '../../src/core/node.ts';
-import type { Env, NodeProgram } from '../../src/env/env.ts';
+import type { Env, LogEvent, NodeProgram } from '../../src/env/env.ts';
 
 export const NODES: readonly NodeId[] = ['n1', 'n2', 'n3'];
 
@@ -16,6 +16,8 @@ export type TestFactory = (env: Env<unknown>) => NodeProgram<unknown>;
  * program that throws ends its incarnation, and the world goes on.
  */
 export interface ConformanceWorld {
+  /** Is told what any node logs. */
+  onLog: (event: LogEvent) => void;
   /** Starts a node with an empty disk; its program begins before, or soon after, this is done. */
   spawn(node: NodeId, factory: TestFactory): MaybePromise<void>;
   /** Kills it like SIGKILL or a power failure: what was not synced may be lost. */

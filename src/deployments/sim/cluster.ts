@@ -40,6 +40,7 @@ export class SimCluster implements Cluster {
       whatIf: spec.whatIf,
       onSend: spec.onSend,
       onTurn: spec.onTurn,
+      onNodeEvent: spec.onNodeEvent,
       nodes: spec.nodes,
       settings: spec.settings,
       recordTrace: spec.recordTrace ?? false,

@@ -10,6 +10,7 @@ import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Settings } from '../../core/setting.ts';
 import type { Disk } from '../disk.ts';
 import type { Env, LogEvent, Protocol, Timer } from '../env.ts';
+import { type Caller, withCause } from '../log-cause.ts';
 import { NoDisk } from '../no-disk.ts';
 import { FRAME_HEADER_BYTES } from '../wire/frames.ts';
 import { Reader } from '../wire/reader.ts';
@@ -81,10 +82,12 @@ export class RealEnv<M> implements Env<M> {
   readonly #reader = new Reader(new Uint8Array(0));
   #receiver: Receiver<M> | null = null;
   #stopped = false;
+  /** What the program has been given last; see `withCause`. */
+  #from: NodeId | null = null;
+  #what: unknown = 'host';
 
   constructor(options: RealEnvOptions<M>) {
     const { id, nodes, dataFolder } = options;
-    const enter = (fn: () => void) => this.enter(fn);
     this.id = id;
     this.nodes = nodes;
     this.peers = nodes.filter((node) => node !== id);
@@ -93,8 +96,9 @@ export class RealEnv<M> implements Env<M> {
     this.#options = options;
     this.#protocol = options.protocol;
     this.#turn = new Turn(() => this.#endTurn(), options.onTurn);
-    this.#timers = new TimerQueue(enter);
-    this.#realDisk = dataFolder === undefined ? null : new RealDisk(dataFolder, enter);
+    this.#timers = new TimerQueue((fn, afterMs) => this.enter(fn, afterMs));
+    this.#realDisk =
+      dataFolder === undefined ? null : new RealDisk(dataFolder, (fn) => this.enter(fn, 'disk'));
     this.disk = this.#realDisk ?? new NoDisk((fn) => void this.after(0, fn));
     this.#loopback = new Loopback(this.#turn, (bytes, start, end) => {
       if (!this.#deliver(id, bytes, start, end))
@@ -118,8 +122,10 @@ export class RealEnv<M> implements Env<M> {
   }
 
   /** Runs code of the program; what it throws ends this incarnation. */
-  enter(fn: () => void): void {
+  enter(fn: () => void, caller: Caller = 'host'): void {
     if (this.#stopped) return;
+    this.#from = null;
+    this.#what = caller;
     this.#touch();
     try {
       fn();
@@ -158,7 +164,7 @@ export class RealEnv<M> implements Env<M> {
   }
 
   log(event: LogEvent): void {
-    if (!this.#stopped) this.#options.onLog(event);
+    if (!this.#stopped) this.#options.onLog(withCause(event, this.#from, this.#what));
   }
 
   // ---- inside ---------------------------------------------------------------------------------
@@ -211,6 +217,8 @@ export class RealEnv<M> implements Env<M> {
       return false;
     }
     this.counters.received++;
+    this.#from = from;
+    this.#what = message;
     this.#touch();
     try {
       this.#receiver.onMessage(from, message);
@@ -234,7 +242,7 @@ export class RealEnv<M> implements Env<M> {
   }
 
   #logMalformed(from: string, reason: string): void {
-    this.log({ name: 'malformed-frame', from, reason });
+    if (!this.#stopped) this.#options.onLog({ name: 'malformed-frame', from, reason });
   }
 
   #crash(error: unknown): void {

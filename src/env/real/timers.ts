@@ -10,12 +10,14 @@ const STEP_MS_MAX = 0x7fff_ffff;
 
 class Entry implements Timer {
   readonly dueMs: number;
+  readonly afterMs: number;
   readonly ordinal: number;
   fn: (() => void) | null;
   readonly #queue: TimerQueue;
 
-  constructor(dueMs: number, ordinal: number, fn: () => void, queue: TimerQueue) {
-    this.dueMs = dueMs;
+  constructor(afterMs: number, ordinal: number, fn: () => void, queue: TimerQueue) {
+    this.dueMs = performance.now() + Math.max(0, afterMs);
+    this.afterMs = Math.round(afterMs);
     this.ordinal = ordinal;
     this.fn = fn;
     this.#queue = queue;
@@ -32,21 +34,23 @@ function before(a: Entry, b: Entry): boolean {
   return a.dueMs < b.dueMs || (a.dueMs === b.dueMs && a.ordinal < b.ordinal);
 }
 
+type Run = (fn: () => void, afterMs: number) => void;
+
 export class TimerQueue {
   #heap: Entry[] = [];
   #cancelled = 0;
   #created = 0;
   #armedMs = Number.POSITIVE_INFINITY;
   #disarm: () => void = () => {};
-  readonly #run: (fn: () => void) => void;
+  readonly #run: Run;
 
   /** `run` calls what is due, and answers for what it throws. */
-  constructor(run: (fn: () => void) => void) {
+  constructor(run: Run) {
     this.#run = run;
   }
 
   after(ms: number, fn: () => void): Timer {
-    const entry = new Entry(performance.now() + Math.max(0, ms), this.#created++, fn, this);
+    const entry = new Entry(ms, this.#created++, fn, this);
     this.#push(entry);
     if (entry.dueMs < this.#armedMs) this.#arm();
     return entry;
@@ -92,8 +96,9 @@ export class TimerQueue {
     const nowMs = performance.now();
     this.#armedMs = Number.NEGATIVE_INFINITY;
     while (this.#heap.length > 0 && this.#heap[0]!.dueMs <= nowMs) {
-      const fn = this.#take(this.#pop());
-      if (fn !== null) this.#run(fn);
+      const entry = this.#pop();
+      const fn = this.#take(entry);
+      if (fn !== null) this.#run(fn, entry.afterMs);
     }
     this.#arm();
   };

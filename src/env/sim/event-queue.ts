@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../../core/node.ts';
 import type { Turn } from '../../core/turn.ts';
+import type { Caller } from '../log-cause.ts';
 import type { Process } from './process.ts';
 
 /** Something that is going to happen to one process: a message, or a callback (timer, disk). */
@@ -19,6 +20,8 @@ export class SimEvent {
   readonly digest: number;
   /** Number of the turn in which it was sent or set; 0 where that was the harness. */
   cause = 0;
+  /** Of a callback. */
+  caller: Caller = 'host';
 
   constructor(
     timeNs: number,

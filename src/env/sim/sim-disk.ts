@@ -18,6 +18,8 @@ export interface DiskHost {
   later(delayNs: number, fn: () => void): void;
   /** The power fails: the process is dead, and what was not synced may be lost. */
   crash(): void;
+  /** Something has become durable: of this file, or names in the folder. */
+  synced?(file: string | null): void;
 }
 
 const QUICK_NS = 20_000;
@@ -48,6 +50,11 @@ interface Write {
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly done: DiskDone | undefined;
+}
+
+interface Sync {
+  readonly file: string | null;
+  readonly done: DiskDone;
 }
 
 export class SimDisk implements Disk {
@@ -179,12 +186,12 @@ export class SimDisk implements Disk {
     const opened = this.#open(file, false);
     if (opened?.inode === undefined) {
       if (opened !== null) this.#quick(undefined, done);
-    } else this.#join(this.#laneOf(opened.inode), opened.inode, done);
+    } else this.#join(this.#laneOf(opened.inode), opened.inode, { file, done });
   }
 
   syncDir(done: DiskDone): void {
     this.#comeTo('sync-folder', '');
-    if (this.#host.live()) this.#join(this.#folder, this.#names, done);
+    if (this.#host.live()) this.#join(this.#folder, this.#names, { file: null, done });
   }
 
   #quick(inode: Inode | undefined, done: DiskDone | undefined): void {
@@ -193,7 +200,7 @@ export class SimDisk implements Disk {
   }
 
   /** Joins the sync that has yet to begin, or asks for one: now, or after the one under way. */
-  #join(lane: Lane, what: Syncable, done: DiskDone): void {
+  #join(lane: Lane, what: Syncable, { file, done }: Sync): void {
     if (!lane.hasBegun) {
       this.#answer(lane, 0, () => done(null));
       return;
@@ -209,6 +216,7 @@ export class SimDisk implements Disk {
     else this.#host.later(waitNs, begin);
     this.#answer(lane, waitNs + this.#syncNs(), () => {
       what.synced(count);
+      if (count > 0) this.#host.synced?.(file);
       done(null);
     });
     lane.syncEndNs = lane.lastNs;

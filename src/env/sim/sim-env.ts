@@ -37,7 +37,7 @@ export class SimEnv<M> implements Env<M> {
     this.random = machine.random;
     this.settings = world.settings;
     this.#startedMs = machine.clock.monotonicMs(world.nowNs);
-    const later = (delayNs: number, fn: () => void) => void world.callLater(process, delayNs, fn);
+    const later = (delayNs: number, fn: () => void) => void world.callLater(process, delayNs, fn, 'disk');
     this.disk =
       machine.storage === null
         ? new NoDisk((fn) => later(0, fn))
@@ -48,6 +48,7 @@ export class SimEnv<M> implements Env<M> {
               nowNs: () => world.nowNs,
               later,
               crash: () => void world.crash(machine),
+              synced: (file) => world.tell(machine, { kind: 'synced', file }),
             },
             { random: machine.random, conditions: world.conditions },
           );
@@ -68,7 +69,7 @@ export class SimEnv<M> implements Env<M> {
   after(ms: number, fn: () => void): Timer {
     if (!this.#world.live(this.#process)) return NO_TIMER;
     const delayNs = Math.max(0, this.#process.machine.clock.toTrueNs(ms));
-    return this.#world.callLater(this.#process, delayNs, fn);
+    return this.#world.callLater(this.#process, delayNs, fn, Math.round(ms));
   }
 
   log(event: LogEvent): void {

@@ -6,15 +6,16 @@
 import type { NodeExit } from '../../core/cluster.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeEvent, NodeHappening } from '../../core/node-event.ts';
 import { type Fork, hash3, hashString, type Noise, type Random, TimeKeyedRandom } from '../../core/random.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import type { Settings } from '../../core/setting.ts';
 import type { Turn } from '../../core/turn.ts';
 import type { WhatIf } from '../../core/what-if.ts';
 import type { LogEvent, Protocol } from '../env.ts';
-import { Reader } from '../wire/reader.ts';
-import { Writer } from '../wire/writer.ts';
+import { type Caller, withCause } from '../log-cause.ts';
 import { type Conditions, drawConditions } from './conditions.ts';
+import { Copier } from './copier.ts';
 import { EventQueue, SimEvent } from './event-queue.ts';
 import { Link, LOST, type Parcel } from './network.ts';
 import { AS_IT_IS, type Fate, Otherwise } from './otherwise.ts';
@@ -28,6 +29,7 @@ export interface WorldOptions {
   readonly whatIf?: WhatIf | undefined;
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
+  readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
   readonly nodes: readonly NodeId[];
   /** Keep each trace entry, to find the first difference between two runs. */
   readonly recordTrace?: boolean;
@@ -53,9 +55,7 @@ export class SimWorld {
   #seq = 0;
   #machines = new Map<NodeId, Machine>();
   #machineCount = 0;
-  #writer = new Writer(1 << 16);
-  #reader = new Reader(this.#writer.buffer);
-  #words = new Int32Array(this.#writer.buffer.buffer);
+  readonly #copier = new Copier();
   #secondEndsNs = 0;
   #eventsInSecond = 0;
   #wakeNs = Number.POSITIVE_INFINITY;
@@ -64,10 +64,12 @@ export class SimWorld {
   readonly #onLog: WorldOptions['onLog'];
   readonly #onSend: WorldOptions['onSend'];
   readonly #onTurn: WorldOptions['onTurn'];
+  readonly #onNodeEvent: WorldOptions['onNodeEvent'];
   readonly #whatIf: Otherwise;
   #sentCount = 0;
   /** Number of the turn under way; 0 between two of them, when only the harness acts. */
   #turn = 0;
+  #event: SimEvent | null = null;
 
   constructor(options: WorldOptions) {
     this.#whatIf = new Otherwise(options.whatIf);
@@ -79,6 +81,7 @@ export class SimWorld {
     this.#onLog = options.onLog;
     this.#onSend = options.onSend;
     this.#onTurn = options.onTurn;
+    this.#onNodeEvent = options.onNodeEvent;
     for (const node of options.nodes) this.addMachine(node, node, new Storage());
   }
 
@@ -130,6 +133,7 @@ export class SimWorld {
     assert(machine.process === null, `${machine.id} runs already`);
     machine.process = new Process(machine);
     this.trace.add(this.nowNs, KIND.start, machine.index, 0);
+    this.tell(machine, { kind: 'started' });
     return machine.process;
   }
 
@@ -142,6 +146,7 @@ export class SimWorld {
   kill(machine: Machine): void {
     if (machine.process === null) return;
     this.trace.add(this.nowNs, KIND.crash, machine.index, 0);
+    this.tell(machine, { kind: 'killed' });
     this.#end(machine);
   }
 
@@ -149,7 +154,9 @@ export class SimWorld {
   crash(machine: Machine): number {
     this.kill(machine);
     if (this.#whatIf.isDurable(machine.id)) machine.storage?.keepAll();
-    return machine.storage?.crash(machine.random, this.conditions.loseAllRatio) ?? 0;
+    const bytes = machine.storage?.crash(machine.random, this.conditions.loseAllRatio) ?? 0;
+    if (bytes > 0) this.tell(machine, { kind: 'lost-writes', bytes });
+    return bytes;
   }
 
   /**
@@ -203,8 +210,9 @@ export class SimWorld {
 
   // ---- messages and callbacks -------------------------------------------------------------------
 
-  callLater(process: Process, delayNs: number, fn: () => void): SimEvent {
+  callLater(process: Process, delayNs: number, fn: () => void, caller: Caller = 'host'): SimEvent {
     const event = new SimEvent(this.nowNs + delayNs, this.#seq++, process, null, fn, CALLBACK_DIGEST);
+    event.caller = caller;
     event.cause = this.#turn;
     this.#queue.push(event);
     return event;
@@ -212,11 +220,9 @@ export class SimWorld {
 
   send<M>(process: Process, toId: NodeId, message: M, protocol: Protocol<M>): void {
     const to = this.#machines.get(toId);
-    const digest = this.#encode(message, protocol);
+    const digest = this.#copier.encode(message, protocol);
     if (to === undefined) return;
-    // Decoding at once is the same as decoding on arrival, and needs no buffer to wait in.
-    const copy = protocol.decode(this.#reader.reset(this.#writer.buffer, 0, this.#writer.length));
-    const parcel = { message: copy, digest, bytes: this.#writer.length, cause: this.#turn };
+    const parcel = this.#copier.parcel(protocol, digest, this.#turn);
     const from = process.machine;
     if (from.storage === null || to.storage === null) this.#carry(from, to, parcel);
     else this.#carryNumbered(from, to, parcel);
@@ -260,19 +266,6 @@ export class SimWorld {
     return arrivalNs;
   }
 
-  /** Encodes into the shared writer; the digest covers every byte. */
-  #encode<M>(message: M, protocol: Protocol<M>): number {
-    const writer = this.#writer.clear();
-    protocol.encode(message, writer);
-    if (this.#words.buffer !== writer.buffer.buffer) this.#words = new Int32Array(writer.buffer.buffer);
-    const words = this.#words;
-    const end = (writer.length + 3) >> 2;
-    for (let i = writer.length; i < end * 4; i++) writer.buffer[i] = 0;
-    let hash = writer.length;
-    for (let i = 0; i < end; i++) hash = Math.imul(hash ^ words[i]!, 0x5bd1e995) ^ (hash >>> 15);
-    return hash;
-  }
-
   link(from: Machine, to: Machine): Link {
     let link = from.links[to.index];
     if (link === undefined) {
@@ -295,7 +288,12 @@ export class SimWorld {
   log(process: Process, event: LogEvent): void {
     const machine = process.machine;
     this.trace.add(this.nowNs, KIND.log, machine.index, hashString(event.name));
-    this.#onLog?.(machine.id, this.nowNs, event);
+    const { from = null, payload, caller = 'host' } = this.#event ?? {};
+    this.#onLog?.(machine.id, this.nowNs, withCause(event, from, from === null ? caller : payload));
+  }
+
+  tell({ id: node, storage }: Machine, what: NodeHappening): void {
+    if (storage !== null) this.#onNodeEvent?.({ ...what, node, timeNs: this.nowNs });
   }
 
   // ---- time -------------------------------------------------------------------------------------
@@ -333,6 +331,7 @@ export class SimWorld {
     const index = process.machine.index;
     this.trace.add(event.timeNs, event.from === null ? KIND.callback : KIND.deliver, index, event.digest);
     this.#turn = this.eventCount;
+    this.#event = event;
     this.#onTurn?.(event.asTurn(this.#turn));
     try {
       if (event.from === null) (payload as () => void)();
@@ -342,6 +341,7 @@ export class SimWorld {
       this.#exit(process, error);
     } finally {
       this.#turn = 0;
+      this.#event = null;
       this.#onTurn?.(null);
     }
   }
@@ -358,6 +358,7 @@ export class SimWorld {
       return;
     }
     this.exits.push({ node: machine.id, timeNs: this.nowNs, reason: messageOf(error) });
+    this.tell(machine, { kind: 'exited' });
     const stack = error instanceof Error ? (error.stack ?? '') : '';
     this.#onLog?.(machine.id, this.nowNs, { name: 'exited', reason: messageOf(error), stack });
   }

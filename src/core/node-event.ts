@@ -1,0 +1,11 @@
+/** What happens to the process or the disk of a simulated node, whatever its program logs. */
+import type { NodeId } from './node.ts';
+
+export type NodeHappening =
+  /** `exited`: it has ended by itself. */
+  | { readonly kind: 'started' | 'killed' | 'exited' }
+  /** `file` is null where it is the names of files that are durable now. */
+  | { readonly kind: 'synced'; readonly file: string | null }
+  | { readonly kind: 'lost-writes'; readonly bytes: number };
+
+export type NodeEvent = NodeHappening & { readonly node: NodeId; readonly timeNs: number };

@@ -1,0 +1,30 @@
+/** A message as its receiver gets it: encoded and decoded, as on a real wire. */
+import type { Protocol } from '../env.ts';
+import { Reader } from '../wire/reader.ts';
+import { Writer } from '../wire/writer.ts';
+import type { Parcel } from './network.ts';
+
+export class Copier {
+  readonly #writer = new Writer(1 << 16);
+  readonly #reader = new Reader(this.#writer.buffer);
+  #words = new Int32Array(this.#writer.buffer.buffer);
+
+  /** Encodes it, in place of the one before; the digest covers every byte. */
+  encode<M>(message: M, protocol: Protocol<M>): number {
+    const writer = this.#writer.clear();
+    protocol.encode(message, writer);
+    if (this.#words.buffer !== writer.buffer.buffer) this.#words = new Int32Array(writer.buffer.buffer);
+    const words = this.#words;
+    const end = (writer.length + 3) >> 2;
+    for (let i = writer.length; i < end * 4; i++) writer.buffer[i] = 0;
+    let hash = writer.length;
+    for (let i = 0; i < end; i++) hash = Math.imul(hash ^ words[i]!, 0x5bd1e995) ^ (hash >>> 15);
+    return hash;
+  }
+
+  /** Of the last one. Decoding at once is the same as decoding on arrival, and needs no buffer to wait in. */
+  parcel<M>(protocol: Protocol<M>, digest: number, cause: number): Parcel {
+    const { buffer, length: bytes } = this.#writer;
+    return { message: protocol.decode(this.#reader.reset(buffer, 0, bytes)), digest, bytes, cause };
+  }
+}
