@@ -65,7 +65,11 @@ const clock: Nemesis = {
   name: 'clock',
   summary: 'makes wall clocks jump, run fast or slow, or jump to and fro, by milliseconds or hours',
   needs: ['clock.skew'],
-  faults: ['bump-clock', 'strobe-clock', 'drift-clock'].map((f) => ({ begin: f, end: RESET })),
+  faults: ['bump-clock', 'strobe-clock', 'drift-clock'].map((f) => ({
+    begin: f,
+    end: RESET,
+    strengths: ['offsetMs'],
+  })),
   endsTogether: true,
   targets: { ...WAYS, ...VICTIMS },
   settings: {

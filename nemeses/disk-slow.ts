@@ -5,7 +5,7 @@
  */
 import { healAll, hitAndHeal, type Nemesis, type NodeId, type Random, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'slow-disk', end: 'unslow-disk' } as const;
+const PAIR = { begin: 'slow-disk', end: 'unslow-disk', strengths: ['stallMs'] } as const;
 const BRIEF_MS = 1000;
 /** Longest stalls of one sync: a busy disk, a failing one, one that seems to hang. */
 const STALLS_MS = [20, 100, 500, 2000] as const;

@@ -74,7 +74,7 @@ const packet: Nemesis = {
   name: 'packet',
   summary: 'makes links between nodes slow, uneven, lossy or narrow, or doubles messages',
   needs: ['net.shape'],
-  faults: [{ begin: 'start-packet', end: 'stop-packet' }],
+  faults: [{ begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs'] }],
   targets: { ...VICTIMS, ...TROUBLES },
   generator: ({ intervalMs, targets }) =>
     aboutEvery(

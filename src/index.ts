@@ -64,6 +64,7 @@ export * from './core/run-result.ts';
 export * from './core/run-summary.ts';
 export * from './core/scenario.ts';
 export * from './core/setting.ts';
+export * from './core/simplifier.ts';
 export * from './core/site.ts';
 export * from './core/suite.ts';
 export * from './core/time.ts';

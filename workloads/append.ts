@@ -13,8 +13,11 @@ import {
   type Asked,
   askedThen,
   type Context,
+  fewerSteps,
   type Generator,
+  numbersAt,
   type Random,
+  renumbered,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -100,6 +103,7 @@ const append: Workload = {
     },
   ],
   generator,
+  simplifiers: [fewerSteps('txn'), renumbered(numbersAt(1), 0), renumbered(numbersAt(2))],
   checkers: (options) => [
     listAppend(
       options.consistencyModels === undefined ? {} : { consistencyModels: options.consistencyModels },

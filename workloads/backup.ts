@@ -13,11 +13,14 @@ import {
   type Context,
   delay,
   eachThread,
+  fewerSteps,
   type Generator,
   type GeneratorLike,
   limit,
+  numbersAt,
   onThreads,
   phases,
+  renumbered,
   untilOk,
   type Workload,
   type WorkloadOptions,
@@ -106,6 +109,7 @@ const backup: Workload = {
   ],
   generator: (options) => new Operations({ keyCount: keyCountOf(options), written: 0 }, BACKUP_RATIO),
   finalGenerator,
+  simplifiers: [fewerSteps('write'), renumbered(numbersAt(1))],
   checkers: (options) => [backupChecker(), ...usualCheckers(options)],
 };
 

@@ -4,7 +4,15 @@
  * show anything.
  */
 import { bank } from '../checkers/bank/index.ts';
-import { type Context, eachThread, type Invocation, limit, type Workload } from '../src/index.ts';
+import {
+  type Context,
+  eachThread,
+  type Invocation,
+  limit,
+  numbersAt,
+  smallerAmounts,
+  type Workload,
+} from '../src/index.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
 const ACCOUNTS = 8;
@@ -41,6 +49,7 @@ const bankWorkload: Workload = {
   ],
   generator: () => operation,
   finalGenerator: () => eachThread(limit(1, () => READ)),
+  simplifiers: [smallerAmounts(numbersAt('amount'))],
   checkers: (options) => [
     bank({
       total: ACCOUNTS * BALANCE,

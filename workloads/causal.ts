@@ -14,12 +14,15 @@ import {
   asked,
   askedThen,
   type Context,
+  firstKeys,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type Key,
   type PlannedOp,
+  renumbered,
   type ThreadId,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -92,6 +95,7 @@ const causal: Workload = {
   ],
   generator: (options) => new Operations(keyCountOf(options)),
   finalGenerator: (options) => finalReads({ keyCount: keyCountOf(options) }),
+  simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [causalChecker(), sessions(), ...usualCheckers(options)],
 };
 

@@ -3,7 +3,15 @@
  * so that a lost or doubled add moves every later read; reads at the end show what was lost silently.
  */
 import { counter } from '../checkers/counter/index.ts';
-import type { Context, Invocation, Workload, WorkloadOptions } from '../src/index.ts';
+import {
+  type Context,
+  firstKeys,
+  type Invocation,
+  smallerAmounts,
+  valuesOf,
+  type Workload,
+  type WorkloadOptions,
+} from '../src/index.ts';
 import { finalReads } from './shared/final-reads.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
@@ -44,6 +52,7 @@ const counterWorkload: Workload = {
   ],
   generator: (options) => operation(keyCountOf(options)),
   finalGenerator: (options) => finalReads({ keyCount: keyCountOf(options), times: FINAL_READS }),
+  simplifiers: [firstKeys, smallerAmounts(valuesOf('add'))],
   checkers: (options) => [counter(), ...usualCheckers(options)],
 };
 

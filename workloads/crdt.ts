@@ -18,6 +18,9 @@ import {
   type Invocation,
   type Key,
   type Random,
+  renumbered,
+  smallerAmounts,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -191,6 +194,10 @@ const crdtWorkload: Workload = {
   ],
   generator: (options) => new Operations(keysOf(options)),
   finalGenerator: (options) => finalRounds(keysOf(options), options),
+  simplifiers: [
+    renumbered(valuesOf('add', 'remove', 'write')),
+    smallerAmounts(valuesOf('increment', 'decrement')),
+  ],
   checkers: (options) => [
     crdt({ type: crdtTypeOf, convergenceMs: 1000 * convergenceS(options) }),
     ...usualCheckers(options),

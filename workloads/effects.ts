@@ -12,7 +12,9 @@ import {
   type Generator,
   type Invocation,
   limit,
+  renumbered,
   untilOk,
+  valuesOf,
   type Workload,
 } from '../src/index.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
@@ -69,6 +71,7 @@ const effects: Workload = {
   ],
   generator: () => new Submissions(0),
   finalGenerator: () => delay(READ_GAP_NS, untilOk(limit(READS_MAX, () => READ))),
+  simplifiers: [renumbered(valuesOf('submit'))],
   checkers: (options) => [exactlyOnce(), ...usualCheckers(options)],
 };
 

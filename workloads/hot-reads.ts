@@ -4,7 +4,15 @@
  * which node has answered, and from which of its loads the value is.
  */
 import { sharedLoads } from '../checkers/shared-loads/index.ts';
-import type { Context, Invocation, Workload, WorkloadOptions } from '../src/index.ts';
+import {
+  type Context,
+  firstKeys,
+  type Invocation,
+  renumbered,
+  valuesOf,
+  type Workload,
+  type WorkloadOptions,
+} from '../src/index.ts';
 import { finalReads } from './shared/final-reads.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
@@ -44,6 +52,7 @@ const hotReads: Workload = {
   ],
   generator: (options) => operation(keyCountOf(options)),
   finalGenerator: (options) => finalReads({ keyCount: keyCountOf(options) }),
+  simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [sharedLoads(), ...usualCheckers(options)],
 };
 

@@ -15,6 +15,7 @@ import {
   askedThen,
   type Context,
   eachProcess,
+  fewerSteps,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
@@ -203,6 +204,7 @@ const logWorkload: Workload = {
       onThreads((thread) => thread < FINAL_CONSUMERS, drains),
     );
   },
+  simplifiers: [fewerSteps('send', 'txn')],
   checkers: (options) => [log({ pollsCommit: true }), ...usualCheckers(options)],
 };
 

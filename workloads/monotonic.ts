@@ -3,7 +3,13 @@
  * number, so that a node which falls back shows at once.
  */
 import { monotonic } from '../checkers/monotonic/index.ts';
-import type { Context, Invocation, Workload, WorkloadOptions } from '../src/index.ts';
+import {
+  type Context,
+  firstKeys,
+  type Invocation,
+  type Workload,
+  type WorkloadOptions,
+} from '../src/index.ts';
 import { finalReads } from './shared/final-reads.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
@@ -40,6 +46,7 @@ const monotonicWorkload: Workload = {
   ],
   generator: (options) => operation(keyCountOf(options)),
   finalGenerator: (options) => finalReads({ keyCount: keyCountOf(options) }),
+  simplifiers: [firstKeys],
   checkers: (options) => [monotonic(), ...usualCheckers(options)],
 };
 

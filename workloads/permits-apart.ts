@@ -5,7 +5,7 @@
  */
 import { rateBound } from '../checkers/rate-bound/index.ts';
 import { unbroken } from '../checkers/unbroken.ts';
-import type { Workload } from '../src/index.ts';
+import { firstKeys, type Workload } from '../src/index.ts';
 import { PermitLoad } from './shared/permit-load.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
 
@@ -28,6 +28,7 @@ const permitsApart: Workload = {
     },
   ],
   generator: (options) => new PermitLoad(options, SCALE).request,
+  simplifiers: [firstKeys],
   checkers: (options) => [
     rateBound({ toleranceRatio: BEYOND_RATIO }),
     unbroken({ faults: ['partition', 'clock'] }),

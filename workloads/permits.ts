@@ -6,7 +6,7 @@
  * request for all that a limit holds must get it, or budget was lost on the way.
  */
 import { rateBound } from '../checkers/rate-bound/index.ts';
-import { concat, onThreads, sleep, type Workload } from '../src/index.ts';
+import { concat, firstKeys, onThreads, sleep, type Workload } from '../src/index.ts';
 import { PermitLoad } from './shared/permit-load.ts';
 import { restsBefore } from './shared/rest.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
@@ -33,6 +33,7 @@ const permits: Workload = {
   finalGenerator: (options) =>
     onThreads((thread) => thread === 0, concat(sleep(REST_NS), new PermitLoad(options).wholes())),
   isFair: restsBefore('exact', REST_NS),
+  simplifiers: [firstKeys],
   checkers: (options) => [rateBound(), ...usualCheckers(options)],
 };
 

@@ -14,6 +14,7 @@ import {
   type Asked,
   askedThen,
   type Context,
+  fewerSteps,
   type Generator,
   type Random,
   type Workload,
@@ -114,6 +115,7 @@ const workload: Workload = {
     },
   ],
   generator,
+  simplifiers: [fewerSteps('txn')],
   checkers: ({ consistencyModels, ...options }) => [
     predicate(consistencyModels === undefined ? {} : { consistencyModels }),
     ...usualCheckers(options),

@@ -20,6 +20,8 @@ import {
   type Invocation,
   limit,
   type Op,
+  renumbered,
+  valuesOf,
   type Workload,
 } from '../src/index.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
@@ -96,6 +98,7 @@ const queueWorkload: Workload = {
   ],
   generator: () => new PutsAndTakes(1),
   finalGenerator: () => limit(FINAL_OPS_MAX, eachThread(new UntilEmpty(0))),
+  simplifiers: [renumbered(valuesOf('enqueue'))],
   checkers: (options) => [totalQueue(), queue(), answered(), ...usualCheckers(options)],
 };
 

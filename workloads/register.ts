@@ -22,6 +22,7 @@ import {
   askedThen,
   type Context,
   concurrentKeys,
+  firstKeys,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
@@ -30,7 +31,9 @@ import {
   type Op,
   processLimit,
   type Random,
+  renumbered,
   told,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -178,6 +181,7 @@ const register: Workload = {
     },
   ],
   generator,
+  simplifiers: [firstKeys, renumbered(valuesOf('write', 'cas'))],
   checkers: (options) => [
     linearizable({ model: 'cas-register', failObserves: true }),
     ...usualCheckers(options),

@@ -14,7 +14,9 @@ import {
   askedThen,
   type Context,
   type Generator,
+  numbersAt,
   type Random,
+  renumbered,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -117,6 +119,7 @@ const workload: Workload = {
     },
   ],
   generator: (options) => MiniTransactions.start(limitsOf(options)),
+  simplifiers: [renumbered(numbersAt(1), 0), renumbered(numbersAt(2))],
   checkers: (options) => [rwRegister(), ...usualCheckers(options)],
 };
 

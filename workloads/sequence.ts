@@ -8,8 +8,11 @@ import {
   type Asked,
   askedThen,
   type Context,
+  firstKeys,
   type Generator,
   type GeneratorEvent,
+  renumbered,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -91,6 +94,7 @@ const sequence: Workload = {
   ],
   generator: (options) => new Operations(keysOf(options).length),
   finalGenerator: (options) => finalRounds(keysOf(options), options),
+  simplifiers: [firstKeys, renumbered(valuesOf('add', 'remove'))],
   checkers: (options) => [
     crdt({ type: 'or-set', convergenceMs: 1000 * convergenceS(options) }),
     listOrder(),

@@ -13,12 +13,15 @@ import {
   type Context,
   delay,
   eachThread,
+  firstKeys,
   type Generator,
   type GeneratorLike,
   type Invocation,
   limit,
   onThreads,
+  renumbered,
   untilOk,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -98,6 +101,7 @@ const setWorkload: Workload = {
   ],
   generator: (options) => new SetOperations(keyCountOf(options)),
   finalGenerator,
+  simplifiers: [firstKeys, renumbered(valuesOf('add'))],
   checkers: (options) => [set(), setFull({ linearizable: true }), ...usualCheckers(options)],
 };
 

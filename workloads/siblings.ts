@@ -15,11 +15,14 @@ import {
   concat,
   cycle,
   eachThread,
+  firstKeys,
   type Generator,
   type GeneratorLike,
   onThreads,
   type PlannedOp,
+  renumbered,
   sleep,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -113,6 +116,7 @@ const siblings: Workload = {
   ],
   generator: (options) => new Operations(keyCountOf(options)),
   finalGenerator,
+  simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [
     siblingsChecker({ convergenceMs: 1000 * convergenceS(options) }),
     ...usualCheckers(options),

@@ -10,6 +10,7 @@ import {
   askedThen,
   type Context,
   eachProcess,
+  firstKeys,
   type Generator,
   type GeneratorEvent,
   type Workload,
@@ -78,6 +79,7 @@ const slots: Workload = {
     },
   ],
   generator: () => eachProcess(new Worker()),
+  simplifiers: [firstKeys],
   checkers: (options) => [
     mutualExclusion({ permits: SLOTS, leaseMs: LEASE_MS }),
     answered(),

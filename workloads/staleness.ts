@@ -9,7 +9,10 @@ import {
   askedThen,
   type Context,
   eachThread,
+  firstKeys,
   type Generator,
+  renumbered,
+  valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
@@ -71,6 +74,7 @@ const staleness: Workload = {
   generator: (options) => new Operations(keyCountOf(options)),
   finalGenerator: (options) =>
     eachThread(Array.from({ length: keyCountOf(options) }, (_, key) => readOf(key))),
+  simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [stalenessChecker({ boundMs: BOUND_MS }), ...usualCheckers(options)],
 };
 

@@ -9,10 +9,13 @@ import {
   askedThen,
   type Context,
   concurrentKeys,
+  firstKeys,
   type Generator,
   type Invocation,
   limit,
   processLimit,
+  renumbered,
+  valuesOf,
   type Workload,
 } from '../src/index.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
@@ -72,6 +75,7 @@ const table: Workload = {
       keys: (index) => index,
       generator: () => processLimit(PROCESSES_MAX, limit(opsPerKey, new KeyOperations(1, 0))),
     }),
+  simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [linearizable({ model: 'register' }), ...usualCheckers(options)],
 };
 

@@ -9,8 +9,10 @@ import {
   concat,
   type Invocation,
   limit,
+  numbersAt,
   onThreads,
   sleep,
+  smallerAmounts,
   type Workload,
 } from '../src/index.ts';
 import { usualCheckers } from './shared/usual-checkers.ts';
@@ -58,6 +60,7 @@ const usage: Workload = {
   generator: () => request,
   finalGenerator: () =>
     onThreads((thread) => thread === 0, concat(sleep(REST_NS), limit(LAST_ESTIMATES, estimate))),
+  simplifiers: [smallerAmounts(numbersAt('amount'))],
   checkers: (options) => [estimates(), ...usualCheckers(options)],
 };
 

@@ -14,10 +14,13 @@ import {
   askedThen,
   type Context,
   eachProcess,
+  fewerSteps,
   type Generator,
   type GeneratorEvent,
   type Invocation,
+  numbersAt,
   onThreads,
+  renumbered,
   timeLimit,
   type Workload,
   type WorkloadOptions,
@@ -210,6 +213,7 @@ const watch: Workload = {
     const watchers = onThreads((thread) => thread < options.nodeCount, all);
     return timeLimit((2 * convergenceS(options) + CONVERGENCE_S) * NS_PER_S, watchers);
   },
+  simplifiers: [fewerSteps('write'), renumbered(numbersAt(1))],
   checkers: (options) => [
     watchChecker({ convergenceMs: 1000 * convergenceS(options) }),
     ...usualCheckers(options),

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { Catalog } from '../../src/catalog.ts';
 import { type BlameLab, blameCaseOf } from '../../src/cli/blame-lab.ts';
 import type { Shrinking } from '../../src/cli/shrink-text.ts';
-import { nemesesOf } from '../../src/cli/shrunk.ts';
+import { pluginsOf } from '../../src/cli/shrunk.ts';
 import type { Reproduction, Trial } from '../../src/core/reproduction.ts';
 import { type Clues, cluesOf } from '../../src/rca/blame/clues.ts';
 import type { Site } from '../../src/rca/blame/probe.ts';
@@ -46,11 +46,12 @@ export function shrunkCase(mistake: Mistake): Promise<ShrunkCase> {
   return kept(fileOf(mistake, 'shrunk.json'), async () => {
     const catalog = new Catalog();
     const original = await failingRun(mistake);
-    const pairs = (await nemesesOf(original, catalog)).flatMap(({ faults }) => faults);
+    const { pairs, simplifiers } = await pluginsOf(original, catalog);
     const known = new Map<string, Trial>();
     const begunMs = performance.now();
     const trials = trialsUntil(begunMs + 1000 * SHRINK_S, known);
-    const { reproduction: smallest, isMinimal } = (await shrink({ reproduction: original, pairs, trials }))!;
+    const order = { reproduction: original, pairs, simplifiers, trials };
+    const { reproduction: smallest, isMinimal } = (await shrink(order))!;
     const wallMs = performance.now() - begunMs;
     const correct = { ...smallest, scenario: { ...smallest.scenario, bug: null } };
     const failsWithoutBug = mistake.kind === 'planted' && (await tryOut(correct, catalog)).fails;

@@ -15,6 +15,7 @@ import type { Session } from './command.ts';
 import { versionChanges } from './comparison.ts';
 import type { Options } from './option.ts';
 import { provenanceOf } from './provenance.ts';
+import { nemesesOf } from './rejudge.ts';
 import { reproductionText } from './reproduction-file.ts';
 import { ShrinkProgress } from './shrink-progress.ts';
 import type { Shrinking } from './shrink-text.ts';
@@ -44,8 +45,7 @@ export async function withShrunk<T>(
 ): Promise<T> {
   session.interrupt.notice = 'stopping: the smallest run so far is kept; once more to leave at once';
   const original = reproductionOf(stored);
-  const nemeses = await nemesesOf(original, new Catalog());
-  const pairs = nemeses.flatMap(({ faults }) => faults);
+  const { nemeses, pairs, simplifiers } = await pluginsOf(original, new Catalog());
   const budgetMs = budgetMsOf(options);
   const budget = new TimeBudget(budgetMs, session.interrupt.signal);
   const jobs = options.whole('jobs', 1) ?? availableParallelism();
@@ -60,7 +60,9 @@ export async function withShrunk<T>(
     const trial = await lab.begin(original);
     const onSmaller = (best: Reproduction) => progress.smaller(best);
     const shrunk =
-      trial === null ? null : await shrink({ reproduction: original, pairs, trials: lab, onSmaller });
+      trial === null
+        ? null
+        : await shrink({ reproduction: original, pairs, simplifiers, trials: lab, onSmaller });
     if (shrunk === null && lab.isOver) {
       const sentence = `there was no time to run ${shown(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', sentence);
@@ -118,8 +120,11 @@ async function notSeenAgain(
   return new BadInputError('does-not-fail', sentence);
 }
 
-export async function nemesesOf({ scenario }: Reproduction, catalog: Catalog): Promise<Nemesis[]> {
-  return Promise.all(scenario.nemeses.map(async (name) => (await catalog.find('nemesis', name)).plugin));
+/** What the nemeses and the workload of a run tell shrinking. */
+export async function pluginsOf({ scenario }: Reproduction, catalog: Catalog) {
+  const nemeses = await nemesesOf(scenario, catalog);
+  const { simplifiers = [] } = (await catalog.find('workload', scenario.workload)).plugin;
+  return { nemeses, pairs: nemeses.flatMap(({ faults }) => faults), simplifiers };
 }
 
 /** Nemeses that do nothing any more are not asked for, and words for their victims have done their work. */

@@ -23,6 +23,8 @@ export interface NemesisOptions {
 export interface FaultPair {
   readonly begin: string;
   readonly end: string;
+  /** Numbers in the value of `begin` that say how hard it strikes: shrinking tries smaller ones. */
+  readonly strengths?: readonly string[];
 }
 
 export interface Nemesis {

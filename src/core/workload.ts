@@ -6,6 +6,7 @@
 import type { Checker } from './checker.ts';
 import type { GeneratorLike } from './generator.ts';
 import type { PlanOp } from './plan.ts';
+import type { Simplifier } from './simplifier.ts';
 
 /** What a workload may know of the scenario when it makes its generators and checkers. */
 export interface WorkloadOptions {
@@ -46,4 +47,6 @@ export interface Workload {
    * must not arrive at a run that a correct system fails too. Left out: any do.
    */
   isFair?(ops: readonly PlanOp[], nodeCount: number): boolean;
+  /** How shrinking may make the keys and values of operations simpler. Left out: they stay as they are. */
+  readonly simplifiers?: readonly Simplifier[];
 }

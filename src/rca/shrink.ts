@@ -1,16 +1,18 @@
 /**
- * From a failing run to a small one that fails in the same way: fewer faults, operations, nodes and seconds.
- * Each step proposes smaller runs, the boldest first, and goes on from the first that still fails. As noise
- * depends on nothing but time and place, leaving something out changes only what depended on it, and most
- * of a run turns out not to matter.
+ * From a failing run to a small one that fails in the same way: fewer faults, operations, nodes and seconds,
+ * and at last simpler values. Each step proposes smaller runs, the boldest first, and goes on from the first
+ * that still fails. As noise depends on nothing but time and place, leaving something out changes only what
+ * depended on it, and most of a run turns out not to matter.
  */
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
+import type { Simplifier } from '../core/simplifier.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
 import { shorterTimes, withoutLongestPause } from './shorter-times.ts';
-import { simplerFaults } from './simpler-faults.ts';
+import { fewerClients, firstThreads, simplified } from './simpler-clients.ts';
+import { milderFaults, simplerFaults } from './simpler-faults.ts';
 import { type FirstGood, thin } from './thin.ts';
 import type { Trials } from './trials.ts';
 
@@ -18,6 +20,8 @@ export interface ShrinkOrder {
   readonly reproduction: Reproduction;
   /** What the nemeses of the run begin and end. */
   readonly pairs: readonly FaultPair[];
+  /** Those of its workload. */
+  readonly simplifiers: readonly Simplifier[];
   readonly trials: Pick<Trials, 'firstFailing' | 'isOver'>;
   /** Called for each smaller run that fails. */
   onSmaller?(best: Reproduction): void;
@@ -43,6 +47,8 @@ export async function shrink(order: ShrinkOrder): Promise<Shrunk | null> {
 /** Smaller than that and nobody asks for more. */
 const FAULTS_ENOUGH = 3;
 const OPS_ENOUGH = 10;
+/** Nobody reads the values of more operations than these. */
+const OPS_READ_MAX = 30;
 /** Futures that are tried for each proposal once the one that was recorded gives no more. */
 const FUTURES = 5;
 const ROUNDS_MAX = 6;
@@ -95,8 +101,26 @@ class Shrinker {
       this.#futures = FUTURES;
     }
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
-    await this.#thinFaults();
-    await this.#thinOps();
+    if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
+    await this.#thinAll();
+  }
+
+  /** Simpler values are not worth a search among other futures. */
+  async #simplify(): Promise<void> {
+    const { pairs, simplifiers } = this.#order;
+    await this.#adoptAll(() => milderFaults(this.best, pairs), 1);
+    for (const simplifier of [...simplifiers, firstThreads])
+      await this.#adoptAll(() => simplified(this.best, simplifier), 1);
+    await this.#adopt(fewerClients(this.best), 1);
+  }
+
+  /** Without an operation a fault may have become needless, and the other way round. */
+  async #thinAll(): Promise<void> {
+    for (let before = null; before !== this.best; ) {
+      before = this.best;
+      await this.#thinFaults();
+      await this.#thinOps();
+    }
   }
 
   /** The run ends with its proof. What ended the faults shows their effect, and is put back. */
@@ -189,8 +213,8 @@ class Shrinker {
   }
 
   /** Takes proposals for as long as one of them fails. */
-  async #adoptAll(propose: () => Iterable<Reproduction>): Promise<void> {
-    while ((await this.#adopt(propose())) !== null);
+  async #adoptAll(propose: () => Iterable<Reproduction>, futures = this.#futures): Promise<void> {
+    while ((await this.#adopt(propose(), futures)) !== null);
   }
 
   /** Goes on from the first proposal that fails, and gives its place. */

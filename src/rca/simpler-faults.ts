@@ -1,7 +1,8 @@
-/** Proposals in which one fault hits fewer nodes, or cuts fewer links. */
+/** Proposals in which one fault hits fewer nodes, cuts fewer links, or strikes less hard. */
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
+import { numbersAt } from '../core/simplifier.ts';
 import { isFault } from './planned-faults.ts';
 
 export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
@@ -10,6 +11,23 @@ export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]):
     if (!isFault(op, pairs)) continue;
     for (const value of simpler(op.value)) {
       yield { ...best, plan: { ...best.plan, ops: ops.with(place, { ...op, value } satisfies PlanOp) } };
+    }
+  }
+}
+
+/** Powers of ten only: a fault that is just strong enough would fail in few futures, and tell less. */
+const STRENGTHS = [1, 10, 100, 1000, 10_000, 100_000];
+
+export function* milderFaults(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
+  const { ops } = best.plan;
+  for (const [place, op] of ops.entries()) {
+    if (!isFault(op, pairs)) continue;
+    for (const name of pairs.find(({ begin }) => begin === op.f)?.strengths ?? []) {
+      for (const most of STRENGTHS) {
+        const milder = numbersAt(name)(op, (number) => Math.max(-most, Math.min(most, number)));
+        if (JSON.stringify(milder) === JSON.stringify(op)) break;
+        yield { ...best, plan: { ...best.plan, ops: ops.with(place, milder) } };
+      }
     }
   }
 }

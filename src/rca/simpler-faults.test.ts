@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import type { Reproduction } from '../core/reproduction.ts';
+import { milderFaults } from './simpler-faults.ts';
+
+function milder(value: object): unknown[] {
+  const run = { plan: { version: 1, ops: [{ thread: -1, timeNs: 0, f: 'bump', value }] } };
+  const pairs = [{ begin: 'bump', end: 'reset', strengths: ['offsetMs'] }];
+  return [...milderFaults(run as unknown as Reproduction, pairs)].map(({ plan }) => plan.ops[0]!.value);
+}
+
+it('a fault is tried at each power of ten below its strength, the mildest first', () => {
+  expect(milder({ offsetMs: -730, periodMs: 50 })).toEqual(
+    [-1, -10, -100].map((offsetMs) => ({ offsetMs, periodMs: 50 })),
+  );
+  expect(milder({ shape: { offsetMs: 10 } })).toEqual([{ shape: { offsetMs: 1 } }]);
+  expect(milder({ ratio: 5 })).toEqual([]);
+});
