@@ -7,6 +7,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import html from '../reports/html/index.ts';
 import { sampleRun } from '../reports/testing/sample-run.ts';
+import type { ReportInput, StoryRow } from '../src/index.ts';
 import { hasBrowser, keepPictures, openBrowser } from './browser/chromium.ts';
 
 const POISON = '</script><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
@@ -25,9 +26,9 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  async function open(name: string, poison: string): Promise<Page> {
+  async function open(name: string, poison: string, more: Partial<ReportInput> = {}): Promise<Page> {
     const file = path.join(folder, `${name}.html`);
-    writeFileSync(file, await html.render(sampleRun({ valid: false, poison })));
+    writeFileSync(file, await html.render({ ...sampleRun({ valid: false, poison }), ...more }));
     const page = await browser.newPage({ viewport: { width: 1400, height: 1000 } });
     page.on('pageerror', ({ message }) => complaints.push(message));
     page.on('dialog', (dialog) => complaints.push(`dialog: ${dialog.message()}`));
@@ -40,6 +41,20 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
 
   const viewOf = (page: Page) =>
     page.evaluate<number[]>('[faultline.timeline.state.from, faultline.timeline.state.until]');
+
+  it('zooms into the story of the cause, and out of it', async () => {
+    const rows = (['outline', 'steps', 'all'] as const).map(
+      (detail, atMs): StoryRow => ({ kind: 'said', detail, atMs, lanes: ['n1'], text: detail }),
+    );
+    const cause = { summary: '', findings: [], curve: [], story: { lanes: ['n1'], leftOut: 0, rows } };
+    const page = await open('cause', '', { cause });
+    const shown = page.locator('#cause .story li:visible');
+    expect(await shown.count()).toBe(2);
+    await page.getByLabel('all messages and syncs').check();
+    expect(await shown.count()).toBe(3);
+    await page.getByLabel('operations and faults').check();
+    expect(await shown.allTextContents()).toEqual([expect.stringContaining('outline')]);
+  });
 
   it('shows the anomaly first, then whatever is chosen by mouse, keyboard and filters', async () => {
     const page = await open('report', '');

@@ -8,6 +8,7 @@ const FILES: PageFiles = {
     'templates/witness.hbs',
     'templates/picture.hbs',
     'templates/cause.hbs',
+    'templates/curve.hbs',
     'templates/suspects.hbs',
     'templates/story-head.hbs',
     'templates/story-row.hbs',

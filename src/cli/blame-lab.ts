@@ -19,13 +19,17 @@ const MODULE = fileURLToPath(new URL(`./blame-worker${EXTENSION}`, import.meta.u
  * is ended counts as invalid: on a busy machine it must not be one that would have passed.
  */
 const PATIENCE = { ms: 3000, msPerStep: 0.002, coldMs: 120_000 };
-/** Short runs under a light load: in the same time they meet more faults, and more settings. */
+/** A run is given up only so long after its step: it must not be counted as a broken one. */
+const GRACE_MS = 250;
+/** The runs of the survey: many small ones, as each draws other settings. */
 const OTHERS = { count: 24, timeLimitS: 6, rate: 50 };
 
 /** What a process is told. */
 export interface BlameOrder {
   readonly failing: Reproduction;
   readonly experiment: Experiment;
+  /** By the wall clock: from then on nobody waits for the answer, and the next step needs the process. */
+  readonly untilMs?: number;
 }
 
 type Runs = Pick<BlameCase, 'smallest' | 'original' | 'pairs'>;
@@ -41,22 +45,23 @@ export class BlameLab {
   async blame(runs: Runs, budget: TimeBudget): Promise<Blame> {
     const failing = runs.smallest;
     // Loading the program is not to count against the first step.
-    await this.observe(failing, [{ run: failing }], budget.signal());
+    await this.observe(failing, [{ run: failing }], budget);
     return blame(await blameCaseOf(runs), (experiments, share) =>
-      this.observe(failing, experiments, budget.part(share).signal()),
+      this.observe(failing, experiments, budget.part(share)),
     );
   }
 
-  /** In the order of the experiments; fewer where the signal was given. */
+  /** In the order of the experiments; fewer where time was up. */
   async observe(
     failing: Reproduction,
     experiments: readonly Experiment[],
-    signal?: AbortSignal,
+    budget?: TimeBudget,
   ): Promise<Observed[]> {
     const answers: Observed[] = [];
+    const limit = budget && { untilMs: Date.now() + budget.leftMs + GRACE_MS };
     await this.#pool.run({
-      orders: experiments.map((experiment) => ({ failing, experiment })),
-      ...(signal && { signal }),
+      orders: experiments.map((experiment) => ({ failing, experiment, ...limit })),
+      ...(budget && { signal: budget.signal() }),
       take: (answer) => answers.push(answer) === experiments.length,
     });
     return answers;

@@ -14,6 +14,7 @@ const STRENGTH_MIN = 0.25;
 /** Nor is a function that did the same a few times only, or a patch with which little code lies idle. */
 const OFTEN = 0.5;
 const MUCH_LOST = 0.6;
+const TRIED_MIN = 100;
 
 const INSTEAD: Readonly<Record<How, string>> = {
   'left-out': 'left out',
@@ -37,20 +38,37 @@ export function suspectStories({ leads, marks }: Blame): SuspectStory[] {
   });
 }
 
-export function suspectLines(suspects: readonly SuspectStory[]): string[] {
-  if (suspects.length === 0)
-    return ['No function is suspected: there was no time to look; give it more with --budget.'];
+/** How much was looked at and tried, and so how far the suspects can be trusted. */
+export function basisOf({ leads, runs }: Blame): string {
+  if (leads.length === 0)
+    return 'No function is suspected: there was no time to look; give it more with --budget.';
+  const { neighbours, others, cutShort } = runs;
+  const short = cutShort === 0 ? '' : ` (${cutShort} of them not to their end)`;
+  const tried = leads.filter((lead) => lead.tried !== undefined).length;
+  const possible = leads.filter(({ patch }) => patch !== null).length;
+  const few =
+    tried < Math.min(possible, TRIED_MIN)
+      ? ' That is too few to go by; give it more time with --budget.'
+      : '';
+  return (
+    `Compared with ${plural(neighbours, 'run')} like this one and ${plural(others, 'other run')}${short}; ` +
+    `of ${plural(possible, 'possible change')} of the program ${tried} were tried.${few}`
+  );
+}
+
+export function suspectLines(suspects: readonly SuspectStory[], basis: string): string[] {
+  if (suspects.length === 0) return [basis];
   const told = suspects.flatMap(({ name, place, evidence }, i) => {
     return [`  ${i + 1}. ${place} ${name}`, `     ${evidence}`];
   });
-  return ['Functions that may be to blame (suspects, not proofs):', ...told];
+  return ['Functions that may be to blame (suspects, not proofs):', ...told, basis];
 }
 
 function seenOf(lead: Lead, marks: Blame['marks']): string[] {
   const { way, predicate, seen } = lead;
   const { site, turns } = way;
   const { phase, failing, passing } = predicate;
-  const code = site.kind === 'entry' ? 'It' : `Line ${site.line}, \`${site.text}\`,`;
+  const code = site.kind === 'entry' ? 'It' : `Line ${site.line}, \`${site.text.replaceAll('`', "'")}\`,`;
   const did = site.kind === 'test' || site.kind === 'loop' ? `was ${way.isSo}` : 'ran';
   const where =
     strengthOf(predicate) < STRENGTH_MIN
@@ -66,7 +84,7 @@ function seenOf(lead: Lead, marks: Blame['marks']): string[] {
 }
 
 function surveyedOf({ seen, tally }: Lead): string[] {
-  const often = `${plural(tally.count, 'time')} in ${plural(tally.runs, 'run')}`;
+  const often = `${plural(tally.count, 'time')} in all runs`;
   const about = seen.deaf > 0 ? ', whatever it was given' : '';
   if (seen.stuck >= OFTEN) return [`It was asked ${often}, and never gave another answer${about}.`];
   return seen.idle >= OFTEN ? [`It was called ${often}, and never did anything${about}.`] : [];
@@ -75,8 +93,13 @@ function surveyedOf({ seen, tally }: Lead): string[] {
 function phaseText(phase: number | null, marks: Blame['marks']): string {
   if (phase === null) return '';
   const side = (word: string, mark: Blame['marks'][number] | undefined) =>
-    mark === undefined ? [] : [`${word} ${mark.f} (${moment(mark.timeNs)})`];
+    mark === undefined ? [] : [`${word} ${markText(mark)}`];
   return `${[...side('after', marks[phase - 1]), ...side('before', marks[phase])].join(' and ')} `;
+}
+
+/** A client that is busy begins its operation later than it was planned. */
+function markText({ thread, f, timeNs }: Blame['marks'][number]): string {
+  return thread < 0 ? `${f} (${moment(timeNs)})` : moment(timeNs);
 }
 
 function triedOf({ patch, tried, nearby = [], original }: Lead): string[] {

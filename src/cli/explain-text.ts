@@ -16,7 +16,6 @@ import { answerLines, changeText, faultAt, timingText } from './change-text.ts';
 import { grouped, moment, plural } from './words.ts';
 
 const BAR_SIGNS = 20;
-const WITHOUT_THEM = 'without any one of them the run passes.';
 
 /** What the failure needs, and when it was decided. */
 export function findingsOf(explanation: Explanation): string[] {
@@ -26,9 +25,16 @@ export function findingsOf(explanation: Explanation): string[] {
     `Of ${grouped(asItWas.futures)} runs like this one, with other latencies, ${asItWas.failing} fail.`,
     ...counterfactualLines(counterfactuals, explanation.answers),
     ...(decided === null ? [] : [decisionLine(decided)]),
-    ...(messageCount === 0 ? [] : [`${among} ${decisive.length} were decisive: ${WITHOUT_THEM}`]),
+    ...(messageCount === 0 ? [] : [`${among} ${decisiveText(decisive.length)}`]),
     ...answerLines(explanation),
   ];
+}
+
+function decisiveText(count: number): string {
+  if (count === 0) return 'none was found to be decisive.';
+  return count === 1
+    ? '1 was decisive: without it the run passes.'
+    : `${count} were decisive: without any one of them the run passes.`;
 }
 
 function counterfactualLines(all: readonly Counterfactual[], answers: readonly Answer[]): string[] {
@@ -52,7 +58,8 @@ function counterfactualLines(all: readonly Counterfactual[], answers: readonly A
 
 /** The rows of the diagram, for a terminal; what the passing twin does otherwise comes after them. */
 export function storyLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): string[] {
-  const { rows, leftOut } = story;
+  const { leftOut } = story;
+  const rows = story.rows.filter(isTold);
   const earlier = leftOut === 0 ? [] : [`  … after ${plural(leftOut, 'earlier row')}`];
   if (twin === undefined || twin === null) return [...earlier, ...rowLines(rows)];
   const past = rows.filter(({ atMs }) => atMs < twin.partsMs);
@@ -64,15 +71,20 @@ export function storyLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): stri
     ...rowLines(rows.slice(past.length)),
     '',
     ...twin.sentences,
-    ...rowLines(twin.rows),
+    ...rowLines(twin.rows.filter(isTold)),
   ];
+}
+
+function isTold({ detail }: StoryRow): boolean {
+  return detail !== 'all';
 }
 
 export function rowLines(rows: readonly StoryRow[]): string[] {
   const places = rows.map(({ lanes, kind }) => lanes.join(kind === 'message' ? ' → ' : ' '));
   const width = Math.max(...places.map((place) => place.length));
-  return rows.map(({ atMs, text }, i) => {
-    return `  ${moment(atMs * 1e6).padStart(10)}  ${places[i]!.padEnd(width)}  ${text}`;
+  return rows.map(({ atMs, text, kind, isWitness }, i) => {
+    const mark = isWitness && kind === 'result' ? '  ← anomaly' : '';
+    return `  ${moment(atMs * 1e6).padStart(10)}  ${places[i]!.padEnd(width)}  ${text}${mark}`;
   });
 }
 

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
+import type { NodeEvent } from '../core/node-event.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { nodeIds } from '../core/scenario.ts';
 import type { SentMessage } from '../core/sent-message.ts';
@@ -11,12 +12,13 @@ import { EXIT } from '../core/verdict.ts';
 import { explain as explanationOf } from '../rca/explain.ts';
 import { storyOf } from '../rca/story.ts';
 import type { Watched } from '../rca/watched.ts';
+import { anomaliesLike } from '../run/trial.ts';
 import { run } from '../run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { BlameLab } from './blame-lab.ts';
-import { suspectLines, suspectStories } from './blame-text.ts';
+import { basisOf, suspectLines, suspectStories } from './blame-text.ts';
 import type { Command, CommandOutcome } from './command.ts';
 import { writeReport } from './draw-report.ts';
 import { explainReal } from './explain-real.ts';
@@ -47,9 +49,9 @@ async function explainSimulated(asked: ShrinkRequest): Promise<CommandOutcome> {
     const heard = await watch(reproduction);
     lab.goOnUntil(budget.signal());
     const explanation = await explanationOf({ reproduction, pairs, trials: lab, heard, watch });
-    return { shrunk, heard, explanation, suspects: suspectStories(blame) };
+    return { shrunk, heard, explanation, blame };
   });
-  const { shrunk, explanation, heard, suspects } = found;
+  const { shrunk, explanation, heard, blame } = found;
   const { smallest } = shrunk;
   const nodes = nodeIds(smallest.scenario.nodes);
   const cause = {
@@ -57,7 +59,8 @@ async function explainSimulated(asked: ShrinkRequest): Promise<CommandOutcome> {
     findings: findingsOf(explanation),
     story: storyOf(heard, nodes, explanation.decisive),
     twin: twinStoryOf(explanation, nodes),
-    suspects,
+    suspects: suspectStories(blame),
+    basis: basisOf(blame),
     ...explanationJson(explanation),
   };
   const dir = path.dirname(shrunk.file);
@@ -70,7 +73,7 @@ async function explainSimulated(asked: ShrinkRequest): Promise<CommandOutcome> {
   terminal.out();
   for (const line of curveLines(explanation)) terminal.out(line);
   terminal.out();
-  for (const line of suspectLines(suspects)) terminal.out(line);
+  for (const line of suspectLines(cause.suspects, cause.basis)) terminal.out(line);
   terminal.out();
   // It tells the cause too now.
   const stored = readRun(dir);
@@ -83,11 +86,14 @@ async function explainSimulated(asked: ShrinkRequest): Promise<CommandOutcome> {
 }
 
 /** Runs it once more, and listens. */
-async function watch({ scenario, plan }: Reproduction): Promise<Watched> {
+async function watch({ scenario, plan, failure }: Reproduction): Promise<Watched> {
   const messages: SentMessage[] = [];
   const lines: LogLine[] = [];
   const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };
   const onSend = (sent: SentMessage) => messages.push(sent);
-  const { history, valid } = await run({ scenario, plan, recorder, onSend });
-  return { messages, lines, history, valid };
+  const events: NodeEvent[] = [];
+  const onNodeEvent = (event: NodeEvent) => events.push(event);
+  const { history, valid, faults, results } = await run({ scenario, plan, recorder, onSend, onNodeEvent });
+  const witness = anomaliesLike(failure, results)[0]?.ops ?? [];
+  return { messages, lines, events, history, faults, witness, valid };
 }

@@ -10,16 +10,20 @@ export class TimeBudget {
     this.#interrupt = interrupt;
   }
 
+  get leftMs(): number {
+    return Math.max(0, this.#endMs - performance.now());
+  }
+
   /** This share of the time that is left. */
   part(share: number): TimeBudget {
-    return new TimeBudget(share * (this.#endMs - performance.now()), this.#interrupt);
+    return new TimeBudget(share * this.leftMs, this.#interrupt);
   }
 
   /** Is given when time is up, or the user has had enough. */
   signal(): AbortSignal {
     // A signal of AbortSignal.timeout that only AbortSignal.any holds may be collected, and then never comes.
     const timeIsUp = new AbortController();
-    setTimeout(() => timeIsUp.abort(), Math.max(0, this.#endMs - performance.now())).unref();
+    setTimeout(() => timeIsUp.abort(), this.leftMs).unref();
     return AbortSignal.any([this.#interrupt, timeIsUp.signal]);
   }
 }

@@ -24,11 +24,15 @@ export interface Cause {
   readonly findings: readonly string[];
   /** Of so many runs with the same past up to this time so many failed. */
   readonly curve: readonly { readonly atMs: number; readonly failing: number; readonly futures: number }[];
+  /** The step of the curve that rises most; null where none does. */
+  readonly decided?: { readonly fromMs: number; readonly toMs: number } | null;
   readonly story: Story;
   /** The nearest run that passes; null where none was found, left out where nobody has looked. */
   readonly twin?: TwinStory | null;
   /** The likeliest first; left out where nobody has looked. */
   readonly suspects?: readonly SuspectStory[];
+  /** How much was compared and tried to find them, in a sentence. */
+  readonly basis?: string;
 }
 
 /** A function of the target that may be to blame. */
@@ -54,19 +58,35 @@ export interface TwinStory {
 export interface Story {
   /** Clients, then nodes. */
   readonly lanes: readonly string[];
-  /** Earlier rows that there was no room for. */
+  /** Earlier rows that there was no room for: among the `steps`, and of any detail. */
   readonly leftOut: number;
+  readonly leftOutOfAll?: number;
   /** In order of time, one below the other. */
   readonly rows: readonly StoryRow[];
 }
 
+/**
+ * How near one must look to see a row. `outline`: operations, faults, crashes and starts. `steps`: decisive
+ * messages and log lines too. `all`: every message between nodes, and every sync.
+ */
+export type Detail = 'outline' | 'steps' | 'all';
+
 /** One thing that happened; times are milliseconds since the run began. */
 export interface StoryRow {
-  readonly kind: 'operation' | 'result' | 'fault' | 'message' | 'said';
+  readonly kind: 'operation' | 'result' | 'fault' | 'crash' | 'start' | 'sync' | 'message' | 'said';
+  /** Left out: `outline`. */
+  readonly detail?: Detail;
   readonly atMs: number;
   /** Where it happened. A message goes from the first to the second. */
   readonly lanes: readonly string[];
   readonly text: string;
+  /** The operation is part of the anomaly. */
+  readonly isWitness?: true;
+  /** The message got lost, or met a fault that holds it back. */
+  readonly isStopped?: true;
+  /** Nodes that are under a fault from here on, and those that do not run. */
+  readonly hit?: readonly string[];
+  readonly down?: readonly string[];
 }
 
 /** A history from elsewhere. */

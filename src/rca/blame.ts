@@ -41,6 +41,8 @@ export interface Blame {
   readonly leads: readonly Lead[];
   /** The operations with which phases 1, 2, … of predicates begin. */
   readonly marks: readonly PlanOp[];
+  /** Runs that were looked at; of the others, those of the survey, some may not have come to their end. */
+  readonly runs: { readonly neighbours: number; readonly others: number; readonly cutShort: number };
 }
 
 /** Of each step: how many leads it follows at most, and its share of the time that is left. */
@@ -59,7 +61,7 @@ export async function blame(asked: BlameCase, probe: Probe): Promise<Blame> {
   const { smallest: run, original, pairs, home } = asked;
   const { neighbours, marks, pivot } = await neighbourhoodOf(run, pairs, probe);
   const [seen] = await probe([{ run, phasesNs: marks.map(({ timeNs }) => timeNs), pivot }], 1);
-  if (seen?.fails !== true) return { leads: [], marks };
+  if (seen?.fails !== true) return { leads: [], marks, runs: { neighbours: 0, others: 0, cutShort: 0 } };
   const surveyed = await probe(surveyOf(asked), SURVEY.share);
   const survey = new Survey([seen, ...neighbours, ...surveyed].map(({ spectrum = {} }) => spectrum));
   const contrast = new Contrast(seen.spectrum!, neighbours, home);
@@ -78,11 +80,16 @@ export async function blame(asked: BlameCase, probe: Probe): Promise<Blame> {
   for (const [lead, all] of await compared({ ...NEARBY, runs: farthest(neighbours) }, saves))
     lead.nearby = all;
   const [long] = surveyed;
-  const runs = long === undefined || isBroken(long) ? [] : [{ ...long, run: original, mayExit: true }];
+  const whole = long === undefined || isBroken(long) ? [] : [{ ...long, run: original, mayExit: true }];
   // There other nodes go wrong too.
   const isGeneral = (lead: Lead) => saves(lead) && lead.patch!.on === undefined;
-  for (const [lead, [one]] of await compared({ ...ORIGINAL, runs }, isGeneral)) lead.original = one!;
-  return { leads: ranked(leads), marks };
+  for (const [lead, [one]] of await compared({ ...ORIGINAL, runs: whole }, isGeneral)) lead.original = one!;
+  const cutShort = surveyed.filter(isBroken).length;
+  return {
+    leads: ranked(leads),
+    marks,
+    runs: { neighbours: neighbours.length, others: surveyed.length, cutShort },
+  };
 }
 
 /** The first lead of each function. */

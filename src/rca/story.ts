@@ -1,39 +1,50 @@
 /**
  * A small run as a story: one row for each thing that happened, in order of time, each in the lane of the
- * client or node that it happened to. Messages are told where they were decisive; what the nodes logged, as
- * far as there is room.
+ * client or node that it happened to. Rows have a `Detail`, by which a reader zooms in.
  */
 import type { LogLine } from '../core/cluster.ts';
+import type { FaultRecord } from '../core/faults.ts';
 import type { History } from '../core/history.ts';
+import type { NodeEvent } from '../core/node-event.ts';
 import type { Key } from '../core/op.ts';
-import type { Story, StoryRow } from '../core/report.ts';
+import type { Detail, Story, StoryRow } from '../core/report.ts';
 import { messageKind, messageText, type SentMessage } from '../core/sent-message.ts';
 import type { Twin } from './twin.ts';
+import type { Watched } from './watched.ts';
 
-export interface Heard {
-  readonly history: History;
-  readonly lines: readonly LogLine[];
-}
+export type Heard = Omit<Watched, 'valid'>;
 
-const ROWS_MAX = 80;
-const TEXT_SIGNS_MAX = 90;
+/** Rows that are told, and those that one finds by zooming in. */
+const TOLD_MAX = 80;
+const ALL_MAX = 400;
+const TEXT_SIGNS_MAX = 110;
 
-export function storyOf(
-  { history, lines }: Heard,
-  nodes: readonly string[],
-  decisive: readonly SentMessage[],
-): Story {
-  const told = [...operationRows(history), ...decisive.map(messageRow)];
-  const room = Math.max(0, ROWS_MAX - told.length);
-  const said = room === 0 ? [] : lines.slice(-room).map(saidRow);
-  const all = [...told, ...said].sort((a, b) => a.atMs - b.atMs);
+export function storyOf(heard: Heard, nodes: readonly string[], decisive: readonly SentMessage[]): Story {
+  const { history, lines, messages, events, witness } = heard;
+  const lives = events.filter(({ kind, timeNs }) => kind !== 'synced' && timeNs > 0).map(eventRow);
+  const told = [...operationRows(history, witness), ...lives];
+  const numbers = new Set(decisive.map(({ number }) => number));
+  const sent = messages.map((each) => messageRow(each, numbers.has(each.number) ? 'steps' : 'all'));
+  const room = Math.max(0, TOLD_MAX - told.length - decisive.length);
+  const said = lines.map((each, i) => saidRow(each, i >= lines.length - room ? 'steps' : 'all'));
+  const all = [...told, ...syncRows(events), ...sent, ...said].sort((a, b) => a.atMs - b.atMs);
   // The proof is at the end.
-  const rows = all.slice(-ROWS_MAX);
+  const steps = all.filter(({ detail }) => detail !== 'all');
+  const kept = new Set([
+    ...steps.slice(-TOLD_MAX),
+    ...all.filter(({ detail }) => detail === 'all').slice(-ALL_MAX),
+  ]);
+  const rows = withTroubles(all, heard.faults, nodes).filter((_, i) => kept.has(all[i]!));
   const clients = rows.flatMap(({ lanes }) => lanes).filter((lane) => !nodes.includes(lane));
-  return { lanes: [...new Set(clients), ...nodes], leftOut: all.length - rows.length, rows };
+  return {
+    lanes: [...new Set(clients), ...nodes],
+    leftOut: Math.max(0, steps.length - TOLD_MAX),
+    leftOutOfAll: all.length - rows.length,
+    rows,
+  };
 }
 
-/** What happens in the passing twin from where it parts; with the messages that stand for decisive ones. */
+/** What happens in the passing twin from where it parts; it tells messages that stand for decisive ones. */
 export function twinRows(
   { partsNs, heard, change }: Twin,
   nodes: readonly string[],
@@ -51,10 +62,29 @@ function isAlike(one: SentMessage, other: SentMessage): boolean {
   return one.from === other.from && one.to === other.to && messageKind(one) === messageKind(other);
 }
 
+/** Each row says which nodes are under a fault after it, and which are down. */
+function withTroubles(
+  rows: readonly StoryRow[],
+  faults: readonly FaultRecord[],
+  nodes: readonly string[],
+): StoryRow[] {
+  const gone = new Set<string>();
+  return rows.map((row) => {
+    const { kind, atMs, lanes } = row;
+    if (kind === 'crash') gone.add(lanes[0]!);
+    if (kind === 'start') gone.delete(lanes[0]!);
+    const on = faults.filter((fault) => fault.atMs <= atMs && atMs < (fault.untilMs ?? Infinity));
+    const hit = nodes.filter((node) =>
+      on.some((each) => each.nodes.length === 0 || each.nodes.includes(node)),
+    );
+    return { ...row, ...(hit.length > 0 && { hit }), ...(gone.size > 0 && { down: [...gone] }) };
+  });
+}
+
 /** Operations of clients have two rows: their beginning, and what came of them. */
-function operationRows(history: History): StoryRow[] {
-  return Array.from({ length: history.length }, (_, i) => {
-    const atMs = history.timeNsAt(i) / 1e6;
+function operationRows(history: History, witness: readonly number[]): StoryRow[] {
+  return Array.from({ length: history.length }, (_, i): StoryRow | null => {
+    const at = { timeNs: history.timeNsAt(i), detail: 'outline' } as const;
     const type = history.typeAt(i);
     const value = history.valueAt(i);
     const f = history.fAt(i);
@@ -62,24 +92,65 @@ function operationRows(history: History): StoryRow[] {
       const { nodes = [], ...rest } = (value ?? {}) as { nodes?: readonly string[] };
       const how = Object.keys(rest).length === 0 ? null : rest;
       // The end of a nemesis' operation says only that it was done.
-      return type === 'invoke' ? row('fault', atMs, nodes, invocationText({ f, value: how })) : null;
+      return type === 'invoke' ? row('fault', at, nodes, invocationText({ f, value: how })) : null;
     }
     const lanes = [`client ${history.processAt(i)}`];
-    if (type !== 'invoke') return row('result', atMs, lanes, `${type} ${JSON.stringify(value ?? null)}`);
-    return row('operation', atMs, lanes, invocationText({ f, value, key: history.keyAt(i) }));
+    const told =
+      type === 'invoke'
+        ? row('operation', at, lanes, invocationText({ f, value, key: history.keyAt(i) }))
+        : row('result', at, lanes, `${type} ${JSON.stringify(value ?? null)}`);
+    const isWitness = witness.includes(i) || witness.includes(history.pairOf(i));
+    return isWitness ? { ...told, isWitness } : told;
   }).filter((each) => each !== null);
 }
 
-function messageRow({ sentNs, from, to, message }: SentMessage): StoryRow {
-  return row('message', sentNs / 1e6, [from, to], messageText(message));
+function messageRow({ sentNs, arrivesNs, from, to, message }: SentMessage, detail: Detail): StoryRow {
+  const sent = row('message', { timeNs: sentNs, detail }, [from, to], messageText(message));
+  return arrivesNs === null ? { ...sent, isStopped: true } : sent;
 }
 
-function saidRow({ timeNs, node, text }: LogLine): StoryRow {
-  return row('said', timeNs / 1e6, [node], text);
+function saidRow({ timeNs, node, text }: LogLine, detail: Detail): StoryRow {
+  return row('said', { timeNs, detail }, [node], text);
 }
 
-function row(kind: StoryRow['kind'], atMs: number, lanes: readonly string[], text: string): StoryRow {
-  return { kind, atMs, lanes, text: text.slice(0, TEXT_SIGNS_MAX) };
+/** The last sync before a disk has lost something is told: that is how far it had come. */
+function syncRows(events: readonly NodeEvent[]): StoryRow[] {
+  const syncs = events.filter((each) => each.kind === 'synced');
+  const lasts = events
+    .filter(({ kind }) => kind === 'lost-writes')
+    .map((loss) => syncs.findLast(({ node, timeNs }) => node === loss.node && timeNs <= loss.timeNs));
+  return syncs.map((each) => ({ ...eventRow(each), detail: lasts.includes(each) ? 'steps' : 'all' }));
+}
+
+function eventRow(event: NodeEvent): StoryRow {
+  const of = (kind: StoryRow['kind'], text: string) =>
+    row(kind, { timeNs: event.timeNs, detail: 'outline' }, [event.node], text);
+  switch (event.kind) {
+    case 'started':
+      return of('start', 'starts');
+    case 'killed':
+      return of('crash', 'is gone');
+    case 'exited':
+      return of('crash', 'has ended by itself');
+    case 'lost-writes':
+      return of('crash', `loses ${event.bytes} bytes that were not synced`);
+    case 'synced':
+      return of('sync', `has synced ${event.file ?? 'its folder'}`);
+  }
+}
+
+interface At {
+  readonly timeNs: number;
+  readonly detail: Detail;
+}
+
+function row(
+  kind: StoryRow['kind'],
+  { timeNs, detail }: At,
+  lanes: readonly string[],
+  text: string,
+): StoryRow {
+  return { kind, detail, atMs: timeNs / 1e6, lanes, text: text.slice(0, TEXT_SIGNS_MAX) };
 }
 
 interface Asked {

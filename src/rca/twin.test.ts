@@ -17,6 +17,9 @@ function reads(answer: number | null, saidNs = 50, valid: Watched['valid'] = tru
     history: History.of(answer === null ? ops : [...ops, end]),
     lines: [{ node: 'n1', timeNs: saidNs, text: 'leads' }],
     messages: [],
+    events: [],
+    faults: [],
+    witness: [],
     valid,
   };
 }

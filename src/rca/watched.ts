@@ -1,6 +1,8 @@
 /** All that is seen of a run when somebody listens. */
 import type { LogLine } from '../core/cluster.ts';
+import type { FaultRecord } from '../core/faults.ts';
 import type { History } from '../core/history.ts';
+import type { NodeEvent } from '../core/node-event.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Verdict } from '../core/verdict.ts';
 
@@ -8,6 +10,10 @@ export interface Watched {
   readonly history: History;
   readonly lines: readonly LogLine[];
   readonly messages: readonly SentMessage[];
+  readonly events: readonly NodeEvent[];
+  readonly faults: readonly FaultRecord[];
+  /** Places in the history of the operations that prove the failure; none where it passes. */
+  readonly witness: readonly number[];
   readonly valid: Verdict;
 }
 

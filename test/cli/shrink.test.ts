@@ -4,8 +4,11 @@
  */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { pluginsOf } from '../../src/cli/shrunk.ts';
 import type { PlanOp } from '../../src/core/plan.ts';
 import type { Reproduction } from '../../src/core/reproduction.ts';
+import { isFault, withoutFaults } from '../../src/rca/planned-faults.ts';
 import { type JsonAnswer, User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -34,6 +37,8 @@ interface ExplainedReal extends Explained {
   readonly search: { readonly found: string };
 }
 
+const isLoad = ({ thread }: PlanOp) => thread >= 0;
+
 describe('a run that fails', () => {
   const user = new User();
   let run: string;
@@ -59,13 +64,25 @@ describe('a run that fails', () => {
     }
   });
 
-  it('passes without any single operation', { timeout: TIMEOUT_MS }, async () => {
-    const { plan, failure, ...rest } = JSON.parse(user.read(run, 'shrunk.json')) as Reproduction;
-    const isLoad = ({ thread }: PlanOp) => thread >= 0;
-    for (const gone of plan.ops.filter(isLoad)) {
-      const ops = plan.ops.filter((op) => op !== gone);
-      user.write('less.json', JSON.stringify({ ...rest, failure, plan: { ...plan, ops } }));
-      const { anomalies } = await user.asks('test less.json --no-report');
+  it('has the first keys and values', () => {
+    const { ops } = (JSON.parse(user.read(run, 'shrunk.json')) as Reproduction).plan;
+    const numbers = ops.filter(isLoad).flatMap(({ key, value }) => [key, value].flat());
+    expect(Math.max(...numbers.map(Number))).toBeLessThanOrEqual(shrunk.size.operations);
+  });
+
+  it('passes without any single operation or fault', { timeout: TIMEOUT_MS }, async () => {
+    const small = JSON.parse(user.read(run, 'shrunk.json')) as Reproduction;
+    const { plan, failure } = small;
+    const { pairs } = await pluginsOf(small, new Catalog());
+    const faults = plan.ops.filter((op) => isFault(op, pairs));
+    expect(faults).toHaveLength(shrunk.size.faults);
+    for (const ops of [
+      ...plan.ops.filter(isLoad).map((gone) => plan.ops.filter((op) => op !== gone)),
+      ...faults.map((gone) => withoutFaults(plan.ops, new Set([gone]), pairs)),
+    ]) {
+      user.write('less.json', JSON.stringify({ ...small, plan: { ...plan, ops } }));
+      const { error, anomalies } = await user.asks('test less.json --no-report');
+      expect(error).toBeUndefined();
       expect(anomalies).not.toContainEqual(expect.objectContaining(failure));
     }
   });
@@ -99,7 +116,7 @@ describe('what would have become of it', () => {
   it('has the planted function among its suspects', () => {
     const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
     expect(planted?.evidence).toMatch(
-      /asked [\d,]+ times in \d+ runs, and never gave another answer.*always false/,
+      /asked [\d,]+ times in all runs, and never gave another answer.*always false/,
     );
   });
 

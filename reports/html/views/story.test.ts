@@ -32,8 +32,29 @@ it('forks where the two part, and marks the answers that are others', () => {
 });
 
 it('shows an operation under way until its answer, on both sides', () => {
-  const heights = storyOf(cause).fork!.rows.map(({ lines }) => lines[0]!.to);
-  expect(heights.map((to) => to > 0)).toEqual([true, true, true, true, false, false]);
+  const isBusy = storyOf(cause).fork!.rows.map(({ strokes }) => strokes.some(({ name }) => name === 'busy'));
+  expect(isBusy).toEqual([true, true, true, true, false, false]);
+});
+
+it('draws a fault as a band from its row to the one that ends it', () => {
+  const hit = ['n1'];
+  const rows = [
+    { ...row('fault', 1, 'n1', 'pause'), hit },
+    { ...PAST[1]!, hit },
+    row('fault', 3, 'n1', 'resume'),
+  ];
+  const drawn = storyOf({ ...cause, twin: null, story: { ...cause.story, rows } }).rows;
+  expect(drawn.map(({ strokes }) => strokes.find(({ name }) => name === 'hit')?.path)).toEqual([
+    'M54 11V400',
+    'M54 0V400',
+    'M54 0V11',
+  ]);
+});
+
+it('puts rows beside each other only where one zoom shows both', () => {
+  const rows = [{ ...row('message', 5, 'n1', 'vote'), detail: 'all' as const }];
+  const { fork } = storyOf({ ...cause, twin: { ...cause.twin!, rows } });
+  expect(fork!.rows.map(({ detail }) => detail).join(' ')).toBe('outline outline all all outline outline');
 });
 
 it('is one column where no twin is known', () => {

@@ -1,9 +1,9 @@
 /** Makes runs of an instrumented program: with a patch, or while its ways are counted. */
 import { isDeepStrictEqual } from 'node:util';
 import { Catalog } from '../../catalog.ts';
-import type { LogLine } from '../../core/cluster.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import { type History, NONE } from '../../core/history.ts';
+import type { NodeEvent } from '../../core/node-event.ts';
 import { nodeIds } from '../../core/scenario.ts';
 import type { Turn } from '../../core/turn.ts';
 import type { Anomaly } from '../../core/verdict.ts';
@@ -14,6 +14,10 @@ import { run } from '../../run.ts';
 import type { BlameOrder } from '../blame-lab.ts';
 import { CloseUp } from './close-up.ts';
 import { Spans } from './spans.ts';
+
+/** Taken now: while a simulated run lasts, `Date.now` is a trap. */
+const wallMs = Date.now;
+const TURNS_PER_LOOK = 256;
 
 export class ChangedRuns {
   readonly #catalog = new Catalog();
@@ -26,7 +30,7 @@ export class ChangedRuns {
     this.#spans.install();
   }
 
-  async answer({ failing, experiment }: BlameOrder): Promise<Observed> {
+  async answer({ failing, experiment, untilMs = Infinity }: BlameOrder): Promise<Observed> {
     // This also loads the program, whose sites must be known before one is counted or patched.
     if (!isDeepStrictEqual(failing, this.#failing)) {
       this.#failing = failing;
@@ -35,8 +39,13 @@ export class ChangedRuns {
     }
     const before = this.#failingNs;
     const timesNs = new Set<number>();
+    const tell = ({ number, timeNs }: Turn) => {
+      timesNs.add(timeNs);
+      if (number % TURNS_PER_LOOK === 0 && wallMs() > untilMs)
+        throw new FaultlineError('no-time', 'time is up');
+    };
     try {
-      const seen = await this.#run(experiment, ({ timeNs }) => timesNs.add(timeNs));
+      const seen = await this.#run(experiment, tell);
       const common = [...timesNs].filter((timeNs) => before.has(timeNs)).length;
       return { ...seen, drift: 1 - common / Math.max(1, before.size, timesNs.size) };
     } catch (thrown) {
@@ -55,8 +64,8 @@ export class ChangedRuns {
     const closeUp = pivot && new CloseUp(spans, nodeIds(scenario.nodes));
     let phase = 0;
     let hasExit = false;
-    const log = ({ text }: LogLine) => {
-      hasExit ||= text.startsWith('exited ');
+    const onNodeEvent = ({ kind }: NodeEvent) => {
+      hasExit ||= kind === 'exited';
     };
     const onTurn = (turn: Turn | null) => {
       closeUp?.take(turn);
@@ -67,7 +76,7 @@ export class ChangedRuns {
       spans.enter(phase, turn);
     };
     spans.begin(experiment, closeUp?.hear);
-    const request = { scenario, catalog: this.#catalog, onTurn, recorder: { dir: '', op() {}, log } };
+    const request = { scenario, catalog: this.#catalog, onTurn, onNodeEvent };
     const { results, history, trace } = await run({ ...request, ...(plan && { plan }) });
     const [anomaly] = anomaliesLike(failure, results);
     const witness = anomaly === undefined ? [] : periodsOf(history, anomaly);
