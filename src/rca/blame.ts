@@ -70,7 +70,7 @@ export async function blame(asked: BlameCase, probe: Probe): Promise<Blame> {
     comparedIn(step, ranked(leads).filter(isWanted), probe);
 
   const failing = { ...seen, run };
-  for (const [lead, [one]] of await compared({ ...PATCHES, runs: [failing] }, ({ patch }) => patch !== null))
+  for (const [lead, [one]] of await comparedIn({ ...PATCHES, runs: [failing] }, toTry(leads), probe))
     lead.tried = one!;
   await narrow(leads, failing, probe);
   const saves = ({ tried }: Lead) => tried?.patched.isSound === true;
@@ -118,9 +118,31 @@ function leadsOf(way: Way, contrast: Contrast, survey: Survey): Lead[] {
   return patches.map((patch) => ({ way, patch, predicate, tally: survey.tallyOf(way), seen }));
 }
 
+function scored(leads: readonly Lead[]): { readonly lead: Lead; readonly score: number }[] {
+  return cluesOf(leads)
+    .map((clues, i) => ({ lead: leads[i]!, score: scoreOf(clues) }))
+    .sort((a, b) => b.score - a.score);
+}
+
 function ranked(leads: readonly Lead[]): Lead[] {
-  const scored = cluesOf(leads).map((clues, i) => ({ lead: leads[i]!, score: scoreOf(clues) }));
-  return scored.sort((a, b) => b.score - a.score).map(({ lead }) => lead);
+  return scored(leads).map(({ lead }) => lead);
+}
+
+/**
+ * The order in which patches are tried. There is seldom time for all, and those of one function tell much the
+ * same: its second has half the odds that its clues give it, its third a third.
+ */
+function toTry(leads: readonly Lead[]): Lead[] {
+  const counts = new Map<string, number>();
+  return scored(leads)
+    .filter(({ lead }) => lead.patch !== null)
+    .map(({ lead, score }) => {
+      const count = 1 + (counts.get(functionOf(lead.way.site)) ?? 0);
+      counts.set(functionOf(lead.way.site), count);
+      return { lead, score: score - Math.log(count) };
+    })
+    .sort((a, b) => b.score - a.score)
+    .map(({ lead }) => lead);
 }
 
 /**
