@@ -5,7 +5,7 @@ import { type Lead, strengthOf } from '../rca/blame/clues.ts';
 import { isCured } from '../rca/blame/comparison.ts';
 import type { How } from '../rca/blame/probe.ts';
 import { type Blame, suspectsAmong } from '../rca/blame.ts';
-import { moment, plural, shown } from './words.ts';
+import { grouped, moment, plural, shown } from './words.ts';
 
 const SUSPECTS_MAX = 3;
 const LINES_MAX = 12;
@@ -52,7 +52,7 @@ export function basisOf({ leads, runs }: Blame): string {
       : '';
   return (
     `Compared with ${plural(neighbours, 'run')} like this one and ${plural(others, 'other run')}${short}; ` +
-    `of ${plural(possible, 'possible change')} of the program ${tried} were tried.${few}`
+    `of ${plural(possible, 'possible change')} of the program ${grouped(tried)} were tried.${few}`
   );
 }
 

@@ -69,11 +69,15 @@ function withTroubles(
   nodes: readonly string[],
 ): StoryRow[] {
   const gone = new Set<string>();
+  let lastFaultMs = -1;
   return rows.map((row) => {
     const { kind, atMs, lanes } = row;
     if (kind === 'crash') gone.add(lanes[0]!);
     if (kind === 'start') gone.delete(lanes[0]!);
-    const on = faults.filter((fault) => fault.atMs <= atMs && atMs < (fault.untilMs ?? Infinity));
+    if (kind === 'fault') lastFaultMs = atMs;
+    // Among the rows of one moment a fault begins, and ends, at its own.
+    const isPast = (ms: number | null) => ms !== null && (ms < atMs || ms === lastFaultMs);
+    const on = faults.filter((fault) => isPast(fault.atMs) && !isPast(fault.untilMs));
     const hit = nodes.filter((node) =>
       on.some((each) => each.nodes.length === 0 || each.nodes.includes(node)),
     );
