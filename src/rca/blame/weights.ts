@@ -1,6 +1,7 @@
 /**
  * What each clue counts for. Fitted to planted bugs and mechanical mutants by
- * `npm run bench -- root-cause`, which prints them.
+ * `npm run bench -- root-cause`, which prints them. They also order the patches of that bench, so each pass
+ * gives slightly other ones.
  */
 import type { Clues } from './clues.ts';
 
