@@ -16,7 +16,7 @@ const FIELDS_MAX = 5;
 const ITEM_KINDS_MAX = 3;
 
 /** `append`; of what it wraps, where it wraps another; `peer(batch, beat)` where it has a list of others. */
-export function messageKind({ message }: Pick<SentMessage, 'message'>): string {
+export function messageKind(message: unknown): string {
   const { kind = 'message', ...fields } = unwrapped(message);
   const items: unknown[] = Object.values(fields).find(Array.isArray) ?? [];
   const kinds = new Set(items.map((item) => unwrapped(item).kind).filter((each) => typeof each === 'string'));
@@ -29,7 +29,7 @@ export function messageText(message: unknown): string {
     ([name, value]) => name !== 'kind' && typeof value !== 'object' && value !== '' && value !== false,
   );
   const told = plain.slice(0, FIELDS_MAX).map(([name, value]) => `${name} ${String(value)}`);
-  return `${messageKind({ message })} ${told.join(', ')}`.trimEnd();
+  return `${messageKind(message)} ${told.join(', ')}`.trimEnd();
 }
 
 /** A message may be anything: bytes, text and numbers have no fields. */

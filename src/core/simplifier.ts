@@ -34,9 +34,10 @@ export function valuesOf(...fs: readonly string[]): Numbers {
 
 /** The numbers under this name or at this place in a value: at 1 is the key of `["r", 7, null]`. */
 export function numbersAt(name: string | number): Numbers {
-  const changed = (value: unknown, change: (number: number) => number) =>
-    withNumbers(value, (number, where) => (where === name ? change(number) : number));
-  return (op, change) => (op.value === undefined ? op : { ...op, value: changed(op.value, change) });
+  return (op, change) => {
+    const value = withNumbers(op.value, (number, where) => (where === name ? change(number) : number));
+    return value === undefined ? op : { ...op, value };
+  };
 }
 
 /** For numbers that are names: they move down to `first`, `first` + 1, …, and keep their order. */

@@ -9,6 +9,6 @@ export type Caller = number | 'disk' | 'host';
 /** `what` is the message that came `from` somebody, or else the `Caller`. */
 export function withCause(event: LogEvent, from: NodeId | null, what: unknown): LogEvent {
   if ('cause' in event || (from === null && what === 'host')) return event;
-  if (from !== null) return { ...event, cause: `${messageKind({ message: what })} from ${from}` };
+  if (from !== null) return { ...event, cause: `${messageKind(what)} from ${from}` };
   return { ...event, cause: what === 'disk' ? 'disk' : `timer of ${what} ms` };
 }

@@ -59,7 +59,9 @@ export function twinRows(
 }
 
 function isAlike(one: SentMessage, other: SentMessage): boolean {
-  return one.from === other.from && one.to === other.to && messageKind(one) === messageKind(other);
+  return (
+    one.from === other.from && one.to === other.to && messageKind(one.message) === messageKind(other.message)
+  );
 }
 
 /** Each row says which nodes are under a fault after it, and which are down. */
