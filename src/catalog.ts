@@ -7,6 +7,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadComposeFile, loadComposeModule } from './catalog/compose.ts';
 import { importOwn, importUser } from './catalog/module.ts';
+import { currentPath } from './catalog/moved-paths.ts';
 import { checkedServer, withRolesResolved } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
@@ -41,7 +42,7 @@ type Kind = keyof Kinds;
 
 const FOLDERS: Readonly<Record<Exclude<Kind, 'bug'>, string>> = {
   target: 'targets',
-  server: 'targets/foreign',
+  server: 'targets/external',
   workload: 'workloads',
   nemesis: 'nemeses',
   checker: 'checkers',
@@ -113,7 +114,7 @@ export class Catalog {
   /** Finds a bundled target, a bundled external server, or a user's target. */
   async target(name: string): Promise<Found<AnyTarget>> {
     if (isPath(name)) {
-      const file = path.resolve(name);
+      const file = currentPath(path.resolve(name));
       if (/\.ya?ml$/.test(file)) return this.#compose(file, () => loadComposeFile(file));
       const plugin = existsSync(file) ? (await this.#imported(file)).default : undefined;
       if (isObject(plugin) && 'compose' in plugin)
@@ -187,6 +188,9 @@ export class Catalog {
     const known = this.#entries(this.#bugFolder(target));
     const file = known.get(name);
     if (file === undefined) {
+      const all = await Promise.all([...known.keys()].map((each) => this.findBug(target, each)));
+      const renamed = all.find(({ plugin }) => plugin.formerName === name);
+      if (renamed !== undefined) return renamed;
       throw new BadInputError(
         'unknown-name',
         unknownName(`bug of ${target.plugin.name}`, name, [...known.keys()]),

@@ -1,6 +1,6 @@
 /**
  * The published anomalies of third-party servers are reproduced, and their controls are valid. Each is an
- * option file in `targets/foreign/NAME/findings` or `controls`.
+ * option file in `targets/external/NAME/findings` or `controls`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ const inNamespaces = await netns.available();
 function filesOf(server: string): (readonly [file: string, exitCode: number])[] {
   const folders = { findings: 1, controls: 0 };
   return Object.entries(folders).flatMap(([folder, exitCode]) => {
-    const own = path.join('targets/foreign', server, folder);
+    const own = path.join('targets/external', server, folder);
     const names = existsSync(path.join(ROOT, own)) ? readdirSync(path.join(ROOT, own)) : [];
     return names.map((name) => [path.join(own, name), exitCode] as const);
   });
@@ -53,7 +53,7 @@ describe.each(servers.map((server) => [server.name, server] as const))('server %
 
   it('says what it is, and serves workloads that exist', () => {
     expect(server.summary).toMatch(/\w+ \w+/);
-    expect(existsSync(path.join(ROOT, 'targets/foreign', name, 'README.md'))).toBe(true);
+    expect(existsSync(path.join(ROOT, 'targets/external', name, 'README.md'))).toBe(true);
     for (const workload of Object.keys(server.clients)) expect(workloads).toContain(workload);
   });
 

@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { installOn, type Shell } from '../src/deployments/linux/server/install.ts';
 import netns from '../src/deployments/netns.ts';
-import postgres from '../targets/foreign/postgres/index.ts';
+import postgres from '../targets/external/postgres/index.ts';
 import { COMMAND } from './cli/user.ts';
 
 const OTHER_USER = 23_456;

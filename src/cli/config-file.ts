@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import * as v from 'valibot';
+import { currentPath } from '../catalog/moved-paths.ts';
 import { flag, type Path, strictFields } from '../core/schema.ts';
 import { type CommandSpec, optionsOf } from './command.ts';
 import { type GivenValue, type OptionSpec, type OptionSpecs, Options } from './option.ts';
@@ -40,9 +41,9 @@ async function readConfig(file: string, spec: CommandSpec): Promise<Options> {
  * ancestors. So a file whose paths start at its project's root also works from elsewhere.
  */
 function locate(path: string, optionFile: string): string {
-  if (isAbsolute(path) || existsSync(path)) return path;
+  if (isAbsolute(path) || existsSync(currentPath(path))) return path;
   for (let dir = dirname(resolve(optionFile)); ; dir = dirname(dir)) {
-    if (existsSync(join(dir, path))) return join(dir, path);
+    if (existsSync(currentPath(join(dir, path)))) return join(dir, path);
     if (dir === dirname(dir)) return path;
   }
 }

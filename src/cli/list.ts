@@ -76,8 +76,9 @@ async function listTargets(catalog: Catalog): Promise<Entry[]> {
           labelled('bug', `${bug.name} (${bug.caughtBy}, ${bug.seeds} seeds): ${bug.summary}`),
         ),
       ];
-      const known = bugs.map(({ name, summary, caughtBy, seeds, incident }) => ({
+      const known = bugs.map(({ name, formerName, summary, caughtBy, seeds, incident }) => ({
         name,
+        ...(formerName === undefined ? {} : { formerName }),
         summary,
         caughtBy,
         seeds,

@@ -2,6 +2,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import type * as v from 'valibot';
 import type * as Yaml from 'yaml';
+import { currentPath } from '../catalog/moved-paths.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { YAML_ALIASES_MAX, YAML_BYTES_MAX, YAML_DEPTH_MAX, YAML_VALUES_MAX } from '../core/limits.ts';
 import { type FieldNamer, findProblem, type Path } from '../core/schema.ts';
@@ -38,7 +39,7 @@ type Library = typeof Yaml;
 type ErrorAt = (offset: number, message: string) => BadInputError;
 
 export async function readYaml({ file, option, code }: YamlSource): Promise<YamlFile> {
-  const text = readText(file, option);
+  const text = readText(currentPath(file), option);
   const yaml = await import('yaml');
   const lineAt = lineFinder(yaml, text);
   const error = (line: number, message: string) =>

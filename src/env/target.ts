@@ -78,6 +78,8 @@ export interface Target<M = any> {
 // biome-ignore lint/suspicious/noExplicitAny: as above.
 export interface Bug<M = any> {
   readonly name: string;
+  /** The name that the bug had before it was renamed. Commands, YAML files and stored runs may use either. */
+  readonly formerName?: string;
   /** What is wrong, in one sentence. */
   readonly summary: string;
   /** The real incident that it imitates, with its reference. */

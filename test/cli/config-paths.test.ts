@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { BadInputError } from '../../src/core/errors.ts';
 import { installHere } from '../../src/deployments/linux/server/install.ts';
-import mongodb from '../../targets/foreign/mongodb/index.ts';
+import mongodb from '../../targets/external/mongodb/index.ts';
 import { InProcessUser } from './in-process.ts';
 
 it("a schedule is found from the option file's ancestors, but the working directory comes first", async () => {

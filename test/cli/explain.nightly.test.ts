@@ -71,7 +71,7 @@ describe('what would have become of it', () => {
 
 it('suspects the function whose patch mends the long run too', { timeout: TIMEOUT_MS }, async () => {
   const user = new User();
-  await user.asks('soak crdt --bug dots-given-again --no-report');
+  await user.asks('soak crdt --bug dot-reuse --no-report');
   const { suspects } = (await user.asks(`explain latest ${NO_HURRY}`)) as unknown as Explained;
   expect(suspects[0]).toMatchObject({
     name: 'DotsGivenAgain.onRecovered',

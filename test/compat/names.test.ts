@@ -52,3 +52,13 @@ it('checkers keep their anomalies', async () => {
 it('deployments keep their names', () => {
   expect(catalog.names('deployment')).toEqual(expect.arrayContaining(names.deployments));
 });
+
+it('every former name of a bug finds that bug, and no other', async () => {
+  for (const name of catalog.names('target')) {
+    const target = await catalog.target(name);
+    for (const bug of catalog.bugNames(target)) {
+      const { formerName = bug } = (await catalog.findBug(target, bug)).plugin;
+      expect((await catalog.findBug(target, formerName)).plugin.name).toBe(bug);
+    }
+  }
+});

@@ -38,19 +38,22 @@ function section(title: string, parts: readonly string[]): string {
   return [`## ${title}\n`, ...parts].join('\n');
 }
 
+function nameCell(name: string, { formerName }: { readonly formerName?: string }): string {
+  return code(name) + (formerName === undefined ? '' : ` (deprecated alias: ${code(formerName)})`);
+}
+
 function targetPart(target: AnyTarget, bugs: readonly Bug[]): string {
   const { name, summary, clients, nodeCount, settings = {} } = target;
   const served = Object.keys(clients).map(code).join(', ');
-  const rows = bugs.map((bug) => [code(bug.name), bug.summary, code(bug.caughtBy), bug.incident]);
+  const rows = bugs.map((bug) => [nameCell(bug.name, bug), bug.summary, code(bug.caughtBy), bug.incident]);
   const tuning = Object.entries(settings).map(([key, setting]) => {
     const value = settingDefault(key, setting);
-    const { doc, formerName, simulated = [value] } = setting;
-    const alias = formerName === undefined ? '' : ` (deprecated alias: ${code(formerName)})`;
-    return [code(key) + alias, doc, String(value), simulated.join(', ')];
+    const { doc, simulated = [value] } = setting;
+    return [nameCell(key, setting), doc, String(value), simulated.join(', ')];
   });
   return [
     `### ${name}\n`,
-    `${sentence(summary)} Workloads: ${served}. Nodes: ${nodeCount} unless told otherwise.`,
+    `${sentence(summary)} Workloads: ${served}. Nodes: ${nodeCount} by default.`,
     ...(tuning.length === 0 ? [] : [table(SETTING_COLUMNS, tuning)]),
     table(['Bug', 'What is wrong', 'Caught by', 'The incident behind it'], rows),
   ].join('\n');

@@ -10,7 +10,7 @@ import type { Complaint, Project, Source } from './project.ts';
 const ENTRIES = [
   /^src\/(cli|api\/[^/]+|host|host\/operate|host\/gateway|index)\.ts$/,
   /^(targets|workloads|nemeses|checkers|reports(\/sites)?|src\/deployments)\/([^/]+\.ts|[^/]+\/index\.ts)$/,
-  /^targets\/foreign\/([^/]+\.ts|[^/]+\/index\.ts)$/,
+  /^targets\/external\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /^targets\/operator\/kubernetes\/(member|operator)-process\.ts$/,
   /^reports\/html\/anomalies\/[^/]+\.ts$/,
   /^targets\/[^/]+\/bugs\/([^/]+\.ts|[^/]+\/index\.ts)$/,

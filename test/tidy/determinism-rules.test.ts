@@ -69,7 +69,7 @@ describe('nondeterminism', () => {
     for (const file of [
       'src/env/real/a.ts',
       'src/cli/a.ts',
-      'targets/foreign/etcd/a.ts',
+      'targets/external/etcd/a.ts',
       'checkers/a.test.ts',
     ])
       expect(said(nondeterminism, text, file), file).toEqual([]);

@@ -28,13 +28,13 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   esbuild: { home: /^src\/catalog[./]/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
   '@kubernetes/client-node': { home: IN_PODS, heavy: true },
-  ioredis: { home: /^targets\/foreign\/redis/, heavy: true },
-  pg: { home: /^targets\/foreign\/postgres/, heavy: true },
-  mysql2: { home: /^targets\/foreign\/mariadb\//, heavy: true },
+  ioredis: { home: /^targets\/external\/redis/, heavy: true },
+  pg: { home: /^targets\/external\/postgres/, heavy: true },
+  mysql2: { home: /^targets\/external\/mariadb\//, heavy: true },
   execa: { home: /^src\/(deployments|engine|cli)[./]/, heavy: true },
-  '@nats-io/jetstream': { home: /^targets\/foreign\/nats\//, heavy: true },
-  '@nats-io/transport-node': { home: /^targets\/foreign\/nats\//, heavy: true },
-  mongodb: { home: /^targets\/foreign\/mongodb\//, heavy: true },
+  '@nats-io/jetstream': { home: /^targets\/external\/nats\//, heavy: true },
+  '@nats-io/transport-node': { home: /^targets\/external\/nats\//, heavy: true },
+  mongodb: { home: /^targets\/external\/mongodb\//, heavy: true },
 };
 
 const LAYERS = [
@@ -52,7 +52,7 @@ const LAYERS = [
   'cli',
 ];
 /** Where `node:*` may be imported. */
-const MACHINE = new RegExp(`^(reports|targets/foreign|src/(${LAYERS.join('|')}))[-./]`);
+const MACHINE = new RegExp(`^(reports|targets/external|src/(${LAYERS.join('|')}))[-./]`);
 /** Files that every simulated run loads. */
 const STARTS = ['src/cli.ts', 'src/run.ts', 'src/host.ts'];
 /** Files that run on nodes. Containers and SSH hosts get the compiled code without any npm package. */

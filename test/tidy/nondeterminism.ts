@@ -12,7 +12,7 @@ import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 const PURE =
   /^(src\/core|src\/env\/(sim|wire|durable)|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
 /** Targets and their clients; real servers of others are spoken to with promises. */
-const PROGRAM = /^targets\/(?!foreign\/)/;
+const PROGRAM = /^targets\/(?!external\/)/;
 /** Sets the traps, so it names what it traps. */
 const TRAPPER = 'src/env/sim/guard.ts';
 
@@ -20,7 +20,7 @@ export function isPure(source: Source): boolean {
   return (
     !source.isTest &&
     PURE.test(source.path) &&
-    !source.path.startsWith('targets/foreign/') &&
+    !source.path.startsWith('targets/external/') &&
     !IN_PODS.test(source.path)
   );
 }

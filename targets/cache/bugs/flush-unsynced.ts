@@ -14,7 +14,7 @@ const bug: Bug<Message> = {
   name: 'flush-unsynced',
   summary: 'The store acknowledges a write-behind flush before fsync, and the cache discards its own copy.',
   incident:
-    'Before nfs-utils 1.0.1, Linux servers told clients that data were safe that they had not written ' +
+    'Before nfs-utils 1.0.1, Linux NFS servers reported unwritten data as stable ' +
     '(https://nfs.sourceforge.net/, "async").',
   caughtBy: 'linearizable',
   seeds: 200,

@@ -7,8 +7,7 @@ import { programOf } from '../node.ts';
 const bug: Bug<Message> = {
   name: 'lease-by-wall-clock',
   summary: 'Leases use the wall clock, so they last too long when it jumps back.',
-  incident:
-    'Redis issue #416 (2012): ntpdate moved the clock, and everything that was to last for a while ended at once, or later.',
+  incident: 'Redis issue #416 (2012): when ntpdate stepped the clock, timeouts expired immediately or late.',
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { nemesis: 'partition,clock' },

@@ -14,9 +14,8 @@ const bug: Bug<Message> = {
   name: 'token-ignored',
   summary: 'A node serves a session without having caught up to its token.',
   incident:
-    'Azure Cosmos DB, https://github.com/Azure/azure-sdk-for-rust/issues/4625 (2026): the token of a ' +
-    'session was not applied to reads, and one in four did not find what the same client had just ' +
-    'written.',
+    'Azure Cosmos DB, https://github.com/Azure/azure-sdk-for-rust/issues/4625 (2026): the session token ' +
+    "was not applied to reads, and one in four missed the client's own write.",
   caughtBy: 'monotonic',
   seeds: 50,
   soak: { workload: 'monotonic', nemesis: 'partition,kill' },

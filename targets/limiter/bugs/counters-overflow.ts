@@ -18,8 +18,8 @@ const bug: Bug<Message> = {
   name: 'counters-overflow',
   summary: 'Usage counters wrap around, so the heaviest users are underestimated.',
   incident:
-    'RedisBloom, https://github.com/RedisBloom/RedisBloom/issues/574 (2022): CMS.INCRBY by more than one could step over ' +
-    'the largest value, so that the counter began anew and nobody was told.',
+    'RedisBloom, https://github.com/RedisBloom/RedisBloom/issues/574 (2022): CMS.INCRBY by more than one ' +
+    'could skip the maximum value, and the counter silently wrapped around.',
   caughtBy: 'estimates',
   seeds: 50,
   soak: { workload: 'usage' },

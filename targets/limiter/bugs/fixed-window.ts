@@ -33,8 +33,8 @@ const bug: Bug<Message> = {
   name: 'fixed-window',
   summary: 'Windows are fixed instead of sliding, so twice the limit passes around a boundary.',
   incident:
-    'Plausible, https://github.com/plausible/analytics/pull/6497 (2026): the highest burst is twice the limit, with ' +
-    'requests in the last second of one window and the first of the next; a test had shown it now and then.',
+    'Plausible, https://github.com/plausible/analytics/pull/6497 (2026): requests at the end of one ' +
+    'window and the start of the next could total twice the limit, which a test hit intermittently.',
   caughtBy: 'rate-bound',
   seeds: 50,
   program: (env) =>

@@ -22,8 +22,9 @@ const bug: Bug<Message> = {
   name: 'read-then-write',
   summary: 'Concurrent requests all read the same count before any of them updates it.',
   incident:
-    "Let's Encrypt, https://github.com/letsencrypt/boulder/issues/7780 (2024): many requests read the same arrival " +
-    'time from Redis and wrote back the same new one, so that fast clients got past the limit.',
+    "Let's Encrypt, https://github.com/letsencrypt/boulder/issues/7780 (2024): concurrent requests read " +
+    'the same arrival time from Redis and wrote back the same new one, so fast clients exceeded the ' +
+    'limit.',
   caughtBy: 'rate-bound',
   seeds: 100,
   soak: { rate: 2000, concurrency: 50 },

@@ -17,8 +17,8 @@ const bug: Bug<Message> = {
   name: 'released-twice',
   summary: 'A retried release frees a slot that another client holds.',
   incident:
-    'AsyncHttpClient, https://github.com/AsyncHttpClient/async-http-client/pull/2280 (2026): one permit was released ' +
-    'by the callback of the answer and by that of the failure, so that the semaphore grew.',
+    'AsyncHttpClient, https://github.com/AsyncHttpClient/async-http-client/pull/2280 (2026): both the ' +
+    'response callback and the failure callback released the same permit, so the semaphore grew.',
   caughtBy: 'mutual-exclusion',
   seeds: 100,
   soak: { workload: 'slots' },

@@ -7,8 +7,8 @@ const bug: Bug<Message> = {
   name: 'wall-clock',
   summary: 'Buckets refill by the wall clock, so a forward jump fills them all at once.',
   incident:
-    'MediaWiki MCP server, https://github.com/ProfessionalWiki/MediaWiki-MCP-Server/issues/557 (2026): steps of the ' +
-    'clock gave a bucket a refill that it had not earned, or locked its caller out.',
+    'MediaWiki MCP server, https://github.com/ProfessionalWiki/MediaWiki-MCP-Server/issues/557 (2026): a ' +
+    'clock step either refilled a bucket early or locked its caller out.',
   caughtBy: 'rate-bound',
   seeds: 100,
   soak: { nemesis: 'clock' },

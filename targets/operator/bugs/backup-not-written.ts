@@ -18,7 +18,8 @@ const bug: Bug<Message> = {
   name: 'backup-not-written',
   summary: 'A backup is reported as complete before its data is written, and cannot be restored.',
   incident:
-    'Velero, https://github.com/velero-io/velero/pull/250: a backup whose metadata is there looks complete, although its data is not (2017).',
+    'Velero, https://github.com/velero-io/velero/pull/250 (2017): a backup looked complete once its ' +
+    'metadata was stored, although its data was not.',
   caughtBy: 'rollout',
   seeds: 20,
   program: (env) => new OperatorNode(env, { jobs: (options) => new Confident(options) }),

@@ -35,7 +35,8 @@ const bug: Bug<Message> = {
   name: 'created-twice',
   summary: 'A new pod is not yet in the informer cache, so a duplicate is created.',
   incident:
-    'KubeRay, https://github.com/ray-project/kuberay/issues/715: more pods than wanted, as the cache does not show the last ones yet (2022).',
+    'KubeRay, https://github.com/ray-project/kuberay/issues/715 (2022): too many pods were created, ' +
+    'because the informer cache did not yet contain the latest ones.',
   caughtBy: 'rollout',
   seeds: 100,
   program: (env) =>

@@ -21,7 +21,8 @@ const bug: Bug<Message> = {
   name: 'lease-by-wall-clock',
   summary: 'An operator whose clock is ahead takes a lease that is still held, so there are two leaders.',
   incident:
-    'Kubernetes, https://github.com/kubernetes/client-go/issues/448: leases by their own timestamps, refused because of clock skew (2018).',
+    'Kubernetes, https://github.com/kubernetes/client-go/issues/448 (2018): a proposal to expire leases ' +
+    'by their own timestamps was rejected because of clock skew.',
   caughtBy: 'rollout',
   seeds: 100,
   soak: { nemesis: 'clock' },

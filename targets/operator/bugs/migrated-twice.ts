@@ -24,7 +24,8 @@ const bug: Bug<Message> = {
   name: 'migrated-twice',
   summary: 'A migration whose completion was not recorded runs again, after its source column was dropped.',
   incident:
-    'goodboy, https://github.com/akhayam99/goodboy/issues/923: a migration that is run again after a crash destroys the rows that it had moved (2026).',
+    'goodboy, https://github.com/akhayam99/goodboy/issues/923 (2026): a migration that ran again after a ' +
+    'crash destroyed the rows that it had already moved.',
   caughtBy: 'migration',
   seeds: 100,
   soak: { workload: 'migration', nemesis: 'api,kill' },

@@ -21,7 +21,8 @@ const bug: Bug<Message> = {
   name: 'not-waiting-for-ready',
   summary: 'A rolling upgrade restarts the next member before the last one is ready, and loses the majority.',
   incident:
-    'Altinity, https://github.com/Altinity/clickhouse-operator/issues/1598: the next Keeper is restarted before the last one runs (2024).',
+    'Altinity, https://github.com/Altinity/clickhouse-operator/issues/1598 (2024): the next Keeper was ' +
+    'restarted before the previous one was running.',
   caughtBy: 'rollout',
   seeds: 20,
   program: (env) => new OperatorNode(env, { planner: new Hasty() }),

@@ -19,7 +19,8 @@ const bug: Bug<Message> = {
   name: 'ready-too-early',
   summary: 'An upgrade is reported as complete once all pods are ready, even those of the old version.',
   incident:
-    'Milvus, https://github.com/zilliztech/milvus-operator/issues/187: "updated" is true while pods have the old version (2024).',
+    'Milvus, https://github.com/zilliztech/milvus-operator/issues/187 (2024): "updated" was true while ' +
+    'pods still ran the old version.',
   caughtBy: 'rollout',
   seeds: 50,
   program: (env) => new OperatorNode(env, { planner: new Boaster() }),

@@ -15,7 +15,8 @@ const bug: Bug<Message> = {
   name: 'voters-left-behind',
   summary: 'Scaling down leaves the removed members as voters, so the rest have no majority.',
   incident:
-    'Pravega, https://github.com/pravega/zookeeper-operator/issues/575: no member is ready after an ensemble was scaled down (2023).',
+    'Pravega, https://github.com/pravega/zookeeper-operator/issues/575 (2023): no member was ready after ' +
+    'an ensemble was scaled down.',
   caughtBy: 'rollout',
   seeds: 50,
   program: (env) => new OperatorNode(env, { jobs: (options) => new Silent(options) }),

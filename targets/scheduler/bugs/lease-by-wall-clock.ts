@@ -21,7 +21,8 @@ const bug: Bug<Message> = {
   name: 'lease-by-wall-clock',
   summary: 'Leases use the wall clock, so a worker whose clock jumps back keeps jobs that were reassigned.',
   incident:
-    'etcd, https://github.com/etcd-io/etcd/issues/12291 (2020): leases ended by the wall clock, and lasted longer when it was put back.',
+    'etcd, https://github.com/etcd-io/etcd/issues/12291 (2020): leases expired by the wall clock, and ' +
+    'lasted longer when it was set back.',
   caughtBy: 'jobs',
   seeds: 200,
   soak: { workload: 'jobs', nemesis: 'clock,partition' },

@@ -28,7 +28,8 @@ const bug: Bug<Message> = {
   name: 'quota-freed-twice',
   summary: 'Cancelling a running job releases its quota twice, so the tenant can exceed it.',
   incident:
-    'Kubernetes, https://github.com/kubernetes/kubernetes/pull/30396 (2016): usage below zero let a tenant game its quota.',
+    'Kubernetes, https://github.com/kubernetes/kubernetes/pull/30396 (2016): negative usage let a tenant ' +
+    'game its quota.',
   caughtBy: 'jobs',
   seeds: 50,
   soak: { workload: 'jobs' },

@@ -15,8 +15,8 @@ const bug: Bug<Message> = {
   name: 'aborted-state-restored',
   summary: 'Recovery restores the state of an aborted checkpoint, so its events are counted twice.',
   incident:
-    'Kafka Streams, https://github.com/apache/kafka/pull/22548 (KAFKA-20685, 2026): after a crash a store could ' +
-    'have writes of a transaction that was aborted.',
+    'Kafka Streams, https://github.com/apache/kafka/pull/22548 (KAFKA-20685, 2026): after a crash, a ' +
+    'state store could contain the writes of an aborted transaction.',
   caughtBy: 'counter',
   seeds: 100,
   soak: { workload: 'counter', nemesis: 'kill' },

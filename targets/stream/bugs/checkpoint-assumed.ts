@@ -21,7 +21,8 @@ const bug: Bug<Message> = {
   name: 'checkpoint-assumed',
   summary: 'A job continues after a checkpoint whose transaction was aborted, so the events in it are lost.',
   incident:
-    'Flink with Kafka, FLIP-319 (2023): a transaction that Kafka aborts after the checkpoint that it belongs to is lost.',
+    'Flink with Kafka, FLIP-319 (2023): if Kafka aborts a transaction after its checkpoint has ' +
+    'completed, its data is lost.',
   caughtBy: 'counter',
   seeds: 100,
   soak: { workload: 'counter', set: 'transactionMs=500' },

@@ -14,7 +14,8 @@ const bug: Bug<Message> = {
   name: 'offsets-ahead',
   summary: "A checkpoint's offsets are ahead of its state, so a failure loses the events in between.",
   incident:
-    'Kafka Streams, KAFKA-16017 (https://github.com/apache/kafka/pull/15177, 2024): the offsets that were kept were ahead of the state that was there.',
+    'Kafka Streams, KAFKA-16017 (https://github.com/apache/kafka/pull/15177, 2024): the checkpointed ' +
+    'offsets were ahead of the restored state.',
   caughtBy: 'counter',
   seeds: 100,
   soak: { workload: 'counter', nemesis: 'kill' },

@@ -19,8 +19,8 @@ const bug: Bug<Message> = {
   name: 'output-after-checkpoint',
   summary: 'Output is written after its checkpoint commits, so a worker crash in between loses it.',
   incident:
-    'InLong, https://github.com/apache/inlong/issues/8366 (2023): a checkpoint succeeded, the word of it to the ' +
-    'sink did not arrive, and its data was lost.',
+    'InLong, https://github.com/apache/inlong/issues/8366 (2023): a checkpoint succeeded, but the sink ' +
+    'missed the completion notification, and its data was lost.',
   caughtBy: 'exactly-once',
   seeds: 50,
   soak: { workload: 'effects', nemesis: 'kill' },

@@ -15,7 +15,7 @@ const bug: Bug<Message> = {
   name: 'timers-lost',
   summary: 'Timers are not restored after a failure, so open windows never close.',
   incident:
-    'Flink, https://github.com/apache/flink/pull/2602 (2016): timers that were restored were not registered again.',
+    'Flink, https://github.com/apache/flink/pull/2602 (2016): restored timers were not registered again.',
   caughtBy: 'exactly-once',
   seeds: 50,
   soak: { workload: 'effects', set: 'effects=windows', nemesis: 'kill' },

@@ -1,0 +1,25 @@
+/** A write is acknowledged while other caches can still serve the old value. */
+import type { Bug } from '../../../src/index.ts';
+import type { Message } from '../messages.ts';
+import { programOf } from '../node.ts';
+import { BackingStore } from '../store/backing-store.ts';
+
+class DoesNotWait extends BackingStore {
+  protected override waitingFor() {
+    return [];
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'ack-before-invalidation',
+  formerName: 'write-does-not-wait',
+  summary: 'A write is acknowledged when its invalidations are sent, before the caches confirm them.',
+  incident:
+    'Hazelcast issue #2065 (2014): a client that removed a key then read the old value from a near ' +
+    'cache.',
+  caughtBy: 'linearizable',
+  seeds: 100,
+  program: (env) => programOf(env, { store: (e) => new DoesNotWait(e) }),
+};
+
+export default bug;

@@ -1,0 +1,25 @@
+/** Write-behind updates count as durable before fsync. */
+import type { Bug } from '../../../src/index.ts';
+import { Cache } from '../copies/cache.ts';
+import type { Message } from '../messages.ts';
+import { programOf } from '../node.ts';
+
+class WaitsInMemory extends Cache {
+  protected override safePosition(): number {
+    return Number.POSITIVE_INFINITY;
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'write-behind-unsynced',
+  formerName: 'behind-in-memory',
+  summary: 'A write-behind update is acknowledged before fsync, so a cache crash loses it.',
+  incident:
+    'Hazelcast issue #1317 (2013): entries in the write-behind queue were lost when a member crashed.',
+  caughtBy: 'linearizable',
+  seeds: 200,
+  soak: { set: 'writes=behind', nemesis: 'power,crash-point' },
+  program: (env) => programOf(env, { cache: (e) => new WaitsInMemory(e) }),
+};
+
+export default bug;

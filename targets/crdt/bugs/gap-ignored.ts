@@ -1,0 +1,26 @@
+/** Advances the version vector to an origin's latest update even if earlier ones are missing. */
+import type { Bug } from '../../../src/index.ts';
+import type { Message } from '../messages.ts';
+import { CrdtNode } from '../node.ts';
+import { Replica } from '../replica/replica.ts';
+
+class GapOverlooked extends Replica {
+  protected override isNext(): boolean {
+    return true;
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'gap-ignored',
+  formerName: 'gap-overlooked',
+  summary: 'A batch is accepted although its predecessor is missing, and the gap is never repaired.',
+  incident:
+    'json-joy, https://github.com/streamich/json-joy/issues/685 (2024): a patch that could not be ' +
+    'applied yet still advanced the vector clock, so the missing operations counted as received.',
+  caughtBy: 'crdt',
+  seeds: 50,
+  soak: { workload: 'crdt', nemesis: 'partition' },
+  program: (env) => new CrdtNode(env, (own) => new GapOverlooked(own)),
+};
+
+export default bug;

@@ -1,0 +1,29 @@
+/** Anti-entropy ignores the peer's removals from observed-remove sets. */
+import type { Bug } from '../../../src/index.ts';
+import type { Change } from '../data/entry.ts';
+import type { Message } from '../messages.ts';
+import { CrdtNode } from '../node.ts';
+import type { Merged } from '../replica/merged.ts';
+import { Replica } from '../replica/replica.ts';
+
+class RemovedComesBack extends Replica {
+  protected override takeMerged(merged: Merged): void {
+    const isUpdate = ({ name, entry }: Change) => !name.startsWith('or-set/') || entry !== null;
+    super.takeMerged({ ...merged, changes: merged.changes.filter(isUpdate) });
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'merge-by-union',
+  formerName: 'removed-comes-back',
+  summary: 'Anti-entropy merges sets by union, which resurrects removed elements.',
+  incident:
+    'Riak, https://github.com/basho/riak_dt/pull/82 (2014): a merge kept an element that both sides had, ' +
+    "although each side had removed the other's add.",
+  caughtBy: 'crdt',
+  seeds: 50,
+  soak: { workload: 'crdt', set: 'backlogBytes=500', nemesis: 'partition' },
+  program: (env) => new CrdtNode(env, (own) => new RemovedComesBack(own)),
+};
+
+export default bug;

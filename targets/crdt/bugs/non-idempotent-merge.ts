@@ -1,0 +1,29 @@
+/** Anti-entropy adds incoming counter totals to the local ones instead of replacing them. */
+import type { Bug } from '../../../src/index.ts';
+import type { Change } from '../data/entry.ts';
+import type { Message } from '../messages.ts';
+import { CrdtNode } from '../node.ts';
+import type { Merged } from '../replica/merged.ts';
+import { Replica } from '../replica/replica.ts';
+
+class CountsTwice extends Replica {
+  protected override takeMerged(merged: Merged): void {
+    const isAdded = ({ name, over }: Change) => !name.includes('-counter/') || over.length === 0;
+    super.takeMerged({ ...merged, changes: merged.changes.filter(isAdded) });
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'non-idempotent-merge',
+  formerName: 'counts-twice',
+  summary: 'Counter merge is not idempotent, so a replica that catches up counts increments twice.',
+  incident:
+    'DefraDB, https://github.com/sourcenetwork/defradb.rs/issues/847 (2026): the counter merge also ' +
+    'applied redelivered deltas, so nodes ended with different totals.',
+  caughtBy: 'crdt',
+  seeds: 50,
+  soak: { workload: 'crdt', set: 'backlogBytes=500', nemesis: 'partition' },
+  program: (env) => new CrdtNode(env, (own) => new CountsTwice(own)),
+};
+
+export default bug;

@@ -1,0 +1,11 @@
+# Locks do not guarantee mutual exclusion: a holder's lease expires while its member is paused, another client takes
+# the lock, and then the first holder's write arrives. https://jepsen.io/analyses/etcd-3.4.3
+target: etcd
+workload: set
+set: { locks: trusted }
+schedule: targets/external/etcd/pauses.yaml
+key-count: 16
+concurrency: 36
+op-timeout: 10
+time-limit: 16
+recovery: 3

@@ -1,0 +1,27 @@
+/** Deadlock: the finalizer waits for volume claims that are garbage collected only after it is removed. */
+import type { Bug } from '../../../src/index.ts';
+import { Planner } from '../controller/planner.ts';
+import type { Found, Observed } from '../controller/steps.ts';
+import type { Message } from '../messages.ts';
+import { OperatorNode } from '../node.ts';
+
+class Thorough extends Planner {
+  protected override end(seen: Observed): Found {
+    return seen.members.length === 0 && seen.claims.length > 0 ? null : super.end(seen);
+  }
+}
+
+const bug: Bug<Message> = {
+  name: 'finalizer-deadlock',
+  formerName: 'finalizer-stays',
+  summary:
+    'A deleted database waits for its volumes, which are deleted only after it, so it stays terminating.',
+  incident:
+    'db-operator, https://github.com/db-operator/db-operator/issues/352 (2026): the finalizer was never ' +
+    'removed, and the database was stuck terminating.',
+  caughtBy: 'rollout',
+  seeds: 100,
+  program: (env) => new OperatorNode(env, { planner: new Thorough() }),
+};
+
+export default bug;
