@@ -11,7 +11,7 @@ import { pluginsOf } from '../../src/engine/shrink.ts';
 import { type Clues, cluesOf } from '../../src/rca/blame/clues.ts';
 import type { ProbeSite } from '../../src/rca/blame/probe.ts';
 import { blame } from '../../src/rca/blame.ts';
-import { type ShrinkOrder, shrink } from '../../src/rca/shrink.ts';
+import { type ShrinkInput, shrink } from '../../src/rca/shrink.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
@@ -84,21 +84,21 @@ async function failingRun(mistake: Mistake): Promise<Reproduction> {
 }
 
 /** In this process, which is warm from the bugs before. */
-function trialsUntil(endMs: number, known: Map<string, Trial>): ShrinkOrder['trials'] {
+function trialsUntil(endMs: number, known: Map<string, Trial>): ShrinkInput['trials'] {
   const catalog = new Catalog();
   return {
     get isOver() {
       return performance.now() > endMs;
     },
     async firstFailing(candidates) {
-      let place = 0;
+      let index = 0;
       for (const reproduction of candidates) {
         if (this.isOver) break;
         const key = JSON.stringify(reproduction);
         const trial = known.get(key) ?? (await tryOut(reproduction, catalog));
         known.set(key, trial);
-        if (trial.fails) return { reproduction, trial, place };
-        place++;
+        if (trial.fails) return { reproduction, trial, index };
+        index++;
       }
       return null;
     },

@@ -7,7 +7,7 @@ import { type Search, searchSimulator } from '../engine/explain/simulator-search
 import { explain as explainRun } from '../engine/explain.ts';
 import type { ShrinkRequest } from '../engine/shrink.ts';
 import { readRun } from '../store/stored-run.ts';
-import { curveLines, rowLines, storyLines } from '../text/explain/explanation.ts';
+import { curveLines, diagramLines, rowLines } from '../text/explain/explanation.ts';
 import { suspectLines } from '../text/explain/suspects.ts';
 import { duration, labelled, plural, shown } from '../text/format.ts';
 import { effortText, sizeJson } from '../text/shrink.ts';
@@ -26,7 +26,7 @@ export const explain: Command = async (options, session) => {
 async function explainSimulated(request: ShrinkRequest, session: Session): Promise<CommandOutcome> {
   const { shrinking, explanation, cause, report } = await explainRun(request, contextOf(session));
   const sections = [
-    [cause.summary, ...storyLines(cause)],
+    [cause.summary, ...diagramLines(cause)],
     cause.findings,
     curveLines(explanation),
     suspectLines(cause.suspects, cause.basis),

@@ -7,8 +7,8 @@ import type { Reproduction } from '../core/reproduction.ts';
 import { nodeIds } from '../core/scenario.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
-import { storyOf } from '../rca/story.ts';
-import type { Watched } from '../rca/watched.ts';
+import { diagramOf } from '../rca/lamport-diagram.ts';
+import type { RecordedReplay } from '../rca/recorded-replay.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import { run } from '../run.ts';
 import { writeContained } from '../store/contained-file.ts';
@@ -16,8 +16,8 @@ import { FILES } from '../store/run-folder.ts';
 import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
-import { twinStoryOf } from '../text/explain/nearest-passing-run.ts';
-import { basisOf, suspectStories } from '../text/explain/suspects.ts';
+import { passingRunDiagramOf } from '../text/explain/nearest-passing-run.ts';
+import { basisOf, suspectsOf } from '../text/explain/suspects.ts';
 import { summaryLine } from '../text/shrink.ts';
 import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
@@ -41,7 +41,7 @@ export interface Explained {
 
 export async function explain(request: ShrinkRequest, context: Context): Promise<Explained> {
   const { catalog } = context;
-  const watch = (reproduction: Reproduction) => observe(reproduction, catalog);
+  const record = (reproduction: Reproduction) => observe(reproduction, catalog);
   const found = await withShrunk(
     { ...request, share: SHRINK_SHARE },
     context,
@@ -51,20 +51,20 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
       const blame = await blamePool
         .blame(shrinking, budget.part(BLAME_SHARE))
         .finally(() => blamePool.close());
-      const heard = await watch(reproduction);
+      const replay = await record(reproduction);
       pool.continueUntil(budget.signal());
-      const explanation = await explanationOf({ reproduction, pairs, trials: pool, heard, watch });
-      return { shrinking, heard, explanation, blame };
+      const explanation = await explanationOf({ reproduction, pairs, trials: pool, replay, record });
+      return { shrinking, replay, explanation, blame };
     },
   );
-  const { shrinking, explanation, heard, blame } = found;
+  const { shrinking, explanation, replay, blame } = found;
   const nodes = nodeIds(shrinking.smallest.scenario.nodes);
   const cause = {
     summary: summaryLine(shrinking),
     findings: findingsOf(explanation),
-    story: storyOf(heard, nodes, explanation.decisive),
-    twin: twinStoryOf(explanation, nodes),
-    suspects: suspectStories(blame),
+    story: diagramOf(replay, nodes, explanation.decisive),
+    twin: passingRunDiagramOf(explanation, nodes),
+    suspects: suspectsOf(blame),
     basis: basisOf(blame),
     ...explanationJson(explanation),
   };
@@ -76,7 +76,7 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
 }
 
 /** Replays it, and records its messages, logs and node events. */
-async function observe({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Watched> {
+async function observe({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<RecordedReplay> {
   const messages: SentMessage[] = [];
   const lines: LogLine[] = [];
   const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };

@@ -52,12 +52,12 @@ export function changed(run: Reproduction, change: Change, pairs: readonly Fault
 }
 
 /** Fresh seeds: those used in shrinking were selected for failing, and are not a fair sample. */
-const FUTURES_SEED = 1_000_000;
+const RERUN_SEED = 1_000_000;
 
 /** The run up to that time, then the re-seeded continuation with this number. */
-export function forked(run: Reproduction, atNs: number, future: number): Reproduction {
+export function forked(run: Reproduction, atNs: number, rerun: number): Reproduction {
   const past = (run.scenario.forks ?? []).filter((each) => each.atNs < atNs);
-  return { ...run, scenario: { ...run.scenario, forks: [...past, { atNs, seed: FUTURES_SEED + future }] } };
+  return { ...run, scenario: { ...run.scenario, forks: [...past, { atNs, seed: RERUN_SEED + rerun }] } };
 }
 
 function whatIfOf(change: Exclude<Change, { kind: 'without' | 'moved' }>): WhatIf {

@@ -1,5 +1,5 @@
 /**
- * Counterfactual analysis of a failing run. For each fault, many re-seeded continuations ("futures") are run
+ * Counterfactual analysis of a failing run. For each fault, many re-seeded continuations are run
  * with and without it; a fault matters as far as it raises the probability of failure. The run is also forked
  * at increasing times, and the probability of failure given the prefix shows when it became inevitable
  * (Antithesis calls this causality analysis).
@@ -9,11 +9,11 @@ import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import { type Change, changed, forked, latestNsOf } from './change.ts';
+import { type ChangeResult, lostChanges, otherChanges, tryChanges } from './counterfactuals.ts';
+import { nearestPassingRun, type PassingRun } from './nearest-passing-run.ts';
 import { isFault, withoutFaults } from './planned-faults.ts';
-import { type Answer, answersTo, lostChanges, otherChanges } from './questions.ts';
+import type { RecordedReplay } from './recorded-replay.ts';
 import type { Trials } from './trials.ts';
-import { nearestTwin, type Twin } from './twin.ts';
-import type { Watched } from './watched.ts';
 
 /** How many continuations failed, and how many were run. */
 export interface Ratio {
@@ -37,25 +37,25 @@ export interface Remedy {
 }
 
 /** The probability of failure given the run up to this time. */
-export interface Moment extends Ratio {
+export interface CurvePoint extends Ratio {
   readonly atNs: number;
 }
 
 export interface Explanation {
   /** The unchanged plan, re-seeded from the start. */
-  readonly asItWas: Ratio;
+  readonly baseline: Ratio;
   readonly counterfactuals: readonly Counterfactual[];
   /** Messages between nodes without any one of which the run passes. */
   readonly decisive: readonly SentMessage[];
   readonly messageCount: number;
   /** Other counterfactuals on this exact run. */
-  readonly answers: readonly Answer[];
+  readonly changeResults: readonly ChangeResult[];
   /** Changes that prevent the failure whatever the latencies. */
   readonly remedies: readonly Remedy[];
   /** The nearest passing run; null if none was found. */
-  readonly twin: Twin | null;
+  readonly nearestPassing: PassingRun | null;
   /** In time order, from the start of the run. */
-  readonly curve: readonly Moment[];
+  readonly curve: readonly CurvePoint[];
   /** The steepest rise of the curve; null if it never rises. */
   readonly decided: Decision | null;
 }
@@ -67,31 +67,31 @@ export interface Decision {
   readonly after: Ratio;
 }
 
-export interface ExplainOrder {
+export interface ExplainInput {
   /** Preferably a shrunk run, in which little is irrelevant. */
   readonly reproduction: Reproduction;
   readonly pairs: readonly FaultPair[];
   readonly trials: Trials;
   /** The events of that run. */
-  readonly heard: Watched;
+  readonly replay: RecordedReplay;
   /** Replays another run and records its events. */
-  readonly watch: (run: Reproduction) => Promise<Watched>;
+  readonly record: (run: Reproduction) => Promise<RecordedReplay>;
 }
 
 /** Continuations per question. */
-const FUTURES = 30;
+const RERUNS = 30;
 /** Of more passing runs than this, those that diverge last are examined. */
-const TWINS_MAX = 60;
-const MOMENTS = 16;
+const PASSING_RUNS_MAX = 60;
+const CURVE_POINTS = 16;
 /** How many times the steepest part of the curve is refined. */
 const ZOOMS = 3;
 
-export async function explain(order: ExplainOrder): Promise<Explanation> {
-  const { reproduction, pairs, trials, heard } = order;
-  const { messages } = heard;
+export async function explain(input: ExplainInput): Promise<Explanation> {
+  const { reproduction, pairs, trials, replay } = input;
+  const { messages } = replay;
   const likely = (of: Reproduction, atNs: number) => likelihood(trials, of, atNs);
   const faults = reproduction.plan.ops.filter((op) => isFault(op, pairs));
-  const asItWas = await likely(reproduction, 0);
+  const baseline = await likely(reproduction, 0);
   const counterfactuals: Counterfactual[] = [];
   for (const fault of faults) {
     const ops = withoutFaults(reproduction.plan.ops, new Set([fault]), pairs);
@@ -104,63 +104,66 @@ export async function explain(order: ExplainOrder): Promise<Explanation> {
     });
   }
   const curve = await curveOf((atNs) => likely(reproduction, atNs), reproduction.plan.endNs ?? 0);
-  const lost = (await answersTo(order, lostChanges(messages))).filter(({ passes }) => passes);
+  const lost = (await tryChanges(input, lostChanges(messages))).filter(({ passes }) => passes);
   const decisive = lost.flatMap(({ change }) => (change.kind === 'lost' ? [change.message] : []));
-  const answers = await answersTo(order, otherChanges(order, messages, decisive));
+  const changeResults = await tryChanges(input, otherChanges(input, messages, decisive));
   const remedies: Remedy[] = [];
-  for (const { change } of answers.filter(isRemedy)) {
+  for (const { change } of changeResults.filter(isRemedy)) {
     const atNs = curve.find((moment) => share(moment) >= 1 / 2)?.atNs ?? 0;
     const remedied = changed(reproduction, change, pairs);
     const [without, withIt] = [await likely(reproduction, atNs), await likely(remedied, atNs)];
     remedies.push({ change, withIt, without });
   }
   return {
-    asItWas,
+    baseline,
     counterfactuals,
     decisive,
     messageCount: messages.length,
-    answers,
+    changeResults,
     remedies,
-    twin: await twinAmong(order, [...answers, ...lost]),
+    nearestPassing: await nearestAmong(input, [...changeResults, ...lost]),
     curve,
     decided: steepest(curve),
   };
 }
 
-function isRemedy({ change, passes }: Answer): boolean {
+function isRemedy({ change, passes }: ChangeResult): boolean {
   return passes && (change.kind === 'durable' || change.kind === 'true-clocks');
 }
 
-async function twinAmong(order: ExplainOrder, answers: readonly Answer[]): Promise<Twin | null> {
-  const { reproduction, pairs, heard, watch } = order;
-  const changes = answers.filter(({ passes }) => passes).map(({ change }) => change);
-  const latest = changes.toSorted((a, b) => latestNsOf(b) - latestNsOf(a)).slice(0, TWINS_MAX);
+async function nearestAmong(
+  input: ExplainInput,
+  changeResults: readonly ChangeResult[],
+): Promise<PassingRun | null> {
+  const { reproduction, pairs, replay, record } = input;
+  const changes = changeResults.filter(({ passes }) => passes).map(({ change }) => change);
+  const latest = changes.toSorted((a, b) => latestNsOf(b) - latestNsOf(a)).slice(0, PASSING_RUNS_MAX);
   const candidates = [];
   for (const change of latest) {
-    candidates.push({ change, heard: await watch(changed(reproduction, change, pairs)) });
+    candidates.push({ change, replay: await record(changed(reproduction, change, pairs)) });
   }
-  return nearestTwin(heard, candidates, reproduction.scenario.concurrency);
+  return nearestPassingRun(replay, candidates, reproduction.scenario.concurrency);
 }
 
 async function likelihood(trials: Trials, of: Reproduction, atNs: number): Promise<Ratio> {
-  const futures = Array.from({ length: FUTURES }, (_, i) => forked(of, atNs, i));
+  const futures = Array.from({ length: RERUNS }, (_, i) => forked(of, atNs, i));
   const fails = await trials.tryAll(futures);
   return { failing: fails.filter(Boolean).length, futures: fails.length };
 }
 
 /** Evenly spaced at first, then repeatedly between the two points with the largest rise. */
-async function curveOf(likely: (atNs: number) => Promise<Ratio>, endNs: number): Promise<Moment[]> {
-  let curve: Moment[] = [];
+async function curveOf(likely: (atNs: number) => Promise<Ratio>, endNs: number): Promise<CurvePoint[]> {
+  let curve: CurvePoint[] = [];
   let [fromNs, toNs] = [0, endNs];
   for (let zoom = 0; zoom <= ZOOMS; zoom++) {
-    for (let i = 0; i <= MOMENTS; i++) {
-      const atNs = Math.round(fromNs + ((toNs - fromNs) * i) / MOMENTS);
+    for (let i = 0; i <= CURVE_POINTS; i++) {
+      const atNs = Math.round(fromNs + ((toNs - fromNs) * i) / CURVE_POINTS);
       if (curve.some((moment) => moment.atNs === atNs)) continue;
       curve.push({ atNs, ...(await likely(atNs)) });
     }
     curve = curve.toSorted((a, b) => a.atNs - b.atNs);
     const step = steepest(curve);
-    if (step === null || step.toNs - step.fromNs < MOMENTS * NOISE_BUCKET_NS) break;
+    if (step === null || step.toNs - step.fromNs < CURVE_POINTS * NOISE_BUCKET_NS) break;
     [fromNs, toNs] = [step.fromNs, step.toNs];
   }
   return curve;
@@ -169,7 +172,7 @@ async function curveOf(likely: (atNs: number) => Promise<Ratio>, endNs: number):
 /** Randomness is keyed by the millisecond, so a finer step shows nothing. */
 const NOISE_BUCKET_NS = 1_000_000;
 
-function steepest(curve: readonly Moment[]): Decision | null {
+function steepest(curve: readonly CurvePoint[]): Decision | null {
   const steps = curve.slice(1).map((after, i): Decision => {
     const before = curve[i]!;
     return { fromNs: before.atNs, toNs: after.atNs, before, after };

@@ -16,8 +16,8 @@ function left(ops: readonly PlanOp[], ...gone: PlanOp[]): string[] {
   });
 }
 
-describe('a fault that is taken out', () => {
-  it('takes its end with it, and no other', () => {
+describe('removing a fault', () => {
+  it('removes its heal, and no other', () => {
     const [first, second] = [op('kill', 'n1'), op('kill', 'n2')];
     const ops = [first, write, op('start', 'n1'), second, op('start', 'n2')];
     expect(left(ops, first)).toEqual(['write', 'kill n2', 'start n2']);
@@ -25,19 +25,19 @@ describe('a fault that is taken out', () => {
     expect(left(ops)).toHaveLength(5);
   });
 
-  it('leaves an end that others need too', () => {
+  it('keeps a heal that other faults need', () => {
     const [first, second] = [op('kill', 'n1'), op('kill', 'n2')];
     const ops = [first, second, op('start', 'n1', 'n2')];
     expect(left(ops, first)).toEqual(['kill n2', 'start n1 n2']);
   });
 
-  it('has an end of its own where it was cut off', () => {
+  it('adds a heal where the run was truncated', () => {
     const ops = [op('kill', 'n1', 'n2'), op('start', 'n1'), op('cut', 'n3'), op('mend')];
     const found = missingEnds(ops, PAIRS, 7);
     expect(found).toEqual([{ thread: -1, timeNs: 7, f: 'start', value: { nodes: ['n2'] } }]);
   });
 
-  it('leaves an end of everything only where something is on', () => {
+  it('keeps a global heal only while a fault is active', () => {
     const cut = op('cut', 'n1');
     expect(left([cut, op('mend'), op('mend')])).toEqual(['cut n1', 'mend']);
     expect(left([cut, op('mend')], cut)).toEqual([]);

@@ -7,15 +7,15 @@ import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import type { Simplifier } from '../core/simplifier.ts';
-import { type FirstGood, thin } from './delta-debugging.ts';
+import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
-import { shorterTimes, withoutLongestPause } from './shorter-times.ts';
-import { fewerClients, firstThreads, simplified } from './simpler-clients.ts';
-import { milderFaults, simplerFaults } from './simpler-faults.ts';
+import { shorterTimes, withoutLongestPause } from './shorten-pauses.ts';
+import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
+import { milderFaults, simplerFaults } from './simplify-faults.ts';
 import type { Trials } from './trials.ts';
 
-export interface ShrinkOrder {
+export interface ShrinkInput {
   readonly reproduction: Reproduction;
   /** The start and heal operations of the run's nemeses. */
   readonly pairs: readonly FaultPair[];
@@ -34,13 +34,13 @@ export interface Shrunk {
 }
 
 /** Null if the original run does not fail again. */
-export async function shrink(order: ShrinkOrder): Promise<Shrunk | null> {
-  const first = await order.trials.firstFailing([order.reproduction]);
+export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
+  const first = await input.trials.firstFailing([input.reproduction]);
   if (first === null) return null;
-  const shrinker = new Shrinker(order, first.trial);
+  const shrinker = new Shrinker(input, first.trial);
   await shrinker.run();
   await shrinker.close();
-  return { reproduction: shrinker.best, trial: shrinker.trial, isMinimal: !order.trials.isOver };
+  return { reproduction: shrinker.best, trial: shrinker.trial, isMinimal: !input.trials.isOver };
 }
 
 /** A run this small is good enough. */
@@ -49,12 +49,12 @@ const OPS_ENOUGH = 10;
 /** Values are not simplified in a run with more operations. */
 const OPS_READ_MAX = 30;
 /** Re-seeded attempts per candidate, once the recorded randomness yields nothing more. */
-const FUTURES = 5;
+const RERUNS = 5;
 const ROUNDS_MAX = 6;
 /** Two faults are simple enough; with more faults than this there are too many pairs to try. */
 const FEW = 2;
 const FEW_AMONG_MAX = 12;
-const FUTURES_OF_FEW = 8;
+const RERUNS_OF_FEW = 8;
 /** The operation budget of all those replays; a simulated second costs about this many operations. */
 const FEW_OPS_MAX = 100_000;
 const OPS_PER_SECOND = 100;
@@ -69,44 +69,44 @@ type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
 class Shrinker {
   best: Reproduction;
   trial: Trial;
-  readonly #order: ShrinkOrder;
+  readonly #input: ShrinkInput;
   /** Re-seeded attempts per candidate. */
-  #futures = 1;
+  #attempts = 1;
 
-  constructor(order: ShrinkOrder, trial: Trial) {
-    this.#order = order;
-    this.best = order.reproduction;
+  constructor(input: ShrinkInput, trial: Trial) {
+    this.#input = input;
+    this.best = input.reproduction;
     this.trial = trial;
   }
 
   async run(): Promise<void> {
-    await this.#cutOff();
+    await this.#truncate();
     await this.#keepKeysOfWitness();
     await this.#keepNearWitness();
-    await this.#thinFaults();
-    await this.#cutOff();
+    await this.#minimizeFaults();
+    await this.#truncate();
     await this.#adoptAll(() => withoutLongestPause(this.best));
     await this.#fewFaults();
-    for (let round = 0; round < ROUNDS_MAX && !this.#order.trials.isOver; round++) {
+    for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
-      await this.#thinFaults();
-      await this.#thinOps();
-      await this.#adoptAll(() => fewerNodes(this.best, this.#order.pairs));
-      await this.#adoptAll(() => simplerFaults(this.best, this.#order.pairs));
+      await this.#minimizeFaults();
+      await this.#minimizeOps();
+      await this.#adoptAll(() => fewerNodes(this.best, this.#input.pairs));
+      await this.#adoptAll(() => simplerFaults(this.best, this.#input.pairs));
       await this.#adoptAll(() => shorterTimes(this.best, 'other'));
-      await this.#cutOff();
+      await this.#truncate();
       if (this.best !== before) continue;
-      if (this.#futures === FUTURES || this.#isSmall()) break;
-      this.#futures = FUTURES;
+      if (this.#attempts === RERUNS || this.#isSmall()) break;
+      this.#attempts = RERUNS;
     }
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
     if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
-    await this.#thinAll();
+    await this.#minimizeAll();
   }
 
   /** Simpler values are not worth re-seeding for. */
   async #simplify(): Promise<void> {
-    const { pairs, simplifiers } = this.#order;
+    const { pairs, simplifiers } = this.#input;
     await this.#adoptAll(() => milderFaults(this.best, pairs), 1);
     for (const simplifier of [...simplifiers, firstThreads])
       await this.#adoptAll(() => simplified(this.best, simplifier), 1);
@@ -114,11 +114,11 @@ class Shrinker {
   }
 
   /** Removing an operation may make a fault unnecessary, and vice versa. */
-  async #thinAll(): Promise<void> {
+  async #minimizeAll(): Promise<void> {
     for (let before = null; before !== this.best; ) {
       before = this.best;
-      await this.#thinFaults();
-      await this.#thinOps();
+      await this.#minimizeFaults();
+      await this.#minimizeOps();
     }
   }
 
@@ -126,7 +126,7 @@ class Shrinker {
   async close(): Promise<void> {
     const { ops, endNs = 0 } = this.best.plan;
     const lastNs = Math.max(endNs, this.trial.provenNs);
-    const ends = missingEnds(ops, this.#order.pairs, lastNs);
+    const ends = missingEnds(ops, this.#input.pairs, lastNs);
     await this.#adopt([withPlan(this.best, [...ops, ...ends], lastNs), withPlan(this.best, ops, lastNs)]);
   }
 
@@ -136,7 +136,7 @@ class Shrinker {
   }
 
   /** Drops what follows the witness; some checkers need a little more than the operations that they name. */
-  async #cutOff(): Promise<void> {
+  async #truncate(): Promise<void> {
     const { ops, endNs = 0 } = this.best.plan;
     const ends = AFTER_PROOF_S.map((s) => this.trial.provenNs + s * 1e9).filter((ns) => ns < endNs);
     await this.#adopt(
@@ -149,7 +149,7 @@ class Shrinker {
 
   async #keepKeysOfWitness(): Promise<void> {
     const { ops } = this.best.plan;
-    const keys = new Set(this.trial.witness.map((place) => ops[place]!.key));
+    const keys = new Set(this.trial.witness.map((index) => ops[index]!.key));
     const kept = ops.filter(({ key }) => key === undefined || keys.has(key));
     if (kept.length < ops.length) await this.#adopt([withPlan(this.best, kept)]);
   }
@@ -157,7 +157,7 @@ class Shrinker {
   /** Most failures need little of what was done long before. */
   async #keepNearWitness(): Promise<void> {
     const { ops } = this.best.plan;
-    const witness = this.trial.witness.map((place) => ops[place]!);
+    const witness = this.trial.witness.map((index) => ops[index]!);
     const firstNs = Math.min(this.trial.provenNs, ...witness.map(({ timeNs }) => timeNs));
     const near = BEFORE_WITNESS_S.map((s): Change => {
       return (all) =>
@@ -167,9 +167,9 @@ class Shrinker {
     await this.#adopt([only, ...near].map((change) => this.#changed(change)));
   }
 
-  async #thinFaults(): Promise<void> {
+  async #minimizeFaults(): Promise<void> {
     const faults = this.#faults();
-    await this.#thin(faults, (kept) => this.#onlyFaults(faults, kept));
+    await this.#minimize(faults, (kept) => this.#onlyFaults(faults, kept));
   }
 
   /**
@@ -185,45 +185,45 @@ class Shrinker {
     if (affordable === 0) return;
     await this.#adopt(
       few.map((kept) => this.#changed(this.#onlyFaults(faults, kept))),
-      Math.min(FUTURES_OF_FEW, affordable),
+      Math.min(RERUNS_OF_FEW, affordable),
     );
   }
 
   #onlyFaults(faults: readonly PlanOp[], kept: readonly PlanOp[]): Change {
     const gone = new Set(faults.filter((fault) => !kept.includes(fault)));
-    return (ops) => withoutFaults(ops, gone, this.#order.pairs);
+    return (ops) => withoutFaults(ops, gone, this.#input.pairs);
   }
 
-  async #thinOps(): Promise<void> {
+  async #minimizeOps(): Promise<void> {
     const clientOps = this.#clientOps();
-    await this.#thin(clientOps, (kept) => {
+    await this.#minimize(clientOps, (kept) => {
       const gone = new Set(clientOps);
       for (const op of kept) gone.delete(op);
       return (ops) => ops.filter((op) => !gone.has(op));
     });
   }
 
-  async #thin(items: readonly PlanOp[], keeping: (kept: readonly PlanOp[]) => Change): Promise<void> {
+  async #minimize(items: readonly PlanOp[], keeping: (kept: readonly PlanOp[]) => Change): Promise<void> {
     const start = this.best;
-    const firstGood: FirstGood<PlanOp> = (lists) => {
+    const firstFailing: FirstFailing<PlanOp> = (lists) => {
       return this.#adopt(mapped(lists, (kept) => withPlan(start, keeping(kept)(start.plan.ops))));
     };
-    await thin(items, firstGood);
+    await minimize(items, firstFailing);
   }
 
   /** Accepts candidates as long as one of them fails. */
-  async #adoptAll(propose: () => Iterable<Reproduction>, futures = this.#futures): Promise<void> {
-    while ((await this.#adopt(propose(), futures)) !== null);
+  async #adoptAll(propose: () => Iterable<Reproduction>, attempts = this.#attempts): Promise<void> {
+    while ((await this.#adopt(propose(), attempts)) !== null);
   }
 
   /** Continues from the first failing candidate, and returns its index. */
-  async #adopt(proposals: Iterable<Reproduction>, futures = this.#futures): Promise<number | null> {
-    const found = await this.#order.trials.firstFailing(inFutures(proposals, futures));
+  async #adopt(proposals: Iterable<Reproduction>, attempts = this.#attempts): Promise<number | null> {
+    const found = await this.#input.trials.firstFailing(withReseeds(proposals, attempts));
     if (found === null) return null;
     this.best = found.reproduction;
     this.trial = found.trial;
-    this.#order.onSmaller?.(this.best);
-    return Math.floor(found.place / futures);
+    this.#input.onSmaller?.(this.best);
+    return Math.floor(found.index / attempts);
   }
 
   #changed(change: Change): Reproduction {
@@ -231,7 +231,7 @@ class Shrinker {
   }
 
   #faults(): PlanOp[] {
-    return this.best.plan.ops.filter((op) => isFault(op, this.#order.pairs));
+    return this.best.plan.ops.filter((op) => isFault(op, this.#input.pairs));
   }
 
   #clientOps(): PlanOp[] {
@@ -252,10 +252,10 @@ function* mapped<A, B>(items: Iterable<A>, change: (item: A) => B): Generator<B>
 }
 
 /** Each candidate as it is, then re-seeded from the start. */
-function* inFutures(proposals: Iterable<Reproduction>, futures: number): Generator<Reproduction> {
+function* withReseeds(proposals: Iterable<Reproduction>, attempts: number): Generator<Reproduction> {
   for (const proposal of proposals) {
     yield proposal;
-    for (let seed = 1; seed < futures; seed++) {
+    for (let seed = 1; seed < attempts; seed++) {
       yield { ...proposal, scenario: { ...proposal.scenario, forks: [{ atNs: 0, seed }] } };
     }
   }

@@ -9,7 +9,7 @@ export interface Failing {
   readonly reproduction: Reproduction;
   readonly trial: Trial;
   /** Its index among the candidates. */
-  readonly place: number;
+  readonly index: number;
 }
 
 export interface Trials {

@@ -4,8 +4,8 @@ import path from 'node:path';
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
+import { invocationText } from '../rca/lamport-diagram.ts';
 import { isFault } from '../rca/planned-faults.ts';
-import { invocationText } from '../rca/story.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import { duration, moment, plural } from './format.ts';
 

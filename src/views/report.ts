@@ -26,17 +26,17 @@ export interface Cause {
   readonly curve: readonly { readonly atMs: number; readonly failing: number; readonly futures: number }[];
   /** The steepest rise of the curve; null if it never rises. */
   readonly decided?: { readonly fromMs: number; readonly toMs: number } | null;
-  readonly story: Story;
+  readonly story: LamportDiagram;
   /** The nearest passing run; null if none was found, omitted if none was searched for. */
-  readonly twin?: TwinStory | null;
+  readonly twin?: PassingRunDiagram | null;
   /** The most likely first; omitted if none were searched for. */
-  readonly suspects?: readonly SuspectStory[];
+  readonly suspects?: readonly Suspect[];
   /** How many runs and patches the suspects rest on. */
   readonly basis?: string;
 }
 
 /** A suspect function of the target. */
-export interface SuspectStory {
+export interface Suspect {
   readonly name: string;
   /** File and line. */
   readonly place: string;
@@ -47,22 +47,22 @@ export interface SuspectStory {
 }
 
 /** A passing run, from where it diverges from the failing one. */
-export interface TwinStory {
+export interface PassingRunDiagram {
   readonly partsMs: number;
   /** What was changed, and which operations have different outcomes. */
   readonly sentences: readonly string[];
-  readonly rows: readonly StoryRow[];
+  readonly rows: readonly DiagramRow[];
 }
 
 /** The shrunk run as a Lamport diagram: lanes side by side, time from top to bottom. */
-export interface Story {
+export interface LamportDiagram {
   /** Clients, then nodes. */
   readonly lanes: readonly string[];
   /** The number of earlier rows that were omitted: at the `steps` level, and at any level. */
   readonly leftOut: number;
   readonly leftOutOfAll?: number;
   /** In time order. */
-  readonly rows: readonly StoryRow[];
+  readonly rows: readonly DiagramRow[];
 }
 
 /**
@@ -72,7 +72,7 @@ export interface Story {
 export type Detail = 'outline' | 'steps' | 'all';
 
 /** One event; times are milliseconds since the start of the run. */
-export interface StoryRow {
+export interface DiagramRow {
   readonly kind: 'operation' | 'result' | 'fault' | 'crash' | 'start' | 'sync' | 'message' | 'said';
   /** Default: `outline`. */
   readonly detail?: Detail;
@@ -88,6 +88,15 @@ export interface StoryRow {
   readonly hit?: readonly string[];
   readonly down?: readonly string[];
 }
+
+/** @deprecated Use `LamportDiagram`. */
+export type Story = LamportDiagram;
+/** @deprecated Use `DiagramRow`. */
+export type StoryRow = DiagramRow;
+/** @deprecated Use `PassingRunDiagram`. */
+export type TwinStory = PassingRunDiagram;
+/** @deprecated Use `Suspect`. */
+export type SuspectStory = Suspect;
 
 /** The origin of a history that was read from a file. */
 export interface HistorySource {

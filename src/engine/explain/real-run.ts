@@ -3,10 +3,10 @@
  * other stored runs of the same kind ended.
  */
 import type { Failure } from '../../core/reproduction.ts';
-import { surroundingsOf } from '../../rca/surroundings.ts';
+import { timelineOf } from '../../rca/timeline.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
-import type { StoryRow } from '../../views/report.ts';
+import type { DiagramRow } from '../../views/report.ts';
 import { failureOf } from '../shrink.ts';
 import { similarRunLines } from './similar-runs.ts';
 
@@ -14,7 +14,7 @@ export interface RealRunEvidence {
   readonly failure: Failure;
   /** The message of the anomaly. */
   readonly message: string;
-  readonly around: readonly StoryRow[];
+  readonly around: readonly DiagramRow[];
   readonly similar: readonly string[];
 }
 
@@ -23,6 +23,6 @@ export function evidenceOfRealRun(stored: StoredRun, runsDir: string): RealRunEv
   const failure = failureOf(stored);
   const { results, faults } = stored.result!;
   const anomaly = anomaliesLike(failure, results)[0]!;
-  const around = surroundingsOf({ history, logs, faults }, anomaly);
+  const around = timelineOf({ history, logs, faults }, anomaly);
   return { failure, message: anomaly.message, around, similar: similarRunLines(runsDir, scenario, failure) };
 }

@@ -14,7 +14,7 @@ const MODULE = fileURLToPath(new URL(`./trial-worker${EXTENSION}`, import.meta.u
 /** Asks a worker whether a reproduction fails in the expected way. */
 export interface TrialJob {
   readonly reproduction: Reproduction;
-  readonly place: number;
+  readonly index: number;
   readonly key: string;
 }
 
@@ -90,11 +90,11 @@ export class TrialPool implements Trials {
     const jobs = candidates.map(jobOf);
     const trials = jobs.map(({ key }) => this.#log?.get(key));
     await this.#pool.run({
-      jobs: jobs.filter((_, place) => trials[place] === undefined),
+      jobs: jobs.filter((_, index) => trials[index] === undefined),
       signal: this.#signal,
       onResult: (trial, job) => {
         this.#remember(job, trial);
-        trials[job.place] = trial;
+        trials[job.index] = trial;
         return false;
       },
     });
@@ -109,9 +109,9 @@ export class TrialPool implements Trials {
 
   /** The candidates that are not cached, up to the first that is `known` to fail. */
   *#unknown(candidates: Iterable<Reproduction>, known: Failing[]): Generator<TrialJob> {
-    let place = 0;
+    let index = 0;
     for (const reproduction of candidates) {
-      const job = jobOf(reproduction, place++);
+      const job = jobOf(reproduction, index++);
       const trial = this.#log?.get(job.key);
       if (trial === undefined) yield job;
       else if (trial.fails) {
@@ -127,7 +127,7 @@ export class TrialPool implements Trials {
   }
 }
 
-function jobOf(reproduction: Reproduction, place: number): TrialJob {
+function jobOf(reproduction: Reproduction, index: number): TrialJob {
   const key = createHash('sha1').update(JSON.stringify(reproduction)).digest('base64url');
-  return { reproduction, place, key };
+  return { reproduction, index, key };
 }

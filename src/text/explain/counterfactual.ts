@@ -2,9 +2,9 @@
 import type { PlanOp } from '../../core/plan.ts';
 import { messageText, type SentMessage } from '../../core/sent-message.ts';
 import { type Change, LATE_MS } from '../../rca/change.ts';
+import type { ChangeResult } from '../../rca/counterfactuals.ts';
 import type { Explanation, Remedy } from '../../rca/explain.ts';
 import { nodesOf } from '../../rca/planned-faults.ts';
-import type { Answer } from '../../rca/questions.ts';
 import { moment, plural } from '../format.ts';
 
 /** The change as a clause: `cut-power on n1 comes 3 ms earlier`. */
@@ -42,12 +42,12 @@ function directionOf(byMs: number): string {
 }
 
 /** The counterfactuals other than removing a fault or dropping a message. */
-export function answerLines({ answers, remedies }: Explanation): string[] {
+export function changeLines({ changeResults, remedies }: Explanation): string[] {
   return [
     ...remedies.map(remedyLine),
-    ...answers.filter(isIneffective).map(({ change }) => `It still fails if ${changeText(change)}.`),
-    ...stoppedLines(answers),
-    ...lateLines(answers),
+    ...changeResults.filter(isIneffective).map(({ change }) => `It still fails if ${changeText(change)}.`),
+    ...blockedLines(changeResults),
+    ...lateLines(changeResults),
   ];
 }
 
@@ -58,12 +58,12 @@ function remedyLine({ change, withIt, without }: Remedy): string {
 }
 
 /** A remedy that was tried and did not help. */
-function isIneffective({ change, passes }: Answer): boolean {
+function isIneffective({ change, passes }: ChangeResult): boolean {
   return !passes && (change.kind === 'durable' || change.kind === 'true-clocks');
 }
 
-function stoppedLines(answers: readonly Answer[]): string[] {
-  const stopped = answers.filter(({ change }) => change.kind === 'delivered');
+function blockedLines(changeResults: readonly ChangeResult[]): string[] {
+  const stopped = changeResults.filter(({ change }) => change.kind === 'delivered');
   const helpful = stopped.filter(({ passes }) => passes);
   if (stopped.length === 0) return [];
   const among = `of the ${plural(stopped.length, 'message')} that faults blocked`;
@@ -71,8 +71,8 @@ function stoppedLines(answers: readonly Answer[]): string[] {
   return [`For ${helpful.length} ${among}, delivering it makes the run pass.`];
 }
 
-function lateLines(answers: readonly Answer[]): string[] {
-  const late = answers.filter(({ change }) => change.kind === 'late');
+function lateLines(changeResults: readonly ChangeResult[]): string[] {
+  const late = changeResults.filter(({ change }) => change.kind === 'late');
   const passing = late.filter(({ passes }) => passes).length;
   if (late.length === 0) return [];
   const decisive = plural(late.length, 'decisive message');
@@ -80,8 +80,8 @@ function lateLines(answers: readonly Answer[]): string[] {
 }
 
 /** How precisely the fault must be timed for this run to fail; undefined if that was not tried. */
-export function timingText(fault: PlanOp, answers: readonly Answer[]): string | undefined {
-  const moves = answers.flatMap(({ change, passes }) =>
+export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]): string | undefined {
+  const moves = changeResults.flatMap(({ change, passes }) =>
     change.kind === 'moved' && change.fault === fault ? [{ byMs: change.byMs, passes }] : [],
   );
   const earlier = limitOf(moves.filter(({ byMs }) => byMs < 0));

@@ -1,31 +1,31 @@
 /** The explanation of a failure, as console text and JSON. */
 import { messageText } from '../../core/sent-message.ts';
+import type { ChangeResult } from '../../rca/counterfactuals.ts';
 import {
   type Counterfactual,
+  type CurvePoint,
   type Decision,
   type Explanation,
-  type Moment,
   type Ratio,
   share,
 } from '../../rca/explain.ts';
 import { nodesOf } from '../../rca/planned-faults.ts';
-import type { Answer } from '../../rca/questions.ts';
-import type { Cause, StoryRow } from '../../views/report.ts';
+import type { Cause, DiagramRow } from '../../views/report.ts';
 import { moment, plural } from '../format.ts';
-import { answerLines, changeText, faultAt, timingText } from './counterfactual.ts';
+import { changeLines, changeText, faultAt, timingText } from './counterfactual.ts';
 
 const BAR_WIDTH = 20;
 
 /** What the failure needs, and when it was decided. */
 export function findingsOf(explanation: Explanation): string[] {
-  const { asItWas, counterfactuals, decisive, messageCount, decided } = explanation;
+  const { baseline, counterfactuals, decisive, messageCount, decided } = explanation;
   const among = `of ${plural(messageCount, 'message')} between nodes`;
   return [
-    `With different latencies, ${of(asItWas)}.`,
-    ...counterfactualLines(counterfactuals, explanation.answers),
+    `With different latencies, ${of(baseline)}.`,
+    ...counterfactualLines(counterfactuals, explanation.changeResults),
     ...(decided === null ? [] : [decisionLine(decided)]),
     ...(messageCount === 0 ? [] : [decisiveText(decisive.length, among)]),
-    ...answerLines(explanation),
+    ...changeLines(explanation),
   ];
 }
 
@@ -38,7 +38,10 @@ function decisiveText(count: number, among: string): string {
   return `${count} ${among} ${verdict}.`;
 }
 
-function counterfactualLines(all: readonly Counterfactual[], answers: readonly Answer[]): string[] {
+function counterfactualLines(
+  all: readonly Counterfactual[],
+  changeResults: readonly ChangeResult[],
+): string[] {
   const measured = all.filter(({ withIt }) => withIt.failing > 0);
   const early = all.length - measured.length;
   return [
@@ -48,13 +51,13 @@ function counterfactualLines(all: readonly Counterfactual[], answers: readonly A
     ...measured.map(({ fault, withIt, without }) => {
       const ratios = `${of(withIt)} with it, ${without.failing}/${without.futures} without`;
       const verdict = `The fault ${faultAt(fault)} ${necessity(withIt, without)}: ${ratios}.`;
-      return [verdict, timingText(fault, answers)].filter((each) => each !== undefined).join(' ');
+      return [verdict, timingText(fault, changeResults)].filter((each) => each !== undefined).join(' ');
     }),
   ];
 }
 
 /** The Lamport diagram as text, followed by the nearest passing run from where it diverges. */
-export function storyLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): string[] {
+export function diagramLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): string[] {
   const { leftOut } = story;
   const rows = story.rows.filter(isShown);
   const earlier = leftOut === 0 ? [] : [`  … after ${plural(leftOut, 'earlier row')}`];
@@ -72,11 +75,11 @@ export function storyLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): stri
   ];
 }
 
-function isShown({ detail }: StoryRow): boolean {
+function isShown({ detail }: DiagramRow): boolean {
   return detail !== 'all';
 }
 
-export function rowLines(rows: readonly StoryRow[]): string[] {
+export function rowLines(rows: readonly DiagramRow[]): string[] {
   const locations = rows.map(({ lanes, kind }) => lanes.join(kind === 'message' ? ' → ' : ' '));
   const width = Math.max(...locations.map((location) => location.length));
   return rows.map(({ atMs, text, kind, isWitness }, i) => {
@@ -86,17 +89,17 @@ export function rowLines(rows: readonly StoryRow[]): string[] {
 }
 
 export function curveLines({ curve }: Explanation): string[] {
-  return ['Probability of the failure, given the run up to this time:', ...cornersOf(curve).map(momentLine)];
+  return ['Probability of the failure, given the run up to this time:', ...cornersOf(curve).map(pointLine)];
 }
 
 /** Omits the inner points of flat stretches. */
-function cornersOf(curve: readonly Moment[]): Moment[] {
+function cornersOf(curve: readonly CurvePoint[]): CurvePoint[] {
   return curve.filter(({ failing }, i) => {
     return curve[i - 1]?.failing !== failing || curve[i + 1]?.failing !== failing;
   });
 }
 
-function momentLine(at: Moment): string {
+function pointLine(at: CurvePoint): string {
   const filled = Math.round(share(at) * BAR_WIDTH);
   const bar = '█'.repeat(filled) + '·'.repeat(BAR_WIDTH - filled);
   return `  ${moment(at.atNs).padStart(10)}  ${bar}  ${of(at)}`;
@@ -118,11 +121,11 @@ function of({ failing, futures }: Ratio): string {
 }
 
 export function explanationJson(explanation: Explanation) {
-  const { asItWas, counterfactuals, decisive, messageCount, answers, curve, decided } = explanation;
+  const { baseline, counterfactuals, decisive, messageCount, changeResults, curve, decided } = explanation;
   return {
-    asItWas,
+    asItWas: baseline,
     messageCount,
-    answers: answers.map(({ change, passes }) => ({ what: changeText(change), passes })),
+    answers: changeResults.map(({ change, passes }) => ({ what: changeText(change), passes })),
     decisive: decisive.map(({ from, to, sentNs, message }) => ({
       from,
       to,

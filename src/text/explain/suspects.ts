@@ -4,7 +4,7 @@ import { type Lead, strengthOf } from '../../rca/blame/clues.ts';
 import { isCured } from '../../rca/blame/comparison.ts';
 import type { How } from '../../rca/blame/probe.ts';
 import { type Blame, suspectsAmong } from '../../rca/blame.ts';
-import type { SuspectStory } from '../../views/report.ts';
+import type { Suspect } from '../../views/report.ts';
 import { grouped, moment, plural, shown } from '../format.ts';
 
 const SUSPECTS_MAX = 3;
@@ -29,7 +29,7 @@ const INSTEAD: Readonly<Record<How, string>> = {
   'true-time': 'unaffected by clock faults',
 };
 
-export function suspectStories({ leads, marks }: Blame): SuspectStory[] {
+export function suspectsOf({ leads, marks }: Blame): Suspect[] {
   const suspects = suspectsAmong(leads, ({ way }) => way.site);
   return suspects.slice(0, SUSPECTS_MAX).map((lead) => {
     const { name, file, line } = lead.way.site.within;
@@ -52,7 +52,7 @@ export function basisOf({ leads, runs }: Blame): string {
   );
 }
 
-export function suspectLines(suspects: readonly SuspectStory[], basis: string): string[] {
+export function suspectLines(suspects: readonly Suspect[], basis: string): string[] {
   if (suspects.length === 0) return [basis];
   const lines = suspects.flatMap(({ name, place, evidence }, i) => {
     return [`  ${i + 1}. ${place} ${name}`, `     ${evidence}`];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { History, type NewOp } from '../core/history.ts';
 import type { Change } from './change.ts';
-import { nearestTwin } from './twin.ts';
-import type { Watched } from './watched.ts';
+import { nearestPassingRun } from './nearest-passing-run.ts';
+import type { RecordedReplay } from './recorded-replay.ts';
 
 const sent = { number: 3, from: 'n1', to: 'n2', sentNs: 5, arrivesNs: 6, message: {} };
 const LOST: Change = { kind: 'lost', message: sent };
@@ -10,7 +10,7 @@ const DELIVERED: Change = { kind: 'delivered', message: sent };
 const DURABLE: Change = { kind: 'durable', nodes: ['n1'] };
 
 /** One client reads; `answer` null: it never gets one. A node says something at `saidNs`. */
-function reads(answer: number | null, saidNs = 50, valid: Watched['valid'] = true): Watched {
+function reads(answer: number | null, saidNs = 50, valid: RecordedReplay['valid'] = true): RecordedReplay {
   const ops: NewOp[] = [{ type: 'invoke', process: 4, f: 'read', key: 1, value: null, timeNs: 100 }];
   const end: NewOp = { type: 'ok', process: 4, f: 'read', key: 1, value: answer, timeNs: 200 };
   return {
@@ -26,28 +26,28 @@ function reads(answer: number | null, saidNs = 50, valid: Watched['valid'] = tru
 
 const failing = reads(1, 50, false);
 
-describe('the nearest passing twin', () => {
-  it('tells which answers are others, and when the two part', () => {
-    const twin = nearestTwin(failing, [{ change: LOST, heard: reads(2, 70) }], 4);
-    expect(twin).toMatchObject({
-      partsNs: 50,
+describe('the nearest passing run', () => {
+  it('lists the responses that differ, and when the runs diverge', () => {
+    const nearest = nearestPassingRun(failing, [{ change: LOST, replay: reads(2, 70) }], 4);
+    expect(nearest).toMatchObject({
+      divergesNs: 50,
       differences: [{ f: 'read', key: 1, client: 4, fails: { value: 1 }, passes: { value: 2 } }],
     });
   });
 
-  it('answers, was spared a fault, and parts late, in this order of weight', () => {
-    const silent = { change: DURABLE, heard: reads(null) };
-    const early = { change: DELIVERED, heard: reads(2, 20) };
-    const late = { change: DURABLE, heard: reads(2) };
-    const faulty = { change: LOST, heard: reads(2) };
-    const nearest = (...candidates: Parameters<typeof nearestTwin>[1]) =>
-      nearestTwin(failing, candidates, 4)?.change;
+  it('prefers responses, then avoiding a fault, then late divergence', () => {
+    const silent = { change: DURABLE, replay: reads(null) };
+    const early = { change: DELIVERED, replay: reads(2, 20) };
+    const late = { change: DURABLE, replay: reads(2) };
+    const faulty = { change: LOST, replay: reads(2) };
+    const nearest = (...candidates: Parameters<typeof nearestPassingRun>[1]) =>
+      nearestPassingRun(failing, candidates, 4)?.change;
     expect(nearest(silent, faulty)).toBe(LOST);
     expect(nearest(silent, faulty, early)).toBe(DELIVERED);
     expect(nearest(silent, faulty, early, late)).toBe(DURABLE);
   });
 
-  it('is none that fails in another way', () => {
-    expect(nearestTwin(failing, [{ change: LOST, heard: reads(2, 50, false) }], 4)).toBeNull();
+  it('is never one that fails in another way', () => {
+    expect(nearestPassingRun(failing, [{ change: LOST, replay: reads(2, 50, false) }], 4)).toBeNull();
   });
 });

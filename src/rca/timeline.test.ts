@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { History } from '../core/history.ts';
-import { surroundingsOf } from './surroundings.ts';
+import { timelineOf } from './timeline.ts';
 
 const history = History.of([
   { type: 'invoke', process: 1, f: 'write', key: 1, value: 7, timeNs: 9e9 },
@@ -20,9 +20,9 @@ const logs = [1, 8, 11].map((s) => ({
   text: s === 8 ? '{"t":8,"name":"leads","term":2}' : `line of ${s} s`,
 }));
 
-it('tells the operations of an anomaly, and the faults and log lines around them', () => {
+it('lists the operations of an anomaly, and the faults and log lines around them', () => {
   const anomaly = { type: 'nonlinearizable', message: '', ops: [0, 2] };
-  const rows = surroundingsOf({ history, logs, faults }, anomaly);
+  const rows = timelineOf({ history, logs, faults }, anomaly);
   expect(rows.map(({ text }) => text)).toEqual([
     'kill',
     'leads {"term":2}',
@@ -34,8 +34,8 @@ it('tells the operations of an anomaly, and the faults and log lines around them
   ]);
 });
 
-it('goes by the time of an anomaly without operations', () => {
+it('uses the time of an anomaly without operations', () => {
   const anomaly = { type: 'node-exit', message: '', ops: [], atNs: 1.5e9 };
-  const rows = surroundingsOf({ history, logs, faults }, anomaly);
+  const rows = timelineOf({ history, logs, faults }, anomaly);
   expect(rows.map(({ text }) => text)).toEqual(['kill', 'line of 1 s', 'end of kill']);
 });

@@ -6,7 +6,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Verdict } from '../core/verdict.ts';
 
-export interface Watched {
+export interface RecordedReplay {
   readonly history: History;
   readonly lines: readonly LogLine[];
   readonly messages: readonly SentMessage[];
@@ -18,22 +18,22 @@ export interface Watched {
 }
 
 /** The first time at which two runs differ; null if they never do. */
-export function partingNs(one: Watched, other: Watched): number | null {
+export function divergenceNs(one: RecordedReplay, other: RecordedReplay): number | null {
   const times = [
-    firstOther(eventsOf(one), eventsOf(other)),
-    firstOther(linesOf(one), linesOf(other)),
-    firstOther(messagesOf(one), messagesOf(other)),
+    firstDifferenceNs(eventsOf(one), eventsOf(other)),
+    firstDifferenceNs(linesOf(one), linesOf(other)),
+    firstDifferenceNs(messagesOf(one), messagesOf(other)),
   ];
   const earliest = Math.min(...times);
   return earliest === Number.POSITIVE_INFINITY ? null : earliest;
 }
 
-interface Seen {
+interface Observed {
   readonly timeNs: number;
   readonly text: string;
 }
 
-function firstOther(one: readonly Seen[], other: readonly Seen[]): number {
+function firstDifferenceNs(one: readonly Observed[], other: readonly Observed[]): number {
   for (let i = 0; i < Math.max(one.length, other.length); i++) {
     const [a, b] = [one[i], other[i]];
     if (a?.timeNs === b?.timeNs && a?.text === b?.text) continue;
@@ -42,24 +42,24 @@ function firstOther(one: readonly Seen[], other: readonly Seen[]): number {
   return Number.POSITIVE_INFINITY;
 }
 
-function eventsOf({ history }: Watched): Seen[] {
+function eventsOf({ history }: RecordedReplay): Observed[] {
   return Array.from({ length: history.length }, (_, i) => {
     const what = [history.typeAt(i), history.processAt(i), history.fAt(i), history.keyAt(i)];
     return { timeNs: history.timeNsAt(i), text: JSON.stringify([...what, history.valueAt(i)]) };
   });
 }
 
-function linesOf({ lines }: Watched): Seen[] {
+function linesOf({ lines }: RecordedReplay): Observed[] {
   return lines.map(({ node, timeNs, text }) => ({ timeNs, text: `${node} ${text}` }));
 }
 
-function messagesOf({ messages }: Watched): Seen[] {
+function messagesOf({ messages }: RecordedReplay): Observed[] {
   return messages.map(({ from, to, sentNs, arrivesNs, message }) => {
-    return { timeNs: sentNs, text: JSON.stringify([from, to, arrivesNs, message], plainly) };
+    return { timeNs: sentNs, text: JSON.stringify([from, to, arrivesNs, message], withBigints) };
   });
 }
 
 /** JSON has no bigint. */
-function plainly(_: string, value: unknown): unknown {
+function withBigints(_: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : value;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../core/reproduction.ts';
-import { milderFaults } from './simpler-faults.ts';
+import { milderFaults } from './simplify-faults.ts';
 
 function milder(value: object): unknown[] {
   const run = { plan: { version: 1, ops: [{ thread: -1, timeNs: 0, f: 'bump', value }] } };

@@ -9,34 +9,34 @@ import type { Reproduction } from '../core/reproduction.ts';
 /** Lengths to shorten a pause to, in milliseconds, the most aggressive first. */
 const PAUSES_MS = [10, 100, 500, 2000];
 /** A pause is left alone unless it would shrink by more than this. */
-const WORTH_MS = 50;
+const SAVING_MS_MIN = 50;
 const NS_PER_MS = 1e6;
 
 export function* shorterTimes(best: Reproduction, noise: 'other' | 'same'): Generator<Reproduction> {
-  const shortened = (run: Reproduction, place: number, pauseMs: number) =>
-    cut(run, { place, pauseMs, noise });
-  const places = best.plan.ops.map((_, place) => place);
+  const shortened = (run: Reproduction, index: number, pauseMs: number) =>
+    cut(run, { index, pauseMs, noise });
+  const indices = best.plan.ops.map((_, index) => index);
   for (const pauseMs of PAUSES_MS) {
     // From the end, so that the indices of earlier pauses do not change.
-    const all = places.reduceRight((run, place) => shortened(run, place, pauseMs), best);
+    const all = indices.reduceRight((run, index) => shortened(run, index, pauseMs), best);
     if (all !== best) yield all;
   }
   for (const pauseMs of PAUSES_MS) {
-    for (const place of places) {
-      const one = shortened(best, place, pauseMs);
+    for (const index of indices) {
+      const one = shortened(best, index, pauseMs);
       if (one !== best) yield one;
     }
   }
-  if (noise === 'same') yield* inStep(best);
+  if (noise === 'same') yield* phaseAligned(best);
 }
 
 /** A few candidates that make every later replay cheaper. */
 export function* withoutLongestPause(best: Reproduction): Generator<Reproduction> {
   const { ops, endNs = 0 } = best.plan;
-  const place = ops.findIndex(({ timeNs }, i) => timeNs - (ops[i - 1]?.timeNs ?? 0) > endNs * LONGEST_SHARE);
-  if (place === -1) return;
+  const index = ops.findIndex(({ timeNs }, i) => timeNs - (ops[i - 1]?.timeNs ?? 0) > endNs * LONGEST_SHARE);
+  if (index === -1) return;
   for (const pauseMs of PAUSES_MS.slice(-2)) {
-    const shorter = cut(best, { place, pauseMs, noise: 'same' });
+    const shorter = cut(best, { index, pauseMs, noise: 'same' });
     if (shorter !== best) yield shorter;
   }
 }
@@ -52,30 +52,30 @@ const STEP_MS = 13;
 /**
  * Changing a pause shifts the phase of periodic timers. Among many lengths, a few keep all of them in phase.
  */
-function* inStep(best: Reproduction): Generator<Reproduction> {
+function* phaseAligned(best: Reproduction): Generator<Reproduction> {
   const { ops } = best.plan;
-  for (const place of ops.keys()) {
-    const pauseMs = (ops[place]!.timeNs - (ops[place - 1]?.timeNs ?? 0)) / NS_PER_MS;
+  for (const index of ops.keys()) {
+    const pauseMs = (ops[index]!.timeNs - (ops[index - 1]?.timeNs ?? 0)) / NS_PER_MS;
     if (pauseMs < LONG_MS) continue;
-    for (let i = 1; i <= STEPS; i++) yield cut(best, { place, pauseMs: i * STEP_MS, noise: 'same' });
+    for (let i = 1; i <= STEPS; i++) yield cut(best, { index, pauseMs: i * STEP_MS, noise: 'same' });
   }
 }
 
 interface Cut {
-  readonly place: number;
+  readonly index: number;
   readonly pauseMs: number;
   readonly noise: 'other' | 'same';
 }
 
 /** Shortens the pause before the operation at this index, if that is worthwhile. */
-function cut(run: Reproduction, { place, pauseMs, noise }: Cut): Reproduction {
+function cut(run: Reproduction, { index, pauseMs, noise }: Cut): Reproduction {
   const { plan, scenario } = run;
-  const atNs = plan.ops[place]!.timeNs;
-  const pauseNs = atNs - (plan.ops[place - 1]?.timeNs ?? 0);
+  const atNs = plan.ops[index]!.timeNs;
+  const pauseNs = atNs - (plan.ops[index - 1]?.timeNs ?? 0);
   const savedMs = Math.floor(pauseNs / NS_PER_MS - pauseMs);
-  if (savedMs <= WORTH_MS) return run;
+  if (savedMs <= SAVING_MS_MIN) return run;
   const savedNs = savedMs * NS_PER_MS;
-  const earlier = (op: PlanOp, i: number) => (i < place ? op : { ...op, timeNs: op.timeNs - savedNs });
+  const earlier = (op: PlanOp, i: number) => (i < index ? op : { ...op, timeNs: op.timeNs - savedNs });
   const shorter = { ...plan, ops: plan.ops.map(earlier), endNs: (plan.endNs ?? 0) - savedNs };
   if (noise === 'other') return { ...run, plan: shorter };
   const forks = withoutTime(scenario, { fromNs: atNs - savedNs - pauseMs * NS_PER_MS, savedNs });

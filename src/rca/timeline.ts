@@ -6,10 +6,10 @@ import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults.ts';
 import { type History, NONE } from '../core/history.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import type { StoryRow } from '../views/report.ts';
-import { invocationText } from './story.ts';
+import type { DiagramRow } from '../views/report.ts';
+import { invocationText } from './lamport-diagram.ts';
 
-export interface Seen {
+export interface Observed {
   readonly history: History;
   readonly logs: readonly LogLine[];
   readonly faults: readonly FaultRecord[];
@@ -18,34 +18,34 @@ export interface Seen {
 /** How long before the witness a fault or log line may matter. */
 const BEFORE_MS = 2000;
 const LINES_MAX = 20;
-const TEXT_SIGNS_MAX = 90;
+const TEXT_LENGTH_MAX = 90;
 
 /** In time order. */
-export function surroundingsOf({ history, logs, faults }: Seen, anomaly: Anomaly): StoryRow[] {
+export function timelineOf({ history, logs, faults }: Observed, anomaly: Anomaly): DiagramRow[] {
   const operations = anomaly.ops.flatMap((invocation) => operationRows(history, invocation));
   const times = anomaly.atNs === undefined ? operations.map(({ atMs }) => atMs) : [anomaly.atNs / 1e6];
   const endMs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1) / 1e6;
   const [fromMs, untilMs] =
     times.length === 0 ? [0, endMs] : [Math.min(...times) - BEFORE_MS, Math.max(...times)];
   const isNear = (atMs: number) => atMs >= fromMs && atMs <= untilMs;
-  const said = logs.filter(({ timeNs }) => isNear(timeNs / 1e6)).slice(-LINES_MAX);
+  const logged = logs.filter(({ timeNs }) => isNear(timeNs / 1e6)).slice(-LINES_MAX);
   const on = faults.filter((fault) => fault.atMs <= untilMs && (fault.untilMs ?? endMs) >= fromMs);
   const rows = [
     ...operations,
     ...on.flatMap(faultRows),
-    ...said.map(({ node, timeNs, text }): StoryRow => row('said', timeNs / 1e6, [node], saidText(text))),
+    ...logged.map(({ node, timeNs, text }): DiagramRow => row('said', timeNs / 1e6, [node], logText(text))),
   ];
   return rows.toSorted((a, b) => a.atMs - b.atMs);
 }
 
-function operationRows(history: History, invocation: number): StoryRow[] {
+function operationRows(history: History, invocation: number): DiagramRow[] {
   const lanes = [`client ${history.processAt(invocation)}`];
-  const asked = {
+  const argument = {
     f: history.fAt(invocation),
     key: history.keyAt(invocation),
     value: history.valueAt(invocation),
   };
-  const begin = row('operation', history.timeNsAt(invocation) / 1e6, lanes, invocationText(asked));
+  const begin = row('operation', history.timeNsAt(invocation) / 1e6, lanes, invocationText(argument));
   const completion = history.pairOf(invocation);
   if (completion === NONE) return [begin];
   const answer = `${history.typeAt(completion)} ${JSON.stringify(history.valueAt(completion) ?? null)}`;
@@ -53,7 +53,7 @@ function operationRows(history: History, invocation: number): StoryRow[] {
 }
 
 /** Real nodes log JSON with a timestamp, which the row has already. */
-function saidText(text: string): string {
+function logText(text: string): string {
   if (!text.startsWith('{')) return text;
   try {
     const { t: _, name, ...fields } = JSON.parse(text) as Readonly<Record<string, unknown>>;
@@ -63,11 +63,11 @@ function saidText(text: string): string {
   }
 }
 
-function faultRows({ f, nodes, atMs, untilMs }: FaultRecord): StoryRow[] {
+function faultRows({ f, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
   const end = untilMs === null ? [] : [row('fault', untilMs, nodes, `end of ${f}`)];
   return [row('fault', atMs, nodes, f), ...end];
 }
 
-function row(kind: StoryRow['kind'], atMs: number, lanes: readonly string[], text: string): StoryRow {
-  return { kind, atMs, lanes, text: text.slice(0, TEXT_SIGNS_MAX) };
+function row(kind: DiagramRow['kind'], atMs: number, lanes: readonly string[], text: string): DiagramRow {
+  return { kind, atMs, lanes, text: text.slice(0, TEXT_LENGTH_MAX) };
 }

@@ -7,26 +7,26 @@ import { isFault } from './planned-faults.ts';
 
 export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
   const { ops } = best.plan;
-  for (const [place, op] of ops.entries()) {
+  for (const [index, op] of ops.entries()) {
     if (!isFault(op, pairs)) continue;
     for (const value of simpler(op.value)) {
-      yield { ...best, plan: { ...best.plan, ops: ops.with(place, { ...op, value } satisfies PlanOp) } };
+      yield { ...best, plan: { ...best.plan, ops: ops.with(index, { ...op, value } satisfies PlanOp) } };
     }
   }
 }
 
 /** Powers of ten only: a barely sufficient fault would fail in few reruns, and explain less. */
-const STRENGTHS = [1, 10, 100, 1000, 10_000, 100_000];
+const MAGNITUDES = [1, 10, 100, 1000, 10_000, 100_000];
 
 export function* milderFaults(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
   const { ops } = best.plan;
-  for (const [place, op] of ops.entries()) {
+  for (const [index, op] of ops.entries()) {
     if (!isFault(op, pairs)) continue;
     for (const name of pairs.find(({ begin }) => begin === op.f)?.strengths ?? []) {
-      for (const most of STRENGTHS) {
+      for (const most of MAGNITUDES) {
         const milder = numbersAt(name)(op, (number) => Math.max(-most, Math.min(most, number)));
         if (JSON.stringify(milder) === JSON.stringify(op)) break;
-        yield { ...best, plan: { ...best.plan, ops: ops.with(place, milder) } };
+        yield { ...best, plan: { ...best.plan, ops: ops.with(index, milder) } };
       }
     }
   }

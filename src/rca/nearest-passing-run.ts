@@ -1,5 +1,5 @@
 /**
- * Chooses the nearest passing run (the "twin") among runs that differ by one change. A run without responses
+ * Chooses the nearest passing run among runs that differ by one change. A run without responses
  * passes for lack of evidence, so one with different responses is preferred; then one that avoids a fault
  * over one that adds a fault; then the one that diverges last.
  */
@@ -7,13 +7,13 @@ import type { History } from '../core/history.ts';
 import { NONE } from '../core/history.ts';
 import type { Key, OpType } from '../core/op.ts';
 import type { Change } from './change.ts';
-import { partingNs, type Watched } from './watched.ts';
+import { divergenceNs, type RecordedReplay } from './recorded-replay.ts';
 
-export interface Twin {
+export interface PassingRun {
   readonly change: Change;
   /** When the two diverge. */
-  readonly partsNs: number;
-  readonly heard: Watched;
+  readonly divergesNs: number;
+  readonly replay: RecordedReplay;
   /** Operations with different outcomes. */
   readonly differences: readonly Difference[];
 }
@@ -22,7 +22,7 @@ export interface Twin {
 export interface Difference {
   readonly f: string;
   readonly key?: Key;
-  readonly asked: unknown;
+  readonly argument: unknown;
   readonly client: number;
   readonly fails: Outcome;
   readonly passes: Outcome;
@@ -35,33 +35,37 @@ export interface Outcome {
 
 interface Candidate {
   readonly change: Change;
-  readonly heard: Watched;
+  readonly replay: RecordedReplay;
 }
 
 /** Null if none passes. `threads` is the number of client threads. */
-export function nearestTwin(run: Watched, candidates: readonly Candidate[], threads: number): Twin | null {
-  const twins = candidates
-    .filter(({ heard }) => heard.valid !== false)
-    .map(({ change, heard }) => {
-      const differences = differencesOf(run.history, heard.history, threads);
-      return { change, heard, differences, partsNs: partingNs(run, heard) ?? 0 };
+export function nearestPassingRun(
+  run: RecordedReplay,
+  candidates: readonly Candidate[],
+  threads: number,
+): PassingRun | null {
+  const passingRuns = candidates
+    .filter(({ replay }) => replay.valid !== false)
+    .map(({ change, replay }) => {
+      const differences = differencesOf(run.history, replay.history, threads);
+      return { change, replay, differences, divergesNs: divergenceNs(run, replay) ?? 0 };
     });
-  return twins.toSorted((a, b) => merit(b) - merit(a) || b.partsNs - a.partsNs)[0] ?? null;
+  return passingRuns.toSorted((a, b) => score(b) - score(a) || b.divergesNs - a.divergesNs)[0] ?? null;
 }
 
-function merit({ change, differences }: Twin): number {
+function score({ change, differences }: PassingRun): number {
   const answered = differences.filter(({ fails }) => fails.type === 'ok');
   const silent = answered.filter(({ passes }) => passes.type !== 'ok').length;
   const isCorrected = answered.length > silent;
-  return 4 * -silent + (isCorrected ? 2 : 0) + (SPARED.includes(change.kind) ? 1 : 0);
+  return 4 * -silent + (isCorrected ? 2 : 0) + (FAULT_AVOIDING.includes(change.kind) ? 1 : 0);
 }
 
-const SPARED: readonly Change['kind'][] = ['delivered', 'durable', 'true-clocks'];
+const FAULT_AVOIDING: readonly Change['kind'][] = ['delivered', 'durable', 'true-clocks'];
 
 function differencesOf(failing: History, passing: History, threads: number): Difference[] {
   const there = clientOpsOf(passing, threads);
-  return [...clientOpsOf(failing, threads)].flatMap(([place, here]) => {
-    const other = there.get(place);
+  return [...clientOpsOf(failing, threads)].flatMap(([index, here]) => {
+    const other = there.get(index);
     const passes = other === undefined ? NOTHING : outcomeOf(passing, other);
     const fails = outcomeOf(failing, here);
     if (fails.type === passes.type && JSON.stringify(fails.value) === JSON.stringify(passes.value)) return [];
@@ -70,7 +74,7 @@ function differencesOf(failing: History, passing: History, threads: number): Dif
       {
         f: failing.fAt(here),
         ...(key === undefined ? {} : { key }),
-        asked: failing.valueAt(here),
+        argument: failing.valueAt(here),
         client: failing.processAt(here) as number,
         fails,
         passes,

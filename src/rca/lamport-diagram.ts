@@ -8,68 +8,72 @@ import type { History } from '../core/history.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import type { Key } from '../core/op.ts';
 import { messageKind, messageText, type SentMessage } from '../core/sent-message.ts';
-import type { Detail, Story, StoryRow } from '../views/report.ts';
-import type { Twin } from './twin.ts';
-import type { Watched } from './watched.ts';
+import type { Detail, DiagramRow, LamportDiagram } from '../views/report.ts';
+import type { PassingRun } from './nearest-passing-run.ts';
+import type { RecordedReplay } from './recorded-replay.ts';
 
-export type Heard = Omit<Watched, 'valid'>;
+export type DiagramInput = Omit<RecordedReplay, 'valid'>;
 
 /** Limits on the rows shown by default, and when zoomed in. */
-const TOLD_MAX = 80;
+const STEP_ROWS_MAX = 80;
 const ALL_MAX = 400;
-const TEXT_SIGNS_MAX = 110;
+const TEXT_LENGTH_MAX = 110;
 
-export function storyOf(heard: Heard, nodes: readonly string[], decisive: readonly SentMessage[]): Story {
-  const { history, lines, messages, events, witness } = heard;
-  const lives = events.filter(({ kind, timeNs }) => kind !== 'synced' && timeNs > 0).map(eventRow);
-  const told = [...operationRows(history, witness), ...lives];
+export function diagramOf(
+  replay: DiagramInput,
+  nodes: readonly string[],
+  decisive: readonly SentMessage[],
+): LamportDiagram {
+  const { history, lines, messages, events, witness } = replay;
+  const lifecycle = events.filter(({ kind, timeNs }) => kind !== 'synced' && timeNs > 0).map(eventRow);
+  const shown = [...operationRows(history, witness), ...lifecycle];
   const numbers = new Set(decisive.map(({ number }) => number));
   const sent = messages.map((each) => messageRow(each, numbers.has(each.number) ? 'steps' : 'all'));
-  const room = Math.max(0, TOLD_MAX - told.length - decisive.length);
-  const said = lines.map((each, i) => saidRow(each, i >= lines.length - room ? 'steps' : 'all'));
-  const all = [...told, ...syncRows(events), ...sent, ...said].sort((a, b) => a.atMs - b.atMs);
+  const room = Math.max(0, STEP_ROWS_MAX - shown.length - decisive.length);
+  const logged = lines.map((each, i) => logRow(each, i >= lines.length - room ? 'steps' : 'all'));
+  const all = [...shown, ...syncRows(events), ...sent, ...logged].sort((a, b) => a.atMs - b.atMs);
   // The witness is at the end.
   const steps = all.filter(({ detail }) => detail !== 'all');
   const kept = new Set([
-    ...steps.slice(-TOLD_MAX),
+    ...steps.slice(-STEP_ROWS_MAX),
     ...all.filter(({ detail }) => detail === 'all').slice(-ALL_MAX),
   ]);
-  const rows = withTroubles(all, heard.faults, nodes).filter((_, i) => kept.has(all[i]!));
+  const rows = withNodeStates(all, replay.faults, nodes).filter((_, i) => kept.has(all[i]!));
   const clients = rows.flatMap(({ lanes }) => lanes).filter((lane) => !nodes.includes(lane));
   return {
     lanes: [...new Set(clients), ...nodes],
-    leftOut: Math.max(0, steps.length - TOLD_MAX),
+    leftOut: Math.max(0, steps.length - STEP_ROWS_MAX),
     leftOutOfAll: all.length - rows.length,
     rows,
   };
 }
 
 /** The rows of the nearest passing run from where it diverges, with the counterparts of decisive messages. */
-export function twinRows(
-  { partsNs, heard, change }: Twin,
+export function passingRunRows(
+  { divergesNs, replay, change }: PassingRun,
   nodes: readonly string[],
   decisive: readonly SentMessage[],
-): StoryRow[] {
-  const after = heard.messages.filter(({ sentNs }) => sentNs >= partsNs);
+): DiagramRow[] {
+  const after = replay.messages.filter(({ sentNs }) => sentNs >= divergesNs);
   const isChanged = ({ number }: SentMessage) => 'message' in change && change.message.number === number;
-  const counterparts = new Set(decisive.map((each) => after.find((other) => isAlike(each, other))));
-  const told = after.filter((message) => isChanged(message) || counterparts.has(message));
-  const { rows } = storyOf(heard, nodes, told);
-  return rows.filter(({ atMs }) => atMs >= partsNs / 1e6);
+  const counterparts = new Set(decisive.map((each) => after.find((other) => isSameKind(each, other))));
+  const shown = after.filter((message) => isChanged(message) || counterparts.has(message));
+  const { rows } = diagramOf(replay, nodes, shown);
+  return rows.filter(({ atMs }) => atMs >= divergesNs / 1e6);
 }
 
-function isAlike(one: SentMessage, other: SentMessage): boolean {
+function isSameKind(one: SentMessage, other: SentMessage): boolean {
   return (
     one.from === other.from && one.to === other.to && messageKind(one.message) === messageKind(other.message)
   );
 }
 
 /** Each row says which nodes are under a fault after it, and which are down. */
-function withTroubles(
-  rows: readonly StoryRow[],
+function withNodeStates(
+  rows: readonly DiagramRow[],
   faults: readonly FaultRecord[],
   nodes: readonly string[],
-): StoryRow[] {
+): DiagramRow[] {
   const gone = new Set<string>();
   let lastFaultMs = -1;
   return rows.map((row) => {
@@ -88,8 +92,8 @@ function withTroubles(
 }
 
 /** A client operation has two rows: invocation and completion. */
-function operationRows(history: History, witness: readonly number[]): StoryRow[] {
-  return Array.from({ length: history.length }, (_, i): StoryRow | null => {
+function operationRows(history: History, witness: readonly number[]): DiagramRow[] {
+  return Array.from({ length: history.length }, (_, i): DiagramRow | null => {
     const at = { timeNs: history.timeNsAt(i), detail: 'outline' } as const;
     const type = history.typeAt(i);
     const value = history.valueAt(i);
@@ -101,26 +105,26 @@ function operationRows(history: History, witness: readonly number[]): StoryRow[]
       return type === 'invoke' ? row('fault', at, nodes, invocationText({ f, value: how })) : null;
     }
     const lanes = [`client ${history.processAt(i)}`];
-    const told =
+    const shown =
       type === 'invoke'
         ? row('operation', at, lanes, invocationText({ f, value, key: history.keyAt(i) }))
         : row('result', at, lanes, `${type} ${JSON.stringify(value ?? null)}`);
     const isWitness = witness.includes(i) || witness.includes(history.pairOf(i));
-    return isWitness ? { ...told, isWitness } : told;
+    return isWitness ? { ...shown, isWitness } : shown;
   }).filter((each) => each !== null);
 }
 
-function messageRow({ sentNs, arrivesNs, from, to, message }: SentMessage, detail: Detail): StoryRow {
+function messageRow({ sentNs, arrivesNs, from, to, message }: SentMessage, detail: Detail): DiagramRow {
   const sent = row('message', { timeNs: sentNs, detail }, [from, to], messageText(message));
   return arrivesNs === null ? { ...sent, isStopped: true } : sent;
 }
 
-function saidRow({ timeNs, node, text }: LogLine, detail: Detail): StoryRow {
+function logRow({ timeNs, node, text }: LogLine, detail: Detail): DiagramRow {
   return row('said', { timeNs, detail }, [node], text);
 }
 
 /** The last sync before lost writes is shown: it marks what survived. */
-function syncRows(events: readonly NodeEvent[]): StoryRow[] {
+function syncRows(events: readonly NodeEvent[]): DiagramRow[] {
   const syncs = events.filter((each) => each.kind === 'synced');
   const lasts = events
     .filter(({ kind }) => kind === 'lost-writes')
@@ -128,20 +132,20 @@ function syncRows(events: readonly NodeEvent[]): StoryRow[] {
   return syncs.map((each) => ({ ...eventRow(each), detail: lasts.includes(each) ? 'steps' : 'all' }));
 }
 
-function eventRow(event: NodeEvent): StoryRow {
-  const of = (kind: StoryRow['kind'], text: string) =>
+function eventRow(event: NodeEvent): DiagramRow {
+  const of = (kind: DiagramRow['kind'], text: string) =>
     row(kind, { timeNs: event.timeNs, detail: 'outline' }, [event.node], text);
   switch (event.kind) {
     case 'started':
       return of('start', 'starts');
     case 'killed':
-      return of('crash', 'is gone');
+      return of('crash', 'is killed');
     case 'exited':
-      return of('crash', 'has ended by itself');
+      return of('crash', 'exits');
     case 'lost-writes':
       return of('crash', `loses ${event.bytes} bytes that were not synced`);
     case 'synced':
-      return of('sync', `has synced ${event.file ?? 'its folder'}`);
+      return of('sync', `has synced ${event.file ?? 'its directory'}`);
   }
 }
 
@@ -151,22 +155,22 @@ interface At {
 }
 
 function row(
-  kind: StoryRow['kind'],
+  kind: DiagramRow['kind'],
   { timeNs, detail }: At,
   lanes: readonly string[],
   text: string,
-): StoryRow {
-  return { kind, detail, atMs: timeNs / 1e6, lanes, text: text.slice(0, TEXT_SIGNS_MAX) };
+): DiagramRow {
+  return { kind, detail, atMs: timeNs / 1e6, lanes, text: text.slice(0, TEXT_LENGTH_MAX) };
 }
 
-interface Asked {
+interface Invoked {
   readonly f: string;
   readonly key?: Key | undefined;
   readonly value?: unknown;
 }
 
 /** An invocation: `write key 3 21`. */
-export function invocationText({ f, key, value }: Asked): string {
+export function invocationText({ f, key, value }: Invoked): string {
   const on = key === undefined ? '' : ` key ${key}`;
   return `${f}${on}${value === undefined || value === null ? '' : ` ${JSON.stringify(value)}`}`;
 }

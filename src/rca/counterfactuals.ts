@@ -10,12 +10,12 @@ import { type Change, changed } from './change.ts';
 import { isFault, nodesOf } from './planned-faults.ts';
 import type { Trials } from './trials.ts';
 
-export interface Answer {
+export interface ChangeResult {
   readonly change: Change;
   readonly passes: boolean;
 }
 
-export interface Questions {
+export interface CounterfactualInput {
   readonly reproduction: Reproduction;
   readonly pairs: readonly FaultPair[];
   readonly trials: Trials;
@@ -23,7 +23,7 @@ export interface Questions {
 
 /** A run that was hard to shrink has too many messages to try; the last ones are used. */
 const MESSAGES_MAX = 3000;
-const STOPPED_MAX = 300;
+const BLOCKED_MAX = 300;
 const FAULTS_MAX = 8;
 /** How far a fault is shifted in both directions, in milliseconds. */
 const MOVES_MS = [1, 3, 10, 30, 100, 300];
@@ -35,19 +35,19 @@ export function lostChanges(messages: readonly SentMessage[]): Change[] {
 
 /** The counterfactuals to try once the decisive messages are known. */
 export function otherChanges(
-  { reproduction, pairs }: Questions,
+  { reproduction, pairs }: CounterfactualInput,
   messages: readonly SentMessage[],
   decisive: readonly SentMessage[],
 ): Change[] {
   const faults = reproduction.plan.ops.filter((op) => isFault(op, pairs)).slice(-FAULTS_MAX);
-  const stopped = messages.filter(({ arrivesNs }) => arrivesNs === null).slice(-STOPPED_MAX);
-  const struck = new Map(faults.map((fault) => [JSON.stringify(nodesOf(fault)), nodesOf(fault)]));
+  const stopped = messages.filter(({ arrivesNs }) => arrivesNs === null).slice(-BLOCKED_MAX);
+  const victims = new Map(faults.map((fault) => [JSON.stringify(nodesOf(fault)), nodesOf(fault)]));
   return [
     ...decisive.map((message): Change => ({ kind: 'late', message })),
     ...stopped.map((message): Change => ({ kind: 'delivered', message })),
     ...faults.flatMap((fault) => movesOf(fault, reproduction.plan.endNs ?? 0)),
     ...faults.map((fault): Change => ({ kind: 'without', fault })),
-    ...[...struck.values()].map((nodes): Change => ({ kind: 'durable', nodes })),
+    ...[...victims.values()].map((nodes): Change => ({ kind: 'durable', nodes })),
     { kind: 'true-clocks' },
   ];
 }
@@ -59,13 +59,13 @@ function movesOf(fault: PlanOp, endNs: number): Change[] {
 }
 
 /** The result of each change that had an effect, as far as time allows. */
-export async function answersTo(
-  { reproduction, pairs, trials }: Questions,
+export async function tryChanges(
+  { reproduction, pairs, trials }: CounterfactualInput,
   changes: readonly Change[],
-): Promise<Answer[]> {
+): Promise<ChangeResult[]> {
   const runs = changes.map((change) => changed(reproduction, change, pairs));
-  const [asItWas, ...tried] = await trials.observe([reproduction, ...runs]);
+  const [baseline, ...tried] = await trials.observe([reproduction, ...runs]);
   return tried.flatMap(({ fails, traceHash }, i) => {
-    return traceHash === asItWas!.traceHash ? [] : [{ change: changes[i]!, passes: !fails }];
+    return traceHash === baseline!.traceHash ? [] : [{ change: changes[i]!, passes: !fails }];
   });
 }
