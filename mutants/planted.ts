@@ -48,16 +48,17 @@ export async function plantedBugs(
 }
 
 /**
- * The seeds of `faultline soak TARGET --bug NAME`, up to the first invalid one. All in this process: a fresh
- * one would spend more on compiling the simulator than on most bugs. `likely`: a seed that is tried before
- * the others.
+ * The seeds of `faultline soak TARGET --bug NAME`, up to the first that the bug's checker fails. All in this
+ * process: a fresh one would spend more on compiling the simulator than on most bugs. `likely`: a seed that
+ * is tried before the others.
  */
 export async function soakedBug(words: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
   const catalog = new Catalog();
+  const { caughtBy } = (await catalog.findBug(await catalog.target(words.target), words.bug)).plugin;
   const results: SeedResult[] = [];
   for await (const scenario of scenariosOf(words, likely)) {
     results.push(await checkedRun({ scenario, catalog, recordTrace: scenario.seed === likely }));
-    if (results.at(-1)!.valid === false) break;
+    if (results.at(-1)!.anomalies.some(({ checker }) => checker === caughtBy)) break;
   }
   return results;
 }

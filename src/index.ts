@@ -73,6 +73,7 @@ export * from './core/run-result.ts';
 export * from './core/scenario.ts';
 export * from './core/setting.ts';
 export * from './core/simplifier.ts';
+export * from './core/state-invariant.ts';
 export * from './core/test-command.ts';
 export * from './core/time.ts';
 export * from './core/verdict.ts';

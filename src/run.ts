@@ -100,6 +100,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
       history,
       nemeses: parts.nemeses,
       exits: cluster.exits,
+      invariants: cluster.invariants,
       interrupted,
       ...(notReady === undefined ? {} : { notReady }),
       lastWords: cluster.lastWords?.() ?? [],

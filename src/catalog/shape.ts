@@ -40,6 +40,7 @@ const TARGET_FIELDS = pluginFields(
     summary: v.optional(string),
     slowestOpS: v.optional(object),
     distanceMs: v.optional(fn),
+    invariants: v.optional(fn),
     workloads: v.optional(listOf(object)),
     membership: v.optional(fn),
     failpoints: v.optional(object),

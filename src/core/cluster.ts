@@ -10,6 +10,7 @@ import type { NewOp } from './history.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
+import type { CheckResult } from './verdict.ts';
 
 /**
  * What a nemesis needs. `membership`, `disk.loss` and failpoints come from the target, the others from the
@@ -242,6 +243,8 @@ export interface Cluster {
   readonly trace?: TraceView;
   /** The nodes that exited unexpectedly. */
   readonly exits: readonly NodeExit[];
+  /** The result of the target's state invariants so far, if it has any and the deployment can check them. */
+  readonly invariants?: CheckResult | undefined;
   /** The latest client errors and node log lines, as messages. Only for external servers. */
   lastWords?(): readonly string[];
   /** Receives each recorded operation, so that the trace covers it. */

@@ -2,6 +2,7 @@
 import type { Client } from '../core/client.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Setting, Settings } from '../core/setting.ts';
+import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
 import type { Env, ProgramFactory, Protocol } from './env.ts';
 import type { GatewayFactory } from './http.ts';
@@ -45,6 +46,12 @@ export interface Target<M = any> {
   readonly distanceMs?: (between: readonly [NodeId, NodeId], cluster: Placed) => number;
   /** Clients by the workload that they serve. */
   readonly clients: Readonly<Record<string, ClientFactory<M>>>;
+  /**
+   * Invariants over the states of all nodes, checked during simulated runs. Annotate the parameter as
+   * `ObservedCluster<YourProgram>`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: the type of the program is known only to its target.
+  readonly invariants?: StateInvariants<any, M>;
   /** The target's own workloads. */
   readonly workloads?: readonly Workload[];
   /**

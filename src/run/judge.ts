@@ -24,6 +24,8 @@ export interface Evidence {
   readonly history: History;
   readonly nemeses: readonly Nemesis[];
   readonly exits: readonly NodeExit[];
+  /** The result of the target's state invariants, if they were checked. */
+  readonly invariants?: CheckResult | undefined;
   /** The node logs, if they were retained. */
   readonly logs?: readonly LogLine[];
   /** Set if the system made no progress in virtual time. */
@@ -63,6 +65,7 @@ export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgeme
     ...checkers.map((checker) => checkSafely(checker, () => checker.check(history, context))),
     ...nodeExits(unexcused(evidence.exits, faults, nemeses), evidence.isForeign ? 'unknown' : false),
     ...livelock(evidence.livelock),
+    ...(evidence.invariants === undefined ? [] : [evidence.invariants]),
   ];
   const uncertain = unknownReasons(evidence, counts);
   const idle = idleAmong(nemeses, faults);

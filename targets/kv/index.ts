@@ -8,6 +8,7 @@ import { SiblingsClient } from './clients/siblings.ts';
 import { StalenessClient } from './clients/staleness.ts';
 import { WeakClient } from './clients/weak.ts';
 import { MAJORITY } from './eventual/quorum.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { KvNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -29,6 +30,7 @@ const kv: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new KvNode(env),
+  invariants,
   membership: (env) => new MembershipClient(env),
   settings: { ...raft.settings, ...SETTINGS },
   clients: {

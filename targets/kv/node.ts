@@ -1,5 +1,6 @@
 /** The node program. Dispatches messages to the eventual replica, the strong shards and the ring manager. */
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
+import type { RaftGroup, StoreServer } from '../raft/index.ts';
 import { Replica } from './eventual/replica.ts';
 import type { Message } from './messages.ts';
 import { RingManager } from './ring-manager.ts';
@@ -60,6 +61,16 @@ export class KvNode implements NodeProgram<Message> {
     this.#ring.endTurn();
     this.#eventual.endTurn();
     this.#strong.endTurn();
+  }
+
+  /** For invariants. */
+  get ringGroup(): RaftGroup {
+    return this.#ring.group;
+  }
+
+  /** For invariants. Undefined until this node is known to be a member. */
+  shard(number: number): StoreServer | undefined {
+    return this.#strong.server(number);
   }
 
   role(): string {

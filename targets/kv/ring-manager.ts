@@ -49,6 +49,10 @@ export class RingManager implements GroupOwner {
     });
   }
 
+  get group(): RaftGroup {
+    return this.#group;
+  }
+
   start(): void {
     this.#group.onStart();
     this.#poll();

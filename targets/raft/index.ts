@@ -1,5 +1,5 @@
 /** The `raft` target: an MVCC key-value store replicated with Raft. See README.md. */
-import type { Target } from '../../src/index.ts';
+import type { ObservedCluster, Target } from '../../src/index.ts';
 import { BackupWorkloadClient } from './clients/backup.ts';
 import { bankClient } from './clients/bank.ts';
 import { counterClient } from './clients/counter.ts';
@@ -14,6 +14,7 @@ import { setClient } from './clients/set.ts';
 import { transactionClient } from './clients/transactions.ts';
 import { uniqueIdsClient } from './clients/unique-ids.ts';
 import { WatchClient } from './clients/watch.ts';
+import { RaftInvariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { SETTINGS } from './settings.ts';
 import { StoreServer } from './store-server.ts';
@@ -24,6 +25,12 @@ const raft: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new StoreServer(env),
+  invariants: (cluster: ObservedCluster<StoreServer>) =>
+    new RaftInvariants(cluster, {
+      groupOf: (server) => server.group,
+      messageOf: (message: Message) => message,
+      stateOf: (server) => server.replicatedState(),
+    }),
   membership: (env, node) => new MembershipClient(env, node),
   operator: (env, node) => new OperatorClient(env, node),
   survivesLostDisks: true,
@@ -57,6 +64,7 @@ export { CONFIG, type RaftConfig } from './consensus/config.ts';
 export type { GroupOptions, GroupOwner } from './consensus/core.ts';
 export { RaftGroup } from './consensus/group.ts';
 export { decodePeerMessage, encodePeerMessage, type PeerMessage } from './consensus/messages.ts';
+export { RaftInvariants } from './invariants/index.ts';
 export type { Message as RaftMessage } from './messages.ts';
 export { RaftServer } from './server.ts';
 export { SessionMachine } from './session-machine.ts';

@@ -190,6 +190,11 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
 
   // ---- status -----------------------------------------------------------------------------------
 
+  /** Equal on all nodes at the same applied index. */
+  replicatedState(): Record<string, number> {
+    return { sessions: this.#machine.sessionCount };
+  }
+
   role(): string {
     return this.group.role();
   }

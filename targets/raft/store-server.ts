@@ -36,6 +36,13 @@ export class StoreServer extends RaftServer {
     super.onTurnEnd();
   }
 
+  override replicatedState(): Record<string, number> {
+    const state = super.replicatedState();
+    state.revision = this.store.revision;
+    state.keys = this.store.size;
+    return state;
+  }
+
   override status(): ReturnType<RaftServer['status']> {
     return { ...super.status(), keys: this.store.size, watches: this.#watchers.count };
   }

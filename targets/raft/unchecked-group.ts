@@ -1,6 +1,6 @@
 /**
- * The base class of the planted bugs: a group with its invariant assertions disabled. A bug must be caught by
- * a checker from the outside, not by the node itself.
+ * The base class of the planted bugs: a group with its invariant assertions disabled. A bug must be caught
+ * from the outside, by a checker or a state invariant, and not by the node itself.
  */
 import type { Env, NodeProgram } from '../../src/index.ts';
 import type { GroupOptions } from './consensus/core.ts';

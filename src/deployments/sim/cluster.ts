@@ -5,9 +5,11 @@ import type { ClusterView, NodeView } from '../../core/context.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Completion, Invocation } from '../../core/op.ts';
+import type { CheckResult } from '../../core/verdict.ts';
 import { asProgram } from '../../env/assertions/ambient.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { programTarget } from '../../env/server-target.ts';
+import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
 import { SimEnv } from '../../env/sim/sim-env.ts';
 import { KIND } from '../../env/sim/trace.ts';
 import { SimWorld } from '../../env/sim/world.ts';
@@ -31,6 +33,7 @@ export class SimCluster implements Cluster {
   readonly world: SimWorld;
   readonly #spec: ClusterSpec;
   readonly #target: Target;
+  readonly #invariants: InvariantChecker | undefined;
 
   constructor(spec: ClusterSpec) {
     this.#spec = spec;
@@ -48,6 +51,9 @@ export class SimCluster implements Cluster {
       recordTrace: spec.recordTrace ?? false,
       onLog: (node, timeNs, event) => spec.onLog({ node, timeNs, text: logText(event) }),
     });
+    const { invariants } = this.#target;
+    this.#invariants = invariants && new InvariantChecker(this.world, invariants);
+    if (this.#invariants !== undefined) this.world.observers.push(this.#invariants);
     this.time = new SimTime(this.world);
     this.faults = {
       ...simFaults(this.world, (node) => this.#boot(node)),
@@ -73,6 +79,10 @@ export class SimCluster implements Cluster {
 
   get trace(): TraceView {
     return this.world.trace;
+  }
+
+  get invariants(): CheckResult | undefined {
+    return this.#invariants?.result;
   }
 
   get exits(): readonly NodeExit[] {

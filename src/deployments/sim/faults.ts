@@ -123,6 +123,7 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
   wipe(nodes: readonly NodeId[]): Effect {
     const down = nodes.filter((node) => this.isDown(node));
     for (const node of down) this.end(node);
+    for (const node of down) this.#world.machine(node).diskLosses++;
     const files = down.reduce((sum, node) => sum + this.#world.machine(node).storage!.wipe(), 0);
     return effect(files, { wiped: down, filesRemoved: files });
   }

@@ -53,6 +53,8 @@ export interface Machine {
   /** Outgoing links by the index of the other machine. */
   readonly links: Link[];
   process: Process | null;
+  /** How often a fault has wiped its disk. */
+  diskLosses: number;
 }
 
 /**

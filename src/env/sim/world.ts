@@ -39,6 +39,14 @@ export interface WorldOptions {
   onLog?(node: NodeId, timeNs: number, event: LogEvent): void;
 }
 
+/** Watches the nodes of a world, but not its clients. It must not change the run. */
+export interface WorldObserver {
+  /** The node has handled an event, and is still running. */
+  afterTurn(machine: Machine): void;
+  onSend(from: Machine, to: NodeId, message: unknown): void;
+  onLog?(machine: Machine, name: string): void;
+}
+
 /** More events per simulated second than this are a livelock. */
 const EVENTS_PER_SECOND_MAX = 400_000;
 const CALLBACK_DIGEST = 0x63616c6c;
@@ -50,6 +58,7 @@ export class SimWorld {
   readonly settings: Settings;
   readonly trace: Trace;
   readonly exits: NodeExit[] = [];
+  readonly observers: WorldObserver[] = [];
   nowNs = 0;
   eventCount = 0;
   #queue = new EventQueue();
@@ -115,6 +124,7 @@ export class SimWorld {
       ),
       links: [],
       process: null,
+      diskLosses: 0,
     };
     this.#machines.set(id, machine);
     return machine;
@@ -231,6 +241,7 @@ export class SimWorld {
     if (to === undefined) return;
     const parcel = this.#copier.parcel(protocol, digest, this.#turn);
     const from = process.machine;
+    if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, parcel.message);
     if (from.storage === null || to.storage === null) this.#carry(from, to, parcel);
     else this.#carryNumbered(from, to, parcel);
   }
@@ -295,6 +306,7 @@ export class SimWorld {
   log(process: Process, event: LogEvent): void {
     const machine = process.machine;
     this.trace.add(this.nowNs, KIND.log, machine.index, hashString(event.name));
+    if (machine.storage !== null) for (const each of this.observers) each.onLog?.(machine, event.name);
     const { from = null, payload, caller = 'host' } = this.#event ?? {};
     this.#onLog?.(machine.id, this.nowNs, withCause(event, from, from === null ? caller : payload));
   }
@@ -345,6 +357,8 @@ export class SimWorld {
       if (event.from === null) (payload as () => void)();
       else process.handler?.onMessage(event.from, payload as never);
       if (process.alive) process.handler?.onTurnEnd?.();
+      if (process.handler !== null && process.machine.storage !== null)
+        for (const each of this.observers) each.afterTurn(process.machine);
     } catch (error) {
       this.#exit(process, error);
     } finally {

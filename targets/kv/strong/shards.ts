@@ -55,6 +55,10 @@ export class Shards {
     for (const server of this.#servers) server.onStart();
   }
 
+  server(shard: number): StoreServer | undefined {
+    return this.#servers[shard];
+  }
+
   onMessage(from: NodeId, shard: number, message: RaftMessage): void {
     this.#servers[shard]?.onMessage(from, message);
   }

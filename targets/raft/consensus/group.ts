@@ -6,9 +6,28 @@
 import { CorruptFileError, type NodeId } from '../../../src/index.ts';
 import { Admission } from './admission.ts';
 import type { Entry } from './entry.ts';
+import type { Members } from './members.ts';
 import type { PeerMessage } from './messages.ts';
 import { RecoveredLog } from './recovered-log.ts';
 import { type Snapshot, snapshotOf } from './snapshot.ts';
+
+/** The state of one member at an instant. */
+export interface MemberState {
+  readonly id: NodeId;
+  readonly group: RaftGroup;
+  readonly isLeader: boolean;
+  readonly members: Members;
+  readonly term: number;
+  readonly vote: NodeId;
+  readonly isHardStateDurable: boolean;
+  readonly durableIndex: number;
+  /** A follower's log is known to match its leader's up to here. */
+  readonly matchIndex: number;
+  readonly snapshotIndex: number;
+  readonly commitIndex: number;
+  /** Null while the state machine is being replaced by a snapshot. */
+  readonly appliedIndex: number | null;
+}
 
 export class RaftGroup extends Admission {
   // ---- recovery ---------------------------------------------------------------------------------
@@ -133,8 +152,40 @@ export class RaftGroup extends Admission {
     return this.hasRecentLeader() ? this.leader : '';
   }
 
+  get currentTerm(): number {
+    return this.term;
+  }
+
   get lastApplied(): number {
     return this.appliedIndex;
+  }
+
+  /** What the invariants in `../invariants` read. */
+  inspect(): MemberState {
+    return {
+      id: this.env.id,
+      group: this,
+      isLeader: this.isLeader,
+      members: this.members.latest,
+      term: this.term,
+      vote: this.vote,
+      isHardStateDurable: this.wal.hardStateDurable,
+      durableIndex: this.wal.durableIndex,
+      matchIndex: this.matchedIndex,
+      snapshotIndex: this.snapshot.index,
+      commitIndex: this.commitIndex,
+      appliedIndex: this.mayApply() ? this.appliedIndex : null,
+    };
+  }
+
+  /** For how much longer this node would serve reads without contacting a quorum, by its own clock. */
+  get leaseRemainingMs(): number {
+    return this.hasLease() ? this.leaseUntilMs - this.leaseClockMs() : 0;
+  }
+
+  /** For how much longer this node will deny its vote after hearing from a leader, by its own clock. */
+  get stickinessRemainingMs(): number {
+    return this.leaderContactMs + this.config.electionMinMs - this.env.monotonic();
   }
 
   role(): string {

@@ -90,7 +90,12 @@ export abstract class Reads extends Replication {
   #extendLease(): void {
     const confirmed = this.confirmedRound();
     while (this.#rounds.length > 0 && this.#rounds[0]!.number <= confirmed)
-      this.leaseUntilMs = this.#rounds.shift()!.startedMs + this.leaseMs();
+      this.leaseUntilMs = this.leaseStartMs(this.#rounds.shift()!) + this.leaseMs();
+  }
+
+  /** A follower's promise starts when the heartbeat arrives, however long its reply then takes. */
+  protected leaseStartMs(round: Round): number {
+    return round.startedMs;
   }
 
   /** The minimum election timeout, reduced by the allowed clock drift. */

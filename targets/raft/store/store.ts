@@ -46,6 +46,10 @@ export class Store implements StateMachine {
     return this.#versions.size;
   }
 
+  get revision(): number {
+    return this.#versions.revision;
+  }
+
   get sizeBytes(): number {
     return this.#versions.bytes;
   }

@@ -1,0 +1,56 @@
+/**
+ * Invariants over the in-memory state of all nodes, checked while a simulated run is in progress. They catch
+ * a bug when it happens, whether or not a client ever notices. See docs/reference/invariants.md.
+ */
+import type { NodeId } from './node.ts';
+import type { Settings } from './setting.ts';
+
+/** The checker name under which violations are reported. The anomaly type is the invariant's name. */
+export const STATE_INVARIANTS = 'invariants';
+
+/** A live, read-only view of one simulated node. `P` is the type of the target's program. */
+export interface ObservedNode<P> {
+  readonly id: NodeId;
+  /** Null while the node is down. Each restart creates a new program. */
+  readonly program: P | null;
+  /** How often a fault has wiped its disk. */
+  readonly diskLosses: number;
+}
+
+/** A node whose program is running. */
+export interface RunningNode<P> extends ObservedNode<P> {
+  readonly program: P;
+}
+
+/** What a monitor reports when an invariant does not hold. */
+export interface InvariantViolation {
+  /** The invariant's name, such as `election-safety`. Shrinking preserves it. */
+  readonly invariant: string;
+  /** One sentence that states the contradiction, with its values. */
+  readonly message: string;
+  /** The nodes involved. Default: the node whose turn it is. */
+  readonly nodes?: readonly NodeId[];
+}
+
+/** A live, read-only view of a simulated cluster. */
+export interface ObservedCluster<P> {
+  readonly nodes: readonly ObservedNode<P>[];
+  readonly settings: Settings;
+  /** Virtual time since the start of the run. No node's clock shows it exactly. */
+  readonly timeMs: number;
+  /** Makes the run invalid. The run continues, and only the first violation of each invariant is reported. */
+  fail(violation: InvariantViolation): void;
+}
+
+/** Checks invariants during one run. It may keep state of its own, but must not change that of a node. */
+export interface InvariantMonitor<P, M = unknown> {
+  /** Called after a node has handled a message, a timer or a disk completion, unless it crashed doing so. */
+  afterTurn?(node: RunningNode<P>): void;
+  /** Called when a node sends a message to a node or a client, in the middle of its turn. */
+  onSend?(node: RunningNode<P>, to: NodeId, message: M): void;
+}
+
+/** Creates the monitors of one run. */
+export type StateInvariants<P, M = unknown> = (
+  cluster: ObservedCluster<P>,
+) => InvariantMonitor<P, M> | readonly InvariantMonitor<P, M>[];

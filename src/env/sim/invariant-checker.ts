@@ -1,0 +1,120 @@
+/** Runs a target's invariant monitors in a simulated world, and turns what they report into a result. */
+import { messageOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/node.ts';
+import {
+  type InvariantMonitor,
+  type InvariantViolation,
+  type ObservedNode,
+  type RunningNode,
+  STATE_INVARIANTS,
+  type StateInvariants,
+} from '../../core/state-invariant.ts';
+import type { Anomaly, CheckResult } from '../../core/verdict.ts';
+import type { Machine } from './process.ts';
+import type { SimWorld, WorldObserver } from './world.ts';
+
+class NodeView implements ObservedNode<unknown> {
+  readonly id: NodeId;
+  readonly #machine: Machine;
+
+  constructor(machine: Machine) {
+    this.id = machine.id;
+    this.#machine = machine;
+  }
+
+  get program(): unknown {
+    return this.#machine.process?.handler ?? null;
+  }
+
+  get diskLosses(): number {
+    return this.#machine.diskLosses;
+  }
+}
+
+export class InvariantChecker implements WorldObserver {
+  readonly #world: SimWorld;
+  /** By machine index: the nodes are the first machines of a world. */
+  readonly #nodes: readonly NodeView[];
+  readonly #violations = new Map<string, Anomaly>();
+  #monitors: readonly InvariantMonitor<unknown>[] = [];
+  /** Set once a monitor has thrown. */
+  #error: string | null = null;
+  #turns = 0;
+
+  constructor(world: SimWorld, invariants: StateInvariants<unknown>) {
+    this.#world = world;
+    this.#nodes = world.nodes.map((id) => new NodeView(world.machine(id)));
+    try {
+      const created = invariants({
+        nodes: this.#nodes,
+        settings: world.settings,
+        get timeMs() {
+          return world.nowNs / 1e6;
+        },
+        fail: (violation) => this.#record(violation),
+      });
+      this.#monitors = validated([created].flat());
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  afterTurn(machine: Machine): void {
+    const node = this.#nodes[machine.index] as RunningNode<unknown>;
+    this.#turns++;
+    try {
+      for (const monitor of this.#monitors) monitor.afterTurn?.(node);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  onSend(from: Machine, to: NodeId, message: unknown): void {
+    const node = this.#nodes[from.index] as RunningNode<unknown>;
+    // A program that sends from its constructor cannot be observed yet.
+    if (node.program === null) return;
+    try {
+      for (const monitor of this.#monitors) monitor.onSend?.(node, to, message);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  #record(violation: InvariantViolation): void {
+    if (typeof violation?.invariant !== 'string' || typeof violation.message !== 'string')
+      throw new TypeError('fail() takes an object like { invariant, message, nodes }');
+    if (this.#violations.has(violation.invariant)) return;
+    const { nowNs, actor, eventCount } = this.#world;
+    const { invariant, message, nodes = actor === null ? [] : [actor] } = violation;
+    const involved = [...new Set(nodes)];
+    const where = involved.length === 0 ? '' : ` on ${involved.join(', ')}`;
+    this.#violations.set(invariant, {
+      type: invariant,
+      message: `${invariant} violated at ${(nowNs / 1e9).toFixed(3)} s${where}: ${message}`,
+      ops: [],
+      atNs: nowNs,
+      detail: { nodes: involved, turn: eventCount },
+    });
+  }
+
+  /** The monitors' state cannot be trusted after an exception. It must not look like a crash of the node. */
+  #stop(error: unknown): void {
+    this.#error = `an invariant monitor threw at ${(this.#world.nowNs / 1e9).toFixed(3)} s: ${messageOf(error)}`;
+    this.#monitors = [];
+  }
+
+  get result(): CheckResult {
+    const anomalies = [...this.#violations.values()];
+    const result = { checker: STATE_INVARIANTS, anomalies };
+    if (anomalies.length > 0)
+      return { ...result, valid: false, summary: `violated: ${[...this.#violations.keys()].join(', ')}` };
+    if (this.#error !== null) return { ...result, valid: 'unknown', summary: this.#error };
+    return { ...result, valid: true, summary: `held after each of ${this.#turns} turns` };
+  }
+}
+
+/** A monitor with a misspelled method would check nothing. */
+function validated(monitors: readonly InvariantMonitor<unknown>[]): readonly InvariantMonitor<unknown>[] {
+  if (monitors.every((each) => typeof (each?.afterTurn ?? each?.onSend) === 'function')) return monitors;
+  throw new TypeError('"invariants" must return objects with a method afterTurn or onSend');
+}

@@ -1,0 +1,123 @@
+/**
+ * The safety properties of figure 3 in the Raft paper, and the commit rule on which they rest (section
+ * 5.4.2).
+ */
+import { hashBytes, type NodeId } from '../../../src/index.ts';
+import type { MemberState } from '../consensus/group.ts';
+import type { AppendReply } from '../consensus/messages.ts';
+import { type GroupView, isQuorum } from './group-view.ts';
+
+interface Term {
+  leader: NodeId | null;
+  /** The highest index that each follower has acknowledged in this term. */
+  readonly acks: Map<NodeId, number>;
+  /** The highest commit index of any node in this term. */
+  commitIndex: number;
+}
+
+export class LogSafety {
+  readonly #view: GroupView;
+  readonly #terms = new Map<number, Term>();
+  /** The committed entries by index, and the node on which each was first seen. */
+  readonly #entryTerms: number[] = [];
+  readonly #entryHashes: number[] = [];
+  readonly #witnesses: NodeId[] = [];
+
+  constructor(view: GroupView) {
+    this.#view = view;
+  }
+
+  #term(number: number): Term {
+    let term = this.#terms.get(number);
+    if (term === undefined) {
+      term = { leader: null, acks: new Map(), commitIndex: 0 };
+      this.#terms.set(number, term);
+    }
+    return term;
+  }
+
+  onElected({ id, term, group: { log } }: MemberState): void {
+    const record = this.#term(term);
+    record.leader ??= id;
+    if (record.leader !== id) {
+      const message = `${record.leader} and ${id} were both elected in term ${term}`;
+      this.#view.fail({ invariant: 'election-safety', message, nodes: [record.leader, id] });
+    }
+    for (const other of this.#view.nodes) {
+      const follower = other === id ? undefined : this.#view.member(other)?.inspect();
+      if (follower?.term === term) this.checkMatch(follower, follower.matchIndex);
+    }
+    let index = 0;
+    for (const [number, { commitIndex }] of this.#terms)
+      if (number < term) index = Math.max(index, commitIndex);
+    const committedTerm = this.#entryTerms[index];
+    if (index < log.baseIndex || committedTerm === undefined) return;
+    if (index <= log.lastIndex && log.termAt(index) === committedTerm) return;
+    const message = `${id} was elected in term ${term} without the committed entry ${index} of term ${committedTerm}`;
+    this.#view.fail({ invariant: 'leader-completeness', message, nodes: [id, this.#witnesses[index]!] });
+  }
+
+  /** The member's commit index has advanced from `fromIndex`. */
+  onCommit({ id, term, commitIndex, group: { log } }: MemberState, fromIndex: number): void {
+    const record = this.#term(term);
+    record.commitIndex = Math.max(record.commitIndex, commitIndex);
+    const lastIndex = Math.min(commitIndex, log.lastIndex);
+    for (let index = Math.max(fromIndex, log.baseIndex) + 1; index <= lastIndex; index++) {
+      const entry = log.at(index);
+      const hash = hashBytes(entry.data, 0, entry.data.length);
+      const knownTerm = this.#entryTerms[index];
+      if (knownTerm === undefined) {
+        this.#entryTerms[index] = entry.term;
+        this.#entryHashes[index] = hash;
+        this.#witnesses[index] = id;
+      } else if (knownTerm !== entry.term || this.#entryHashes[index] !== hash) {
+        const witness = this.#witnesses[index]!;
+        const message =
+          `${id} committed an entry of term ${entry.term} at index ${index}, ` +
+          `where ${witness} had committed a different one of term ${knownTerm}`;
+        this.#view.fail({ invariant: 'state-machine-safety', message, nodes: [id, witness] });
+        return;
+      }
+    }
+  }
+
+  /** A turn may both commit an entry and change the configuration, so either one may have decided. */
+  onLeaderCommit(leader: MemberState, before: MemberState): void {
+    const { id, term, commitIndex, durableIndex, group } = leader;
+    const { acks } = this.#term(term);
+    const hasEntry = (node: NodeId) => (node === id ? durableIndex : (acks.get(node) ?? 0)) >= commitIndex;
+    const entryTerm = group.log.has(commitIndex) ? group.log.termAt(commitIndex) : term;
+    if (entryTerm !== term) {
+      const message = `the leader of term ${term} committed entry ${commitIndex} of term ${entryTerm} by counting replicas`;
+      this.#view.fail({ invariant: 'commit-rule', message });
+    } else if (!isQuorum(before.members, hasEntry) && !isQuorum(leader.members, hasEntry)) {
+      const holders = this.#view.nodes.filter(hasEntry).join(', ') || 'no node';
+      const message = `the leader of term ${term} committed entry ${commitIndex}, which is durable only on ${holders}`;
+      this.#view.fail({ invariant: 'commit-rule', message });
+    }
+  }
+
+  /** A follower acknowledges its log up to `index` to the leader. */
+  onAck(follower: MemberState, { term, index }: AppendReply): void {
+    const { acks } = this.#term(term);
+    if (index <= (acks.get(follower.id) ?? 0)) return;
+    acks.set(follower.id, index);
+    // A reply that waited for an fsync may be of an earlier term, and says nothing about the current log.
+    if (term === follower.term) this.checkMatch(follower, index);
+  }
+
+  /** The follower believes that its log matches that of its term's leader up to `index`. */
+  checkMatch({ id, term, group: { log } }: MemberState, index: number): void {
+    const leaderId = this.#term(term).leader;
+    if (leaderId === null) return;
+    const leader = this.#view.member(leaderId);
+    if (leader?.isLeader !== true || leader.currentTerm !== term) return;
+    if (index < Math.max(log.baseIndex, leader.log.baseIndex)) return;
+    if (log.has(index) && leader.log.has(index) && log.termAt(index) === leader.log.termAt(index)) return;
+    const [own, leaders] = [log, leader.log].map((each) =>
+      each.has(index) ? `an entry of term ${each.termAt(index)}` : 'no entry',
+    );
+    const message = `${id} has match index ${index} in term ${term}, but it has ${own} there and its leader ${leaders}`;
+    this.#view.fail({ invariant: 'log-matching', message, nodes: [id, leaderId] });
+  }
+}

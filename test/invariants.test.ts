@@ -1,0 +1,94 @@
+/** State invariants, from a target's monitor to the verdict. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import type { Settings } from '../src/index.ts';
+import { planOfRun } from '../src/run/plan-of-run.ts';
+import { resolveScenario } from '../src/run/resolve.ts';
+import { tryOut } from '../src/run/trial.ts';
+import { run } from '../src/run.ts';
+import * as compiled from './contract/compiled.ts';
+
+const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
+
+async function test(settings: Settings, target = 'monitored.ts') {
+  const input = { target: fixture(target), timeLimitS: 0.5, rate: 100, seed: 1, settings };
+  const scenario = await resolveScenario(input);
+  const outcome = await run({ scenario });
+  return { ...outcome, scenario, result: outcome.results.find(({ checker }) => checker === 'invariants') };
+}
+
+describe('the invariants of a target', () => {
+  it('leave a run valid while they hold', async () => {
+    const { valid, result } = await test({});
+    expect(valid).toBe(true);
+    expect(result?.summary).toMatch(/^held after each of \d\d+ turns$/);
+  });
+
+  it('report the first violation, with its name, time and nodes', async () => {
+    const { valid, reasons, result } = await test({ limit: 3 });
+    expect(valid).toBe(false);
+    expect(reasons).toEqual([
+      expect.stringMatching(/^invariants: limit violated at 0\.0\d\d s on n1: 4 requests$/),
+    ]);
+    expect(result?.anomalies).toMatchObject([
+      { type: 'limit', atNs: expect.any(Number), detail: { nodes: ['n1'] } },
+    ]);
+  });
+
+  it('do not change the run, even when violated', async () => {
+    const plain = await test({}, 'my-target.ts');
+    expect(plain.result).toBeUndefined();
+    expect((await test({ limit: 3 })).trace!.hash).toBe(plain.trace!.hash);
+  });
+
+  it('fail in a replay of the plan only if it keeps enough operations', async () => {
+    const outcome = await test({ limit: 3 });
+    const { scenario } = outcome;
+    const { ops } = planOfRun(outcome, scenario);
+    const failure = { checker: 'invariants', type: 'limit' };
+    const trial = (count: number) =>
+      tryOut(
+        { version: 1, scenario, failure, plan: { version: 1, ops: ops.slice(0, count) } },
+        new compiled.Catalog(),
+      );
+    expect(await trial(4)).toMatchObject({ fails: true, provenNs: outcome.result!.anomalies[0]!.atNs });
+    expect(await trial(3)).toMatchObject({ fails: false });
+  });
+
+  it.each([
+    ['throws', /^invariants: an invariant monitor threw at 0\.0\d\d s: a typo$/],
+    ['misspelled', /must return objects with a method afterTurn or onSend$/],
+  ])('give an unknown verdict, and crash no node, if the monitor is broken (%s)', async (mistake, reason) => {
+    const { valid, reasons } = await test({ mistake });
+    expect({ valid, reasons }).toEqual({ valid: 'unknown', reasons: [expect.stringMatching(reason)] });
+  });
+});
+
+describe('the invariants of raft', () => {
+  const faults = (fault: string, on: string[]) =>
+    [1, 2.5, 4].map((atS) => ({ fault, on, atS, forS: 0.7, settings: {}, line: 1 }));
+
+  it.each([
+    ['reply-before-sync', 'durable-term', 'kill', ['leader']],
+    ['vote-forgotten', 'durable-vote', 'kill', ['all']],
+    ['restart-truncates', 'durable-log', 'kill', ['one']],
+    ['ack-before-majority', 'commit-rule', 'kill', ['one']],
+    ['lease-too-long', 'lease-exclusion', 'kill', ['one']],
+    ['lease-from-confirmation', 'lease-exclusion', 'packet', ['all', 'delay']],
+    ['snapshot-loses-last', 'replica-agreement', 'kill', ['one']],
+  ])('catch %s as %s, and pass without it', async (bug, invariant, fault, on) => {
+    const violations = async (planted: string | null) => {
+      const scenario = await compiled.resolveScenario({
+        target: 'raft',
+        bug: planted,
+        settings: { reads: 'lease', snapshotEntries: 16 },
+        schedule: { file: 'faults.yaml', faults: faults(fault, on) },
+        ...{ nodes: 3, rate: 20, timeLimitS: 5, recoveryS: 1, seed: 1 },
+      });
+      const { results } = await compiled.run({ scenario });
+      return results.find(({ checker }) => checker === 'invariants')!.anomalies.map(({ type }) => type);
+    };
+    expect(await violations(bug)).toContain(invariant);
+    expect(await violations(null)).toEqual([]);
+  });
+});
