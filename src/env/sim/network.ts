@@ -19,6 +19,19 @@ export interface Parcel {
   readonly cause: number;
 }
 
+/**
+ * A TCP segment or UDP datagram of a simulated Node program. Unlike a message, it is never held by a cut link
+ * and may overtake other packets: its transport retransmits and orders it.
+ */
+export interface Packet {
+  readonly digest: number;
+  readonly bytes: number;
+  /** When the previous packet of its connection arrives; 0 for a datagram. */
+  readonly notBeforeNs: number;
+  /** What observers see as `SentMessage.message`. */
+  describe(): unknown;
+}
+
 const HELD_MAX = 256;
 /** A message that would queue longer on a rate-limited link is dropped, as by a router with a full buffer. */
 const QUEUE_NS_MAX = 1e9;
@@ -85,7 +98,24 @@ export class Link {
   }
 
   /** The arrival time of a message sent now; LOST if the shape drops it. */
-  arrivalNs(nowNs: number, bytes: number, { isSpared, lateMs }: Fate = NO_OVERRIDE): number {
+  arrivalNs(nowNs: number, bytes: number, fate: Fate = NO_OVERRIDE): number {
+    const delayNs = this.#delayNs(nowNs, bytes, fate);
+    if (delayNs === LOST) return LOST;
+    this.#lastArrivalNs = Math.max(nowNs + delayNs, this.#lastArrivalNs);
+    return this.#lastArrivalNs;
+  }
+
+  /** The arrival time of a packet sent now; LOST if the link is cut or its shape drops the packet. */
+  packetArrivalNs(nowNs: number, packet: Packet, fate: Fate): number {
+    if (this.cut && !fate.isSpared) {
+      this.stopped++;
+      return LOST;
+    }
+    const delayNs = this.#delayNs(nowNs, packet.bytes, fate);
+    return delayNs === LOST ? LOST : Math.max(nowNs + delayNs, packet.notBeforeNs);
+  }
+
+  #delayNs(nowNs: number, bytes: number, { isSpared, lateMs }: Fate): number {
     const conditions = this.#conditions;
     const random = this.#random;
     let ms = lateMs + this.distanceMs + conditions.netBaseMs + random.exponential(conditions.netMeanMs);
@@ -100,9 +130,7 @@ export class Link {
       if (extraMs > 0) this.#counts.delayed++;
       ms += extraMs;
     }
-    const arrival = Math.max(nowNs + Math.ceil(ms * 1e6), this.#lastArrivalNs);
-    this.#lastArrivalNs = arrival;
-    return arrival;
+    return Math.ceil(ms * 1e6);
   }
 
   /** The extra delay of a message, in milliseconds. */

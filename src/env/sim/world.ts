@@ -18,7 +18,7 @@ import { type Caller, withCause } from '../log-cause.ts';
 import { type Conditions, drawConditions } from './conditions.ts';
 import { Copier } from './copier.ts';
 import { EventQueue, SimEvent } from './event-queue.ts';
-import { Link, LOST, type Parcel } from './network.ts';
+import { Link, LOST, type Packet, type Parcel } from './network.ts';
 import { type Fate, NO_OVERRIDE, Overrides } from './overrides.ts';
 import { Clock, type Machine, Process } from './process.ts';
 import { Storage } from './storage.ts';
@@ -280,6 +280,40 @@ export class SimWorld {
     if (to.process === null) return LOST;
     const event = new SimEvent(arrivalNs, this.#seq++, to.process, from, message, digest);
     event.cause = cause;
+    this.#queue.push(event);
+    return arrivalNs;
+  }
+
+  /**
+   * Sends a packet to the handler of `receiver`, which stands for a machine's kernel. Returns the arrival
+   * time, or LOST. Packets between nodes are numbered as messages are.
+   */
+  transmit(from: Machine, receiver: Process, packet: Packet): number {
+    const to = receiver.machine;
+    if (from === to) return this.#enqueuePacket(from, receiver, packet, this.nowNs + NO_LINK_NS);
+    const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
+    const fate = number === null ? NO_OVERRIDE : this.#whatIf.fateOf(number);
+    const link = this.link(from, to);
+    const arrivalNs = fate.isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, fate);
+    if (arrivalNs !== LOST) {
+      if (link.doubles()) this.#enqueuePacket(from, receiver, packet, arrivalNs);
+      this.#enqueuePacket(from, receiver, packet, arrivalNs);
+    }
+    if (number !== null)
+      this.#onSend?.({
+        number,
+        from: from.id,
+        to: to.id,
+        sentNs: this.nowNs,
+        arrivesNs: arrivalNs === LOST ? null : arrivalNs,
+        message: packet.describe(),
+      });
+    return arrivalNs;
+  }
+
+  #enqueuePacket(from: Machine, receiver: Process, packet: Packet, arrivalNs: number): number {
+    const event = new SimEvent(arrivalNs, this.#seq++, receiver, from.id, packet, packet.digest);
+    event.cause = this.#turn;
     this.#queue.push(event);
     return arrivalNs;
   }
