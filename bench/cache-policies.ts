@@ -32,8 +32,8 @@ function loop(length: number): Uint32Array {
   return Uint32Array.from({ length: REQUESTS }, (_, i) => i % length);
 }
 
-function hitsOf(policy: string, requests: Uint32Array, copies: number): number {
-  const memory = new MemoryTier({ budgetBytes: copies * COPY_BYTES, policy: policyOf(policy) });
+function hitsOf(policy: string, requests: Uint32Array, entries: number): number {
+  const memory = new MemoryTier({ budgetBytes: entries * COPY_BYTES, policy: policyOf(policy) });
   const bytes = new Uint8Array(4);
   const key = { bytes, start: 0, end: 4 };
   const info = { version: 1, lease: 0, load: 0, knownMs: 0, expiresMs: 0 };
@@ -53,7 +53,7 @@ function hitsOf(policy: string, requests: Uint32Array, copies: number): number {
 /**
  * Hits of the optimum. What is asked for never again, or later than all that is there, is not kept at all.
  */
-function optimum(requests: Uint32Array, copies: number): number {
+function optimum(requests: Uint32Array, entries: number): number {
   const next = nextUses(requests);
   /**
    * By the place of its next use, which no two copies share: what is there, as a heap with the latest on
@@ -71,7 +71,7 @@ function optimum(requests: Uint32Array, copies: number): number {
     if (next[at] === requests.length) continue;
     isThere[next[at]!] = 1;
     push(heap, next[at]!);
-    if (++size <= copies) continue;
+    if (++size <= entries) continue;
     // Those in the heap that were used since are not there any more, and never on top: they lie before `at`.
     isThere[pop(heap)] = 0;
     size--;
@@ -115,11 +115,11 @@ function pop(heap: number[]): number {
   return top;
 }
 
-function row(what: string, requests: Uint32Array, copies: number): Row {
-  const ratios = POLICIES.map((policy) => [policy, hitsOf(policy, requests, copies)] as const);
+function row(what: string, requests: Uint32Array, entries: number): Row {
+  const ratios = POLICIES.map((policy) => [policy, hitsOf(policy, requests, entries)] as const);
   return {
-    what: `${what}, ${copies} copies`,
-    figures: { ...Object.fromEntries(ratios), optimum: optimum(requests, copies) },
+    what: `${what}, ${entries} copies`,
+    figures: { ...Object.fromEntries(ratios), optimum: optimum(requests, entries) },
   };
 }
 
@@ -129,7 +129,7 @@ const bench: Bench = {
     const popular = zipf({ keys: KEYS, exponent: 0.99, count: REQUESTS });
     const flat = zipf({ keys: KEYS, exponent: 0.7, count: REQUESTS });
     return [
-      ...[500, 5000, 25_000].map((copies) => row('Zipf, s = 0.99', popular, copies)),
+      ...[500, 5000, 25_000].map((entries) => row('Zipf, s = 0.99', popular, entries)),
       row(
         'Zipf, s = 1.3, ten times the requests',
         zipf({ keys: KEYS, exponent: 1.3, count: 10 * REQUESTS }),

@@ -81,7 +81,7 @@ async function hotRow(nodes: Nodes<Message>): Promise<Row> {
   let reads = 0;
   await new Promise<void>((resolve, reject) => {
     const next = (): void => {
-      if (load.copies > 1) resolve();
+      if (load.replicas > 1) resolve();
       else if (performance.now() - startMs > HOT.patienceMs) reject(new Error('the key was never hot'));
       else load.get(reads++, next);
     };

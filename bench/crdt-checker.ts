@@ -18,7 +18,7 @@ function load(): Load {
     checker: crdt({ type: crdtTypeOf, convergenceMs: 1000 }),
     generator: crdtWorkload.generator(OPTIONS),
     final: crdtWorkload.finalGenerator!(OPTIONS),
-    answer: (op, timeNs, process) => store.answer(op, process, timeNs),
+    answer: (op, timeNs, process) => store.respond(op, process, timeNs),
   };
 }
 

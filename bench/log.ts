@@ -21,7 +21,7 @@ function load(): Load {
     checker: log(),
     generator: logWorkload.generator(OPTIONS),
     final: logWorkload.finalGenerator!(OPTIONS),
-    answer: (op, _timeNs, process) => service.answer(op, process),
+    answer: (op, _timeNs, process) => service.respond(op, process),
   };
 }
 

@@ -47,8 +47,8 @@ function operatorOn(env: Env<RaftMessage>, mayBegin: () => boolean, rows: Row[])
     take = copying(BACKUP, vault)(env, 'n1', (stored) => {
       assert(typeof stored === 'object', `the backup has failed: ${stored}`);
       const durableMinutes = minutes();
-      read({ ...stored, vault }, verifier(), ({ whole, damage }) => {
-        assert(whole === true, `the backup is not whole: ${damage}`);
+      read({ ...stored, vault }, verifier(), ({ value, corruption }) => {
+        assert(value === true, `the backup is not whole: ${corruption}`);
         const memoryMb = process.resourceUsage().maxRSS / 1000;
         rows.push({
           what: 'a backup',

@@ -6,11 +6,11 @@ import { assert, type Env } from '../src/index.ts';
 import { type ApiClient, apiClientOf } from '../targets/operator/api/client.ts';
 import { Informer } from '../targets/operator/api/informer.ts';
 import { type KubeObject, NAMESPACE, type NewObject } from '../targets/operator/api/objects.ts';
-import type { Answer, Change } from '../targets/operator/api/requests.ts';
+import type { ApiResponse, Change } from '../targets/operator/api/requests.ts';
 import { GROUP, KIND } from '../targets/operator/databases.ts';
 import operator from '../targets/operator/index.ts';
 import type { Message } from '../targets/operator/messages.ts';
-import { Site } from '../targets/operator/testing/site.ts';
+import { TestKubernetes } from '../targets/operator/testing/test-kubernetes.ts';
 import { commandStep } from '../targets/raft/index.ts';
 import { type Bench, median, type Row } from './main.ts';
 import { Nodes } from './shared/nodes.ts';
@@ -26,28 +26,28 @@ const WINDOW = 100;
 const REPEATS = 30;
 
 async function upgrade(): Promise<Row> {
-  const site = new Site(undefined, { podStartMs: POD_START_MS });
-  const { time, nodes } = site.cluster;
-  await site.declare({ size: 5, version: '1' });
+  const kube = new TestKubernetes(undefined, { podStartMs: POD_START_MS });
+  const { time, nodes } = kube.cluster;
+  await kube.declare({ size: 5, version: '1' });
   const startNs = time.nowNs();
   const tookMs: number[] = [];
   let [begun, isOver] = [0, false];
   for (let i = 0; i < CLIENTS; i++) {
-    const client = site.cluster.client(1000 + i, nodes[i % nodes.length]!);
+    const client = kube.cluster.client(1000 + i, nodes[i % nodes.length]!);
     const next = () => {
       const sinceNs = time.nowNs();
       const value = commandStep({ do: [{ f: 'put', key: `k${i}`, value: begun++ }] }, () => ({ type: 'ok' }));
       client.invoke({ f: 'store', value }, ({ type }) => {
         if (type === 'ok') tookMs.push((time.nowNs() - sinceNs) / 1e6);
-        if (!isOver) site.after(GAP_MS, next);
+        if (!isOver) kube.after(GAP_MS, next);
       });
     };
     next();
   }
-  await site.declare({ version: '2' });
+  await kube.declare({ version: '2' });
   const seconds = (time.nowNs() - startNs) / 1e9;
   isOver = true;
-  await site.advance(2 * DEADLINE_MS);
+  await kube.advance(2 * DEADLINE_MS);
   const failed = begun - tookMs.filter((ms) => ms <= DEADLINE_MS).length;
   const figures = { seconds, writes: begun, failed, medianMs: median(tookMs), maxMs: Math.max(...tookMs) };
   return {
@@ -66,14 +66,14 @@ class User {
   }
 
   onMessage(_: string, sent: Message): void {
-    if (sent.kind === 'api' && sent.message.kind === 'answer')
-      this.#api.onAnswer(sent.message.id, sent.message.answer);
+    if (sent.kind === 'api' && sent.message.kind === 'result')
+      this.#api.onResponse(sent.message.id, sent.message.result);
   }
 
   async write(kind: 'create' | 'replace', object: NewObject): Promise<void> {
     const asked: Change = { kind, object, part: 'spec' };
-    const answer = await new Promise<Answer>((done) => this.#api.change(asked, done));
-    assert(answer.kind === 'object', JSON.stringify(answer));
+    const result = await new Promise<ApiResponse>((done) => this.#api.change(asked, done));
+    assert(result.kind === 'object', JSON.stringify(result));
   }
 
   /** Resolves when all are read. */

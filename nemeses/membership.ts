@@ -50,12 +50,12 @@ const WIPE_RATIO = 0.5;
 /** `away`: the nodes whose removal was requested and that have not rejoined. */
 class MembershipChanges implements Generator {
   readonly #targets: readonly string[];
-  readonly #away: readonly NodeId[];
+  readonly #removed: readonly NodeId[];
   readonly #wiped: readonly NodeId[];
 
   constructor(targets: readonly string[], away: readonly NodeId[] = [], wiped: readonly NodeId[] = []) {
     this.#targets = targets;
-    this.#away = away;
+    this.#removed = away;
     this.#wiped = wiped;
   }
 
@@ -73,12 +73,12 @@ class MembershipChanges implements Generator {
 
   #next({ cluster, random }: Context): Invocation {
     const leaving = this.#leaving({ cluster, random });
-    const unwiped = this.#away.filter((node) => !this.#wiped.includes(node));
-    if (leaving.length > 0 && (this.#away.length === 0 || !random.chance(JOIN_RATIO)))
+    const unwiped = this.#removed.filter((node) => !this.#wiped.includes(node));
+    if (leaving.length > 0 && (this.#removed.length === 0 || !random.chance(JOIN_RATIO)))
       return { f: LEAVE, value: { nodes: leaving, waitMs: random.pick(WAITS_MS) } };
     if (unwiped.length > 0 && this.#mayWipe && random.chance(WIPE_RATIO))
       return { f: WIPE, value: { nodes: [random.pick(unwiped)] } };
-    return { f: JOIN, value: { nodes: this.#away, waitMs: random.pick(WAITS_MS) } };
+    return { f: JOIN, value: { nodes: this.#removed, waitMs: random.pick(WAITS_MS) } };
   }
 
   get #mayWipe(): boolean {
@@ -88,17 +88,17 @@ class MembershipChanges implements Generator {
   /** The members that can be removed now. */
   #leaving({ cluster, random }: Pick<Context, 'cluster' | 'random'>): readonly NodeId[] {
     const { nodes } = cluster;
-    const room = nodes.length - majorityOf(nodes.length) - this.#away.length;
-    const members = nodes.filter((node) => !this.#away.includes(node.id));
+    const removable = nodes.length - majorityOf(nodes.length) - this.#removed.length;
+    const members = nodes.filter((node) => !this.#removed.includes(node.id));
     const selector = random.pick(wordsFrom(this.#targets, SELECTORS));
-    return victims(selector, { nodes: members }, random).slice(0, room);
+    return victims(selector, { nodes: members }, random).slice(0, removable);
   }
 
   #after({ f, value }: Invocation): Generator {
     const { nodes } = value as { nodes: readonly NodeId[] };
     if (f === JOIN) return this;
-    if (f === WIPE) return new MembershipChanges(this.#targets, this.#away, [...this.#wiped, ...nodes]);
-    return new MembershipChanges(this.#targets, [...this.#away, ...nodes], this.#wiped);
+    if (f === WIPE) return new MembershipChanges(this.#targets, this.#removed, [...this.#wiped, ...nodes]);
+    return new MembershipChanges(this.#targets, [...this.#removed, ...nodes], this.#wiped);
   }
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import append from './append.ts';
-import { type Answer, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, value: unknown];
 /** Lists that are never changed, so that a copy of the map is a snapshot. */
@@ -21,13 +21,13 @@ function isRead({ value }: Invocation): boolean {
   return (value as readonly Micro[]).every(([f]) => f === 'r');
 }
 
-function honest(): Answer {
+function honest(): Responder {
   const lists: Lists = new Map();
   return (op) => carriedOut(op, lists);
 }
 
 /** Transactions that only read see the lists as they were some transactions ago. */
-function lagging(txns: number): Answer {
+function lagging(txns: number): Responder {
   const states: Lists[] = [new Map()];
   return (op) => {
     if (isRead(op)) return carriedOut(op, new Map(states.at(-Math.min(txns, states.length))));
@@ -38,7 +38,7 @@ function lagging(txns: number): Answer {
 }
 
 /** A failover forgets the latest transaction occasionally, although it was acknowledged. */
-function forgetful(): Answer {
+function forgetful(): Responder {
   let [before, now]: Lists[] = [new Map(), new Map()];
   let count = 0;
   return (op) => {
@@ -52,7 +52,7 @@ function forgetful(): Answer {
  * Snapshot isolation: a transaction works on the state as it was some transactions ago, and is refused where
  * another transaction has appended to one of its keys since.
  */
-function snapshots(txns: number): Answer {
+function snapshots(txns: number): Responder {
   const states: Lists[] = [new Map()];
   return (op) => {
     const now = states.at(-1)!;
@@ -66,33 +66,33 @@ function snapshots(txns: number): Answer {
   };
 }
 
-function judgedOf(answer: Answer, options = OPTIONS) {
-  const { valid, results } = judged(append, playedAgainst(append, answer, options), options);
+function checkRun(respond: Responder, options = OPTIONS) {
+  const { valid, results } = checkHistory(append, runAgainst(append, respond, options), options);
   const list = results['list-append']!;
   return { valid, types: new Set(list.anomalies.map(({ type }) => type)), not: list.stats!.not, list };
 }
 
 describe('append', () => {
   it('passes a store that executes transactions serially', () => {
-    const { valid, list } = judgedOf(honest());
+    const { valid, list } = checkRun(honest());
     expect(valid).toBe(true);
     expect(list.stats).toMatchObject({ transactions: expect.any(Number), ambiguousKeys: 0, components: 0 });
   });
 
   it('finds reads of an old state, unless only serializability is promised', () => {
-    const { types, not } = judgedOf(lagging(20));
+    const { types, not } = checkRun(lagging(20));
     expect([...types]).toEqual(['G-single-item-process']);
     expect(not).toEqual(['strong-session-snapshot-isolation']);
     const weaker = { ...OPTIONS, consistencyModels: ['serializable'] };
-    expect(judgedOf(lagging(20), weaker).valid).toBe(true);
+    expect(checkRun(lagging(20), weaker).valid).toBe(true);
   });
 
   it('finds appends that are lost', () => {
-    expect(judgedOf(forgetful()).valid).toBe(false);
+    expect(checkRun(forgetful()).valid).toBe(false);
   });
 
   it('finds write skew, unless only snapshot isolation is promised', () => {
-    const promised = (model: string) => judgedOf(snapshots(6), { ...OPTIONS, consistencyModels: [model] });
+    const promised = (model: string) => checkRun(snapshots(6), { ...OPTIONS, consistencyModels: [model] });
     const { valid, types } = promised('serializable');
     expect(valid).toBe(false);
     expect([...types]).toEqual(['G2-item']);
@@ -100,7 +100,7 @@ describe('append', () => {
   });
 
   it('appends each element once, and rereads retired keys', () => {
-    const history = playedAgainst(append, honest());
+    const history = runAgainst(append, honest());
     const seen = new Set<string>();
     const lastAppend = new Map<number, number>();
     const lastRead = new Map<number, number>();

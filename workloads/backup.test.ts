@@ -1,31 +1,31 @@
 import { describe, expect, it } from 'vitest';
 import backup from './backup.ts';
-import { judged, playedAgainst } from './testing/played.ts';
-import { type RevisionLie, RevisionStore } from './testing/revision-store.ts';
+import { type RevisionBug, RevisionStore } from './testing/revision-store.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
-function judge(lie?: RevisionLie) {
-  const store = new RevisionStore(lie);
-  return judged(
+function check(bug?: RevisionBug) {
+  const store = new RevisionStore(bug);
+  return checkHistory(
     backup,
-    playedAgainst(backup, (op, process) => store.answer(op, process)),
+    runAgainst(backup, (op, process) => store.respond(op, process)),
   );
 }
 
 describe('the workload backup', () => {
   it('passes a store with honest backups, and restores some at the end', () => {
-    const { valid, results } = judge();
+    const { valid, results } = check();
     expect(valid, results.backup!.summary).toBe(true);
     const { backups, restores } = results.backup!.stats as Record<string, number>;
     expect(backups).toBeGreaterThan(30);
     expect(restores).toBe(2);
   });
 
-  it.each<[lie: RevisionLie, type: string]>([
+  it.each<[bug: RevisionBug, type: string]>([
     ['backs-up-late', 'stale-state'],
     ['tears-backups', 'wrong-state'],
     ['restores-nothing', 'wrong-restore'],
-  ])('finds a store that %s', (lie, type) => {
-    const { valid, results } = judge(lie);
+  ])('finds a store that %s', (bug, type) => {
+    const { valid, results } = check(bug);
     expect(valid).toBe(false);
     expect(results.backup!.anomalies.map((anomaly) => anomaly.type)).toContain(type);
   });

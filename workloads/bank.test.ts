@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import bank from './bank.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 interface Transfer {
   readonly from: number;
@@ -13,7 +13,7 @@ class Accounts {
   readonly balances = Array.from({ length: 8 }, () => 10);
   count = 0;
 
-  answer({ f, value }: Invocation): Completion {
+  respond({ f, value }: Invocation): Completion {
     this.count++;
     if (f === 'read') return { type: 'ok', value: this.read() };
     const { from, to, amount } = value as Transfer;
@@ -49,9 +49,9 @@ class Skewed extends Accounts {
 }
 
 function verdictOf(accounts: Accounts) {
-  return judged(
+  return checkHistory(
     bank,
-    playedAgainst(bank, (op) => accounts.answer(op)),
+    runAgainst(bank, (op) => accounts.respond(op)),
   );
 }
 

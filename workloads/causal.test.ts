@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import causal from './causal.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 interface Update {
   readonly node: number;
-  readonly place: number;
+  readonly index: number;
   readonly key: Key;
   readonly value: unknown;
 }
@@ -23,11 +23,11 @@ class Store {
   readonly #taken = new Array<number>(NODES).fill(0);
   readonly #counts = new Array<number>(NODES).fill(0);
 
-  answer({ f, key = '', value }: Invocation, process: number): Completion {
+  respond({ f, key = '', value }: Invocation, process: number): Completion {
     const node = this.nodeOf(process);
     if (++this.#counts[node]! % LAG === 0) this.#takeOver(node);
     if (f === 'read') return { type: 'ok', value: this.#states[node]!.get(key)?.value ?? null };
-    const update = { node, place: this.log.length, key, value };
+    const update = { node, index: this.log.length, key, value };
     this.log.push(update);
     this.apply(node, update);
     return { type: 'ok', value };
@@ -44,7 +44,7 @@ class Store {
   }
 
   apply(node: number, update: Update): void {
-    if ((this.#states[node]!.get(update.key)?.place ?? -1) < update.place) this.put(node, update);
+    if ((this.#states[node]!.get(update.key)?.index ?? -1) < update.index) this.put(node, update);
   }
 
   put(node: number, update: Update): void {
@@ -62,7 +62,7 @@ class Roaming extends Store {
 /** Some writes to key 0 never reach other nodes. */
 class Leaky extends Store {
   override apply(node: number, update: Update): void {
-    const isLost = update.node !== node && update.key === 0 && update.place % 5 === 0;
+    const isLost = update.node !== node && update.key === 0 && update.index % 5 === 0;
     if (!isLost) super.apply(node, update);
   }
 }
@@ -74,23 +74,23 @@ class Arrival extends Store {
   }
 }
 
-function judge(store: Store) {
-  return judged(
+function check(store: Store) {
+  return checkHistory(
     causal,
-    playedAgainst(causal, (op, process) => store.answer(op, process)),
+    runAgainst(causal, (op, process) => store.respond(op, process)),
   );
 }
 
 describe('the workload causal', () => {
   it('passes nodes that are behind, but in order', () => {
-    const { valid, results } = judge(new Store());
+    const { valid, results } = check(new Store());
     expect(valid).toBe(true);
     expect(results.causal!.stats!.reads).toBeGreaterThan(1000);
     expect(results.sessions!.valid).toBe(true);
   });
 
   it('finds sessions that lose what they have seen', () => {
-    const { results } = judge(new Roaming());
+    const { results } = check(new Roaming());
     expect(results.causal!.valid).toBe(false);
     const types = results.sessions!.anomalies.map(({ type }) => type);
     expect(types).toContain('read-your-writes-violation');
@@ -98,13 +98,13 @@ describe('the workload causal', () => {
   });
 
   it('finds writes that are seen without what came before them', () => {
-    const { results } = judge(new Leaky());
+    const { results } = check(new Leaky());
     expect(results.causal!.anomalies[0]!.type).toBe('causal-violation');
     expect(results.sessions!.anomalies[0]!.type).toBe('writes-follow-reads-violation');
   });
 
   it('finds nodes that never agree on the order of writes', () => {
-    const { results } = judge(new Arrival());
+    const { results } = check(new Arrival());
     expect(results.causal!.anomalies.map(({ type }) => type)).toContain('conflict-cycle');
     for (const { ops } of results.causal!.anomalies) expect(ops.length).toBeLessThan(12);
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import counter from './counter.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** Counters; `keeps` says which adds are not lost. */
 function counters(keeps: (count: number) => boolean) {
@@ -17,9 +17,9 @@ function counters(keeps: (count: number) => boolean) {
 
 it('passes counters that keep all', () => {
   expect(
-    judged(
+    checkHistory(
       counter,
-      playedAgainst(
+      runAgainst(
         counter,
         counters(() => true),
       ),
@@ -28,9 +28,9 @@ it('passes counters that keep all', () => {
 });
 
 it('finds counters that lose some', () => {
-  const { valid, results } = judged(
+  const { valid, results } = checkHistory(
     counter,
-    playedAgainst(
+    runAgainst(
       counter,
       counters((count) => count % 40 !== 0),
     ),

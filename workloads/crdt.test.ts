@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import crdt, { crdtTypeOf } from './crdt.ts';
-import { type GeoLie, GeoStore } from './testing/geo-store.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { type GeoBug, GeoStore } from './testing/geo-store.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-function verdictOf(lie?: GeoLie, options = OPTIONS) {
-  const store = new GeoStore({ replicas: options.nodeCount, ...(lie && { lie }) });
-  const history = playedAgainst(crdt, (op, process, timeNs) => store.answer(op, process, timeNs), options);
-  const { valid, results } = judged(crdt, history, options);
+function verdictOf(bug?: GeoBug, options = OPTIONS) {
+  const store = new GeoStore({ replicas: options.nodeCount, ...(bug && { bug }) });
+  const history = runAgainst(crdt, (op, process, timeNs) => store.respond(op, process, timeNs), options);
+  const { valid, results } = checkHistory(crdt, history, options);
   const { summary, anomalies, stats } = results.crdt!;
   const types = Object.keys((stats?.anomalies ?? {}) as object).sort();
   const ofTypes = new Set(anomalies.map(({ key }) => crdtTypeOf(key)));
@@ -28,7 +28,7 @@ describe('crdt', () => {
   const LOSSY = ['g-counter', 'g-set', 'mv-register', 'or-set', 'pn-counter'];
   const ALL = ['g-counter', 'g-set', 'lww-register', 'mv-register', 'or-set', 'pn-counter'];
 
-  it.each<[string, GeoLie, tells: string[], of: string[]]>([
+  it.each<[string, GeoBug, expected: string[], of: string[]]>([
     ['acknowledges what it forgets', 'forgets', ['counter-out-of-bounds', 'lost-update'], LOSSY],
     ['loses updates on the way', 'drops', ['divergent', 'lost-update', 'strong-convergence'], LOSSY],
     ['counts updates twice', 'doubles', ['counter-out-of-bounds'], COUNTERS],
@@ -37,10 +37,10 @@ describe('crdt', () => {
     ['removes what it had not seen', 'removes-all', ['divergent', 'strong-convergence'], ['or-set']],
     ['prefers what it wrote itself', 'prefers-its-own', ['divergent'], ['lww-register']],
     ['makes up what nobody did', 'makes-up', ['counter-out-of-bounds', 'unwritten-value'], ALL],
-  ])('finds a store that %s', (_, lie, tells, of) => {
-    const { valid, types, ofTypes } = verdictOf(lie);
+  ])('finds a store that %s', (_, bug, expected, of) => {
+    const { valid, types, ofTypes } = verdictOf(bug);
     expect(valid).toBe(false);
-    expect(types).toEqual(expect.arrayContaining(tells));
+    expect(types).toEqual(expect.arrayContaining(expected));
     expect(ofTypes).toEqual(expect.arrayContaining(of));
   });
 

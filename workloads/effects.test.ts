@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import effects from './effects.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 /** A ledger that deduplicates ids, and may be set to forget some. */
 function ledger({ loses = 0, forgets = 0 } = {}) {
@@ -19,8 +19,8 @@ function ledger({ loses = 0, forgets = 0 } = {}) {
   };
 }
 
-function verdictOf(lies: { loses?: number; forgets?: number }) {
-  const { valid, results } = judged(effects, playedAgainst(effects, ledger(lies)));
+function verdictOf(bugs: { loses?: number; forgets?: number }) {
+  const { valid, results } = checkHistory(effects, runAgainst(effects, ledger(bugs)));
   const { anomalies } = results['exactly-once']!;
   return { valid, types: [...new Set(anomalies.map(({ type }) => type))], results };
 }
@@ -44,11 +44,11 @@ it('finds retries that take effect again', () => {
 it('finds a failed operation that took effect', () => {
   const honest = ledger();
   let count = 0;
-  const lying = (op: Invocation): Completion => {
+  const faulty = (op: Invocation): Completion => {
     const completion = honest(op);
     return op.f === 'submit' && ++count % 40 === 0 ? { type: 'fail', error: 'unavailable' } : completion;
   };
-  const { valid, results } = judged(effects, playedAgainst(effects, lying));
+  const { valid, results } = checkHistory(effects, runAgainst(effects, faulty));
   expect(valid).toBe(false);
   expect(results['exactly-once']!.anomalies[0]!.type).toBe('aborted-effect');
 });

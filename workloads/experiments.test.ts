@@ -3,7 +3,7 @@ import type { Experiment, Report } from '../checkers/testimony/index.ts';
 import type { Invocation } from '../src/index.ts';
 import { Harness } from '../targets/lab/harness.ts';
 import experiments from './experiments.ts';
-import { judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** A lab on one machine, which may forget its reports. */
 function lab(forgets: boolean) {
@@ -20,7 +20,7 @@ function lab(forgets: boolean) {
 }
 
 it('passes a lab that is right, and finds one that forgets', () => {
-  const of = (forgets: boolean) => judged(experiments, playedAgainst(experiments, lab(forgets), OPTIONS));
+  const of = (forgets: boolean) => checkHistory(experiments, runAgainst(experiments, lab(forgets), OPTIONS));
   expect(of(false).valid).toBe(true);
   expect(of(true).results.testimony!.anomalies[0]!.type).toBe('record-lost');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import hotReads from './hot-reads.ts';
-import { judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** A cache of one node; `isShared`: reads are answered from what was loaded before. */
 function cache(isShared: boolean) {
@@ -16,14 +16,14 @@ function cache(isShared: boolean) {
 }
 
 /** All threads ask at the same time. */
-const CROWDED = { ...OPTIONS, gapNs: 20_000 };
+const HIGH_RATE = { ...OPTIONS, gapNs: 20_000 };
 
 it('passes a cache whose readers share what is loaded', () => {
-  expect(judged(hotReads, playedAgainst(hotReads, cache(true), CROWDED)).valid).toBe(true);
+  expect(checkHistory(hotReads, runAgainst(hotReads, cache(true), HIGH_RATE)).valid).toBe(true);
 });
 
 it('finds a cache that loads for each reader', () => {
-  const { valid, results } = judged(hotReads, playedAgainst(hotReads, cache(false), CROWDED));
+  const { valid, results } = checkHistory(hotReads, runAgainst(hotReads, cache(false), HIGH_RATE));
   expect(valid).toBe(false);
   expect(results['shared-loads']!.anomalies[0]!.type).toBe('stampede');
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import jobs from './jobs.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
-interface Wanted {
+interface JobValue {
   readonly id: string;
   readonly tenant: string;
   readonly cpu: number;
@@ -26,15 +26,15 @@ class Schedule {
     this.#doubles = doubles;
   }
 
-  readonly answer = ({ f, value }: Invocation): Completion => {
-    if (f === 'submit') return this.#submit(value as Wanted);
+  readonly respond = ({ f, value }: Invocation): Completion => {
+    if (f === 'submit') return this.#submit(value as JobValue);
     if (f === 'cancel') return REFUSED;
     if (f !== 'ledger') return { type: 'ok', value };
     const ledger = { open: 0, jobs: [...this.#rows.values()], leases: this.#leases.slice(), charged: {} };
     return { type: 'ok', value: ledger };
   };
 
-  #submit(job: Wanted): Completion {
+  #submit(job: JobValue): Completion {
     const { id, after, failing, attempts } = job;
     if (this.#rows.has(id)) return { type: 'ok', value: job };
     if (after.some((other) => this.#rows.get(other)?.state !== 'done')) return REFUSED;
@@ -45,7 +45,7 @@ class Schedule {
     return { type: 'ok', value: job };
   }
 
-  #run({ id: job, tenant, cpu, memory }: Wanted, isDone: boolean): void {
+  #run({ id: job, tenant, cpu, memory }: JobValue, isDone: boolean): void {
     const token = ++this.#sequence;
     const until = ++this.#sequence;
     const ending = isDone ? 'done' : 'failed';
@@ -54,13 +54,13 @@ class Schedule {
 }
 
 it('passes a scheduler that does each job once', () => {
-  const { results } = judged(jobs, playedAgainst(jobs, new Schedule().answer));
+  const { results } = checkHistory(jobs, runAgainst(jobs, new Schedule().respond));
   expect(results.jobs).toMatchObject({ valid: true });
   expect(results.jobs!.summary).toMatch(/^1\d\d\d jobs acknowledged/);
 });
 
 it('finds jobs that are done twice', () => {
-  const { results } = judged(jobs, playedAgainst(jobs, new Schedule(50).answer));
+  const { results } = checkHistory(jobs, runAgainst(jobs, new Schedule(50).respond));
   expect(results.jobs!.valid).toBe(false);
   expect(results.jobs!.anomalies[0]!.type).toBe('double-effect');
 });

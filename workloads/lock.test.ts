@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import lock from './lock.ts';
-import { judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 interface Held {
   readonly token: number;
@@ -17,7 +17,7 @@ class Locks {
   last = 0;
   count = 0;
 
-  answer({ f, key = 0, value }: Invocation, nowNs: number): Completion {
+  respond({ f, key = 0, value }: Invocation, nowNs: number): Completion {
     this.count++;
     if (f === 'acquire') return this.acquire(key, (value as { leaseMs: number }).leaseMs, nowNs);
     const { token } = value as { token: number };
@@ -56,7 +56,7 @@ class Forgetful extends Locks {
 }
 
 /** Gives leases that are over too soon, as with a clock that runs fast. */
-class Hasty extends Locks {
+class EarlyExpiry extends Locks {
   override acquire(key: Key, leaseMs: number, nowNs: number): Completion {
     return super.acquire(key, leaseMs / 4, nowNs);
   }
@@ -93,8 +93,8 @@ class Unfenced extends Locks {
 
 function verdictOf(locks: Locks) {
   const options = { ...OPTIONS, gapNs: 15e6 };
-  const history = playedAgainst(lock, (op, _, timeNs) => locks.answer(op, timeNs), options);
-  const { valid, results } = judged(lock, history);
+  const history = runAgainst(lock, (op, _, timeNs) => locks.respond(op, timeNs), options);
+  const { valid, results } = checkHistory(lock, history);
   const { anomalies, stats } = results['mutual-exclusion']!;
   return { valid, types: [...new Set(anomalies.map(({ type }) => type))], stats, history };
 }
@@ -112,7 +112,7 @@ describe('lock', () => {
 
   it.each([
     ['forgets its holders', new Forgetful(), 'too-many-holders'],
-    ['ends leases too soon', new Hasty(), 'too-many-holders'],
+    ['ends leases too soon', new EarlyExpiry(), 'too-many-holders'],
     ['lets anybody release', new Unowned(), 'too-many-holders'],
     ['counts its tokens from the beginning again', new Restarted(), 'token-not-increasing'],
     ['gives tokens twice', new Repetitive(), 'duplicate-token'],

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import log from './log.ts';
-import { type LogLie, LogService } from './testing/log-service.ts';
-import { judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { type LogBug, LogService } from './testing/log-service.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-function played(lie?: LogLie, options = OPTIONS) {
-  const service = new LogService(lie);
-  return playedAgainst(log, (op, process) => service.answer(op, process), options);
+function played(bug?: LogBug, options = OPTIONS) {
+  const service = new LogService(bug);
+  return runAgainst(log, (op, process) => service.respond(op, process), options);
 }
 
-function typesWith(lie: LogLie): readonly string[] {
-  const { results, valid } = judged(log, played(lie));
+function typesWith(bug: LogBug): readonly string[] {
+  const { results, valid } = checkHistory(log, played(bug));
   expect(valid).toBe(false);
   return Object.keys(results.log!.stats!.anomalies as object);
 }
 
 describe('workload log', () => {
   it('passes logs that keep everything in order', () => {
-    const { valid, results } = judged(log, played());
+    const { valid, results } = checkHistory(log, played());
     expect(results.log!.summary).toMatch(
       /^1?\d\d\d messages acknowledged in 4 keys, .* none lost, duplicated/,
     );
@@ -34,7 +34,7 @@ describe('workload log', () => {
     }
   });
 
-  const lies: readonly [LogLie, string][] = [
+  const bugs: readonly [LogBug, string][] = [
     ['loses', 'inconsistent-offsets'],
     ['doubles', 'duplicate'],
     ['skips', 'poll-skip'],
@@ -43,8 +43,8 @@ describe('workload log', () => {
     ['shows-uncommitted', 'precommitted-read'],
     ['forgets', 'inconsistent-offsets'],
   ];
-  it.each(lies)('finds faulty logs: %s', (lie, type) => {
-    expect(typesWith(lie)).toContain(type);
+  it.each(bugs)('finds faulty logs: %s', (bug, type) => {
+    expect(typesWith(bug)).toContain(type);
   });
 
   it('finds what a log forgot that gives no offset twice', () => {
@@ -53,11 +53,11 @@ describe('workload log', () => {
       (value as unknown[][]).map((micro) =>
         micro[0] === 'send' ? ['send', micro[1], [null, (micro[2] as number[])[1]]] : micro,
       );
-    const history = playedAgainst(log, (op, process) => {
-      const { value } = service.answer(op, process);
+    const history = runAgainst(log, (op, process) => {
+      const { value } = service.respond(op, process);
       return { type: 'ok', value: op.f === 'send' || op.f === 'txn' ? blind(value) : value };
     });
-    const { valid, results } = judged(log, history);
+    const { valid, results } = checkHistory(log, history);
     expect(valid).toBe(false);
     expect(Object.keys(results.log!.stats!.anomalies as object)).toEqual(['unseen']);
   });

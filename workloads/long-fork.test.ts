@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import longFork from './long-fork.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, value: unknown];
 
@@ -25,11 +25,11 @@ function store(lagOps: number) {
 }
 
 it('passes a store with one order', () => {
-  expect(judged(longFork, playedAgainst(longFork, store(0))).valid).toBe(true);
+  expect(checkHistory(longFork, runAgainst(longFork, store(0))).valid).toBe(true);
 });
 
 it('finds sites that see writes in different orders', () => {
-  const { valid, results } = judged(longFork, playedAgainst(longFork, store(12)));
+  const { valid, results } = checkHistory(longFork, runAgainst(longFork, store(12)));
   expect(valid).toBe(false);
   expect(results['long-fork']!.anomalies[0]!.type).toBe('long-fork');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import monotonic from './monotonic.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** Counters whose reads are behind by one, always for one process or occasionally for all. */
 function counters(isBehind: (count: number, process: number) => boolean) {
@@ -19,9 +19,9 @@ function counters(isBehind: (count: number, process: number) => boolean) {
 
 it('passes counters that only grow', () => {
   expect(
-    judged(
+    checkHistory(
       monotonic,
-      playedAgainst(
+      runAgainst(
         monotonic,
         counters(() => false),
       ),
@@ -30,9 +30,9 @@ it('passes counters that only grow', () => {
 });
 
 it('finds a process that sees one shrink', () => {
-  const { valid, results } = judged(
+  const { valid, results } = checkHistory(
     monotonic,
-    playedAgainst(
+    runAgainst(
       monotonic,
       counters((count) => count % 7 === 0),
     ),

@@ -18,7 +18,7 @@ import permits from './permits.ts';
 const OPTIONS: WorkloadOptions = { concurrency: 10, nodeCount: 5, opsPerKey: 100, keyCount: 0, recoveryS: 1 };
 const FAULTLESS = { faults: [], stepsMax: 1_000_000 };
 
-interface Asked {
+interface TakeValue {
   readonly permits: number;
   readonly ratePerS?: number;
   readonly burst?: number;
@@ -30,7 +30,7 @@ interface Asked {
 class Buckets {
   readonly grants = new Map<Key, { permits: number; atNs: number }[]>();
 
-  level(key: Key, { ratePerS = 0, burst = 0, limit = 0, windowMs = 0 }: Asked, nowNs: number): number {
+  level(key: Key, { ratePerS = 0, burst = 0, limit = 0, windowMs = 0 }: TakeValue, nowNs: number): number {
     const grants = this.grants.get(key) ?? [];
     if (windowMs > 0) {
       const recent = grants.filter(({ atNs }) => nowNs - atNs < windowMs * 1e6);
@@ -46,8 +46,8 @@ class Buckets {
   }
 
   take({ key = 0, value }: Invocation, nowNs: number): number {
-    const asked = value as Asked;
-    const granted = asked.permits <= this.level(key, asked, nowNs) ? asked.permits : 0;
+    const request = value as TakeValue;
+    const granted = request.permits <= this.level(key, request, nowNs) ? request.permits : 0;
     if (granted > 0)
       this.grants.set(key, [...(this.grants.get(key) ?? []), { permits: granted, atNs: nowNs }]);
     return granted;
@@ -74,9 +74,9 @@ class Uncoordinated extends Buckets {
   }
 }
 
-class Stingy extends Buckets {
+class DeniesLargeRequests extends Buckets {
   override take(op: Invocation, nowNs: number): number {
-    return (op.value as Asked).permits === 1 ? super.take(op, nowNs) : 0;
+    return (op.value as TakeValue).permits === 1 ? super.take(op, nowNs) : 0;
   }
 }
 
@@ -122,7 +122,7 @@ describe('permits', () => {
   });
 
   it('finds one that denies without need, where denials are checked', () => {
-    const told = history(new Stingy(), 'all-answered');
+    const told = history(new DeniesLargeRequests(), 'all-answered');
     expect(rateBound().check(told, FAULTLESS).valid).toBe(true);
     expect(rateBound({ exact: true }).check(told, FAULTLESS).valid).toBe(false);
   });

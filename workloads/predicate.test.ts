@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import predicate from './predicate.ts';
-import { type Answer, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, row: number];
 /** Lists that are never changed, so that a copy of the map is a snapshot. */
@@ -35,7 +35,7 @@ function isRead(op: Invocation): boolean {
 }
 
 /** Transactions that only read see the rows as they were some transactions ago; 1 is honest. */
-function lagging(txns: number): Answer {
+function lagging(txns: number): Responder {
   const states: Rows[] = [new Map()];
   return (op) => {
     if (isRead(op)) return carriedOut(op, new Map(states.at(-Math.min(txns, states.length))));
@@ -47,7 +47,7 @@ function lagging(txns: number): Answer {
 }
 
 /** A failover forgets the latest transaction occasionally, although it was acknowledged. */
-function forgetful(): Answer {
+function forgetful(): Responder {
   const states: Rows[] = [new Map()];
   let count = 0;
   return (op) => {
@@ -60,7 +60,7 @@ function forgetful(): Answer {
 }
 
 /** What a transaction changed before it failed stays. */
-function notAtomic(): Answer {
+function notAtomic(): Responder {
   const rows: Rows = new Map();
   let count = 0;
   return (op) => {
@@ -73,7 +73,7 @@ function notAtomic(): Answer {
  * Snapshot isolation: a transaction works on the state as it was some transactions ago, and is refused where
  * a row that it deletes is gone since. Inserts never collide.
  */
-function snapshots(txns: number): Answer {
+function snapshots(txns: number): Responder {
   const states: Rows[] = [new Map()];
   return (op) => {
     const next = new Map(states.at(-1));
@@ -85,7 +85,7 @@ function snapshots(txns: number): Answer {
 }
 
 /** Reads after the first one of a transaction see what a later transaction of another client inserted. */
-function withPhantoms(): Answer {
+function withPhantoms(): Responder {
   const rows: Rows = new Map();
   let before: Rows = new Map();
   return (op) => {
@@ -101,25 +101,25 @@ function withPhantoms(): Answer {
   };
 }
 
-function judgedOf(answer: Answer, options = OPTIONS) {
-  const { valid, results } = judged(predicate, playedAgainst(predicate, answer, options), options);
+function checkRun(respond: Responder, options = OPTIONS) {
+  const { valid, results } = checkHistory(predicate, runAgainst(predicate, respond, options), options);
   const result = results.predicate!;
   return { valid, types: new Set(result.anomalies.map(({ type }) => type)), not: result.stats!.not, result };
 }
 
-function promised(answer: Answer, model: string) {
-  return judgedOf(answer, { ...OPTIONS, consistencyModels: [model] });
+function promised(respond: Responder, model: string) {
+  return checkRun(respond, { ...OPTIONS, consistencyModels: [model] });
 }
 
 describe('workload predicate', () => {
   it('passes a store that executes transactions serially', () => {
-    const { valid, result } = judgedOf(lagging(1));
+    const { valid, result } = checkRun(lagging(1));
     expect(valid).toBe(true);
     expect(result.stats).toMatchObject({ ambiguousKeys: 0, components: 0 });
   });
 
   it('finds reads of an old state, unless only serializability is promised', () => {
-    const { valid, types } = judgedOf(lagging(20));
+    const { valid, types } = checkRun(lagging(20));
     expect(valid).toBe(false);
     for (const type of types) expect(type).toMatch(/-(process|realtime)$/);
     expect(types).toContain('G-single-process');
@@ -127,13 +127,13 @@ describe('workload predicate', () => {
   });
 
   it('finds transactions that are lost', () => {
-    const { valid, types } = judgedOf(forgetful());
+    const { valid, types } = checkRun(forgetful());
     expect(valid).toBe(false);
     expect([...types].filter((type) => type.startsWith('G-single'))).not.toEqual([]);
   });
 
   it('finds visible writes of failed transactions', () => {
-    expect(judgedOf(notAtomic()).types).toContain('G1a');
+    expect(checkRun(notAtomic()).types).toContain('G1a');
   });
 
   it('finds write skew of predicates, unless only snapshot isolation is promised', () => {
@@ -154,7 +154,7 @@ describe('workload predicate', () => {
     const seen = new Set<string>();
     const lastInsert = new Map<number, number>();
     const lastRead = new Map<number, number>();
-    for (const { type, value, index } of playedAgainst(predicate, lagging(1))) {
+    for (const { type, value, index } of runAgainst(predicate, lagging(1))) {
       if (type !== 'invoke') continue;
       for (const [f, key, row] of value as readonly Micro[]) {
         if (f === 'rp') lastRead.set(key, index);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import queue from './queue.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 /** A queue in memory; subclasses add bugs. */
 class Queue {
@@ -16,7 +16,7 @@ class Queue {
     return this.inside.shift();
   }
 
-  answer({ f, value }: Invocation): Completion {
+  respond({ f, value }: Invocation): Completion {
     this.count++;
     if (f === 'enqueue') {
       this.put(value);
@@ -42,7 +42,7 @@ class Repeating extends Queue {
 }
 
 /** Gives what was never put in, once. */
-class Inventive extends Queue {
+class InventsElements extends Queue {
   #hasInvented = false;
 
   override take(): unknown {
@@ -52,17 +52,17 @@ class Inventive extends Queue {
   }
 }
 
-function judge(object: Queue) {
-  return judged(
+function check(object: Queue) {
+  return checkHistory(
     queue,
-    playedAgainst(queue, (op) => object.answer(op)),
+    runAgainst(queue, (op) => object.respond(op)),
   );
 }
 
 describe('the workload queue', () => {
   it('passes a queue that keeps what it was given, and has emptied it', () => {
     const object = new Queue();
-    const { valid, results } = judge(object);
+    const { valid, results } = check(object);
     expect(object.inside).toEqual([]);
     expect(valid).toBe(true);
     expect(results['total-queue']!.stats!.acknowledged).toBeGreaterThan(800);
@@ -71,19 +71,19 @@ describe('the workload queue', () => {
   });
 
   it('finds values that are lost', () => {
-    const { results } = judge(new Forgetful());
+    const { results } = check(new Forgetful());
     expect(results['total-queue']).toMatchObject({ valid: false });
     expect(results['total-queue']!.anomalies[0]!.type).toBe('lost');
   });
 
   it('finds duplicate dequeues', () => {
-    const { results } = judge(new Repeating());
+    const { results } = check(new Repeating());
     expect(results['total-queue']!.anomalies[0]!.type).toBe('duplicated');
     expect(results.queue!.anomalies[0]!.type).toBe('duplicated');
   });
 
   it('finds values that were never enqueued', () => {
-    const { results } = judge(new Inventive());
+    const { results } = check(new InventsElements());
     expect(results['total-queue']!.anomalies.map(({ type }) => type)).toContain('unexpected');
   });
 });

@@ -75,7 +75,7 @@ function run(registers: Registers, options: WorkloadOptions = OPTIONS, count = 1
   return play(clients(limit(count, register.generator(options))), { concurrency: options.concurrency, end });
 }
 
-function judge(history: History) {
+function check(history: History) {
   return register.checkers(OPTIONS).map((checker) => checker.check(history, FAULTLESS));
 }
 
@@ -86,7 +86,7 @@ function invocations(history: History) {
 describe('the workload register', () => {
   it('passes a correct register, and exercises it', () => {
     const history = run(new Registers());
-    const results = judge(history);
+    const results = check(history);
     expect(results.map((result) => result.summary)[0]).toMatch(
       /^\d+ keys with 1500 operations are linearizable$/,
     );
@@ -99,13 +99,13 @@ describe('the workload register', () => {
   });
 
   it('finds stale reads, with a witness of few operations', () => {
-    const result = judge(run(new Stale()))[0]!;
+    const result = check(run(new Stale()))[0]!;
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]!.ops.length).toBeLessThan(8);
   });
 
   it('rereads retired keys', () => {
-    const result = judge(run(new Forgetful()))[0]!;
+    const result = check(run(new Forgetful()))[0]!;
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]!.message).toMatch(/^key 0: process \d+ read null/);
   });
@@ -157,7 +157,7 @@ describe('the workload register', () => {
     const byKey = new Map<Key | undefined, number>();
     for (const op of invocations(hung)) byKey.set(op.key, (byKey.get(op.key) ?? 0) + 1);
     expect(byKey.get(0)).toBeLessThan(40);
-    expect(mergeVerdicts(judge(hung).map((result) => result.valid))).toBe('unknown');
+    expect(mergeVerdicts(check(hung).map((result) => result.valid))).toBe('unknown');
   });
 
   it('documents its contract', () => {

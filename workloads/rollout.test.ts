@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import rollout from './rollout.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 /** A database that reaches its declared state at once, or one member short. */
 function database({ isShort = false } = {}) {
@@ -28,12 +28,12 @@ function database({ isShort = false } = {}) {
 }
 
 it('passes a database that reaches its declared state', () => {
-  const { valid, results } = judged(rollout, playedAgainst(rollout, database()));
+  const { valid, results } = checkHistory(rollout, runAgainst(rollout, database()));
   expect(results.rollout).toMatchObject({ valid: true });
   expect(valid).toBe(true);
 });
 
 it('finds one that does not', () => {
-  const { results } = judged(rollout, playedAgainst(rollout, database({ isShort: true })));
+  const { results } = checkHistory(rollout, runAgainst(rollout, database({ isShort: true })));
   expect(results.rollout).toMatchObject({ valid: false });
 });

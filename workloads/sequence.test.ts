@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
-import sequence, { placeOfInserted } from './sequence.ts';
-import { judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import sequence, { insertionIndexOf } from './sequence.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** One list for all replicas; where it lies, every second reader sees it the other way round. */
 function lists(isTurned = false) {
@@ -11,7 +11,7 @@ function lists(isTurned = false) {
     const list = byKey.get(key) ?? [];
     byKey.set(key, list);
     const replica = `n${1 + (process % OPTIONS.nodeCount)}`;
-    if (f === 'add') list.splice(placeOfInserted(Number(value)), 0, value);
+    if (f === 'add') list.splice(insertionIndexOf(Number(value)), 0, value);
     if (f === 'remove' && list.includes(value)) list.splice(list.indexOf(value), 1);
     if (f !== 'read') return { type: 'ok', value: { replica } };
     const shown = isTurned && ++reads % 2 === 0 ? list.toReversed() : list.slice();
@@ -20,13 +20,13 @@ function lists(isTurned = false) {
 }
 
 it('passes lists that all see in the same order', () => {
-  const { valid, results } = judged(sequence, playedAgainst(sequence, lists()));
+  const { valid, results } = checkHistory(sequence, runAgainst(sequence, lists()));
   expect(valid).toBe(true);
   expect(results['list-order']!.summary).toMatch(/one order agrees with all$/);
 });
 
 it('finds replicas that show an order of their own', () => {
-  const { valid, results } = judged(sequence, playedAgainst(sequence, lists(true)));
+  const { valid, results } = checkHistory(sequence, runAgainst(sequence, lists(true)));
   expect(valid).toBe(false);
   expect(results['list-order']!.anomalies[0]!.type).toBe('order-cycle');
 });

@@ -27,7 +27,7 @@ const SHORT = 30;
 const POSITIONS = 8;
 
 /** The index at which the element is inserted. In a shorter list it is appended. */
-export function placeOfInserted(element: number): number {
+export function insertionIndexOf(element: number): number {
   return element % POSITIONS;
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import set from './set.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** A set that keeps what it is given; subclasses add bugs. */
 class Elements {
@@ -9,7 +9,7 @@ class Elements {
   readonly known = new Set<unknown>();
   count = 0;
 
-  answer({ f, value }: Invocation): Completion {
+  respond({ f, value }: Invocation): Completion {
     this.count++;
     if (f === 'read') return { type: 'ok', value: this.read() };
     return this.add(value);
@@ -43,7 +43,7 @@ class Stale extends Elements {
 }
 
 /** Does not deduplicate elements. */
-class Twofold extends Elements {
+class Duplicating extends Elements {
   override add(value: unknown): Completion {
     this.known.delete(value);
     return super.add(value);
@@ -51,7 +51,7 @@ class Twofold extends Elements {
 }
 
 /** Refuses occasionally, and adds all the same. */
-class Secretive extends Elements {
+class HidesElements extends Elements {
   override add(value: unknown): Completion {
     const isNew = !this.known.has(value);
     const completion = super.add(value);
@@ -60,8 +60,8 @@ class Secretive extends Elements {
 }
 
 function verdictOf(elements: Elements) {
-  const history = playedAgainst(set, (op) => elements.answer(op));
-  const { valid, results } = judged(set, history);
+  const history = runAgainst(set, (op) => elements.respond(op));
+  const { valid, results } = checkHistory(set, history);
   const types = (name: string) => [...new Set(results[name]!.anomalies.map(({ type }) => type))];
   return { valid, final: types('set'), full: types('set-full'), results, history };
 }
@@ -76,8 +76,8 @@ describe('set', () => {
   it.each([
     ['forgets elements', new Forgetful(), ['lost'], ['lost']],
     ['shows them late', new Stale(), [], ['stale']],
-    ['holds them twice', new Twofold(), ['duplicated'], ['duplicated']],
-    ['adds what it refuses', new Secretive(), ['unexpected'], ['unexpected']],
+    ['holds them twice', new Duplicating(), ['duplicated'], ['duplicated']],
+    ['adds what it refuses', new HidesElements(), ['unexpected'], ['unexpected']],
   ])('finds a set that %s', (_, elements, final, full) => {
     expect(verdictOf(elements)).toMatchObject({ valid: false, final, full });
   });

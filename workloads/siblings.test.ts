@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import siblings from './siblings.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-interface Asked {
+interface WriteValue {
   readonly value?: number;
   readonly over: readonly number[];
 }
@@ -14,7 +14,7 @@ class Store {
   /** By process and key. */
   readonly #read = new Map<string, readonly number[]>();
 
-  answer({ f, key = '', value }: Invocation, process: number): Completion {
+  respond({ f, key = '', value }: Invocation, process: number): Completion {
     const values = this.#values.get(key) ?? [];
     const over = this.#read.get(`${process} ${key}`) ?? [];
     if (f === 'read') this.#read.set(`${process} ${key}`, values);
@@ -22,7 +22,7 @@ class Store {
     return { type: 'ok', value: f === 'read' ? values : value };
   }
 
-  changed(values: readonly number[], { value, over }: Asked): readonly number[] {
+  changed(values: readonly number[], { value, over }: WriteValue): readonly number[] {
     const kept = values.filter((each) => !over.includes(each));
     return value === undefined ? kept : [...kept, value];
   }
@@ -30,37 +30,37 @@ class Store {
 
 /** The last writer wins: what was written at the same time is gone. */
 class LastWriter extends Store {
-  override changed(_values: readonly number[], { value }: Asked): readonly number[] {
+  override changed(_values: readonly number[], { value }: WriteValue): readonly number[] {
     return value === undefined ? [] : [value];
   }
 }
 
 /** Nothing is ever replaced. */
-class Hoarder extends Store {
-  override changed(values: readonly number[], { value }: Asked): readonly number[] {
+class KeepsSiblings extends Store {
+  override changed(values: readonly number[], { value }: WriteValue): readonly number[] {
     return value === undefined ? values : [...values, value];
   }
 }
 
-function judge(store: Store) {
-  return judged(
+function check(store: Store) {
+  return checkHistory(
     siblings,
-    playedAgainst(siblings, (op, process) => store.answer(op, process)),
+    runAgainst(siblings, (op, process) => store.respond(op, process)),
   );
 }
 
 describe('the workload siblings', () => {
   it('passes a store that replaces what was read, and nothing else', () => {
-    const { valid, results } = judge(new Store());
+    const { valid, results } = check(new Store());
     expect(valid).toBe(true);
     expect(results.siblings!.stats!.siblingsMax).toBeGreaterThan(1);
   });
 
   it.each([
     ['lets the last writer win', new LastWriter(), 'lost-update'],
-    ['replaces nothing', new Hoarder(), 'false-sibling'],
+    ['replaces nothing', new KeepsSiblings(), 'false-sibling'],
   ])('finds a store that %s', (_, store, type) => {
-    const { valid, results } = judge(store);
+    const { valid, results } = check(store);
     expect(valid).toBe(false);
     expect(results.siblings!.anomalies.map((anomaly) => anomaly.type)).toContain(type);
   });

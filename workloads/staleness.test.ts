@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation, Key } from '../src/index.ts';
 import staleness from './staleness.ts';
-import { finalReadKeys, judged, OPTIONS, playedAgainst } from './testing/played.ts';
+import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 const NS_PER_MS = 1e6;
 const GAP_NS = 5 * NS_PER_MS;
@@ -18,13 +18,13 @@ function registers(behindMs: number) {
 }
 
 it.each([0, 900])('passes registers that are behind by %i ms', (behindMs) => {
-  const history = playedAgainst(staleness, registers(behindMs), { ...OPTIONS, gapNs: GAP_NS });
-  expect(judged(staleness, history).valid).toBe(true);
+  const history = runAgainst(staleness, registers(behindMs), { ...OPTIONS, gapNs: GAP_NS });
+  expect(checkHistory(staleness, history).valid).toBe(true);
 });
 
 it('finds registers that are further behind than a read allows', () => {
-  const history = playedAgainst(staleness, registers(1500), { ...OPTIONS, gapNs: GAP_NS });
-  const { valid, results } = judged(staleness, history);
+  const history = runAgainst(staleness, registers(1500), { ...OPTIONS, gapNs: GAP_NS });
+  const { valid, results } = checkHistory(staleness, history);
   expect(valid).toBe(false);
   expect(results.staleness!.anomalies[0]!.type).toBe('stale-read');
 });

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import table from './table.ts';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 
 /** The changes of all keys, in order; subclasses add bugs. */
 class Changes {
   list: [key: unknown, value: unknown][] = [];
 
-  answer({ f, key, value }: Invocation): Completion {
+  respond({ f, key, value }: Invocation): Completion {
     if (f === 'read') return { type: 'ok', value: this.read(key) };
     this.list.push([key, value]);
     if (this.list.length % 30 === 0) this.clear();
@@ -41,9 +41,9 @@ class Forgetful extends Changes {
 }
 
 const valid = (changes: Changes) =>
-  judged(
+  checkHistory(
     table,
-    playedAgainst(table, (op) => changes.answer(op)),
+    runAgainst(table, (op) => changes.respond(op)),
   ).valid;
 
 describe('table', () => {

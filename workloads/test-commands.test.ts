@@ -28,12 +28,12 @@ function startsOf(names: readonly string[], { concurrency = 4, seed = 1, first =
     }),
   });
   const running = new Map<unknown, string>();
-  const starts: { command: string; beside: string[] }[] = [];
+  const starts: { command: string; concurrent: string[] }[] = [];
   for (const { type, process, f, value } of history) {
     running.delete(process);
     if (type !== 'invoke') continue;
     const command = f === 'run' ? (value as TestCommand).command : f;
-    if (f === 'run') starts.push({ command, beside: [...running.values()] });
+    if (f === 'run') starts.push({ command, concurrent: [...running.values()] });
     running.set(process, command);
   }
   return starts;
@@ -49,9 +49,9 @@ it('keeps the rules of the prefixes for any template', () => {
     (names, concurrency, seed) => {
       const starts = startsOf(names, { concurrency, seed });
       const drivers = starts.filter(({ command }) => isDriver(command));
-      expect(starts.some(({ beside }) => beside.includes('setup'))).toBe(false);
+      expect(starts.some(({ concurrent }) => concurrent.includes('setup'))).toBe(false);
       const overlapping = drivers
-        .map(({ command, beside }) => [command, ...beside.filter(isDriver)])
+        .map(({ command, concurrent }) => [command, ...concurrent.filter(isDriver)])
         .filter((all) => all.length > 1)
         .flat();
       expect(overlapping.filter((command) => commandKind(command) !== 'parallel_driver')).toEqual([]);
@@ -69,7 +69,9 @@ it('keeps the rules of the prefixes for any template', () => {
 
 it('overlaps parallel drivers with each other and with anytime commands', () => {
   const starts = startsOf(['parallel_driver_a', 'serial_driver_a', 'anytime_a']);
-  const overlaps = starts.flatMap(({ command, beside }) => beside.map((other) => `${command} ${other}`));
+  const overlaps = starts.flatMap(({ command, concurrent }) =>
+    concurrent.map((other) => `${command} ${other}`),
+  );
   expect(overlaps).toContain('parallel_driver_a parallel_driver_a');
   expect(overlaps).toContain('anytime_a serial_driver_a');
 });
@@ -81,8 +83,8 @@ it('starts nothing after a first command that failed', () => {
 
 it('runs each final command once, alone and in order', () => {
   expect(startsOf(['finally_a', 'eventually_a', 'eventually_b'], { isFinal: true })).toEqual([
-    { command: 'finally_a', beside: [] },
-    { command: 'eventually_a', beside: [] },
-    { command: 'eventually_b', beside: [] },
+    { command: 'finally_a', concurrent: [] },
+    { command: 'eventually_a', concurrent: [] },
+    { command: 'eventually_b', concurrent: [] },
   ]);
 });

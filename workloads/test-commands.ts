@@ -121,11 +121,11 @@ class Load implements Generator {
     const running = new Map(this.#state.running);
     running.delete(thread);
     // A singleton that could not be started has not had its one execution.
-    const isOwed = op.type === 'fail' && is(command, 'singleton_driver');
+    const mustRerun = op.type === 'fail' && is(command, 'singleton_driver');
     return new Load({
       ...this.#state,
       running,
-      commands: [...this.#state.commands, ...(isOwed ? [command] : [])],
+      commands: [...this.#state.commands, ...(mustRerun ? [command] : [])],
     });
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { judged, playedAgainst } from './testing/played.ts';
+import { checkHistory, runAgainst } from './testing/run-workload.ts';
 import uniqueIds from './unique-ids.ts';
 
 /** Ids of a node and a number; the node loses its number occasionally. */
@@ -13,11 +13,11 @@ function ids(forgets: boolean) {
 }
 
 it('passes ids that are given once', () => {
-  expect(judged(uniqueIds, playedAgainst(uniqueIds, ids(false))).valid).toBe(true);
+  expect(checkHistory(uniqueIds, runAgainst(uniqueIds, ids(false))).valid).toBe(true);
 });
 
 it('finds a generator that restarts its sequence', () => {
-  const { valid, results } = judged(uniqueIds, playedAgainst(uniqueIds, ids(true)));
+  const { valid, results } = checkHistory(uniqueIds, runAgainst(uniqueIds, ids(true)));
   expect(valid).toBe(false);
   expect(results['unique-ids']!.anomalies[0]!.type).toBe('duplicate-id');
 });

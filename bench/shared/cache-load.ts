@@ -32,7 +32,7 @@ export class CacheLoad {
   #lastId = 0;
   #sent = 0;
   /** Over how many caches the reads of the last key should be spread, as its cache has said. */
-  copies = 1;
+  replicas = 1;
 
   /** `order`: keys by their numbers, as they are to be read. */
   constructor(env: Env<Message>, keys: readonly string[], order: Uint32Array) {
@@ -89,7 +89,7 @@ export class CacheLoad {
       if (writer.length === 0) continue;
       this.#env.send(this.#env.nodes[node]!, {
         kind: 'requests',
-        life: 1,
+        incarnation: 1,
         number: ++this.#sent,
         ring: this.#ring,
         body: writer.bytesView(),
@@ -105,7 +105,7 @@ export class CacheLoad {
       const id = from.varint();
       const status = from.u8();
       if (status !== STATUS.ok && this.#isReady) throw new Error(`the cache answered with status ${status}`);
-      this.copies = from.u8();
+      this.replicas = from.u8();
       if (from.bool()) from.skipBytes();
       this.#waiting[id]!(status);
     }

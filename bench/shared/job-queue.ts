@@ -5,7 +5,7 @@ import type { Command } from '../../targets/scheduler/rules/commands.ts';
 import { command } from '../../targets/scheduler/rules/commands.ts';
 import { Machine } from '../../targets/scheduler/rules/machine.ts';
 import type { JobSpec } from '../../targets/scheduler/state/records.ts';
-import { UNLIMITED } from '../../targets/scheduler/state/size.ts';
+import { UNLIMITED } from '../../targets/scheduler/state/resources.ts';
 import { cpuMs, type Row } from '../main.ts';
 
 const QUEUES = [
@@ -14,12 +14,16 @@ const QUEUES = [
   { jobs: 1_000_000, tenants: 10_000 },
 ] as const;
 const MEASURED = 100_000;
-const KEPT = 100_000;
+const RETAINED = 100_000;
 const BATCH = 100;
 const SLOTS = 64;
 
 class Queue {
-  readonly #machine = new Machine({ endedKept: KEPT, entriesKept: KEPT, runsAtOnce: 1000 });
+  readonly #machine = new Machine({
+    retainedJobs: RETAINED,
+    retainedLedgerEntries: RETAINED,
+    scheduledRunsPerTick: 1000,
+  });
   readonly #tenants: number;
   #submitted = 0;
 
@@ -63,7 +67,7 @@ class Queue {
       const running = [...this.#machine.tables.leases.keys()].slice(0, BATCH);
       const reports = running.map((token) => ({ token, ending: 'done', ranMs: 1 }) as const);
       this.#do({ kind: 'ended', reports });
-      this.#machine.takeNews();
+      this.#machine.takeEvents();
     }
   }
 }
@@ -74,7 +78,7 @@ export function queueCosts(): Row[] {
     queue.submit(jobs);
     queue.join();
     // Until it forgets as much as it learns, as it does for most of its life.
-    queue.turnOver(KEPT);
+    queue.turnOver(RETAINED);
     const startMs = cpuMs();
     queue.turnOver(MEASURED);
     const usPerJob = ((cpuMs() - startMs) * 1000) / MEASURED;

@@ -140,7 +140,7 @@ export function memoryOf(keys: number): Figures {
     return process.memoryUsage().heapUsed;
   };
   const before = heapBytes();
-  const budgets = new Budgets({ emptyAtMs: 0, driftRatio: 0.0005, windowParts: 0 });
+  const budgets = new Budgets({ emptyAtMs: 0, driftRatio: 0.0005, windowBuckets: 0 });
   for (let i = 0; i < keys; i++) budgets.of(`user-${i}`, { ...LIMIT }, 1000).take(1, 1000);
   return { bytesPerKey: (heapBytes() - before) / budgets.size };
 }

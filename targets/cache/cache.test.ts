@@ -73,8 +73,8 @@ it('spreads the reads of a hot key over several caches, but not those of a cold 
   expect(CACHES.filter((node) => Number(sim.status(node).hits) > 20).length).toBeGreaterThan(1);
 });
 
-it('keeps two caches warm for each key with copies=2', async () => {
-  const sim = await clusterOf({ copies: 2 });
+it('keeps two caches warm for each key with replicas=2', async () => {
+  const sim = await clusterOf({ replicas: 2 });
   const invoke = sim.client('n2');
   await invoke('write', 'key', 1);
   for (let i = 0; i < 20; i++) await invoke('read', 'key', null);

@@ -15,7 +15,7 @@ const WRITE_MS = 4500;
 /** Upper bound of a client's random incarnation number. */
 const INCARNATIONS = 0x4000_0000;
 /** Delay after a rejection. */
-const PAUSE_MS = 50;
+const BACKOFF_MS = 50;
 /** How long a key is treated as hot after a cache reports it. */
 const HOT_MS = 3000;
 /** Passes over all caches before the request fails. */
@@ -28,8 +28,8 @@ export interface RoutedReply extends Reply {
   readonly from: NodeId;
 }
 
-/** The reply, `refused` (no effect), or `silence` (a timeout, with unknown effect). */
-export type Outcome = RoutedReply | 'refused' | 'silence';
+/** The reply, `rejected` (no effect), or `timeout` (a timeout, with unknown effect). */
+export type Outcome = RoutedReply | 'rejected' | 'timeout';
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -61,7 +61,7 @@ export class CacheClient {
   readonly #caches: readonly number[];
   readonly #writer = new Writer(128);
   /** Hot keys, whose reads are spread over several caches. */
-  readonly #hot = new Map<string, { readonly copies: number; readonly untilMs: number }>();
+  readonly #hot = new Map<string, { readonly replicas: number; readonly untilMs: number }>();
   #ring: Ring;
   readonly #incarnation: number;
   /** Starts at a random value, so that a reply to an earlier client with this name matches nothing. */
@@ -88,16 +88,16 @@ export class CacheClient {
     const { request } = call;
     const nodes = this.#nodesFor(request);
     if (call.attempts >= ROUNDS * nodes.length) {
-      this.#end('refused');
+      this.#end('rejected');
       return;
     }
     const node = nodes[call.attempts++ % nodes.length]!;
     if (isRead(request.f)) this.#wait(READ_MS, this.#attempt);
-    else this.#wait(WRITE_MS, () => this.#end('silence'));
+    else this.#wait(WRITE_MS, () => this.#end('timeout'));
     call.id = ++this.#lastId;
     writeRequest({ ...request, id: call.id }, this.#writer.clear());
     const body = this.#writer.bytesView();
-    const frame = { life: this.#incarnation, number: call.id, ring: this.#ring.digest, body };
+    const frame = { incarnation: this.#incarnation, number: call.id, ring: this.#ring.digest, body };
     this.#env.send(this.#env.nodes[node]!, { kind: 'requests', ...frame });
   };
 
@@ -106,8 +106,8 @@ export class CacheClient {
    */
   #nodesFor({ f, key }: NewRequest): number[] {
     const nodes = this.#ring.nodesFor(key);
-    const copies = isRead(f) ? this.#copiesOf(key) : 1;
-    const first = nodes.splice(copies > 1 ? this.#env.random.int(Math.min(copies, nodes.length)) : 0, 1);
+    const replicas = isRead(f) ? this.#replicasOf(key) : 1;
+    const first = nodes.splice(replicas > 1 ? this.#env.random.int(Math.min(replicas, nodes.length)) : 0, 1);
     return [
       ...first,
       ...nodes,
@@ -115,13 +115,13 @@ export class CacheClient {
     ];
   }
 
-  #copiesOf(key: string): number {
-    const { copies } = settingsOf(this.#env);
+  #replicasOf(key: string): number {
+    const { replicas } = settingsOf(this.#env);
     const hot = this.#hot.get(key);
-    if (hot === undefined) return copies;
-    if (this.#env.monotonic() < hot.untilMs) return Math.max(copies, hot.copies);
+    if (hot === undefined) return replicas;
+    if (this.#env.monotonic() < hot.untilMs) return Math.max(replicas, hot.replicas);
     this.#hot.delete(key);
-    return copies;
+    return replicas;
   }
 
   onMessage(node: NodeId, message: Message): void {
@@ -133,11 +133,11 @@ export class CacheClient {
 
   #onReply(reply: RoutedReply): void {
     if (this.#call === null || reply.id !== this.#call.id) return;
-    if (reply.copies > 1) {
+    if (reply.replicas > 1) {
       const untilMs = this.#env.monotonic() + HOT_MS;
-      this.#hot.set(this.#call.request.key, { copies: reply.copies, untilMs });
+      this.#hot.set(this.#call.request.key, { replicas: reply.replicas, untilMs });
     }
-    if (reply.status === STATUS.refused) this.#wait(PAUSE_MS, this.#attempt);
+    if (reply.status === STATUS.rejected) this.#wait(BACKOFF_MS, this.#attempt);
     else this.#end(reply);
   }
 

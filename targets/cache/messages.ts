@@ -87,10 +87,10 @@ export type ToCache =
   | { readonly kind: 'drop'; readonly key: string; readonly version: number };
 
 export type Message =
-  /** `life` is the client's random incarnation, and `ring` a digest of its membership view. */
+  /** `incarnation` is the client's random incarnation, and `ring` a digest of its membership view. */
   | {
       readonly kind: 'requests';
-      readonly life: number;
+      readonly incarnation: number;
       readonly number: number;
       readonly ring: number;
       readonly body: Uint8Array;
@@ -99,17 +99,17 @@ export type Message =
   /** The live caches, according to the sender. */
   | { readonly kind: 'members'; readonly alive: readonly number[] }
   | { readonly kind: 'gossip'; readonly members: readonly MemberInfo[] }
-  /** `life` is the cache's random incarnation, and `session` its current session, or 0. */
+  /** `incarnation` is the cache's random incarnation, and `session` its current session, or 0. */
   | {
       readonly kind: 'to-store';
-      readonly life: number;
+      readonly incarnation: number;
       readonly number: number;
       readonly session: number;
       readonly items: readonly ToStore[];
     }
   | {
       readonly kind: 'to-cache';
-      readonly life: number;
+      readonly incarnation: number;
       readonly number: number;
       readonly items: readonly ToCache[];
     };
@@ -151,10 +151,10 @@ const toCache: Codec<ToCache> = union<ToCache>({
 });
 
 export const protocol: Codec<Message> = union<Message>({
-  requests: record({ life: uint, number: uint, ring: uint, body: bytes }),
+  requests: record({ incarnation: uint, number: uint, ring: uint, body: bytes }),
   replies: record({ body: bytes }),
   members: record({ alive: list(uint) }),
   gossip: record({ members: list(memberInfo) }),
-  'to-store': record({ life: uint, number: uint, session: uint, items: list(toStore) }),
-  'to-cache': record({ life: uint, number: uint, items: list(toCache) }),
+  'to-store': record({ incarnation: uint, number: uint, session: uint, items: list(toStore) }),
+  'to-cache': record({ incarnation: uint, number: uint, items: list(toCache) }),
 });

@@ -1,6 +1,6 @@
 /** The node program: a backing store or a cache, depending on the node's index. */
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
-import { Cache } from './copies/cache.ts';
+import { Cache } from './caching/cache.ts';
 import type { Message } from './messages.ts';
 import { rolesOf } from './settings.ts';
 import { BackingStore } from './store/backing-store.ts';

@@ -7,15 +7,15 @@ import { MalformedError, Reader, Writer } from '../../src/index.ts';
 /** The opcode byte. `trace` is a `get` that also reports which load fetched the value. */
 export const F = { get: 0, put: 1, remove: 2, compareAndSet: 3, trace: 4 } as const;
 
-/** Added to a write's opcode to request write-behind (`copies/write-behind.ts`). */
+/** Added to a write's opcode to request write-behind (`caching/write-behind.ts`). */
 export const BEHIND = 8;
 
 /** Maximum key and value sizes. */
 export const KEY_BYTES_MAX = 1024;
 export const VALUE_BYTES_MAX = 1 << 20;
 
-/** The status byte. `refused` and `tooLarge` had no effect. `unknown` is a write that may have had one. */
-export const STATUS = { ok: 0, refused: 1, mismatch: 2, unknown: 3, tooLarge: 4 } as const;
+/** The status byte. `rejected` and `tooLarge` had no effect. `unknown` is a write that may have had one. */
+export const STATUS = { ok: 0, rejected: 1, mismatch: 2, unknown: 3, tooLarge: 4 } as const;
 
 export interface Request {
   /** Chosen by the client and echoed in the reply. */
@@ -38,7 +38,7 @@ export interface Reply {
   /** For a read, the value, or null if the key does not exist. */
   readonly value: Uint8Array | null;
   /** The number of caches to spread this key's reads over; more than 1 if it is hot. */
-  readonly copies: number;
+  readonly replicas: number;
 }
 
 const NO_BYTES = new Uint8Array(0);
@@ -69,10 +69,10 @@ export function readChange(kind: number, from: Reader): Change {
 }
 
 /** Encodes a reply, including its value if it has one. */
-export function writeReply({ id, status, value, copies }: Reply, to: Writer): void {
+export function writeReply({ id, status, value, replicas }: Reply, to: Writer): void {
   to.varint(id)
     .u8(status)
-    .u8(copies)
+    .u8(replicas)
     .bool(value !== null);
   if (value !== null) to.bytes(value);
 }
@@ -82,8 +82,8 @@ export function readReply(from: Reader): Reply {
   const id = from.varint();
   const status = from.u8() as Reply['status'];
   if (status > STATUS.tooLarge) throw new MalformedError(`no reply has status ${status}`);
-  const copies = from.u8();
-  return { id, status, copies, value: from.bool() ? from.bytes() : null };
+  const replicas = from.u8();
+  return { id, status, replicas, value: from.bool() ? from.bytes() : null };
 }
 
 /** The response to `trace`. */

@@ -40,7 +40,8 @@ export const SETTINGS = {
     default: 256 << 20,
     simulated: [0, 8192, 1 << 20],
   },
-  copies: {
+  replicas: {
+    formerName: 'copies',
     doc: 'number of caches that share the reads of each key, so that one is warm if another fails',
     default: 1,
     simulated: [1, 1, 2],

@@ -8,20 +8,20 @@ import type { Message } from './messages.ts';
 import type { Command, Reply } from './requests.ts';
 
 /** Timeouts for one attempt. */
-const READ_MS = 500;
-const UPDATE_MS = 2000;
+const READ_TIMEOUT_MS = 500;
+const UPDATE_TIMEOUT_MS = 2000;
 /** Backoff after a `behind` reply. */
-const PAUSE_MS = 50;
-const TRIES_MAX = 12;
+const BACKOFF_MS = 50;
+const ATTEMPTS_MAX = 12;
 
-export type Answer = (reply: Reply, node: NodeId) => Completion;
+export type ToCompletion = (reply: Reply, node: NodeId) => Completion;
 
-interface Asked {
+interface PendingCall {
   readonly commands: readonly Command[];
   readonly isRead: boolean;
-  readonly answer: Answer;
+  readonly toCompletion: ToCompletion;
   readonly done: (completion: Completion) => void;
-  tries: number;
+  attempts: number;
 }
 
 export class Caller {
@@ -32,7 +32,7 @@ export class Caller {
   readonly #keepsSession: boolean;
   #session: VersionVector = NOTHING_SEEN;
   #lastId = 0;
-  #asked: Asked | null = null;
+  #pending: PendingCall | null = null;
   #timer: Timer | null = null;
 
   /** With a session, the client never reads state older than it has already seen, on any node. */
@@ -43,40 +43,44 @@ export class Caller {
     this.#keepsSession = keepsSession;
   }
 
-  /** Only one call may be in flight. `answer` converts the reply to a completion. */
-  ask(commands: readonly Command[], done: (completion: Completion) => void, answer: Answer): void {
+  /** Only one call may be in flight. `toCompletion` converts the reply to a completion. */
+  call(
+    commands: readonly Command[],
+    done: (completion: Completion) => void,
+    toCompletion: ToCompletion,
+  ): void {
     const isRead = commands.every(({ f }) => f === 'read');
-    this.#asked = { commands, isRead, answer, done, tries: 0 };
+    this.#pending = { commands, isRead, toCompletion, done, attempts: 0 };
     this.#node = this.#home;
-    this.#try();
+    this.#attempt();
   }
 
-  readonly #try = (): void => {
-    const { commands, isRead } = this.#asked!;
-    if (this.#asked!.tries++ === TRIES_MAX) {
+  readonly #attempt = (): void => {
+    const { commands, isRead } = this.#pending!;
+    if (this.#pending!.attempts++ === ATTEMPTS_MAX) {
       this.#end({ type: 'fail', error: 'unavailable' });
       return;
     }
-    if (isRead) this.#wait(READ_MS, this.#tryNext);
-    else this.#wait(UPDATE_MS, () => this.#end({ type: 'info', error: 'timeout' }));
+    if (isRead) this.#wait(READ_TIMEOUT_MS, this.#failOver);
+    else this.#wait(UPDATE_TIMEOUT_MS, () => this.#end({ type: 'info', error: 'timeout' }));
     const items = [{ id: ++this.#lastId, commands, session: this.#session }];
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'requests', items });
   };
 
-  readonly #tryNext = (): void => {
+  readonly #failOver = (): void => {
     this.#node = (this.#node + 1) % this.#env.nodes.length;
-    this.#try();
+    this.#attempt();
   };
 
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind !== 'replies' || this.#asked === null) return;
+    if (message.kind !== 'replies' || this.#pending === null) return;
     const reply = message.items.find(({ id }) => id === this.#lastId);
     if (reply === undefined) return;
-    if (reply.status === 'behind') this.#wait(PAUSE_MS, this.#tryNext);
-    else if (reply.status === 'refused') this.#end({ type: 'fail', error: 'malformed-request' });
+    if (reply.status === 'behind') this.#wait(BACKOFF_MS, this.#failOver);
+    else if (reply.status === 'rejected') this.#end({ type: 'fail', error: 'malformed-request' });
     else {
       if (this.#keepsSession) this.#session = joined(this.#session, reply.seen);
-      this.#end(this.#asked.answer(reply, from));
+      this.#end(this.#pending.toCompletion(reply, from));
     }
   }
 
@@ -86,13 +90,13 @@ export class Caller {
   }
 
   #end(completion: Completion): void {
-    const { done } = this.#asked!;
+    const { done } = this.#pending!;
     this.close();
     done(completion);
   }
 
   close(): void {
-    this.#asked = null;
+    this.#pending = null;
     this.#timer?.cancel();
   }
 }

@@ -12,8 +12,8 @@ import { type Reply, type Request, reply, request } from './requests.ts';
 const { bytes, flag, list, oneOf, record, uint, union } = wire;
 
 /** Heartbeat with the sender's durable state. It serves for failure detection and reveals missing updates. */
-export interface Beat {
-  readonly kind: 'beat';
+export interface Heartbeat {
+  readonly kind: 'heartbeat';
   readonly seen: VersionVector;
   readonly members: MembersState;
   /** The sender's wall-clock time. */
@@ -28,15 +28,15 @@ export interface Pull {
 }
 
 /** Reply to `pull`: the updates are no longer retained, so the requester must use anti-entropy. */
-export interface Gone {
-  readonly kind: 'gone';
+export interface BacklogTruncated {
+  readonly kind: 'truncated';
 }
 
-/** Requests the objects in all leaves whose digests differ from `sums`. */
+/** Requests the objects in all leaves whose digests differ from `digests`. */
 export interface Compare {
   readonly kind: 'compare';
   readonly round: number;
-  readonly sums: Uint8Array;
+  readonly digests: Uint8Array;
 }
 
 /** Reply to `compare` and `more`: part of a snapshot that the sender took at version vector `seen`. */
@@ -60,37 +60,44 @@ export interface More {
   readonly number: number;
 }
 
-export type PeerItem = ({ readonly kind: 'batch' } & Batch) | Beat | Pull | Gone | Compare | Part | More;
+export type PeerItem =
+  | ({ readonly kind: 'batch' } & Batch)
+  | Heartbeat
+  | Pull
+  | BacklogTruncated
+  | Compare
+  | Part
+  | More;
 
 /** An operator's request to a node: report its membership status, leave or join. */
-export interface Wish {
+export interface MembershipRequest {
   /** Chosen by the operator and echoed in the reply. */
   readonly id: number;
-  readonly f: 'look' | 'leave' | 'join';
+  readonly f: 'status' | 'leave' | 'join';
   /** The node's epoch as the operator last saw it. It fences out delayed requests. */
   readonly epoch: number;
 }
 
-export interface Standing {
+export interface MembershipStatus {
   readonly id: number;
   readonly epoch: number;
   /** `out`: all members know that the node has left, and none needs its data. */
-  readonly standing: 'in' | 'out' | 'changing';
+  readonly status: 'in' | 'out' | 'changing';
 }
 
 export type Message =
   | { readonly kind: 'requests'; readonly items: readonly Request[] }
   | { readonly kind: 'replies'; readonly items: readonly Reply[] }
   | { readonly kind: 'peer'; readonly items: readonly PeerItem[] }
-  | ({ readonly kind: 'wish' } & Wish)
-  | ({ readonly kind: 'standing' } & Standing);
+  | ({ readonly kind: 'membership-request' } & MembershipRequest)
+  | ({ readonly kind: 'membership-status' } & MembershipStatus);
 
 const peerItem: Codec<PeerItem> = union<PeerItem>({
   batch,
-  beat: record({ seen: vector, members: membersState, nowMs: uint }),
+  heartbeat: record({ seen: vector, members: membersState, nowMs: uint }),
   pull: record({ origin: uint, after: uint }),
-  gone: record({}),
-  compare: record({ round: uint, sums: bytes }),
+  truncated: record({}),
+  compare: record({ round: uint, digests: bytes }),
   part: record({
     round: uint,
     number: uint,
@@ -107,6 +114,6 @@ export const protocol: Codec<Message> = union<Message>({
   requests: record({ items: list(request) }),
   replies: record({ items: list(reply) }),
   peer: record({ items: list(peerItem) }),
-  wish: record({ id: uint, f: oneOf(['look', 'leave', 'join'] as const), epoch: uint }),
-  standing: record({ id: uint, epoch: uint, standing: oneOf(['in', 'out', 'changing'] as const) }),
+  'membership-request': record({ id: uint, f: oneOf(['status', 'leave', 'join'] as const), epoch: uint }),
+  'membership-status': record({ id: uint, epoch: uint, status: oneOf(['in', 'out', 'changing'] as const) }),
 });

@@ -20,7 +20,7 @@ export class CrdtNode implements NodeProgram<Message> {
   onMessage(from: NodeId, message: Message): void {
     if (message.kind === 'requests') this.#replica.onRequests(from, message.items);
     else if (message.kind === 'peer') this.#replica.onPeerItems(from, message.items);
-    else if (message.kind === 'wish') this.#replica.onWish(from, message);
+    else if (message.kind === 'membership-request') this.#replica.onMembershipRequest(from, message);
   }
 
   onTurnEnd(): void {

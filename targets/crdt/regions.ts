@@ -10,9 +10,9 @@ export class Regions {
   constructor(nodes: number, regions: number) {
     this.#nodes = nodes;
     this.#regions = Math.min(nodes, regions);
-    const places = Array.from({ length: nodes }, (_, node) => node);
+    const indexes = Array.from({ length: nodes }, (_, node) => node);
     this.members = Array.from({ length: this.#regions }, (_, region) =>
-      places.filter((node) => this.of(node) === region),
+      indexes.filter((node) => this.of(node) === region),
     );
   }
 
@@ -24,6 +24,6 @@ export class Regions {
 /** Extra one-way latency between two nodes: `wanMs` if they are in different regions, otherwise 0. */
 export function distanceMs([from, to]: readonly [NodeId, NodeId], { nodes, settings }: Placed): number {
   const regions = new Regions(nodes.length, Number(settings.regions));
-  const isFar = regions.of(nodes.indexOf(from)) !== regions.of(nodes.indexOf(to));
-  return isFar ? Number(settings.wanMs) : 0;
+  const isRemote = regions.of(nodes.indexOf(from)) !== regions.of(nodes.indexOf(to));
+  return isRemote ? Number(settings.wanMs) : 0;
 }

@@ -6,7 +6,7 @@ import { type Codec, readValue, wire, writeValue } from '../../src/index.ts';
 import type { VersionVector } from '../shared/version-vector.ts';
 import { vector } from './replica/batch.ts';
 import type { Update } from './types/data-type.ts';
-import type { Place } from './types/types.ts';
+import type { Address } from './types/types.ts';
 
 const { list, oneOf, orNull, record, text, uint } = wire;
 
@@ -14,7 +14,7 @@ const { list, oneOf, orNull, record, text, uint } = wire;
  * An operation and its target: the object with this type and key or, if `path` is not empty, the field at
  * that path in the map with this key. All types support `read`.
  */
-export interface Command extends Update, Place {}
+export interface Command extends Update, Address {}
 
 export interface Request {
   /** Chosen by the client and echoed in the reply. */
@@ -30,10 +30,10 @@ export interface Request {
 export interface Reply {
   readonly id: number;
   /**
-   * `ok`: applied and durable. `refused`: a command is invalid, and nothing was applied. `behind`: this node
+   * `ok`: applied and durable. `rejected`: a command is invalid, and nothing was applied. `behind`: this node
    * has not caught up to the session token or is not serving, and nothing was applied; try another node.
    */
-  readonly status: 'ok' | 'refused' | 'behind';
+  readonly status: 'ok' | 'rejected' | 'behind';
   /** The result of each command, null for updates. For a rejected request, one error message. */
   readonly values: readonly unknown[];
   /** In a session, the node's version vector, which becomes the next token. Otherwise empty. */
@@ -52,7 +52,7 @@ export const request: Codec<Request> = record({
 
 export const reply: Codec<Reply> = record({
   id: uint,
-  status: oneOf(['ok', 'refused', 'behind'] as const),
+  status: oneOf(['ok', 'rejected', 'behind'] as const),
   values: list(value),
   seen: vector,
 });

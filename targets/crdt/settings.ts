@@ -42,6 +42,6 @@ export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): CrdtSett
 }
 
 /** Interval between heartbeats, which also drive gap detection. */
-export const BEAT_MS = 100;
+export const HEARTBEAT_MS = 100;
 /** A node is suspected to be down after this long without a heartbeat. */
-export const SILENCE_MS = 600;
+export const FAILURE_TIMEOUT_MS = 600;

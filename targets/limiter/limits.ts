@@ -17,15 +17,15 @@ export const limit: Codec<Limit> = union<Limit>({
 });
 
 /** A limit that takes longer than this to refill must survive coordinator failover. */
-const LASTING_MS = 10_000;
+const LONG_LIVED_MS = 10_000;
 
 /** Whether the limit is long-lived, like a monthly quota. Its charges are made durable before the grant. */
-export function isLasting(of: Limit): boolean {
-  return (of.kind === 'window' ? of.windowMs : (1000 * of.burst) / of.ratePerS) > LASTING_MS;
+export function isLongLived(of: Limit): boolean {
+  return (of.kind === 'window' ? of.windowMs : (1000 * of.burst) / of.ratePerS) > LONG_LIVED_MS;
 }
 
 /** The largest cost that one request can have. */
-export function mostOf(of: Limit): number {
+export function capacityOf(of: Limit): number {
   return of.kind === 'bucket' ? of.burst : of.limit;
 }
 
@@ -35,12 +35,12 @@ export function sameLimit(a: Limit, b: Limit): boolean {
 }
 
 /** Returns an error message if the limit is invalid, otherwise null. */
-export function troubleOf(of: Limit): string | null {
-  const most = mostOf(of);
-  const pace = of.kind === 'bucket' ? of.ratePerS : of.windowMs;
-  if (Number.isSafeInteger(most) && most > 0 && Number.isFinite(pace) && pace > 0) return null;
-  const [mostName, paceName] = of.kind === 'bucket' ? ['burst', 'ratePerS'] : ['limit', 'windowMs'];
-  if (!Number.isSafeInteger(most) || most <= 0)
-    return `${mostName} must be a whole number above 0, not ${most}`;
-  return `${paceName} must be a number above 0, not ${pace}`;
+export function limitError(of: Limit): string | null {
+  const capacity = capacityOf(of);
+  const period = of.kind === 'bucket' ? of.ratePerS : of.windowMs;
+  if (Number.isSafeInteger(capacity) && capacity > 0 && Number.isFinite(period) && period > 0) return null;
+  const [capacityName, periodName] = of.kind === 'bucket' ? ['burst', 'ratePerS'] : ['limit', 'windowMs'];
+  if (!Number.isSafeInteger(capacity) || capacity <= 0)
+    return `${capacityName} must be a positive integer, not ${capacity}`;
+  return `${periodName} must be a positive number, not ${period}`;
 }

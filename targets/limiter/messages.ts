@@ -1,28 +1,28 @@
 /**
  * The wire protocol: between clients and gates (`take`, `taken`), between gates and the coordinator (`decide`
- * and `decided` for individual requests, `report` and `loan` for leases), and within the Raft group that
+ * and `decided` for individual requests, `report` and `grant` for leases), and within the Raft group that
  * elects the coordinator. `query` and `work` are for the database behind admission control.
  */
 import { type Codec, type NodeId, wire } from '../../src/index.ts';
 import raft, { type RaftMessage } from '../raft/index.ts';
-import { type Loan, loan, type Report, report } from './budget/loans.ts';
-import { type Order, order } from './durable/ledger.ts';
+import { type Query, type QueryResponse, query, queryResponse } from './backpressure/query.ts';
+import { grant, type LeaseGrant, type Report, report } from './budget/leases.ts';
+import { type LedgerOp, op } from './durable/ledger.ts';
 import { type Metered, metered, type Tally, tally, type Usage, usage } from './meter/tally.ts';
-import { type Query, type QueryAnswer, query, queryAnswer } from './pressure/query.ts';
-import { type Answer, type Ask, answer, ask } from './requests.ts';
+import { type Decision, decision, type PermitRequest, request } from './requests.ts';
 
 const { list, record, text, uint, union } = wire;
 
 export type Message =
-  | { readonly kind: 'take'; readonly items: readonly Ask[] }
-  | { readonly kind: 'taken'; readonly items: readonly Answer[] }
-  | { readonly kind: 'decide'; readonly items: readonly Ask[] }
-  | { readonly kind: 'decided'; readonly items: readonly Answer[] }
+  | { readonly kind: 'take'; readonly items: readonly PermitRequest[] }
+  | { readonly kind: 'taken'; readonly items: readonly Decision[] }
+  | { readonly kind: 'decide'; readonly items: readonly PermitRequest[] }
+  | { readonly kind: 'decided'; readonly items: readonly Decision[] }
   | { readonly kind: 'report'; readonly report: Report }
-  | { readonly kind: 'loan'; readonly loan: Loan }
+  | { readonly kind: 'grant'; readonly grant: LeaseGrant }
   /** Acquires or releases a concurrency slot. */
-  | { readonly kind: 'order'; readonly id: number; readonly order: Order }
-  | { readonly kind: 'ordered'; readonly answer: Answer }
+  | { readonly kind: 'op'; readonly id: number; readonly op: LedgerOp }
+  | { readonly kind: 'op-result'; readonly decision: Decision }
   | { readonly kind: 'count'; readonly usage: Usage }
   | { readonly kind: 'estimate'; readonly usage: Usage }
   | { readonly kind: 'metered'; readonly metered: Metered }
@@ -30,32 +30,32 @@ export type Message =
   | { readonly kind: 'tally-of'; readonly usage: Usage }
   | { readonly kind: 'tally'; readonly tally: Tally }
   | { readonly kind: 'query'; readonly query: Query }
-  | { readonly kind: 'queried'; readonly answer: QueryAnswer }
+  | { readonly kind: 'queried'; readonly response: QueryResponse }
   /** Between a node and the database's host. */
   | { readonly kind: 'work'; readonly id: number }
-  | { readonly kind: 'worked'; readonly answer: QueryAnswer }
+  | { readonly kind: 'worked'; readonly response: QueryResponse }
   /** Redirect from a node that is not the leader. `leader` is empty if it is unknown. */
-  | { readonly kind: 'elsewhere'; readonly leader: NodeId }
+  | { readonly kind: 'not-leader'; readonly leader: NodeId }
   | { readonly kind: 'raft'; readonly message: RaftMessage };
 
 export const protocol: Codec<Message> = union<Message>({
-  take: record({ items: list(ask) }),
-  taken: record({ items: list(answer) }),
-  decide: record({ items: list(ask) }),
-  decided: record({ items: list(answer) }),
+  take: record({ items: list(request) }),
+  taken: record({ items: list(decision) }),
+  decide: record({ items: list(request) }),
+  decided: record({ items: list(decision) }),
   report: record({ report }),
-  loan: record({ loan }),
-  order: record({ id: uint, order }),
-  ordered: record({ answer }),
+  grant: record({ grant }),
+  op: record({ id: uint, op }),
+  'op-result': record({ decision }),
   count: record({ usage }),
   estimate: record({ usage }),
   metered: record({ metered }),
   'tally-of': record({ usage }),
   tally: record({ tally }),
   query: record({ query }),
-  queried: record({ answer: queryAnswer }),
+  queried: record({ response: queryResponse }),
   work: record({ id: uint }),
-  worked: record({ answer: queryAnswer }),
-  elsewhere: record({ leader: text }),
+  worked: record({ response: queryResponse }),
+  'not-leader': record({ leader: text }),
   raft: record({ message: raft.protocol as Codec<RaftMessage> }),
 });

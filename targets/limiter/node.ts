@@ -4,18 +4,18 @@
  */
 import { type Env, type NodeId, type NodeProgram, scopedEnv, Writer } from '../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../raft/index.ts';
+import { Admission, NoAdmission } from './backpressure/admission.ts';
+import { Queries } from './backpressure/queries.ts';
 import { Coordinator, type CoordinatorConfig } from './budget/coordinator.ts';
-import { Ledger, type LedgerOptions, ledgerCommand, TICK_MS } from './durable/ledger.ts';
+import { CoordinatorHost } from './coordinator-host.ts';
+import { LEDGER_TICK_MS, Ledger, type LedgerOptions, ledgerCommand } from './durable/ledger.ts';
 import { Gate, type GateConfig, type GateEnv, gateConfigOf } from './gate/gate.ts';
 import type { Message } from './messages.ts';
 import { CountMin } from './meter/count-min.ts';
 import { Meter } from './meter/meter.ts';
-import { Office } from './office.ts';
-import { Admission, NoAdmission } from './pressure/admission.ts';
-import { Queries } from './pressure/queries.ts';
 import { raftConfigOf } from './raft-config.ts';
-import type { Answer } from './requests.ts';
-import { BEAT_MS, configOf, settingsOf } from './settings.ts';
+import type { Decision } from './requests.ts';
+import { configOf, settingsOf, TICK_MS } from './settings.ts';
 
 /** Factories for the node's components, which planted bugs override. */
 export interface Parts {
@@ -38,42 +38,42 @@ export const PARTS: Parts = {
 };
 
 /** The Raft server that elects the coordinator and replicates the ledger. */
-class Electorate extends RaftServer {
+class LedgerServer extends RaftServer {
   onLost: () => void = () => {};
   /** The time from which the next tick counts; null while this node is not the leader. */
-  #toldMs: number | null = null;
+  #tickedMs: number | null = null;
 
   /** Proposes a tick if one is due and the ledger is not idle. */
   tick(ledger: Ledger, nowMs: number): void {
-    if (!this.group.isLeader) this.#toldMs = null;
-    else if (this.#toldMs === null || ledger.isIdle) this.#toldMs = nowMs;
-    else if (nowMs - this.#toldMs >= TICK_MS) {
+    if (!this.group.isLeader) this.#tickedMs = null;
+    else if (this.#tickedMs === null || ledger.isIdle) this.#tickedMs = nowMs;
+    else if (nowMs - this.#tickedMs >= LEDGER_TICK_MS) {
       const writer = new Writer();
-      ledgerCommand.encode({ kind: 'tick', ms: nowMs - this.#toldMs }, writer);
+      ledgerCommand.encode({ kind: 'tick', ms: nowMs - this.#tickedMs }, writer);
       this.propose(writer.bytesCopy());
-      this.#toldMs = nowMs;
+      this.#tickedMs = nowMs;
     }
   }
 
   override onLeadershipLost(): void {
-    this.#toldMs = null;
+    this.#tickedMs = null;
     this.onLost();
   }
 }
 
 export class LimiterNode implements NodeProgram<Message> {
   readonly #env: Env<Message>;
-  readonly #raft: Electorate;
+  readonly #raft: LedgerServer;
   readonly #ledger: Ledger;
-  readonly #office: Office;
+  readonly #host: CoordinatorHost;
   readonly #gate: Gate;
   readonly #queries: Queries;
   readonly #meter: Meter;
   /** This turn's replies, by client. */
-  #answers = new Map<NodeId, Answer[]>();
+  #decisions = new Map<NodeId, Decision[]>();
 
-  constructor(env: Env<Message>, others: Partial<Parts> = {}) {
-    const parts = { ...PARTS, ...others };
+  constructor(env: Env<Message>, overrides: Partial<Parts> = {}) {
+    const parts = { ...PARTS, ...overrides };
     const { backpressure, snapshotEntries } = settingsOf(env);
     const config = configOf(env);
     const gateConfig = gateConfigOf(env);
@@ -81,30 +81,34 @@ export class LimiterNode implements NodeProgram<Message> {
     const wrap = (message: RaftMessage): Message => ({ kind: 'raft', message });
     const inner = scopedEnv(env, { files: 'ledger-', wrap });
     this.#ledger = parts.ledger(config);
-    this.#raft = new Electorate(inner, { state: this.#ledger, config: raftConfigOf(snapshotEntries) });
-    this.#office = new Office(env, this.#raft.group, {
+    this.#raft = new LedgerServer(inner, { state: this.#ledger, config: raftConfigOf(snapshotEntries) });
+    this.#host = new CoordinatorHost(env, this.#raft.group, {
       newCoordinator: (nowMs) => parts.coordinator(config, nowMs),
       timeMs: () => parts.timeMs(env),
     });
-    this.#raft.onLost = () => this.#office.close();
+    this.#raft.onLost = () => this.#host.close();
     this.#gate = parts.gate(env, gateConfig);
-    const life = gateConfig.firstNumber;
-    this.#meter = new Meter(env, parts.counts(), life);
-    this.#queries = new Queries(env, backpressure === 'none' ? new NoAdmission() : parts.admission(), life);
+    const incarnation = gateConfig.firstNumber;
+    this.#meter = new Meter(env, parts.counts(), incarnation);
+    this.#queries = new Queries(
+      env,
+      backpressure === 'none' ? new NoAdmission() : parts.admission(),
+      incarnation,
+    );
   }
 
   onStart(): void {
     this.#raft.onStart();
     this.#meter.start();
-    this.#beat();
+    this.#tick();
   }
 
-  readonly #beat = (): void => {
-    this.#env.after(BEAT_MS, this.#beat);
-    this.#gate.beat();
-    this.#office.beat();
-    this.#queries.beat();
-    this.#meter.beat();
+  readonly #tick = (): void => {
+    this.#env.after(TICK_MS, this.#tick);
+    this.#gate.tick();
+    this.#host.tick();
+    this.#queries.tick();
+    this.#meter.tick();
     this.#raft.tick(this.#ledger, this.#env.monotonic());
   };
 
@@ -118,15 +122,16 @@ export class LimiterNode implements NodeProgram<Message> {
         }
         return;
       case 'take':
-        for (const ask of message.items) this.#gate.take(ask, (answer) => this.#answersTo(from).push(answer));
+        for (const request of message.items)
+          this.#gate.take(request, (decision) => this.#decisionsFor(from).push(decision));
         return;
       case 'decide':
       case 'report':
-        this.#office.onMessage(from, message);
+        this.#host.onMessage(from, message);
         return;
-      case 'order':
-        this.#gate.order(message.order, (answer) =>
-          this.#env.send(from, { kind: 'ordered', answer: { id: message.id, ...answer } }),
+      case 'op':
+        this.#gate.submit(message.op, (decision) =>
+          this.#env.send(from, { kind: 'op-result', decision: { id: message.id, ...decision } }),
         );
         return;
       case 'count':
@@ -148,30 +153,30 @@ export class LimiterNode implements NodeProgram<Message> {
         this.#queries.onWork(from, message.id);
         return;
       case 'worked':
-        this.#queries.onWorked(message.answer);
+        this.#queries.onWorked(message.response);
         return;
       default:
         this.#gate.onMessage(from, message);
     }
   }
 
-  #answersTo(client: NodeId): Answer[] {
-    let answers = this.#answers.get(client);
-    if (answers === undefined) {
-      answers = [];
-      this.#answers.set(client, answers);
+  #decisionsFor(client: NodeId): Decision[] {
+    let decisions = this.#decisions.get(client);
+    if (decisions === undefined) {
+      decisions = [];
+      this.#decisions.set(client, decisions);
     }
-    return answers;
+    return decisions;
   }
 
   onTurnEnd(): void {
     this.#gate.follow(this.#raft.group.leaderId);
     this.#gate.endTurn();
-    this.#office.endTurn();
+    this.#host.endTurn();
     this.#meter.endTurn();
-    if (this.#answers.size > 0) {
-      for (const [client, items] of this.#answers) this.#env.send(client, { kind: 'taken', items });
-      this.#answers = new Map();
+    if (this.#decisions.size > 0) {
+      for (const [client, items] of this.#decisions) this.#env.send(client, { kind: 'taken', items });
+      this.#decisions = new Map();
     }
     this.#raft.onTurnEnd();
   }
@@ -181,6 +186,6 @@ export class LimiterNode implements NodeProgram<Message> {
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
-    return { ...this.#raft.status(), ...this.#gate.status, ...this.#office.status, ...this.#queries.status };
+    return { ...this.#raft.status(), ...this.#gate.status, ...this.#host.status, ...this.#queries.status };
   }
 }

@@ -3,7 +3,7 @@
  * user and route. Its cost is charged to all of them or to none.
  */
 import { type Codec, wire } from '../../src/index.ts';
-import { type Limit, limit, mostOf, troubleOf } from './limits.ts';
+import { capacityOf, type Limit, limit, limitError } from './limits.ts';
 
 const { flag, float, list, record, text, uint } = wire;
 
@@ -12,7 +12,7 @@ export interface Claim {
   readonly limit: Limit;
 }
 
-export interface Ask {
+export interface PermitRequest {
   readonly id: number;
   /** Permits charged to each of its limits. */
   readonly cost: number;
@@ -27,7 +27,7 @@ export interface Ask {
  */
 export type Outcome = 'granted' | 'denied' | 'unavailable' | 'unknown' | 'impossible';
 
-export interface Answer {
+export interface Decision {
   readonly id: number;
   readonly outcome: Outcome;
   /** Retry-after hint: an earlier retry cannot succeed. */
@@ -36,25 +36,30 @@ export interface Answer {
 
 export const claim: Codec<Claim> = record<Claim>({ key: text, limit });
 
-export const ask: Codec<Ask> = record<Ask>({ id: uint, cost: uint, mayShare: flag, claims: list(claim) });
+export const request: Codec<PermitRequest> = record<PermitRequest>({
+  id: uint,
+  cost: uint,
+  mayShare: flag,
+  claims: list(claim),
+});
 
-export const answer: Codec<Answer> = record<Answer>({
+export const decision: Codec<Decision> = record<Decision>({
   id: uint,
   outcome: wire.oneOf<Outcome>(['granted', 'denied', 'unavailable', 'unknown', 'impossible']),
   retryMs: float,
 });
 
 /** The reason why the request can never be granted; null if it can be. */
-export function whyImpossible({ cost, claims }: Pick<Ask, 'cost' | 'claims'>): string | null {
-  if (!Number.isSafeInteger(cost) || cost < 1) return `the cost must be a whole number above 0, not ${cost}`;
-  if (claims.length === 0) return 'a request needs a limit at least';
+export function requestError({ cost, claims }: Pick<PermitRequest, 'cost' | 'claims'>): string | null {
+  if (!Number.isSafeInteger(cost) || cost < 1) return `the cost must be a positive integer, not ${cost}`;
+  if (claims.length === 0) return 'a request needs at least one limit';
   if (claims.length > 1 && new Set(claims.map(({ key }) => key)).size < claims.length)
-    return 'a request names one limit twice';
+    return 'a request names the same limit twice';
   for (const { key, limit } of claims) {
-    const trouble = troubleOf(limit);
-    if (trouble !== null) return `the limit ${key}: ${trouble}`;
-    if (cost > mostOf(limit))
-      return `the cost of ${cost} is more than ${key} ever lets through: ${mostOf(limit)}`;
+    const error = limitError(limit);
+    if (error !== null) return `the limit ${key}: ${error}`;
+    if (cost > capacityOf(limit))
+      return `the cost of ${cost} exceeds the capacity of ${key}: ${capacityOf(limit)}`;
   }
   return null;
 }

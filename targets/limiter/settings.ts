@@ -14,7 +14,8 @@ export const SETTINGS = {
     simulated: [1, 10, 200],
     min: 1,
   },
-  windowParts: {
+  windowBuckets: {
+    formerName: 'windowParts',
     doc: 'number of buckets in a sliding window; 0 tracks each permit, which takes more memory',
     default: 20,
     simulated: [0, 5, 20],
@@ -59,12 +60,12 @@ export type LimiterSettings = { readonly [Name in NumberName]: number } & {
 };
 
 /** Interval at which a gate updates its demand estimates and checks for timeouts. */
-export const BEAT_MS = 50;
+export const TICK_MS = 50;
 
 /** The settings in the form that a node's components use. */
 export function configOf(env: Pick<Env<never>, 'settings'>) {
-  const { leaseMs, hotPerS, windowParts, driftPpm } = settingsOf(env);
-  return { leaseMs, hotPerS, windowParts, driftRatio: driftPpm / 1e6 };
+  const { leaseMs, hotPerS, windowBuckets, driftPpm } = settingsOf(env);
+  return { leaseMs, hotPerS, windowBuckets, driftRatio: driftPpm / 1e6 };
 }
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): LimiterSettings {

@@ -127,7 +127,7 @@ export function rosterOf({ status = {} }: DatabaseCluster): readonly string[] {
 }
 
 /** Whether it is being deleted and has no deletion protection. */
-export function isDoomed({ metadata, spec }: DatabaseCluster): boolean {
+export function isBeingDeleted({ metadata, spec }: DatabaseCluster): boolean {
   return metadata.deletionTimestamp !== undefined && spec!.deletionProtection !== true;
 }
 

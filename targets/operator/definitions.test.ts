@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { DEFINITIONS } from './definitions.ts';
 
-it('the manifests have the definitions that the bundled server has', async () => {
+it('the manifests match the definitions of the bundled server', async () => {
   const head =
     '# Made of targets/operator/definitions.ts: npx vitest run targets/operator/definitions --update\n';
   const documents = DEFINITIONS.map((each) => stringify(each, { aliasDuplicateObjects: false }));

@@ -9,7 +9,7 @@ type Properties = Readonly<Record<string, Schema>>;
 
 const text = (description: string, more: Schema = {}): Schema => ({ type: 'string', description, ...more });
 const flag = (description: string): Schema => ({ type: 'boolean', description });
-const whole = (description: string, more: Schema = {}): Schema => ({
+const integer = (description: string, more: Schema = {}): Schema => ({
   type: 'integer',
   description,
   minimum: 1,
@@ -21,14 +21,14 @@ const fields = (required: readonly string[], properties: Properties): Schema => 
   properties,
 });
 
-const WORD: Schema = { pattern: '^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$' };
+const DNS_LABEL: Schema = { pattern: '^[a-z]([-a-z0-9]{0,38}[a-z0-9])?$' };
 const ANY: Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 const NAMES: Schema = { type: 'array', items: { type: 'string' } };
 const DATABASE = text('The name of a DatabaseCluster.');
 
 const CHANGE: Properties = {
-  table: text('Its rows are the objects under the keys rows/TABLE/.', WORD),
-  version: whole('What the table has afterwards; it begins with 0, and skips none.'),
+  table: text('Its rows are the objects under the keys rows/TABLE/.', DNS_LABEL),
+  version: integer('What the table has afterwards; it begins with 0, and skips none.'),
   from: text('The column that goes.'),
   to: text('The column that takes its place. Without one it is dropped, which takes a backup.'),
   multiplyBy: { type: 'number', description: 'What numbers are multiplied by on the way.', default: 1 },
@@ -36,7 +36,7 @@ const CHANGE: Properties = {
 };
 
 const CLUSTER = fields(['size', 'version'], {
-  size: whole('Members. An even number survives no more failures than the one below it.', { maximum: 7 }),
+  size: integer('Members. An even number survives no more failures than the one below it.', { maximum: 7 }),
   version: text('The tag of the image. Its first number cannot go down.', {
     pattern: '^\\d+(\\.\\d+)*(-[a-z0-9]+)?$',
   }),
@@ -44,17 +44,17 @@ const CLUSTER = fields(['size', 'version'], {
     pattern: '^\\d+[MGT]i$',
     default: '1Gi',
   }),
-  secretRevision: whole('Change it, and the members get a new secret without a pause.', { default: 1 }),
-  replaceAfterSeconds: whole('A member that is not ready for so long is replaced.', { default: 600 }),
-  rollBackAfterSeconds: whole('A version that does not start within this time is rolled back.', {
+  secretRevision: integer('Change it, and the members get a new secret without a pause.', { default: 1 }),
+  replaceAfterSeconds: integer('A member that is not ready for so long is replaced.', { default: 600 }),
+  rollBackAfterSeconds: integer('A version that does not start within this time is rolled back.', {
     default: 120,
   }),
   paused: flag('The operator touches nothing.'),
   deletionProtection: flag('If it is deleted, it runs on until this is taken back.'),
   restoreFrom: text('The DatabaseBackup that it begins with; only when it is made.'),
   backups: fields(['everySeconds', 'keep'], {
-    everySeconds: whole('So often a backup is due.'),
-    keep: whole('So many complete ones are kept.'),
+    everySeconds: integer('So often a backup is due.'),
+    keep: integer('So many complete ones are kept.'),
   }),
   migrations: {
     type: 'array',
@@ -63,7 +63,7 @@ const CLUSTER = fields(['size', 'version'], {
   },
 });
 
-interface Defined {
+interface DefinitionOptions {
   readonly kind: string;
   readonly shortName: string;
   readonly properties: Properties;
@@ -72,7 +72,7 @@ interface Defined {
   readonly subresources?: DefinitionVersion['subresources'];
 }
 
-function defined({ kind, shortName, properties, columns, subresources }: Defined): Definition {
+function defined({ kind, shortName, properties, columns, subresources }: DefinitionOptions): Definition {
   const plural = `${kind.toLowerCase()}s`;
   const version: DefinitionVersion = {
     name: 'v1',
@@ -102,7 +102,7 @@ export const DEFINITIONS: readonly Definition[] = [
     kind: KIND.cluster,
     shortName: 'db',
     properties: {
-      metadata: { type: 'object', properties: { name: { type: 'string', ...WORD } } },
+      metadata: { type: 'object', properties: { name: { type: 'string', ...DNS_LABEL } } },
       spec: CLUSTER,
       status: {
         ...ANY,

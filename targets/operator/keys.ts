@@ -35,5 +35,5 @@ export function keysIn(secret: KubeObject | undefined): Keys | undefined {
 export function parsedKeys(json: string): Keys {
   const keys = JSON.parse(json) as Keys;
   if (typeof keys.shown === 'string' && Array.isArray(keys.accepted)) return keys;
-  throw new Error('these are no keys');
+  throw new Error('the secret contains no valid keys');
 }

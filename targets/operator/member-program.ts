@@ -4,11 +4,11 @@ import { StoreServer } from '../raft/index.ts';
 import type { Keys } from './keys.ts';
 import { isMemberName, type Report } from './members.ts';
 import type { Message, PodMessage } from './messages.ts';
-import { podEnv, turnAway } from './pod-network.ts';
+import { podEnv, rejectRequest } from './pod-network.ts';
 
 /** Grace period for leadership transfer at shutdown. */
 const GRACE_MS = 500;
-const STEP_MS = 20;
+const POLL_MS = 20;
 
 export interface MemberOptions {
   readonly name: string;
@@ -43,9 +43,10 @@ export class MemberProgram {
     const { from, to, key, message } = sent;
     const { accepted, isOpen } = this.#options.keys();
     const isKnown = accepted.includes(key);
-    const isLetIn = message.kind === 'request' ? isKnown || isOpen : isKnown && to === this.#options.name;
-    if (isLetIn) this.#server.onMessage(from, message);
-    else turnAway(this.#env, sent, '');
+    const isAuthorized =
+      message.kind === 'request' ? isKnown || isOpen : isKnown && to === this.#options.name;
+    if (isAuthorized) this.#server.onMessage(from, message);
+    else rejectRequest(this.#env, sent, '');
   }
 
   endTurn(): void {
@@ -69,12 +70,12 @@ export class MemberProgram {
   resign(done: () => void): void {
     const untilMs = this.#env.monotonic() + GRACE_MS;
     const { group } = this.#server;
-    const look = () => {
-      const isWanted = group.isLeader && this.#env.monotonic() < untilMs;
-      if (isWanted && (group.isTransferringLeadership || group.transferLeadership()))
-        this.#env.after(STEP_MS, look);
+    const poll = () => {
+      const shouldWait = group.isLeader && this.#env.monotonic() < untilMs;
+      if (shouldWait && (group.isTransferringLeadership || group.transferLeadership()))
+        this.#env.after(POLL_MS, poll);
       else done();
     };
-    this.#env.after(0, look);
+    this.#env.after(0, poll);
   }
 }

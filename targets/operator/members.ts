@@ -1,9 +1,9 @@
 /**
  * Database members, as their pods describe them. Names are never reused: a member that came back under an old
  * name with an empty volume would learn from the log that it is a voter, possibly the only one. Addresses are
- * reused: there is a fixed number of address slots (`places`), and a member's ordinal selects its slot.
+ * reused: there is a fixed number of address slots (`slots`), and a member's ordinal selects its slot.
  */
-import { isGoing, type KubeObject } from './api/objects.ts';
+import { isTerminating, type KubeObject } from './api/objects.ts';
 import { type Condition, DOMAIN } from './databases.ts';
 
 /** The type of the pod condition whose message is a `Report`. */
@@ -47,7 +47,7 @@ export interface Member extends Report {
   readonly founders: readonly string[];
   readonly pod: Pod;
   readonly version: string;
-  readonly isGoing: boolean;
+  readonly isTerminating: boolean;
   readonly isReady: boolean;
   /** Its program has started. */
   readonly hasReported: boolean;
@@ -65,7 +65,7 @@ export function memberOf(pod: Pod): Member {
     founders,
     pod,
     version: image.slice(image.lastIndexOf(':') + 1),
-    isGoing: isGoing(pod),
+    isTerminating: isTerminating(pod),
     isReady: isReadyPod(pod),
     hasReported: report !== undefined,
     isFailing: FAILURES.includes(waiting?.reason ?? ''),
@@ -76,7 +76,9 @@ export function memberOf(pod: Pod): Member {
 }
 
 export function isReadyPod(pod: Pod): boolean {
-  return !isGoing(pod) && pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  return (
+    !isTerminating(pod) && pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True'
+  );
 }
 
 export function reportCondition({ stage, term, voters }: Report): Condition {
@@ -112,9 +114,9 @@ export function databaseOfMember(member: string): string {
   return member.slice(0, member.lastIndexOf('-'));
 }
 
-/** The member's address slot, out of `places`. */
-export function placeOf(member: string, places: number): number {
-  return Number(member.slice(member.lastIndexOf('-') + 1)) % places;
+/** The member's address slot, out of `slots`. */
+export function slotOf(member: string, slots: number): number {
+  return Number(member.slice(member.lastIndexOf('-') + 1)) % slots;
 }
 
 export function claimName(member: string): string {

@@ -13,13 +13,13 @@ import { KIND } from './databases.ts';
 import { Failpoints } from './failpoints/failpoints.ts';
 import { faultyApi } from './failpoints/faulty-api.ts';
 import { Kubelet } from './kubelet/kubelet.ts';
-import { NodeWatch } from './kubelet/node-watch.ts';
+import { NodeController } from './kubelet/node-controller.ts';
 import type { Message } from './messages.ts';
 import { settingsOf } from './settings.ts';
-import { SpreadVault } from './vault/spread-vault.ts';
+import { ReplicatedVault } from './vault/replicated-vault.ts';
 import { DiskVault } from './vault/vault.ts';
 
-const BEAT_MS = 100;
+const TICK_MS = 100;
 /** Maximum rounds of local message delivery per turn. Any remaining messages wait for the next turn. */
 const ROUNDS_MAX = 100;
 const KEYS = 0x1_0000_0000_0000;
@@ -30,8 +30,8 @@ export class OperatorNode implements NodeProgram<Message> {
   readonly #client: ApiClient;
   readonly #informer: Informer;
   readonly #kubelet: Kubelet;
-  readonly #nodeWatch: NodeWatch;
-  readonly #vault: SpreadVault;
+  readonly #nodeController: NodeController;
+  readonly #vault: ReplicatedVault;
   readonly #failpoints: Failpoints;
   readonly #candidate: Candidate;
   #toSelf: Message[] = [];
@@ -55,7 +55,7 @@ export class OperatorNode implements NodeProgram<Message> {
     this.#server = new ApiServer(apiEnv, settings);
     this.#client = new ApiClient(apiEnv, { node: env.id, by: id });
     this.#failpoints = new Failpoints(env.random);
-    this.#vault = new SpreadVault(env, files);
+    this.#vault = new ReplicatedVault(env, files);
     const common = { ...settings, env, api: this.#client, namespace: NAMESPACE };
     this.#informer = new Informer({
       ...common,
@@ -66,7 +66,7 @@ export class OperatorNode implements NodeProgram<Message> {
       },
     });
     this.#kubelet = new Kubelet({ ...common, informer: this.#informer, failpoints: this.#failpoints });
-    this.#nodeWatch = new NodeWatch({ ...common, informer: this.#informer });
+    this.#nodeController = new NodeController({ ...common, informer: this.#informer });
     this.#candidate = new Candidate(
       {
         ...common,
@@ -74,7 +74,7 @@ export class OperatorNode implements NodeProgram<Message> {
         api: faultyApi(this.#client, this.#failpoints, env),
         vault: this.#vault,
         image: 'faultline',
-        places: env.nodes.length,
+        slots: env.nodes.length,
         networkOf: () => env,
         newKey: () => env.random.int(KEYS).toString(36),
       },
@@ -86,13 +86,13 @@ export class OperatorNode implements NodeProgram<Message> {
     this.#server.start();
     this.#informer.start();
     if (this.#env.settings.operators === 'on') this.#candidate.start();
-    this.#beat();
+    this.#tick();
   }
 
-  readonly #beat = (): void => {
-    this.#env.after(BEAT_MS, this.#beat);
+  readonly #tick = (): void => {
+    this.#env.after(TICK_MS, this.#tick);
     this.#kubelet.probe();
-    this.#nodeWatch.beat(this.#server.isLeader);
+    this.#nodeController.tick(this.#server.isLeader);
   };
 
   onMessage(from: NodeId, message: Message): void {
@@ -104,8 +104,8 @@ export class OperatorNode implements NodeProgram<Message> {
   }
 
   #onApi(from: NodeId, message: ApiMessage): void {
-    this.#nodeWatch.onHeard(from);
-    if (message.kind === 'answer') this.#client.onAnswer(message.id, message.answer);
+    this.#nodeController.onContact(from);
+    if (message.kind === 'result') this.#client.onResponse(message.id, message.result);
     else this.#server.onMessage(from, message);
   }
 

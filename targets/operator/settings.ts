@@ -3,7 +3,8 @@ import type { Env, Setting } from '../../src/index.ts';
 import raft from '../raft/index.ts';
 
 const OWN = {
-  eventsKept: {
+  watchCacheSize: {
+    formerName: 'eventsKept',
     doc: 'number of object changes that the API server retains for watches',
     default: 10_000,
     simulated: [5, 50, 10_000],

@@ -24,7 +24,7 @@ const assignment: Codec<Assignment> = record<Assignment>({
 });
 
 /** Heartbeat. A worker sends several a second to renew its lease. */
-export interface Beat {
+export interface Heartbeat {
   readonly nonce: number;
   /** 0 until the worker learns its registration. */
   readonly registration: number;
@@ -37,13 +37,15 @@ export interface Beat {
   readonly reports: readonly Report[];
 }
 
-export interface Orders {
+export interface Instructions {
   readonly nonce: number;
   readonly registration: number;
-  /** Log index of the last applied command. A worker ignores orders older than the latest it has seen. */
+  /**
+   * Log index of the last applied command. A worker ignores instructions older than the latest it has seen.
+   */
   readonly index: number;
-  /** `sentMs` of the heartbeat that this replies to, or `UNASKED` if unsolicited. */
-  readonly beatMs: number;
+  /** `sentMs` of the heartbeat that this replies to, or `UNSOLICITED` if unsolicited. */
+  readonly heartbeatMs: number;
   readonly start: readonly Assignment[];
   /** Tokens of revoked leases, whose jobs must stop. */
   readonly stop: readonly number[];
@@ -51,18 +53,18 @@ export interface Orders {
   readonly gone: readonly number[];
 }
 
-export const UNASKED = -1;
+export const UNSOLICITED = -1;
 
 export type Message =
-  | ({ readonly kind: 'beat' } & Beat)
+  | ({ readonly kind: 'heartbeat' } & Heartbeat)
   /** The same reports as in a heartbeat, sent as soon as the jobs finish. */
   | { readonly kind: 'reports'; readonly reports: readonly Report[] }
-  | ({ readonly kind: 'orders' } & Orders)
+  | ({ readonly kind: 'instructions' } & Instructions)
   /** Client requests and Raft traffic. */
   | { readonly kind: 'raft'; readonly message: RaftMessage };
 
 export const protocol: Codec<Message> = union<Message>({
-  beat: record({
+  heartbeat: record({
     nonce: uint,
     registration: uint,
     sentMs: float,
@@ -71,11 +73,11 @@ export const protocol: Codec<Message> = union<Message>({
     reports: list(report),
   }),
   reports: record({ reports: list(report) }),
-  orders: record({
+  instructions: record({
     nonce: uint,
     registration: uint,
     index: uint,
-    beatMs: float,
+    heartbeatMs: float,
     start: list(assignment),
     stop: list(uint),
     gone: list(uint),

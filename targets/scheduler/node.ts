@@ -39,14 +39,14 @@ export class SchedulerNode implements NodeProgram<Message> {
       case 'raft':
         this.#coordinator.onMessage(from, message.message);
         return;
-      case 'beat':
-        this.#coordinator.onBeat(from, message);
+      case 'heartbeat':
+        this.#coordinator.onHeartbeat(from, message);
         return;
       case 'reports':
         this.#coordinator.onReports(message.reports);
         return;
-      case 'orders':
-        this.#worker.onOrders(message);
+      case 'instructions':
+        this.#worker.onInstructions(message);
     }
   }
 

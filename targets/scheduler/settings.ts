@@ -25,27 +25,35 @@ export const SETTINGS = {
     simulated: [20, 200],
     min: 1,
   },
-  patienceMs: {
+  preemptionTimeoutMs: {
+    formerName: 'patienceMs',
     doc: 'how long a tenant waits for its fair share before the jobs of other tenants are preempted',
     default: 1000,
     simulated: [100, 1000],
     min: 1,
   },
-  workerCpu: { doc: 'thousandths of a core that a worker has for jobs', default: 16_000, min: 1 },
-  workerMemory: { doc: 'MiB that a worker has for jobs', default: 65_536, min: 1 },
+  workerCpu: { doc: 'CPU capacity of a worker, in millicores', default: 16_000, min: 1 },
+  workerMemory: { doc: 'memory capacity of a worker, in MiB', default: 65_536, min: 1 },
   workerSlots: { doc: 'jobs that a worker runs at a time', default: 64, simulated: [2, 8], min: 1 },
-  runsAtOnce: {
+  scheduledRunsPerTick: {
+    formerName: 'runsAtOnce',
     doc: 'maximum scheduled runs started by one command; any others follow shortly',
     default: 1000,
     simulated: [3, 20],
     min: 1,
   },
-  endedKept: {
+  retainedJobs: {
+    formerName: 'endedKept',
     doc: 'number of finished jobs retained to deduplicate resubmissions',
     default: 100_000,
     min: 1,
   },
-  entriesKept: { doc: 'of the leases that have ended, so many are remembered', default: 100_000, min: 1 },
+  retainedLedgerEntries: {
+    formerName: 'entriesKept',
+    doc: 'number of released leases retained in the ledger',
+    default: 100_000,
+    min: 1,
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type OwnName = Exclude<keyof typeof SETTINGS, keyof typeof RAFT_SETTINGS>;

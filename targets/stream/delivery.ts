@@ -23,7 +23,7 @@ export interface ExternalSink {
    * Atomically stores the events and the offset `to`. Stores nothing and returns false unless the offset is
    * `from`.
    */
-  take(parcel: OutputBatch, done: (isTaken: boolean) => void): void;
+  take(batch: OutputBatch, done: (isTaken: boolean) => void): void;
 }
 
 export interface DeliveryOptions extends TopicsOptions {

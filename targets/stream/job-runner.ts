@@ -163,7 +163,7 @@ export class JobRunner {
     const { keyGroups, link, parts, topics } = this.#options;
     const job = inVersion(this.#options.job, version);
     if (job === undefined) {
-      const why = `a worker knows the job up to version ${versionOf(this.#options.job)}, and not ${version}`;
+      const why = `a worker supports the job up to version ${versionOf(this.#options.job)}, not ${version}`;
       this.#send(manager, { kind: 'failed', attempt, why });
       return;
     }

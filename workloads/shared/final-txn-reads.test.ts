@@ -3,7 +3,7 @@ import { clients, type Ending, type Invocation, limit, play, type Workload } fro
 import append from '../append.ts';
 import predicate from '../predicate.ts';
 import rwRegister from '../rw-register.ts';
-import { OPTIONS } from '../testing/played.ts';
+import { OPTIONS } from '../testing/run-workload.ts';
 
 type MicroOp = readonly [f: string, key: number, value: unknown];
 
@@ -11,7 +11,7 @@ const OK: Ending = { type: 'ok', latencyNs: 1e6 };
 const REFUSED: Ending = { type: 'fail', error: 'unavailable', latencyNs: 1e3 };
 const isRead = ([f]: MicroOp) => f === 'r' || f === 'rp';
 
-function finalReads(workload: Workload, end: (op: Invocation, seat: { node: string }) => Ending) {
+function finalReads(workload: Workload, end: (op: Invocation, slot: { node: string }) => Ending) {
   const options = { ...OPTIONS, maxWritesPerKey: 3 };
   const load = play(clients(limit(200, workload.generator(options))));
   const written = [...load].flatMap(({ value }) => (value as MicroOp[]).filter((each) => !isRead(each)));

@@ -3,7 +3,7 @@ import { clients, KeyedRandom, limit, play, type Workload, type WorkloadOptions 
 import append from '../append.ts';
 import predicate from '../predicate.ts';
 import rwRegister from '../rw-register.ts';
-import { OPTIONS } from '../testing/played.ts';
+import { OPTIONS } from '../testing/run-workload.ts';
 import { KeyPool, zipf } from './key-pool.ts';
 
 type MicroOp = readonly [f: string, key: number, value: unknown];

@@ -6,7 +6,7 @@ import type { Completion, Invocation, Key } from '../../src/index.ts';
 import { crdtTypeOf } from '../crdt.ts';
 import { type GeoUpdate, type ReplicatedObject, replicatedObject } from './replicated-objects.ts';
 
-export type GeoLie =
+export type GeoBug =
   | 'forgets'
   | 'drops'
   | 'doubles'
@@ -30,19 +30,19 @@ interface Replica {
 
 export interface GeoOptions {
   readonly replicas: number;
-  readonly lie?: GeoLie;
+  readonly bug?: GeoBug;
 }
 
 export class GeoStore {
-  readonly #lie: GeoLie | undefined;
+  readonly #bug: GeoBug | undefined;
   readonly #replicas: readonly Replica[];
   /** The updates of each replica, in order. */
   readonly #logs: readonly GeoUpdate[][];
   #turn = 0;
   #stamp = 0;
 
-  constructor({ replicas, lie }: GeoOptions) {
-    this.#lie = lie;
+  constructor({ replicas, bug }: GeoOptions) {
+    this.#bug = bug;
     this.#logs = Array.from({ length: replicas }, () => []);
     this.#replicas = this.#logs.map((_, i) => ({
       name: `n${i + 1}`,
@@ -51,7 +51,7 @@ export class GeoStore {
     }));
   }
 
-  answer({ f, key = '', value }: Invocation, process: number, timeNs: number): Completion {
+  respond({ f, key = '', value }: Invocation, process: number, timeNs: number): Completion {
     const at = process % this.#replicas.length;
     const replica = this.#replicas[at]!;
     if (this.#lies('resets')) replica.objects.clear();
@@ -90,15 +90,15 @@ export class GeoStore {
 
   #deliver(replica: Replica, update: GeoUpdate): void {
     if (this.#lies('drops')) return;
-    if (this.#lie === 'drops-removals' && update.f === 'remove') return;
+    if (this.#bug === 'drops-removals' && update.f === 'remove') return;
     this.#apply(replica, update);
     if (this.#lies('doubles')) this.#apply(replica, update);
   }
 
   #apply(replica: Replica, update: GeoUpdate): void {
-    const isLast = this.#lie === 'prefers-its-own' && crdtTypeOf(update.key) === 'lww-register';
+    const isLast = this.#bug === 'prefers-its-own' && crdtTypeOf(update.key) === 'lww-register';
     const isOwn = isLast && this.#replicas[update.origin] === replica;
-    const isBlind = this.#lie === 'removes-all' && update.f === 'remove';
+    const isBlind = this.#bug === 'removes-all' && update.f === 'remove';
     const object = this.#object(replica, update.key);
     const told = isOwn ? { ...update, stamp: update.stamp + 1_000_000 } : update;
     object.apply(isBlind ? { ...told, seen: object.seenBy('remove', update.value) } : told);
@@ -113,7 +113,7 @@ export class GeoStore {
     return object;
   }
 
-  #lies(lie: GeoLie): boolean {
-    return this.#lie === lie && ++this.#turn % LIE_EVERY === 0;
+  #lies(bug: GeoBug): boolean {
+    return this.#bug === bug && ++this.#turn % LIE_EVERY === 0;
   }
 }

@@ -1,7 +1,7 @@
 /** In-memory logs with a consumer group and optional bugs. Every operation takes effect at once. */
 import type { Completion, Invocation } from '../../src/index.ts';
 
-export type LogLie = 'loses' | 'doubles' | 'skips' | 'repeats' | 'reorders' | 'shows-uncommitted' | 'forgets';
+export type LogBug = 'loses' | 'doubles' | 'skips' | 'repeats' | 'reorders' | 'shows-uncommitted' | 'forgets';
 
 interface Consumer {
   keys: readonly number[];
@@ -22,7 +22,7 @@ const POLLED_MAX = 100;
 const LIE_EVERY = 12;
 
 export class LogService {
-  readonly #lie: LogLie | undefined;
+  readonly #bug: LogBug | undefined;
   readonly #polledMax: number;
   readonly #logs = new Map<number, number[]>();
   readonly #consumers = new Map<number, Consumer>();
@@ -31,12 +31,12 @@ export class LogService {
   #turn = 0;
 
   /** `polledMax` is the most messages per key that one poll returns. */
-  constructor(lie?: LogLie, polledMax = POLLED_MAX) {
-    this.#lie = lie;
+  constructor(bug?: LogBug, polledMax = POLLED_MAX) {
+    this.#bug = bug;
     this.#polledMax = polledMax;
   }
 
-  answer({ f, value }: Invocation, process: number): Completion {
+  respond({ f, value }: Invocation, process: number): Completion {
     const consumer = this.#consumers.get(process) ?? { keys: [], isMember: false, next: new Map() };
     this.#consumers.set(process, consumer);
     if (f === 'assign' || f === 'subscribe') {
@@ -95,7 +95,7 @@ export class LogService {
     return shown;
   }
 
-  #lies(lie: LogLie): boolean {
-    return this.#lie === lie && ++this.#turn % LIE_EVERY === 0;
+  #lies(bug: LogBug): boolean {
+    return this.#bug === bug && ++this.#turn % LIE_EVERY === 0;
   }
 }

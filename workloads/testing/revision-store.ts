@@ -4,7 +4,7 @@
  */
 import type { Completion, Invocation } from '../../src/index.ts';
 
-export type RevisionLie =
+export type RevisionBug =
   | 'drops-events'
   | 'repeats-events'
   | 'hides-compaction'
@@ -28,7 +28,7 @@ const EVENTS_MAX = 40;
 const PAST_MAX = 12;
 
 export class RevisionStore {
-  readonly #lie: RevisionLie | undefined;
+  readonly #bug: RevisionBug | undefined;
   readonly #backups = new Map<number, State>();
   #changes: Change[] = [];
   #state: State = { revision: 0, items: new Map() };
@@ -37,11 +37,11 @@ export class RevisionStore {
   #compacted = 0;
   #turn = 0;
 
-  constructor(lie?: RevisionLie) {
-    this.#lie = lie;
+  constructor(bug?: RevisionBug) {
+    this.#bug = bug;
   }
 
-  answer({ f, value }: Invocation, process: number): Completion {
+  respond({ f, value }: Invocation, process: number): Completion {
     switch (f) {
       case 'write':
         return { type: 'ok', value: this.#change(value as [number, number][]) };
@@ -81,7 +81,7 @@ export class RevisionStore {
 
   #watch({ from, key }: { readonly from: number; readonly key?: number }): unknown {
     const isGone = from <= this.#compacted && this.#compacted > 0;
-    if (isGone && this.#lie !== 'hides-compaction') return { compacted: this.#compacted + 1 };
+    if (isGone && this.#bug !== 'hides-compaction') return { compacted: this.#compacted + 1 };
     const first = Math.max(from, this.#compacted + 1);
     const all = this.#changes.filter(([revision, of]) => revision >= first && (key ?? of) === of);
     const last = all[EVENTS_MAX]?.[0];
@@ -108,12 +108,12 @@ export class RevisionStore {
   #restore(process: number): Completion {
     const backup = this.#backups.get(process);
     if (backup === undefined) return { type: 'fail', error: 'precondition-failed' };
-    if (this.#lie !== 'restores-nothing') this.#state = backup;
+    if (this.#bug !== 'restores-nothing') this.#state = backup;
     return { type: 'ok', value: told(this.#state) };
   }
 
-  #lies(lie: RevisionLie): boolean {
-    return this.#lie === lie && ++this.#turn % LIE_EVERY === 0;
+  #lies(bug: RevisionBug): boolean {
+    return this.#bug === bug && ++this.#turn % LIE_EVERY === 0;
   }
 }
 

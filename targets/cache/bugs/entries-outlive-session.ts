@@ -1,7 +1,7 @@
 /** Entries from an expired session become valid again, although they may have missed invalidations. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../copies/cache.ts';
-import { NO_LEASE } from '../copies/core.ts';
+import { Cache } from '../caching/cache.ts';
+import { NO_LEASE } from '../caching/core.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 

@@ -1,6 +1,6 @@
 /** A cache measures leases and entry ages with the wall clock. */
 import { type Bug, scopedEnv } from '../../../src/index.ts';
-import { Cache } from '../copies/cache.ts';
+import { Cache } from '../caching/cache.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 

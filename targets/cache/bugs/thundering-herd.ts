@@ -1,6 +1,6 @@
 /** Each miss starts its own load. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../copies/cache.ts';
+import { Cache } from '../caching/cache.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 

@@ -53,8 +53,8 @@ function writeOf(f: string, value: unknown): Write {
 
 /** Maps an outcome to a completion. Timeouts are indeterminate. */
 export function completionOf(outcome: Outcome, isRead: boolean): Completion {
-  if (outcome === 'refused') return { type: 'fail', error: 'unavailable' };
-  if (outcome === 'silence' || outcome.status === STATUS.unknown) return { type: 'info', error: 'timeout' };
+  if (outcome === 'rejected') return { type: 'fail', error: 'unavailable' };
+  if (outcome === 'timeout' || outcome.status === STATUS.unknown) return { type: 'info', error: 'timeout' };
   if (outcome.status === STATUS.mismatch) return { type: 'fail', error: 'precondition-failed' };
   if (outcome.status === STATUS.tooLarge) return { type: 'fail', error: 'malformed-request' };
   if (!isRead) return { type: 'ok' };

@@ -5,13 +5,13 @@ const CACHES = 5;
 
 /** Reads one key at a fixed rate, and returns its replica count after each second. */
 function copiesBySecond(hot: HotKeys, { perS, seconds }: { perS: number; seconds: number }): number[] {
-  let copies = 1;
+  let replicas = 1;
   return Array.from({ length: seconds }, (_, second) => {
     // Clients follow the hint, so this cache receives only its share.
-    for (let i = 0; i < perS / copies; i++) hot.read(7);
+    for (let i = 0; i < perS / replicas; i++) hot.read(7);
     hot.tick((second + 1) * 1000);
-    copies = hot.copiesOf(7);
-    return copies;
+    replicas = hot.replicasOf(7);
+    return replicas;
   });
 }
 

@@ -13,7 +13,7 @@ const SAMPLE = 8;
 const WINDOWS_KEPT = 3;
 
 interface Hot {
-  copies: number;
+  replicas: number;
   /** Windows since the key was last hot. */
   coldFor: number;
   count: number;
@@ -22,7 +22,7 @@ interface Hot {
 export class HotKeys {
   readonly #limit: number;
   readonly #sample: number;
-  readonly #copiesMax: number;
+  readonly #replicasMax: number;
   readonly #counts = new CountMin(WIDTH);
   /** Keyed by the key's hash. */
   readonly #hot = new Map<number, Hot>();
@@ -34,7 +34,7 @@ export class HotKeys {
     // With a low limit, count every read, because sampling would miss it.
     this.#sample = perS >= SAMPLE * SAMPLE ? SAMPLE : 1;
     this.#limit = Math.max(2, Math.floor(perS / this.#sample));
-    this.#copiesMax = Math.min(caches, 255);
+    this.#replicasMax = Math.min(caches, 255);
   }
 
   get size(): number {
@@ -43,20 +43,20 @@ export class HotKeys {
 
   /** Counts a read, and returns the number of caches to spread the key over. */
   read(hash: number): number {
-    if (++this.#reads % this.#sample !== 0) return this.#hot.size === 0 ? 1 : this.copiesOf(hash);
+    if (++this.#reads % this.#sample !== 0) return this.#hot.size === 0 ? 1 : this.replicasOf(hash);
     const count = this.#counts.add(hash);
     const hot = this.#hot.get(hash);
     if (hot !== undefined) {
       hot.count = count;
-      return hot.copies;
+      return hot.replicas;
     }
     if (count < this.#limit) return 1;
-    this.#hot.set(hash, { copies: Math.min(2, this.#copiesMax), coldFor: 0, count });
-    return this.copiesOf(hash);
+    this.#hot.set(hash, { replicas: Math.min(2, this.#replicasMax), coldFor: 0, count });
+    return this.replicasOf(hash);
   }
 
-  copiesOf(hash: number): number {
-    return this.#hot.get(hash)?.copies ?? 1;
+  replicasOf(hash: number): number {
+    return this.#hot.get(hash)?.replicas ?? 1;
   }
 
   tick(nowMs: number): void {
@@ -64,9 +64,9 @@ export class HotKeys {
     this.#windowMs = nowMs;
     this.#counts.clear();
     for (const [hash, hot] of this.#hot) {
-      const wanted = Math.ceil((hot.count * hot.copies) / this.#limit);
+      const wanted = Math.ceil((hot.count * hot.replicas) / this.#limit);
       hot.coldFor = wanted > 1 ? 0 : hot.coldFor + 1;
-      if (wanted > 1) hot.copies = Math.min(wanted, this.#copiesMax);
+      if (wanted > 1) hot.replicas = Math.min(wanted, this.#replicasMax);
       hot.count = 0;
       if (hot.coldFor > WINDOWS_KEPT) this.#hot.delete(hash);
     }

@@ -12,11 +12,11 @@ export interface MemberInfo {
   /** The cache's index in `env.nodes`. */
   readonly node: number;
   /** The incarnation, which increases after a restart. */
-  readonly life: number;
-  readonly beat: number;
+  readonly incarnation: number;
+  readonly heartbeat: number;
 }
 
-export const memberInfo: Codec<MemberInfo> = record({ node: uint, life: uint, beat: uint });
+export const memberInfo: Codec<MemberInfo> = record({ node: uint, incarnation: uint, heartbeat: uint });
 
 /** A member whose counter has not increased for this long is down. */
 const FAILURE_TIMEOUT_MS = 1000;
@@ -35,14 +35,14 @@ export class Members {
   constructor(me: number, caches: readonly number[]) {
     this.#self = me;
     this.#known = new Map(
-      caches.map((node) => [node, { info: { node, life: 0, beat: 0 }, lastIncreaseMs: 0 }]),
+      caches.map((node) => [node, { info: { node, incarnation: 0, heartbeat: 0 }, lastIncreaseMs: 0 }]),
     );
   }
 
   /** Increments this cache's heartbeat counter. */
-  beat(nowMs: number): void {
+  heartbeat(nowMs: number): void {
     const own = this.#known.get(this.#self)!;
-    own.info = { ...own.info, beat: own.info.beat + 1 };
+    own.info = { ...own.info, heartbeat: own.info.heartbeat + 1 };
     own.lastIncreaseMs = nowMs;
   }
 
@@ -52,7 +52,7 @@ export class Members {
       const known = this.#known.get(info.node);
       if (known === undefined || !isNewer(info, known.info)) continue;
       // Peers still have an earlier incarnation of this cache, so supersede it.
-      if (info.node === this.#self) known.info = { ...info, life: info.life + 1, beat: 0 };
+      if (info.node === this.#self) known.info = { ...info, incarnation: info.incarnation + 1, heartbeat: 0 };
       else {
         known.info = info;
         known.lastIncreaseMs = nowMs;
@@ -73,5 +73,5 @@ export class Members {
 }
 
 function isNewer(a: MemberInfo, b: MemberInfo): boolean {
-  return a.life > b.life || (a.life === b.life && a.beat > b.beat);
+  return a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.heartbeat > b.heartbeat);
 }

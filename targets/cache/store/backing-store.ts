@@ -1,6 +1,6 @@
 /**
  * A backing store: holds the data and tracks which caches have each key. For write-behind
- * (`copies/write-behind.ts`), it grants a cache exclusive ownership of a key, and blocks other access until
+ * (`caching/write-behind.ts`), it grants a cache exclusive ownership of a key, and blocks other access until
  * the key is returned with its updates. Ownership is persisted before it is granted.
  *
  * A restarted store knows the owners but not the cached entries, so it stays silent until all its earlier

@@ -10,7 +10,7 @@ export class Directory {
     const holders = this.#holders.get(key);
     if (holders === undefined) this.#holders.set(key, [session]);
     else if (!holders.includes(session)) {
-      const alive = holders.filter(({ isOver }) => !isOver);
+      const alive = holders.filter(({ isExpired }) => !isExpired);
       alive.push(session);
       this.#holders.set(key, alive);
     }
@@ -21,6 +21,6 @@ export class Directory {
     const holders = this.#holders.get(key);
     if (holders === undefined) return NO_SESSIONS;
     this.#holders.delete(key);
-    return holders.filter(({ isOver }) => !isOver);
+    return holders.filter(({ isExpired }) => !isExpired);
   }
 }

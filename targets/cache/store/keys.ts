@@ -69,7 +69,7 @@ export abstract class Keys extends Peers {
     this.locks.set(key, { position: this.records.position, waitsFor, acknowledge, queue: [] });
     const sinceMs = this.env.monotonic();
     for (const session of holders) {
-      session.owed.set(key, { version, sinceMs });
+      session.unconfirmed.set(key, { version, sinceMs });
       this.send(session.cache, { kind: 'drop', key, version });
     }
   }
@@ -86,8 +86,9 @@ export abstract class Keys extends Peers {
 
   protected onDropped(cache: number, key: string, version: number): void {
     const session = this.currentSession(cache);
-    if (session === null || (session.owed.get(key)?.version ?? Number.POSITIVE_INFINITY) > version) return;
-    session.owed.delete(key);
+    if (session === null || (session.unconfirmed.get(key)?.version ?? Number.POSITIVE_INFINITY) > version)
+      return;
+    session.unconfirmed.delete(key);
     this.onFree(key, session);
   }
 

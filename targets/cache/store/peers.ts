@@ -17,7 +17,7 @@ const LATE_RATIO = 0.25;
 
 /** The store's state for one cache, with or without a session. */
 interface Peer {
-  life: number;
+  incarnation: number;
   /** The number of its last message. */
   last: number;
   session: Session | null;
@@ -38,7 +38,7 @@ export abstract class Peers {
     this.settings = settingsOf(env);
     this.#incarnation = 1 + env.random.int(INCARNATIONS);
     this.#lastSession = this.#incarnation * SESSIONS_PER_INCARNATION;
-    this.#peers = env.nodes.map(() => ({ life: 0, last: 0, session: null, sent: 0, items: [] }));
+    this.#peers = env.nodes.map(() => ({ incarnation: 0, last: 0, session: null, sent: 0, items: [] }));
   }
 
   protected startServing(): void {
@@ -72,14 +72,19 @@ export abstract class Peers {
   #checkSession(session: Session): void {
     if (this.env.monotonic() > session.untilMs) this.#endSession(session);
     else
-      for (const [key, { version }] of session.owed) this.send(session.cache, { kind: 'drop', key, version });
+      for (const [key, { version }] of session.unconfirmed)
+        this.send(session.cache, { kind: 'drop', key, version });
   }
 
   #endSession(session: Session): void {
-    session.isOver = true;
+    session.isExpired = true;
     this.#peers[session.cache]!.session = null;
-    this.env.log({ name: 'session-over', cache: this.env.nodes[session.cache], owed: session.owed.size });
-    for (const key of session.owed.keys()) this.onFree(key, session);
+    this.env.log({
+      name: 'session-over',
+      cache: this.env.nodes[session.cache],
+      owed: session.unconfirmed.size,
+    });
+    for (const key of session.unconfirmed.keys()) this.onFree(key, session);
   }
 
   /** The cache's current session, or null. */
@@ -104,18 +109,18 @@ export abstract class Peers {
       if (peer.session !== null) this.#endSession(peer.session);
       session = new Session(cache, ++this.#lastSession, untilMs);
       peer.session = session;
-    } else if (session.lateMs(nowMs) > LATE_RATIO * this.settings.leaseMs) return;
+    } else if (session.oldestUnconfirmedMs(nowMs) > LATE_RATIO * this.settings.leaseMs) return;
     session.untilMs = untilMs;
     this.send(cache, { kind: 'renewed', stampMs, session: session.number });
   }
 
   // ---- messaging --------------------------------------------------------------------------------
 
-  onFrame(from: NodeId, { life, number, session, items }: Frame): void {
+  onFrame(from: NodeId, { incarnation, number, session, items }: Frame): void {
     const cache = this.env.nodes.indexOf(from);
     if (!this.#isRunning || cache < 0) return;
     const peer = this.#peers[cache]!;
-    if (life !== peer.life) this.#onCacheRestart(peer, life);
+    if (incarnation !== peer.incarnation) this.#onCacheRestart(peer, incarnation);
     if (number <= peer.last) return;
     peer.last = number;
     for (const item of items) {
@@ -125,9 +130,9 @@ export abstract class Peers {
   }
 
   /** A restarted cache has no valid entries, so its session can end immediately. */
-  #onCacheRestart(peer: Peer, life: number): void {
+  #onCacheRestart(peer: Peer, incarnation: number): void {
     if (peer.session !== null) this.#endSession(peer.session);
-    peer.life = life;
+    peer.incarnation = incarnation;
     peer.last = 0;
   }
 
@@ -141,7 +146,7 @@ export abstract class Peers {
       if (peer.items.length === 0) continue;
       const { items } = peer;
       peer.items = [];
-      const frame = { life: this.#incarnation, number: ++peer.sent, items };
+      const frame = { incarnation: this.#incarnation, number: ++peer.sent, items };
       this.env.send(this.env.nodes[cache]!, { kind: 'to-cache', ...frame });
     }
   }

@@ -16,9 +16,9 @@ export class Session {
   readonly cache: number;
   readonly number: number;
   untilMs: number;
-  isOver = false;
+  isExpired = false;
   /** The unconfirmed invalidations by key, oldest first. Writes wait for them. */
-  readonly owed = new Map<string, PendingInvalidation>();
+  readonly unconfirmed = new Map<string, PendingInvalidation>();
 
   constructor(cache: number, number: number, untilMs: number) {
     this.cache = cache;
@@ -27,8 +27,8 @@ export class Session {
   }
 
   /** The age of the oldest unconfirmed invalidation. */
-  lateMs(nowMs: number): number {
-    for (const { sinceMs } of this.owed.values()) return nowMs - sinceMs;
+  oldestUnconfirmedMs(nowMs: number): number {
+    for (const { sinceMs } of this.unconfirmed.values()) return nowMs - sinceMs;
     return 0;
   }
 }

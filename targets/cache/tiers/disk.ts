@@ -4,7 +4,7 @@
  * is synced, because a lost entry can be reloaded. A checksum detects torn entries.
  */
 import { crc32, type Disk, numberedFile, numbersOf, Reader, Writer } from '../../../src/index.ts';
-import type { CopyInfo } from './memory.ts';
+import type { EntryInfo } from './memory.ts';
 
 const NAME = 'copies';
 const FILES = 8;
@@ -19,7 +19,7 @@ const RECOVERED_INFO = {
 } as const;
 
 export interface DiskCopy {
-  readonly info: CopyInfo;
+  readonly info: EntryInfo;
   readonly value: Uint8Array;
 }
 
@@ -27,7 +27,7 @@ interface DiskLocation {
   readonly file: number;
   readonly offset: number;
   readonly length: number;
-  readonly info: CopyInfo;
+  readonly info: EntryInfo;
 }
 
 interface StoredCopy {
@@ -56,7 +56,7 @@ export class DiskTier {
   }
 
   /** Calls `each` for every recovered entry, oldest first. */
-  recover(each: (key: string, copy: DiskCopy) => void, done: () => void): void {
+  recover(each: (key: string, entry: DiskCopy) => void, done: () => void): void {
     this.#disk.list((_, files) => {
       const numbers = numbersOf(files, NAME);
       const next = (): void => {
@@ -76,7 +76,7 @@ export class DiskTier {
   }
 
   /** Stops at the first corrupt entry. */
-  #scan(file: number, content: Uint8Array, each: (key: string, copy: DiskCopy) => void): void {
+  #scan(file: number, content: Uint8Array, each: (key: string, entry: DiskCopy) => void): void {
     const keys: string[] = [];
     this.#files.set(file, keys);
     this.#file = file;
@@ -129,7 +129,7 @@ export class DiskTier {
   }
 
   /** Records that the entry was revalidated. */
-  renew(key: string, info: CopyInfo): void {
+  renew(key: string, info: EntryInfo): void {
     const location = this.#locations.get(key);
     if (location?.info.version === info.version) this.#locations.set(key, { ...location, info });
   }
@@ -139,7 +139,7 @@ export class DiskTier {
   }
 
   /** Calls back with null if the entry was lost. */
-  read(key: string, done: (copy: DiskCopy | null) => void): void {
+  read(key: string, done: (entry: DiskCopy | null) => void): void {
     const location = this.#locations.get(key)!;
     const { file, offset, length, info } = location;
     this.#disk.readPart(numberedFile(NAME, file), offset, length, (_, content) => {

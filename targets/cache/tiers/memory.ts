@@ -22,7 +22,7 @@ const FLOATS = 8;
 const ABSENT = -1;
 
 /** The metadata of an entry. */
-export interface CopyInfo {
+export interface EntryInfo {
   /** The value's version or, for a negative entry, the store's version at the lookup. */
   readonly version: number;
   /** The id of the lease that covers it, or 0. */
@@ -134,7 +134,7 @@ export class MemoryTier {
   }
 
   /** Updates the entry's metadata. */
-  renew(slot: number, info: CopyInfo): void {
+  renew(slot: number, info: EntryInfo): void {
     this.#floats[slot * FLOATS + FLOAT.version] = info.version;
     this.#ints[slot * INTS + INT.lease] = info.lease;
     this.#ints[slot * INTS + INT.load] = info.load;
@@ -143,7 +143,7 @@ export class MemoryTier {
   }
 
   /** Inserts or replaces an entry, evicting others as needed. Returns false if it exceeds the budget. */
-  put(key: Range, value: Range | null, info: CopyInfo): boolean {
+  put(key: Range, value: Range | null, info: EntryInfo): boolean {
     const existing = this.find(key);
     if (existing !== NONE) this.remove(existing);
     const range = value ?? { bytes: key.bytes, start: 0, end: 0 };

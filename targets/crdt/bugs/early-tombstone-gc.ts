@@ -7,7 +7,7 @@ import { Replica } from '../replica/replica.ts';
 class TombstonesTooSoon extends Replica {
   protected override onBeat(): void {
     super.onBeat();
-    for (const { origin, seq } of this.early.list()) this.early.forget(origin, seq);
+    for (const { origin, seq } of this.early.list()) this.early.discardUpTo(origin, seq);
   }
 }
 

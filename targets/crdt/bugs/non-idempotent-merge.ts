@@ -8,7 +8,7 @@ import { Replica } from '../replica/replica.ts';
 
 class CountsTwice extends Replica {
   protected override takeMerged(merged: Merged): void {
-    const isAdded = ({ name, over }: Change) => !name.includes('-counter/') || over.length === 0;
+    const isAdded = ({ name, replaces }: Change) => !name.includes('-counter/') || replaces.length === 0;
     super.takeMerged({ ...merged, changes: merged.changes.filter(isAdded) });
   }
 }

@@ -8,8 +8,8 @@ import { Replica } from '../replica/replica.ts';
 class RemoveUnseen extends Replica {
   protected override apply(change: Change, position: number): void {
     const { name, slot, entry } = change;
-    const over = entry === null ? (this.store.get(name)?.slots.get(slot) ?? []) : change.over;
-    super.apply({ ...change, over }, position);
+    const replaces = entry === null ? (this.store.get(name)?.slots.get(slot) ?? []) : change.replaces;
+    super.apply({ ...change, replaces }, position);
   }
 }
 

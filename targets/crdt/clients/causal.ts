@@ -12,7 +12,7 @@ export class CausalClient implements ClientProgram<Message> {
 
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
     const command = { f, type: 'lww-register', key: `causal-${key}`, path: [], at: '', value: String(value) };
-    this.#caller.ask([command], done, ({ values: [read] }) =>
+    this.#caller.call([command], done, ({ values: [read] }) =>
       f === 'read' ? { type: 'ok', value: read === null ? null : Number(read) } : { type: 'ok' },
     );
   }

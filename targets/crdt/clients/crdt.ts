@@ -16,8 +16,8 @@ export class CrdtClient implements ClientProgram<Message> {
     const text = value === null ? '' : String(value);
     const isElement = f === 'add' || f === 'remove';
     const [at, written] = isElement ? [text, ''] : ['', text];
-    const command = { f, type, ...placeOf(String(key)), at, value: written };
-    this.#caller.ask([command], done, ({ values, seen }, replica) =>
+    const command = { f, type, ...addressOf(String(key)), at, value: written };
+    this.#caller.call([command], done, ({ values, seen }, replica) =>
       f === 'read'
         ? { type: 'ok', value: { value: numbersIn(values[0]), replica, seen } }
         : { type: 'ok', value: { replica } },
@@ -43,7 +43,7 @@ function numbersIn(value: unknown): unknown {
  * Stores every second object as a map field, to exercise maps. All g-counters are fields too, so that the map
  * has two fields of one type.
  */
-function placeOf(key: string): { readonly key: string; readonly path: readonly string[] } {
+function addressOf(key: string): { readonly key: string; readonly path: readonly string[] } {
   return Number(key.slice(key.lastIndexOf('-') + 1)) % 2 === 0 && crdtTypeOf(key) !== 'g-counter'
     ? { key, path: [] }
     : { key: 'objects', path: ['of', key] };

@@ -5,21 +5,21 @@
 import type { ClientProgram, Completion, Env, Invocation, NodeId, Timer } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 
-const LOOK_MS = 100;
-const LOOKS_MAX = 20;
+const POLL_MS = 100;
+const POLLS_MAX = 20;
 
-interface Order {
+interface PendingChange {
   readonly f: 'join' | 'leave';
   readonly node: NodeId;
   readonly done: (completion: Completion) => void;
-  looks: number;
+  polls: number;
   /** The last epoch that the node reported; null before its first reply. */
   epoch: number | null;
 }
 
 export class MembershipClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
-  #order: Order | null = null;
+  #change: PendingChange | null = null;
   #lastId = 0;
   #timer: Timer | null = null;
 
@@ -29,37 +29,42 @@ export class MembershipClient implements ClientProgram<Message> {
 
   invoke(op: Invocation, done: (completion: Completion) => void): void {
     const f = op.f === 'join' ? 'join' : 'leave';
-    this.#order = { f, node: String(op.value), done, looks: 0, epoch: null };
-    this.#look();
+    this.#change = { f, node: String(op.value), done, polls: 0, epoch: null };
+    this.#poll();
   }
 
-  readonly #look = (): void => {
-    const { f, node, epoch, looks } = this.#order!;
-    if (looks === LOOKS_MAX) {
+  readonly #poll = (): void => {
+    const { f, node, epoch, polls } = this.#change!;
+    if (polls === POLLS_MAX) {
       this.#end({ type: 'info', error: 'timeout' });
       return;
     }
-    this.#order!.looks++;
+    this.#change!.polls++;
     const id = ++this.#lastId;
-    this.#env.send(node, { kind: 'wish', id, f: epoch === null ? 'look' : f, epoch: epoch ?? 0 });
-    this.#timer = this.#env.after(LOOK_MS, this.#look);
+    this.#env.send(node, {
+      kind: 'membership-request',
+      id,
+      f: epoch === null ? 'status' : f,
+      epoch: epoch ?? 0,
+    });
+    this.#timer = this.#env.after(POLL_MS, this.#poll);
   };
 
   onMessage(_from: NodeId, message: Message): void {
-    const order = this.#order;
-    if (message.kind !== 'standing' || order === null || message.id !== this.#lastId) return;
-    order.epoch = message.epoch;
-    if (message.standing === (order.f === 'join' ? 'in' : 'out')) this.#end({ type: 'ok' });
+    const change = this.#change;
+    if (message.kind !== 'membership-status' || change === null || message.id !== this.#lastId) return;
+    change.epoch = message.epoch;
+    if (message.status === (change.f === 'join' ? 'in' : 'out')) this.#end({ type: 'ok' });
   }
 
   #end(completion: Completion): void {
-    const { done } = this.#order!;
+    const { done } = this.#change!;
     this.close();
     done(completion);
   }
 
   close(): void {
-    this.#order = null;
+    this.#change = null;
     this.#timer?.cancel();
   }
 }

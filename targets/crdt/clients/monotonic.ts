@@ -16,7 +16,7 @@ export class MonotonicClient implements ClientProgram<Message> {
   invoke({ f, key }: Invocation, done: (completion: Completion) => void): void {
     const read = { f: 'read', type: 'g-counter', key: `monotonic-${key}`, path: [], at: '', value: '' };
     const commands = f === 'inc' ? [{ ...read, f: 'increment', value: '1' }, read] : [read];
-    this.#caller.ask(commands, done, ({ values }) => ({ type: 'ok', value: values.at(-1) }));
+    this.#caller.call(commands, done, ({ values }) => ({ type: 'ok', value: values.at(-1) }));
   }
 
   onMessage(from: NodeId, message: Message): void {

@@ -1,6 +1,6 @@
 /** List client for the `sequence` workload. Uses the node in its region, without a session. */
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
-import { placeOfInserted } from '../../../workloads/sequence.ts';
+import { insertionIndexOf } from '../../../workloads/sequence.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
 
@@ -12,12 +12,12 @@ export class SequenceClient implements ClientProgram<Message> {
   }
 
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
-    const place = { type: 'sequence', key: `sequence-${key}`, path: [] };
+    const address = { type: 'sequence', key: `sequence-${key}`, path: [] };
     const command =
       f === 'add'
-        ? { ...place, f: 'insert', at: String(placeOfInserted(Number(value))), value: String(value) }
-        : { ...place, f, at: '', value: value === null ? '' : String(value) };
-    this.#caller.ask([command], done, ({ values, seen }, replica) => {
+        ? { ...address, f: 'insert', at: String(insertionIndexOf(Number(value))), value: String(value) }
+        : { ...address, f, at: '', value: value === null ? '' : String(value) };
+    this.#caller.call([command], done, ({ values, seen }, replica) => {
       if (f !== 'read') return { type: 'ok', value: { replica } };
       return { type: 'ok', value: { value: (values[0] as string[]).map(Number), replica, seen } };
     });

@@ -25,7 +25,7 @@ export class EarlyRemovals {
   }
 
   /** Drops the origin's tombstones up to `seq`, once all of those updates have arrived. */
-  forget(origin: number, seq: number): void {
+  discardUpTo(origin: number, seq: number): void {
     if (this.size === 0) return;
     const seqs = this.#seqs[origin]!;
     for (const each of seqs) if (each <= seq && seqs.delete(each)) this.size--;

@@ -27,11 +27,11 @@ export function isSameDot(a: Dot, b: Dot): boolean {
   return a.seq === b.seq && a.origin === b.origin;
 }
 
-/** A change to one slot: removes the entries in `over` and optionally adds one. */
+/** A change to one slot: removes the entries in `replaces` and optionally adds one. */
 export interface Change {
   /** The object's name. */
   readonly name: string;
   readonly slot: string;
-  readonly over: readonly Dot[];
+  readonly replaces: readonly Dot[];
   readonly entry: Entry | null;
 }

@@ -10,7 +10,7 @@ import type { StoredObject } from './stored-object.ts';
 export class Snapshot implements Watcher {
   readonly #store: Store;
   readonly #partBytes: number;
-  readonly #isWanted: (object: StoredObject) => boolean;
+  readonly #includes: (object: StoredObject) => boolean;
   readonly #objects: IterableIterator<StoredObject>;
   /** Number of the newest object when the snapshot was taken. */
   readonly #last: number;
@@ -19,12 +19,12 @@ export class Snapshot implements Watcher {
   /** Objects serialized ahead of the iterator, because they changed. */
   readonly #early = new Set<StoredObject>();
   readonly #part = new Writer();
-  #isThrough = false;
+  #isDone = false;
 
-  constructor(store: Store, partBytes: number, isWanted: (object: StoredObject) => boolean = () => true) {
+  constructor(store: Store, partBytes: number, includes: (object: StoredObject) => boolean = () => true) {
     this.#store = store;
     this.#partBytes = partBytes;
-    this.#isWanted = isWanted;
+    this.#includes = includes;
     this.#objects = store.objects();
     this.#last = store.created;
     store.watch(this);
@@ -37,12 +37,12 @@ export class Snapshot implements Watcher {
   }
 
   #write(object: StoredObject): void {
-    if (this.#isWanted(object)) writeObject(object.name, object.slots, this.#part);
+    if (this.#includes(object)) writeObject(object.name, object.slots, this.#part);
   }
 
   /** Returns a copy of the next part, or null after the last. */
   next(): Uint8Array | null {
-    while (!this.#isThrough && this.#part.length < this.#partBytes) {
+    while (!this.#isDone && this.#part.length < this.#partBytes) {
       const { done, value: object } = this.#objects.next();
       if (done || object.number > this.#last) this.close();
       else {
@@ -57,7 +57,7 @@ export class Snapshot implements Watcher {
   }
 
   close(): void {
-    this.#isThrough = true;
+    this.#isDone = true;
     this.#store.unwatch(this);
   }
 }

@@ -17,7 +17,7 @@ export interface Watcher {
 export class Store {
   readonly #objects = new Map<string, StoredObject>();
   /** The digest of each leaf, as two 32-bit halves. */
-  readonly #sums = new Int32Array(2 * LEAVES);
+  readonly #digests = new Int32Array(2 * LEAVES);
   readonly #watchers = new Set<Watcher>();
   /** The slots that hold tombstones, by object. */
   readonly tombstones = new Map<StoredObject, Set<string>>();
@@ -39,7 +39,7 @@ export class Store {
   }
 
   /** `position` is that of the journal record that contains the change. */
-  apply({ name, slot, over, entry }: Change, position: number): void {
+  apply({ name, slot, replaces, entry }: Change, position: number): void {
     let object = this.#objects.get(name);
     if (object === undefined) {
       if (entry === null) return;
@@ -52,7 +52,7 @@ export class Store {
     // Avoid `push`: it grows an array to a capacity of 17, and nearly every slot has one entry.
     let after = EMPTY_SLOT;
     for (const each of before) {
-      if (over.some((dot) => isSameDot(dot, each))) this.#count(object, each, -1);
+      if (replaces.some((dot) => isSameDot(dot, each))) this.#count(object, each, -1);
       else after = [...after, each];
     }
     if (entry !== null) {
@@ -67,8 +67,8 @@ export class Store {
   #count({ leaf, hash }: StoredObject, { origin, seq }: Entry, sign: 1 | -1): void {
     const low = mix32(Math.imul(hash, 31) + Math.imul(seq, 0x9e37) + origin);
     this.entries += sign;
-    this.#sums[2 * leaf] = this.#sums[2 * leaf]! + sign * low;
-    this.#sums[2 * leaf + 1] = this.#sums[2 * leaf + 1]! + sign * mix32(low ^ hash);
+    this.#digests[2 * leaf] = this.#digests[2 * leaf]! + sign * low;
+    this.#digests[2 * leaf + 1] = this.#digests[2 * leaf + 1]! + sign * mix32(low ^ hash);
   }
 
   #noteTombstone(object: StoredObject, slot: string, entries: Slot): void {
@@ -81,8 +81,8 @@ export class Store {
   }
 
   /** A copy of the current digests of all leaves. */
-  sums(): Int32Array {
-    return this.#sums.slice();
+  digests(): Int32Array {
+    return this.#digests.slice();
   }
 
   watch(watcher: Watcher): void {

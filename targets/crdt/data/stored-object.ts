@@ -1,6 +1,6 @@
 /** One object of a replica: its slots by name, with a sorted index that is built on demand. */
 import { hashString } from '../../../src/index.ts';
-import { placeIn, type Slots } from '../types/slots.ts';
+import { lowerBound, type Slots } from '../types/slots.ts';
 import type { Slot } from './entry.ts';
 
 const LEAF_BITS = 10;
@@ -41,13 +41,13 @@ export class StoredObject implements Slots {
   }
 
   set(slot: string, entries: Slot): void {
-    const isThere = entries.length > 0;
-    if (this.#names !== null && isThere !== this.slots.has(slot)) {
-      const place = placeIn(this.#names, slot);
-      if (isThere) this.#names.splice(place, 0, slot);
-      else this.#names.splice(place, 1);
+    const exists = entries.length > 0;
+    if (this.#names !== null && exists !== this.slots.has(slot)) {
+      const index = lowerBound(this.#names, slot);
+      if (exists) this.#names.splice(index, 0, slot);
+      else this.#names.splice(index, 1);
     }
-    if (isThere) this.slots.set(slot, entries);
+    if (exists) this.slots.set(slot, entries);
     else this.slots.delete(slot);
   }
 }

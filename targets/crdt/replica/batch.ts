@@ -35,12 +35,12 @@ const HAS_ENTRY = 1;
 const HAS_STAMP = 2;
 
 /** The entry's dot is omitted, because it follows from the change's index in the batch. */
-export function writeChange({ name, slot, over, entry }: Change, to: Writer): void {
+export function writeChange({ name, slot, replaces, entry }: Change, to: Writer): void {
   const flags = entry === null ? 0 : entry.stamp === 0 ? HAS_ENTRY : HAS_ENTRY | HAS_STAMP;
   to.string(name)
     .string(slot)
-    .varint(over.length * 4 + flags);
-  for (const { origin, seq } of over) to.varint(origin).varint(seq);
+    .varint(replaces.length * 4 + flags);
+  for (const { origin, seq } of replaces) to.varint(origin).varint(seq);
   if (entry === null) return;
   to.string(entry.value);
   if (entry.stamp !== 0) to.varint(entry.stamp);
@@ -50,13 +50,13 @@ export function readChange(from: Reader, origin: number, seq: number): Change {
   const name = from.string();
   const slot = from.string();
   const head = from.varint();
-  const over: Dot[] = [];
+  const replaces: Dot[] = [];
   for (let count = Math.floor(head / 4); count > 0; count--)
-    over.push({ origin: from.varint(), seq: from.varint() });
-  if ((head & HAS_ENTRY) === 0) return { name, slot, over, entry: null };
+    replaces.push({ origin: from.varint(), seq: from.varint() });
+  if ((head & HAS_ENTRY) === 0) return { name, slot, replaces, entry: null };
   const value = from.string();
   const entry: Entry = { origin, seq, value, stamp: (head & HAS_STAMP) === 0 ? 0 : from.varint() };
-  return { name, slot, over, entry };
+  return { name, slot, replaces, entry };
 }
 
 /** Decodes one change per sequence number. Throws `MalformedError` if they do not match the batch's range. */
@@ -73,13 +73,13 @@ export function changesOf({ origin, from, to, changes }: Batch): Change[] {
 export function checkedChangesOf(batch: Batch, nodes: number): Change[] {
   const isNode = (node: number) => node < nodes;
   if (!isNode(batch.origin))
-    throw new MalformedError(`there is no node ${batch.origin}, but ${nodes} of them`);
+    throw new MalformedError(`origin ${batch.origin} is not one of the ${nodes} nodes`);
   const found = changesOf(batch);
-  for (const { over, entry } of found) {
-    if (!over.every(({ origin }) => isNode(origin)))
-      throw new MalformedError('it replaces updates of no node');
+  for (const { replaces, entry } of found) {
+    if (!replaces.every(({ origin }) => isNode(origin)))
+      throw new MalformedError('it replaces a dot of an unknown origin');
     if (entry !== null && entry.stamp > STAMP_MAX)
-      throw new MalformedError(`its stamp ${entry.stamp} is after the end of all times`);
+      throw new MalformedError(`its timestamp ${entry.stamp} is out of range`);
   }
   return found;
 }

@@ -11,13 +11,13 @@ import { type Env, MalformedError } from '../../../src/index.ts';
 import { Outbox } from '../../shared/outbox.ts';
 import { covers, hasSeen, joined, type VersionVector } from '../../shared/version-vector.ts';
 import type { Change } from '../data/entry.ts';
-import type { Beat, Message, PeerItem, Pull } from '../messages.ts';
+import type { Heartbeat, Message, PeerItem, Pull } from '../messages.ts';
 import { Regions } from '../regions.ts';
 import type { Reply } from '../requests.ts';
-import { BEAT_MS, SILENCE_MS } from '../settings.ts';
+import { FAILURE_TIMEOUT_MS, HEARTBEAT_MS } from '../settings.ts';
+import { Backlog } from './backlog.ts';
 import { type Batch, checkedChangesOf } from './batch.ts';
-import { History } from './history.ts';
-import { isIn } from './members.ts';
+import { isMember } from './members.ts';
 import { State } from './state.ts';
 
 const PULL_BYTES = 1 << 20;
@@ -36,7 +36,7 @@ export abstract class Broadcast extends State {
   protected readonly peers: Outbox<PeerItem>;
   protected readonly replies: Outbox<Reply>;
   /** Retransmission backlog, by origin. */
-  protected readonly histories: History[];
+  protected readonly histories: Backlog[];
   /** The version vector that each node last reported. */
   protected readonly known: VersionVector[];
   readonly #heardMs: number[];
@@ -54,7 +54,7 @@ export abstract class Broadcast extends State {
     this.others = peers.map((peer) => nodes.indexOf(peer));
     this.peers = new Outbox((to, items) => env.send(to, { kind: 'peer', items }));
     this.replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
-    this.histories = nodes.map(() => new History(0));
+    this.histories = nodes.map(() => new Backlog(0));
     this.known = nodes.map(() => []);
     this.#heardMs = nodes.map(() => Number.NEGATIVE_INFINITY);
     this.#held = nodes.map(() => new Map());
@@ -79,18 +79,18 @@ export abstract class Broadcast extends State {
   readonly #beat = (): void => {
     if (!this.isRunning) return;
     this.onBeat();
-    this.env.after(BEAT_MS, this.#beat);
+    this.env.after(HEARTBEAT_MS, this.#beat);
   };
 
   protected onBeat(): void {
     const partners = this.partners;
     this.histories.forEach((history, origin) => {
       const all = Math.min(...partners.map((peer) => this.known[peer]![origin] ?? 0));
-      history.forget(all, this.settings.backlogBytes);
+      history.discardUpTo(all, this.settings.backlogBytes);
     });
     this.seal();
-    const beat: Beat = {
-      kind: 'beat',
+    const beat: Heartbeat = {
+      kind: 'heartbeat',
       seen: this.seen.slice(),
       members: this.members,
       nowMs: Math.max(0, Math.floor(this.env.now())),
@@ -100,7 +100,7 @@ export abstract class Broadcast extends State {
 
   /** The other current members. */
   protected get partners(): readonly number[] {
-    return this.others.filter((node) => isIn(this.members, node));
+    return this.others.filter((node) => isMember(this.members, node));
   }
 
   override endTurn(): void {
@@ -148,12 +148,12 @@ export abstract class Broadcast extends State {
   }
 
   protected isHeard(node: number): boolean {
-    return this.env.monotonic() - this.#heardMs[node]! <= SILENCE_MS;
+    return this.env.monotonic() - this.#heardMs[node]! <= FAILURE_TIMEOUT_MS;
   }
 
   protected onPull(from: number, { origin, after }: Pull): void {
     const batches = this.histories[origin]?.after(after, PULL_BYTES);
-    if (batches === null) this.say(from, { kind: 'gone' });
+    if (batches === null) this.say(from, { kind: 'truncated' });
     else for (const batch of batches ?? []) this.sayDurable(from, { kind: 'batch', ...batch });
   }
 
@@ -224,10 +224,10 @@ export abstract class Broadcast extends State {
     this.histories[batch.origin]!.add(batch);
   }
 
-  protected onPeerBeat(from: number, { seen, members, nowMs }: Beat): void {
+  protected onPeerBeat(from: number, { seen, members, nowMs }: Heartbeat): void {
     this.#heardMs[from] = this.env.monotonic();
     this.known[from] = seen;
-    this.clock.heard(from, nowMs);
+    this.clock.recordPeerTime(from, nowMs);
     const epochs = joined(this.members.epochs, members.epochs);
     if (!covers(this.members.epochs, epochs)) this.changeMembers({ ...this.members, epochs });
     for (let origin = 0; origin < this.seen.length; origin++)
@@ -248,7 +248,7 @@ export abstract class Broadcast extends State {
   #lacks(origin: number, node: number): void {
     const nowMs = this.env.monotonic();
     const after = this.#reachOf(origin);
-    const patienceMs = SILENCE_MS + 2 * this.settings.wanMs;
+    const patienceMs = FAILURE_TIMEOUT_MS + 2 * this.settings.wanMs;
     if (this.#lacking[origin]?.after !== after) this.#lacking[origin] = { after, sinceMs: nowMs };
     const isLate = nowMs - this.#lacking[origin]!.sinceMs > patienceMs;
     if ((node !== origin && !isLate) || nowMs - this.#pulledMs[origin]! < patienceMs) return;

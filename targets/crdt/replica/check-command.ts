@@ -12,13 +12,15 @@ export function checkCommand(command: Command, object: Slots): void {
   const { type, f, path, key, at, value } = command;
   const known = Object.hasOwn(TYPES, type) ? TYPES[type] : undefined;
   if (known === undefined)
-    throw new BadUpdateError(`there is no data type "${type}", but ${Object.keys(TYPES).join(', ')}`);
+    throw new BadUpdateError(`unknown data type "${type}"; the types are ${Object.keys(TYPES).join(', ')}`);
   if (f !== 'read' && !known.fs.includes(f))
-    throw new BadUpdateError(`a ${type} has no "${f}", but read, ${known.fs.join(', ')}`);
+    throw new BadUpdateError(
+      `a ${type} does not support "${f}"; its operations are read, ${known.fs.join(', ')}`,
+    );
   if (path.length > PATH_LENGTH_MAX)
-    throw new BadUpdateError(`${path.length} maps within each other; there can be ${PATH_LENGTH_MAX}`);
+    throw new BadUpdateError(`the path has ${path.length} nested maps; the limit is ${PATH_LENGTH_MAX}`);
   const length = path.reduce((sum, text) => sum + text.length, key.length + at.length + value.length);
   if (length > UPDATE_LENGTH_MAX)
-    throw new BadUpdateError(`${length} signs; an update has at most ${UPDATE_LENGTH_MAX}: divide it`);
+    throw new BadUpdateError(`the update has ${length} characters; the limit is ${UPDATE_LENGTH_MAX}`);
   if (f !== 'read') known.check?.(object, command);
 }

@@ -26,12 +26,12 @@ export class HybridClock {
     this.#env = env;
   }
 
-  saw(stamp: number): void {
+  observe(stamp: number): void {
     if (stamp > this.last) this.last = stamp;
   }
 
   /** Records a peer's wall-clock time. */
-  heard(node: number, nowMs: number): void {
+  recordPeerTime(node: number, nowMs: number): void {
     this.#others.set(node, nowMs - this.#env.monotonic());
     const sorted = [...this.#others.values()].sort((a, b) => a - b);
     this.#limitMs = sorted[(sorted.length - 1) >> 1]! + AHEAD_MAX_MS;

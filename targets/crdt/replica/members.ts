@@ -13,13 +13,17 @@ export interface MembersState {
   /** Indexed by node. */
   readonly epochs: VersionVector;
   /** Whether this disk has been initialized. If not, the node may have been a member with another disk. */
-  readonly hasBegun: boolean;
+  readonly isInitialized: boolean;
   /** Whether the node has caught up enough to serve as a member. */
   readonly isReady: boolean;
 }
 
-export const membersState: Codec<MembersState> = record({ epochs: vector, hasBegun: flag, isReady: flag });
+export const membersState: Codec<MembersState> = record({
+  epochs: vector,
+  isInitialized: flag,
+  isReady: flag,
+});
 
-export function isIn({ epochs }: Pick<MembersState, 'epochs'>, node: number): boolean {
+export function isMember({ epochs }: Pick<MembersState, 'epochs'>, node: number): boolean {
   return (epochs[node] ?? 0) % 2 === 0;
 }

@@ -12,9 +12,9 @@
  */
 import { type Env, majorityOf } from '../../../src/index.ts';
 import { advanced, covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
-import type { Beat, Message, Standing, Wish } from '../messages.ts';
-import { CatchUp } from './catch-up.ts';
-import { isIn } from './members.ts';
+import type { Heartbeat, MembershipRequest, MembershipStatus, Message } from '../messages.ts';
+import { CatchUp } from './anti-entropy.ts';
+import { isMember } from './members.ts';
 
 export abstract class Membership extends CatchUp {
   /** By node: its version vector when it first confirmed this node's current epoch to this incarnation. */
@@ -32,7 +32,7 @@ export abstract class Membership extends CatchUp {
     return this.isRunning && this.members.isReady && this.#wish === null;
   }
 
-  protected override onPeerBeat(from: number, beat: Beat): void {
+  protected override onPeerBeat(from: number, beat: Heartbeat): void {
     super.onPeerBeat(from, beat);
     if (beat.members.epochs[this.me] === this.#epoch) this.#accepted[from] ??= beat.seen;
   }
@@ -42,7 +42,7 @@ export abstract class Membership extends CatchUp {
   }
 
   protected override onBeat(): void {
-    if (!isIn(this.members, this.me)) this.#comeBack();
+    if (!isMember(this.members, this.me)) this.#comeBack();
     else if (!this.members.isReady) this.#getReady();
     else if (this.#wish === 'leave') this.#leave();
     super.onBeat();
@@ -63,16 +63,16 @@ export abstract class Membership extends CatchUp {
   /** Increments the epoch, which toggles membership. */
   #turn(): void {
     const epochs = advanced(this.members.epochs, this.me, this.#epoch + 1);
-    this.changeMembers({ epochs, hasBegun: true, isReady: false });
+    this.changeMembers({ epochs, isInitialized: true, isReady: false });
     this.#accepted = [];
     this.#wish = null;
-    this.env.log({ name: isIn(this.members, this.me) ? 'joining' : 'left', epoch: this.#epoch });
+    this.env.log({ name: isMember(this.members, this.me) ? 'joining' : 'left', epoch: this.#epoch });
   }
 
   // ---- joining ----------------------------------------------------------------------------------
 
   #comeBack(): void {
-    if (!this.members.hasBegun) this.changeMembers({ ...this.members, hasBegun: true });
+    if (!this.members.isInitialized) this.changeMembers({ ...this.members, isInitialized: true });
     if (this.#wish === 'join' && this.isAcceptedByAll && !this.#lacksOwn) this.#turn();
   }
 
@@ -86,17 +86,17 @@ export abstract class Membership extends CatchUp {
   }
 
   #getReady(): void {
-    const { hasBegun } = this.members;
+    const { isInitialized } = this.members;
     const hasUpdates = this.#lacksOwn || this.seen[this.me]! > 0;
-    if (!hasBegun && (this.#epoch > 0 || hasUpdates)) {
+    if (!isInitialized && (this.#epoch > 0 || hasUpdates)) {
       this.#missDisk();
       return;
     }
     const accepted = this.#accepted.filter((each) => each !== undefined);
     const isMost = accepted.length + 1 >= majorityOf(this.env.nodes.length);
-    if (!(hasBegun ? this.isAcceptedByAll : isMost)) return;
+    if (!(isInitialized ? this.isAcceptedByAll : isMost)) return;
     if (!accepted.every((seen) => covers(this.seen, seen))) return;
-    this.changeMembers({ ...this.members, hasBegun: true, isReady: true });
+    this.changeMembers({ ...this.members, isInitialized: true, isReady: true });
     this.env.log({ name: 'ready', epoch: this.#epoch });
   }
 
@@ -105,27 +105,27 @@ export abstract class Membership extends CatchUp {
     if (this.#wish === 'leave') this.#turn();
     if (this.#hasComplained) return;
     this.#hasComplained = true;
-    const advice = 'the disk of this member is lost: let the node leave, and join again';
+    const advice = 'this member has lost its disk: remove the node and add it again';
     this.env.log({ name: 'disk-lost', advice });
   }
 
   // ---- operators --------------------------------------------------------------------------------
 
-  onWish(from: string, { id, f, epoch }: Wish): void {
+  onMembershipRequest(from: string, { id, f, epoch }: MembershipRequest): void {
     if (!this.isRunning) return;
-    const isMember = isIn(this.members, this.me);
-    if (epoch === this.#epoch && f === (isMember ? 'leave' : 'join')) this.#wish = f;
-    const standing: Standing = { id, epoch: this.#epoch, standing: this.#standing(isMember) };
-    this.env.send(from, { kind: 'standing', ...standing });
+    const isIn = isMember(this.members, this.me);
+    if (epoch === this.#epoch && f === (isIn ? 'leave' : 'join')) this.#wish = f;
+    const status: MembershipStatus = { id, epoch: this.#epoch, status: this.#standing(isIn) };
+    this.env.send(from, { kind: 'membership-status', ...status });
   }
 
-  #standing(isMember: boolean): Standing['standing'] {
-    if (isMember) return this.isServing ? 'in' : 'changing';
+  #standing(isIn: boolean): MembershipStatus['status'] {
+    if (isIn) return this.isServing ? 'in' : 'changing';
     return this.isAcceptedByAll ? 'out' : 'changing';
   }
 
   protected get standingName(): string {
     if (this.isServing) return this.isRelay ? 'relay' : 'replica';
-    return isIn(this.members, this.me) ? 'joining' : 'out';
+    return isMember(this.members, this.me) ? 'joining' : 'out';
   }
 }

@@ -16,8 +16,8 @@ export interface Merged {
 export function writeMerged({ changes, seen, early }: Merged, to: Writer): void {
   vector.encode(seen, to);
   writeDots(early, to);
-  for (const { name, slot, over, entry } of changes) {
-    writeDots(over, to.string(name).string(slot));
+  for (const { name, slot, replaces, entry } of changes) {
+    writeDots(replaces, to.string(name).string(slot));
     to.bool(entry !== null);
     if (entry !== null) writeEntry(entry, to);
   }
@@ -28,8 +28,8 @@ export function readMerged(from: Reader): Merged {
   const early = readDots(from);
   const changes: Change[] = [];
   while (from.remaining > 0) {
-    const [name, slot, over] = [from.string(), from.string(), readDots(from)];
-    changes.push({ name, slot, over, entry: from.bool() ? readEntry(from) : null });
+    const [name, slot, replaces] = [from.string(), from.string(), readDots(from)];
+    changes.push({ name, slot, replaces, entry: from.bool() ? readEntry(from) : null });
   }
   return { changes, seen, early };
 }

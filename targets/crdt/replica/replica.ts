@@ -1,7 +1,7 @@
 /** The complete replica: dispatches each message to the layer that handles it. */
 import type { NodeId } from '../../../src/index.ts';
 import type { PeerItem } from '../messages.ts';
-import { Serving } from './serving.ts';
+import { Serving } from './requests.ts';
 
 export class Replica extends Serving {
   onPeerItems(from: NodeId, items: readonly PeerItem[]): void {
@@ -15,13 +15,13 @@ export class Replica extends Serving {
       case 'batch':
         this.onBatch(from, item);
         return;
-      case 'beat':
+      case 'heartbeat':
         this.onPeerBeat(from, item);
         return;
       case 'pull':
         this.onPull(from, item);
         return;
-      case 'gone':
+      case 'truncated':
         this.onGone(from);
         return;
       case 'compare':

@@ -57,7 +57,7 @@ export abstract class State implements StateOwner {
     this.me = env.nodes.indexOf(env.id);
     this.seen = env.nodes.map(() => 0);
     this.early = new EarlyRemovals(env.nodes.length);
-    this.members = { epochs: env.nodes.map(() => 0), hasBegun: false, isReady: false };
+    this.members = { epochs: env.nodes.map(() => 0), isInitialized: false, isReady: false };
     this.clock = new HybridClock(env);
     const { segmentBytes } = this.settings;
     this.journal = new DurableState(env, { name: 'crdt', segmentBytes, owner: this });
@@ -99,9 +99,9 @@ export abstract class State implements StateOwner {
   protected write(name: string, { slot, value, stamp }: Write): void {
     if (this.#open.length === 0) this.#openFrom = this.seen[this.me]!;
     const seq = this.nextSeq();
-    const over = this.store.get(name)?.get(slot) ?? [];
+    const replaces = this.store.get(name)?.get(slot) ?? [];
     const entry = value === null ? null : { origin: this.me, seq, stamp, value };
-    const change: Change = { name, slot, over, entry };
+    const change: Change = { name, slot, replaces, entry };
     writeChange(change, this.#open);
     this.apply(change, this.position);
     if (this.#open.length > BATCH_BYTES_MAX) this.seal();
@@ -139,13 +139,13 @@ export abstract class State implements StateOwner {
     for (let i = Math.max(0, known - from); i < changes.length; i++)
       this.apply(changes[i]!, this.journal.position);
     this.seen[origin] = Math.max(known, to);
-    this.early.forget(origin, to);
+    this.early.discardUpTo(origin, to);
   }
 
   protected apply(change: Change, position: number): void {
-    const { entry, over } = change;
-    for (const dot of over) if (!hasSeen(this.seen, dot.origin, dot.seq)) this.#removeEarly(change, dot);
-    if (entry !== null && entry.stamp > 0) this.clock.saw(entry.stamp);
+    const { entry, replaces } = change;
+    for (const dot of replaces) if (!hasSeen(this.seen, dot.origin, dot.seq)) this.#removeEarly(change, dot);
+    if (entry !== null && entry.stamp > 0) this.clock.observe(entry.stamp);
     const isGone = entry !== null && this.early.has(entry);
     this.store.apply(isGone ? { ...change, entry: null } : change, position);
   }
@@ -173,7 +173,7 @@ export abstract class State implements StateOwner {
     for (const dot of early) if (!hasSeen(this.seen, dot.origin, dot.seq)) this.early.add(dot);
     for (let origin = 0; origin < this.seen.length; origin++) {
       this.seen[origin] = Math.max(this.seen[origin]!, seen[origin] ?? 0);
-      this.early.forget(origin, this.seen[origin]!);
+      this.early.discardUpTo(origin, this.seen[origin]!);
     }
   }
 
@@ -213,7 +213,7 @@ export abstract class State implements StateOwner {
   restore(part: Uint8Array): void {
     const from = new Reader(part, 1);
     if (part[0] === HEADER) {
-      this.clock.saw(from.varint());
+      this.clock.observe(from.varint());
       this.#know(vector.decode(from), readDots(from));
       this.members = membersState.decode(from);
       return;
@@ -221,7 +221,7 @@ export abstract class State implements StateOwner {
     while (from.remaining > 0) {
       const { name, slots } = readObject(from);
       for (const [slot, entries] of slots)
-        for (const entry of entries) this.store.apply({ name, slot, over: [], entry }, 0);
+        for (const entry of entries) this.store.apply({ name, slot, replaces: [], entry }, 0);
     }
   }
 }

@@ -43,8 +43,8 @@ function sumOf(slot: Slot | undefined): Sum {
 /** Among concurrent clears, the one that observed the latest total wins. */
 function clearedOf(slot: Slot | undefined): Sum {
   if (slot === undefined) return NO_SUM;
-  const sums = slot.map(({ value }) => value.split(' ').map(Number) as [number, number]);
-  const [seq, total] = sums.reduce((most, each) => (each[0] > most[0] ? each : most));
+  const digests = slot.map(({ value }) => value.split(' ').map(Number) as [number, number]);
+  const [seq, total] = digests.reduce((most, each) => (each[0] > most[0] ? each : most));
   return { seq, total };
 }
 
@@ -85,8 +85,9 @@ function counter(fs: readonly string[]): DataType {
     check(object: Slots, { f, value }: Update): void {
       const amount = Number(value);
       if (!Number.isInteger(amount) || amount < 1 || amount > AMOUNT_MAX)
-        throw new BadUpdateError(`${f} takes a whole number from 1 to ${AMOUNT_MAX}, not "${value}"`);
-      if (Math.abs(totalOf(object)) > TOTAL_MAX) throw new BadUpdateError('the counter can get no further');
+        throw new BadUpdateError(`${f} takes an integer from 1 to ${AMOUNT_MAX}, not "${value}"`);
+      if (Math.abs(totalOf(object)) > TOTAL_MAX)
+        throw new BadUpdateError('the counter has reached its limit');
     },
     update(object: Slots, { f, value }: Update, { origin }: Author): readonly Write[] {
       const slot = String(origin);
@@ -97,7 +98,7 @@ function counter(fs: readonly string[]): DataType {
     },
     read: totalOf,
     clear,
-    isThere: (object) => !countsOf(object).next().done,
+    exists: (object) => !countsOf(object).next().done,
   };
 }
 
@@ -108,7 +109,7 @@ export const pnCounter = counter(['increment', 'decrement']);
  * Tombstone GC: the writes that remove a tombstone and its total. Returns none if the total belongs to
  * another replica or has been updated since the clear.
  */
-export function burial(object: Slots, tombstone: string, origin: number): readonly Write[] {
+export function purgeWrites(object: Slots, tombstone: string, origin: number): readonly Write[] {
   const sum = tombstone.slice(0, -CLEARED.length);
   if (!sum.endsWith(`=${origin}`) || countOf(object, sum) !== undefined) return [];
   return [sum, tombstone].map((slot) => ({ slot, value: null, stamp: 0 }));

@@ -41,7 +41,7 @@ export interface DataType {
   /** Clears the object when it is a map field. By default, every slot is emptied. */
   clear?(object: Slots): readonly Write[];
   /** Whether a map read includes the field. By default, it does while any slot has an entry. */
-  isThere?(object: Slots): boolean;
+  exists?(object: Slots): boolean;
 }
 
 /** The update is invalid and nothing was changed. The message is returned to the client. */

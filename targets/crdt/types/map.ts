@@ -4,10 +4,10 @@
  * observed, so concurrent updates to it survive.
  */
 import type { DataType, Write } from './data-type.ts';
-import { PartOfSlots, type Slots } from './slots.ts';
+import { PrefixedSlots, type Slots } from './slots.ts';
 
 /** A map field as a read returns it. */
-export interface ShownField {
+export interface MapField {
   /** The field names from the root of the map. */
   readonly path: readonly string[];
   readonly type: string;
@@ -18,18 +18,18 @@ export interface ShownField {
 const MARK = '=';
 
 /** The prefix of all slots under a path. Names are length-prefixed, so they cannot run into each other. */
-export function startOfPath(path: readonly string[]): string {
+export function pathPrefix(path: readonly string[]): string {
   return path.map((name) => `${name.length}:${name}`).join('');
 }
 
-export function startOfField(path: readonly string[], typeNumber: number): string {
-  return `${startOfPath(path)}${MARK}${typeNumber}${MARK}`;
+export function fieldPrefix(path: readonly string[], typeNumber: number): string {
+  return `${pathPrefix(path)}${MARK}${typeNumber}${MARK}`;
 }
 
 interface Field {
   readonly path: readonly string[];
   readonly typeNumber: number;
-  readonly start: string;
+  readonly prefix: string;
 }
 
 interface Part extends Field {
@@ -50,37 +50,37 @@ function fieldOf(slot: string): Field | undefined {
     path.push(slot.slice(colon + 1, at));
   }
   const end = slot.indexOf(MARK, at + 1) + 1;
-  return { path, typeNumber: Number(slot.slice(at + 1, end - 1)), start: slot.slice(0, end) };
+  return { path, typeNumber: Number(slot.slice(at + 1, end - 1)), prefix: slot.slice(0, end) };
 }
 
 /** Creates the map type for these field types. A type's index is its type number. */
 export function mapOf(types: readonly (readonly [name: string, type: DataType])[]): DataType {
   function fieldsOf(object: Slots): Part[] {
     const parts: Part[] = [];
-    let start: string | undefined;
+    let prefix: string | undefined;
     for (const slot of object.names()) {
-      if (start !== undefined && slot.startsWith(start)) continue;
+      if (prefix !== undefined && slot.startsWith(prefix)) continue;
       const field = fieldOf(slot);
       const known = types[field?.typeNumber ?? -1];
       // A later version may write types that this one does not know.
       if (field === undefined || known === undefined) continue;
-      start = field.start;
+      prefix = field.prefix;
       const [typeName, type] = known;
-      parts.push({ ...field, typeName, type, slots: new PartOfSlots(object, start) });
+      parts.push({ ...field, typeName, type, slots: new PrefixedSlots(object, prefix) });
     }
     return parts;
   }
   const clear = (object: Slots): readonly Write[] =>
-    fieldsOf(object).flatMap(({ type, slots, start }) =>
-      clearing(type, slots).map((write) => ({ ...write, slot: start + write.slot })),
+    fieldsOf(object).flatMap(({ type, slots, prefix }) =>
+      clearing(type, slots).map((write) => ({ ...write, slot: prefix + write.slot })),
     );
   return {
     fs: ['clear'],
     update: clear,
     clear,
-    read: (object): readonly ShownField[] =>
+    read: (object): readonly MapField[] =>
       fieldsOf(object)
-        .filter(({ type, slots }) => type.isThere?.(slots) ?? true)
+        .filter(({ type, slots }) => type.exists?.(slots) ?? true)
         .map(({ path, typeName, type, slots }) => ({ path, type: typeName, value: type.read(slots) })),
   };
 }

@@ -19,7 +19,7 @@ export const NO_SLOTS: Slots = Object.freeze({
 });
 
 /** Lower bound: the first index in a sorted list whose string is not less than `text`. */
-export function placeIn(sorted: readonly string[], text: string): number {
+export function lowerBound(sorted: readonly string[], text: string): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -30,18 +30,18 @@ export function placeIn(sorted: readonly string[], text: string): number {
 }
 
 /** A view of the slots that have a given prefix, with the prefix stripped. */
-export class PartOfSlots implements Slots {
-  readonly #whole: Slots;
-  readonly #start: string;
+export class PrefixedSlots implements Slots {
+  readonly #parent: Slots;
+  readonly #prefix: string;
   #names: readonly string[] | null = null;
 
-  constructor(whole: Slots, start: string) {
-    this.#whole = whole;
-    this.#start = start;
+  constructor(parent: Slots, prefix: string) {
+    this.#parent = parent;
+    this.#prefix = prefix;
   }
 
   get(slot: string): Slot | undefined {
-    return this.#whole.get(this.#start + slot);
+    return this.#parent.get(this.#prefix + slot);
   }
 
   *[Symbol.iterator](): IterableIterator<[string, Slot]> {
@@ -50,10 +50,10 @@ export class PartOfSlots implements Slots {
 
   names(): readonly string[] {
     if (this.#names !== null) return this.#names;
-    const all = this.#whole.names();
+    const all = this.#parent.names();
     const names: string[] = [];
-    for (let i = placeIn(all, this.#start); i < all.length && all[i]!.startsWith(this.#start); i++)
-      names.push(all[i]!.slice(this.#start.length));
+    for (let i = lowerBound(all, this.#prefix); i < all.length && all[i]!.startsWith(this.#prefix); i++)
+      names.push(all[i]!.slice(this.#prefix.length));
     this.#names = names;
     return names;
   }

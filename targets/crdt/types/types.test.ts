@@ -8,8 +8,8 @@ import { expect, it } from 'vitest';
 import { cases } from '../../../test/tiers.ts';
 import { MiniReplica } from '../testing/mini-replica.ts';
 import type { Update } from './data-type.ts';
-import type { ShownField } from './map.ts';
-import type { Place } from './types.ts';
+import type { MapField } from './map.ts';
+import type { Address } from './types.ts';
 
 const REPLICAS = 3;
 
@@ -22,22 +22,19 @@ interface SeenUpdate extends Update {
 type Meaning = (updates: readonly SeenUpdate[]) => unknown;
 
 /** Those that no other one has seen which takes them away. */
-function standing(
-  updates: readonly SeenUpdate[],
-  isOver: (later: SeenUpdate, update: SeenUpdate) => boolean,
-) {
+function status(updates: readonly SeenUpdate[], isOver: (later: SeenUpdate, update: SeenUpdate) => boolean) {
   return updates.filter((update) => !updates.some((later) => later.had.has(update) && isOver(later, update)));
 }
 
 const isClear = ({ f }: SeenUpdate) => f === 'clear';
 
 const count: Meaning = (updates) =>
-  standing(updates, isClear).reduce(
+  status(updates, isClear).reduce(
     (sum, { f, value }) => sum + (f === 'increment' ? 1 : f === 'decrement' ? -1 : 0) * Number(value),
     0,
   );
 const elements: Meaning = (updates) => {
-  const adds = standing(
+  const adds = status(
     updates,
     (later, { at }) => isClear(later) || (later.f === 'remove' && later.at === at),
   );
@@ -46,13 +43,13 @@ const elements: Meaning = (updates) => {
 const items: Meaning = (updates) => {
   const isOver = (later: SeenUpdate, { value }: SeenUpdate) =>
     isClear(later) || (later.f === 'remove' && later.value === value);
-  return standing(updates, isOver)
+  return status(updates, isOver)
     .filter(({ f }) => f === 'insert')
     .map(({ value }) => value)
     .sort();
 };
 const values: Meaning = (updates) =>
-  standing(updates, () => true)
+  status(updates, () => true)
     .filter(({ f }) => f === 'write')
     .map(({ value }) => value)
     .sort();
@@ -84,7 +81,7 @@ class Play {
   readonly #had: Set<SeenUpdate>[] = this.#replicas.map(() => new Set());
   readonly #byNumber = new Map<string, SeenUpdate>();
   readonly #case: Case;
-  readonly #place: Place;
+  readonly #place: Address;
   readonly #isField: boolean;
   readonly lists: (readonly string[])[] = [];
   #count = 0;
@@ -145,13 +142,13 @@ class Play {
   /** All get everything, and then what is not needed any more goes. */
   settle(): void {
     this.#exchange();
-    for (const replica of this.#replicas) replica.bury();
+    for (const replica of this.#replicas) replica.collectTombstones();
     this.#exchange();
     this.#replicas.forEach((_, at) => {
       this.#learn(at);
       this.check(at);
     });
-    expect(new Set(this.#replicas.map(({ store }) => store.sums().join())).size).toBe(1);
+    expect(new Set(this.#replicas.map(({ store }) => store.digests().join())).size).toBe(1);
   }
 
   #exchange(): void {
@@ -166,9 +163,9 @@ class Play {
     expect(Array.isArray(given) ? [...given].sort() : given).toEqual(meant);
   }
 
-  get leftOver(): { readonly fields: readonly ShownField[]; readonly tombstones: number } {
+  get leftOver(): { readonly fields: readonly MapField[]; readonly tombstones: number } {
     const [first] = this.#replicas;
-    const fields = first!.read({ type: 'map', key: 'k', path: [] }) as ShownField[];
+    const fields = first!.read({ type: 'map', key: 'k', path: [] }) as MapField[];
     return { fields, tombstones: first!.store.tombstones.size };
   }
 }
@@ -178,7 +175,7 @@ const table = CASES.flatMap((each) => [
   { ...each, isField: true, where: 'as a field of a map that is cleared' },
 ]);
 
-it.each(table)('$type means what it should, $where', ({ isField, where: _, ...each }) => {
+it.each(table)('$type matches its specification, $where', ({ isField, where: _, ...each }) => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const play = new Play(each, isField);

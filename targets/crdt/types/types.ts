@@ -1,7 +1,7 @@
 /** The data types by name, and the mapping from a type, key and path to stored slots. */
 import { gCounter, pnCounter } from './counter.ts';
 import type { DataType } from './data-type.ts';
-import { mapOf, startOfField, startOfPath } from './map.ts';
+import { fieldPrefix, mapOf, pathPrefix } from './map.ts';
 import { lwwRegister, mvRegister } from './register.ts';
 import { sequence } from './sequence.ts';
 import { gSet, orSet } from './set.ts';
@@ -25,7 +25,7 @@ export const TYPES: Readonly<Record<string, DataType>> = Object.fromEntries([
 ]);
 
 /** The target of a command: an object, or a map field if the path is not empty. */
-export interface Place {
+export interface Address {
   readonly type: string;
   readonly key: string;
   readonly path: readonly string[];
@@ -34,15 +34,15 @@ export interface Place {
 /** The name of the stored object, and the prefix of the target's slots in it. */
 export interface Location {
   readonly name: string;
-  readonly start: string;
+  readonly prefix: string;
 }
 
-export function locationOf({ type, key, path }: Place): Location {
+export function locationOf({ type, key, path }: Address): Location {
   // Each type has its own key space.
-  if (path.length === 0) return { name: `${type}/${key}`, start: '' };
+  if (path.length === 0) return { name: `${type}/${key}`, prefix: '' };
   const typeNumber = FIELD_TYPES.findIndex(([name]) => name === type);
   return {
     name: `${MAP}/${key}`,
-    start: type === MAP ? startOfPath(path) : startOfField(path, typeNumber),
+    prefix: type === MAP ? pathPrefix(path) : fieldPrefix(path, typeNumber),
   };
 }

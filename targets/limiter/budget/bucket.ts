@@ -8,18 +8,18 @@ import type { Budget, BudgetOptions, Taken } from './budget.ts';
 
 export class Bucket implements Budget {
   readonly limit: BucketLimit;
-  lent: number;
+  leased: number;
   readonly #perMs: number;
   #fullMs: number;
 
-  constructor(limit: BucketLimit, { emptyAtMs, lent, driftRatio }: BudgetOptions) {
+  constructor(limit: BucketLimit, { emptyAtMs, leased, driftRatio }: BudgetOptions) {
     this.limit = limit;
-    this.lent = lent;
+    this.leased = leased;
     this.#perMs = limit.ratePerS / 1000 / (1 + driftRatio);
     this.#fullMs = emptyAtMs + limit.burst / this.#perMs;
   }
 
-  room(nowMs: number): number {
+  available(nowMs: number): number {
     this.#advance(nowMs);
     return this.limit.burst - (this.#fullMs - nowMs) * this.#perMs;
   }
@@ -29,23 +29,23 @@ export class Bucket implements Budget {
     this.#fullMs += permits / this.#perMs;
   }
 
-  lend(permits: number, nowMs: number): void {
+  lease(permits: number, nowMs: number): void {
     this.take(permits, nowMs);
-    this.lent += permits;
+    this.leased += permits;
   }
 
   settle({ spent, returned }: { spent: number; returned: number }, nowMs: number): void {
     this.#advance(nowMs);
-    this.lent -= spent + returned;
+    this.leased -= spent + returned;
     this.#fullMs -= returned / this.#perMs;
   }
 
   waitMs(permits: number, nowMs: number): number {
-    return Math.max(0, (permits - this.room(nowMs)) / this.#perMs);
+    return Math.max(0, (permits - this.available(nowMs)) / this.#perMs);
   }
 
   isFull(nowMs: number): boolean {
-    return this.lent === 0 && this.#fullMs <= nowMs;
+    return this.leased === 0 && this.#fullMs <= nowMs;
   }
 
   /** One timestamp is the whole state. */
@@ -59,6 +59,6 @@ export class Bucket implements Budget {
 
   /** Caps the refill, so that the level plus the leased tokens never exceeds `burst`. */
   #advance(nowMs: number): void {
-    this.#fullMs = Math.max(this.#fullMs, nowMs + this.lent / this.#perMs);
+    this.#fullMs = Math.max(this.#fullMs, nowMs + this.leased / this.#perMs);
   }
 }

@@ -10,12 +10,12 @@ import type { Limit } from '../limits.ts';
 export interface Budget {
   readonly limit: Limit;
   /** Leased permits: those that gates hold, or have spent but not yet reported. */
-  readonly lent: number;
+  readonly leased: number;
   /** Permits available now. May be negative if the budget is empty as of a later time. */
-  room(nowMs: number): number;
-  /** `permits` must not exceed `room`. */
+  available(nowMs: number): number;
+  /** `permits` must not exceed `available`. */
   take(permits: number, nowMs: number): void;
-  lend(permits: number, nowMs: number): void;
+  lease(permits: number, nowMs: number): void;
   /** Settles leased permits, as either spent or returned. */
   settle(used: { readonly spent: number; readonly returned: number }, nowMs: number): void;
   /** Milliseconds until `permits` are available, if none are taken meanwhile. */
@@ -37,7 +37,7 @@ export interface BudgetOptions {
   /** The time at which the budget is empty. */
   readonly emptyAtMs: number;
   /** Permits that are already leased to gates. */
-  readonly lent: number;
+  readonly leased: number;
   /** Upper bound on how much faster than real time a clock runs, as a fraction. */
   readonly driftRatio: number;
 }

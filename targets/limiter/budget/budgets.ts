@@ -15,7 +15,7 @@ export interface BudgetsOptions {
   readonly emptyAtMs: number;
   readonly driftRatio: number;
   /** See `Window`. */
-  readonly windowParts: number;
+  readonly windowBuckets: number;
 }
 
 export class Budgets {
@@ -42,7 +42,7 @@ export class Budgets {
     const known = this.#byKey.get(key);
     if (known !== undefined && sameLimit(known.limit, limit)) return known;
     const { emptyAtMs, driftRatio } = this.#options;
-    const since = known === undefined ? { emptyAtMs, lent: 0 } : { emptyAtMs: nowMs, lent: known.lent };
+    const since = known === undefined ? { emptyAtMs, leased: 0 } : { emptyAtMs: nowMs, leased: known.leased };
     const budget = this.create(limit, { ...since, driftRatio });
     this.#byKey.set(key, budget);
     this.#added++;
@@ -51,7 +51,7 @@ export class Budgets {
 
   protected create(limit: Limit, options: BudgetOptions): Budget {
     if (limit.kind === 'bucket') return new Bucket(limit, options);
-    return new Window(limit, { ...options, parts: this.#options.windowParts });
+    return new Window(limit, { ...options, parts: this.#options.windowBuckets });
   }
 
   *[Symbol.iterator](): Iterator<[string, Budget]> {
@@ -59,7 +59,7 @@ export class Budgets {
   }
 
   /** Evicts all full budgets at once. */
-  forgetFull(nowMs: number): void {
+  evictFull(nowMs: number): void {
     for (const [key, budget] of this.#byKey) if (budget.isFull(nowMs)) this.#byKey.delete(key);
   }
 

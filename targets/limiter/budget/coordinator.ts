@@ -1,27 +1,27 @@
 /**
  * Allocates all budgets. It decides requests for cold keys itself, and leases permits for hot keys to gates
  * in advance. It lives for one leadership term: the next leader creates a new coordinator, which grants
- * nothing until all of this one's leases have expired. It has no clock and sends no messages; `office.ts`
- * confirms leadership.
+ * nothing until all of this one's leases have expired. It has no clock and sends no messages;
+ * `coordinator-host.ts` confirms leadership.
  */
 import type { NodeId } from '../../../src/index.ts';
-import type { Answer, Ask } from '../requests.ts';
+import type { Decision, PermitRequest } from '../requests.ts';
 import type { Budget } from './budget.ts';
 import { Budgets } from './budgets.ts';
-import type { Loan, Report, Use } from './loans.ts';
+import type { KeyUsage, LeaseGrant, Report } from './leases.ts';
 
 export interface CoordinatorConfig {
   /** How long a gate may spend leased permits after sending its last acknowledged report. */
   readonly leaseMs: number;
   /** Upper bound on clock drift from real time in either direction, as a fraction. */
   readonly driftRatio: number;
-  readonly windowParts: number;
+  readonly windowBuckets: number;
 }
 
 /** A gate's lease: the permits that it holds per key, according to its reports. */
 export interface Session {
   readonly number: number;
-  heardMs: number;
+  renewedMs: number;
   /** Number of the last report settled. */
   report: number;
   readonly held: Map<string, number>;
@@ -35,7 +35,7 @@ export class Coordinator {
   /** `nowMs` is at or shortly after the start of this node's leadership. */
   constructor(config: CoordinatorConfig, nowMs: number) {
     this.config = config;
-    this.budgets = this.newBudgets(nowMs + this.#voidMs);
+    this.budgets = this.newBudgets(nowMs + this.#expiryMs);
   }
 
   protected newBudgets(emptyAtMs: number): Budgets {
@@ -43,7 +43,7 @@ export class Coordinator {
   }
 
   /** Time on the local clock after which a lease has certainly expired, however slow the gate's clock is. */
-  get #voidMs(): number {
+  get #expiryMs(): number {
     const { leaseMs, driftRatio } = this.config;
     return (leaseMs * (1 + driftRatio)) / (1 - driftRatio);
   }
@@ -51,9 +51,9 @@ export class Coordinator {
   // ---- requests ---------------------------------------------------------------------------------
 
   /** Charges all of the request's limits, or none if any has too few permits. */
-  decide({ id, cost, claims }: Ask, nowMs: number): Answer {
+  decide({ id, cost, claims }: PermitRequest, nowMs: number): Decision {
     const budgets = claims.map(({ key, limit }) => this.budgets.of(key, limit, nowMs));
-    const short = budgets.filter((budget) => this.roomOf(budget, nowMs) < cost);
+    const short = budgets.filter((budget) => this.availableIn(budget, nowMs) < cost);
     if (short.length > 0) {
       const retryMs = Math.max(...short.map((budget) => budget.waitMs(cost, nowMs)));
       return { id, outcome: 'denied', retryMs };
@@ -62,58 +62,58 @@ export class Coordinator {
     return { id, outcome: 'granted', retryMs: 0 };
   }
 
-  protected roomOf(budget: Budget, nowMs: number): number {
-    return budget.room(nowMs);
+  protected availableIn(budget: Budget, nowMs: number): number {
+    return budget.available(nowMs);
   }
 
   // ---- leases -----------------------------------------------------------------------------------
 
   /** Settles a report and renews the lease. Null if the session has ended; the gate times out on its own. */
-  lend(gate: NodeId, { session, number, uses }: Report, nowMs: number): Loan | null {
+  lease(gate: NodeId, { session, number, uses }: Report, nowMs: number): LeaseGrant | null {
     let known = this.#sessions.get(gate);
     if (session === number && known?.number !== session) {
-      if (known !== undefined) this.onVoid(known, nowMs);
-      known = { number: session, heardMs: nowMs, report: 0, held: new Map() };
+      if (known !== undefined) this.onLeaseExpired(known, nowMs);
+      known = { number: session, renewedMs: nowMs, report: 0, held: new Map() };
       this.#sessions.set(gate, known);
     }
     if (known?.number !== session) return null;
     // A duplicate report would return the same permits twice.
     if (number <= known.report) return null;
     known.report = number;
-    known.heardMs = nowMs;
+    known.renewedMs = nowMs;
     const { held } = known;
     return { number, granted: uses.map((use) => this.#settle(held, use, nowMs)) };
   }
 
   /** Settles one key's spent and returned permits, and returns how many more are leased. */
-  #settle(held: Map<string, number>, use: Use, nowMs: number): number {
+  #settle(held: Map<string, number>, use: KeyUsage, nowMs: number): number {
     const budget = this.budgets.of(use.key, use.limit, nowMs);
     budget.settle(use, nowMs);
     const left = (held.get(use.key) ?? 0) - use.spent - use.returned;
-    const granted = Math.max(0, Math.min(use.wanted - left, this.partOf(budget.room(nowMs))));
-    if (granted > 0) budget.lend(granted, nowMs);
+    const granted = Math.max(0, Math.min(use.wanted - left, this.shareOf(budget.available(nowMs))));
+    if (granted > 0) budget.lease(granted, nowMs);
     if (left + granted > 0) held.set(use.key, left + granted);
     else held.delete(use.key);
     return granted;
   }
 
   /** One gate's share of the available permits. It leaves some for the other gates. */
-  protected partOf(room: number): number {
-    return Math.floor(room / Math.max(1, this.#sessions.size));
+  protected shareOf(available: number): number {
+    return Math.floor(available / Math.max(1, this.#sessions.size));
   }
 
   /** Ends the sessions of gates whose leases have expired, and sweeps the budgets. */
   expire(nowMs: number): void {
     for (const [gate, session] of this.#sessions) {
-      if (nowMs - session.heardMs <= this.#voidMs) continue;
-      this.onVoid(session, nowMs);
+      if (nowMs - session.renewedMs <= this.#expiryMs) continue;
+      this.onLeaseExpired(session, nowMs);
       this.#sessions.delete(gate);
     }
     this.budgets.sweep(nowMs);
   }
 
   /** Reclaims an expired lease. Its permits may have been spent, so they count as spent. */
-  protected onVoid({ held }: Session, nowMs: number): void {
+  protected onLeaseExpired({ held }: Session, nowMs: number): void {
     for (const [key, spent] of held) this.budgets.known(key)?.settle({ spent, returned: 0 }, nowMs);
   }
 

@@ -11,25 +11,28 @@ import type { Budget, BudgetOptions, Taken } from './budget.ts';
 
 export class Window implements Budget {
   readonly limit: WindowLimit;
-  lent: number;
+  leased: number;
   readonly #windowMs: number;
-  readonly #partMs: number;
+  readonly #bucketMs: number;
   #taken: { readonly untilMs: number; permits: number }[];
   #sum: number;
 
   /** `parts` is the number of sub-windows; 0 selects the sliding log. */
-  constructor(limit: WindowLimit, { emptyAtMs, lent, driftRatio, parts }: BudgetOptions & { parts: number }) {
+  constructor(
+    limit: WindowLimit,
+    { emptyAtMs, leased, driftRatio, parts }: BudgetOptions & { parts: number },
+  ) {
     this.limit = limit;
-    this.lent = lent;
+    this.leased = leased;
     this.#windowMs = limit.windowMs * (1 + driftRatio);
-    this.#partMs = parts === 0 ? 0 : this.#windowMs / parts;
+    this.#bucketMs = parts === 0 ? 0 : this.#windowMs / parts;
     this.#taken = [{ untilMs: emptyAtMs + this.#windowMs, permits: limit.limit }];
     this.#sum = limit.limit;
   }
 
-  room(nowMs: number): number {
-    this.#forget(nowMs);
-    return this.limit.limit - this.#sum - this.lent;
+  available(nowMs: number): number {
+    this.#expire(nowMs);
+    return this.limit.limit - this.#sum - this.leased;
   }
 
   take(permits: number, nowMs: number): void {
@@ -40,28 +43,28 @@ export class Window implements Budget {
     else this.#taken.push({ untilMs, permits });
   }
 
-  lend(permits: number, _nowMs: number): void {
-    this.lent += permits;
+  lease(permits: number, _nowMs: number): void {
+    this.leased += permits;
   }
 
   settle({ spent, returned }: { spent: number; returned: number }, nowMs: number): void {
-    this.lent -= spent + returned;
+    this.leased -= spent + returned;
     if (spent > 0) this.take(spent, nowMs);
   }
 
   waitMs(permits: number, nowMs: number): number {
-    let room = this.room(nowMs);
-    if (room >= permits) return 0;
+    let available = this.available(nowMs);
+    if (available >= permits) return 0;
     for (const taken of this.#taken) {
-      room += taken.permits;
-      if (room >= permits) return taken.untilMs - nowMs;
+      available += taken.permits;
+      if (available >= permits) return taken.untilMs - nowMs;
     }
     return this.#windowMs;
   }
 
   isFull(nowMs: number): boolean {
-    this.#forget(nowMs);
-    return this.lent === 0 && this.#sum === 0;
+    this.#expire(nowMs);
+    return this.leased === 0 && this.#sum === 0;
   }
 
   save(): readonly Taken[] {
@@ -74,11 +77,11 @@ export class Window implements Budget {
   }
 
   protected endOf(nowMs: number): number {
-    if (this.#partMs === 0) return nowMs + this.#windowMs;
-    return Math.ceil(nowMs / this.#partMs) * this.#partMs + this.#windowMs;
+    if (this.#bucketMs === 0) return nowMs + this.#windowMs;
+    return Math.ceil(nowMs / this.#bucketMs) * this.#bucketMs + this.#windowMs;
   }
 
-  #forget(nowMs: number): void {
+  #expire(nowMs: number): void {
     let old = 0;
     while (old < this.#taken.length && this.#taken[old]!.untilMs <= nowMs)
       this.#sum -= this.#taken[old++]!.permits;

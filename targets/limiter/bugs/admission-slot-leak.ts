@@ -1,8 +1,8 @@
 /** A query that never gets a response keeps its admission slot. */
 import type { Bug } from '../../../src/index.ts';
+import { Admission } from '../backpressure/admission.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
-import { Admission } from '../pressure/admission.ts';
 
 class NeverLost extends Admission {
   protected override isLost(): boolean {

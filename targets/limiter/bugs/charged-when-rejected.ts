@@ -1,16 +1,17 @@
 /** Charges the quota first, even if another limit then rejects the request. */
 import type { Bug } from '../../../src/index.ts';
-import { type Answered, Gate } from '../gate/gate.ts';
+import { Gate, type OnDecision } from '../gate/gate.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
-import type { Ask, Claim } from '../requests.ts';
+import type { Claim, PermitRequest } from '../requests.ts';
 
 class ChargesFirst extends Gate {
-  protected override takeBoth(ask: Ask, lasting: readonly Claim[], done: Answered): void {
-    const quick = ask.claims.filter((claim) => !lasting.includes(claim));
-    this.charge(ask, lasting, (answer) => {
-      if (answer.outcome === 'granted' && quick.length > 0) this.takeQuick({ ...ask, claims: quick }, done);
-      else done(answer);
+  protected override takeWithQuota(request: PermitRequest, quotas: readonly Claim[], done: OnDecision): void {
+    const shortLived = request.claims.filter((claim) => !quotas.includes(claim));
+    this.charge(request, quotas, (decision) => {
+      if (decision.outcome === 'granted' && shortLived.length > 0)
+        this.takeShortLived({ ...request, claims: shortLived }, done);
+      else done(decision);
     });
   }
 }

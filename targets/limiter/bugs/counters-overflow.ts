@@ -4,7 +4,7 @@ import type { Message } from '../messages.ts';
 import { CountMin, DEPTH, WIDTH } from '../meter/count-min.ts';
 import { LimiterNode } from '../node.ts';
 
-class SmallCells extends CountMin {
+class WrappingCounters extends CountMin {
   protected override newCells(): Uint16Array {
     return new Uint16Array(WIDTH * DEPTH);
   }
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'estimates',
   seeds: 50,
   soak: { workload: 'usage' },
-  program: (env) => new LimiterNode(env, { counts: () => new SmallCells() }),
+  program: (env) => new LimiterNode(env, { counts: () => new WrappingCounters() }),
 };
 
 export default bug;

@@ -1,13 +1,13 @@
 /** A partitioned node admits the whole limit instead of its share. */
 import type { Bug } from '../../../src/index.ts';
-import { Alone } from '../gate/alone.ts';
+import { LocalFallback } from '../gate/fallback.ts';
 import { Gate } from '../gate/gate.ts';
 import type { Limit } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
-class WholeLimitEach extends Alone {
-  protected override partOf(limit: Limit): Limit {
+class FullLimitFallback extends LocalFallback {
+  protected override shareOf(limit: Limit): Limit {
     return limit;
   }
 }
@@ -25,7 +25,7 @@ const bug: Bug<Message> = {
   program: (env) =>
     new LimiterNode(env, {
       gate: (gateEnv, config) =>
-        new Gate(gateEnv, config, { alone: new WholeLimitEach(config, gateEnv.monotonic()) }),
+        new Gate(gateEnv, config, { fallback: new FullLimitFallback(config, gateEnv.monotonic()) }),
     }),
 };
 

@@ -1,16 +1,16 @@
 /** Times a lease from the arrival of the reply. */
 import type { Bug } from '../../../src/index.ts';
 import { Gate } from '../gate/gate.ts';
-import { Purses, type PursesConfig } from '../gate/purses.ts';
+import { LeasedTokens, type LeasedTokensConfig } from '../gate/leased-tokens.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
 const TIMEOUT_MS = 5000;
 
-class FromTheAnswer extends Purses {
+class LeaseFromReply extends LeasedTokens {
   readonly #leaseMs: number;
 
-  constructor(config: PursesConfig) {
+  constructor(config: LeasedTokensConfig) {
     super(config);
     this.#leaseMs = config.leaseMs;
   }
@@ -20,7 +20,7 @@ class FromTheAnswer extends Purses {
   }
 
   /** Waits longer, since even a late reply now yields a full lease. */
-  protected override patienceMs(): number {
+  protected override replyTimeoutMs(): number {
     return TIMEOUT_MS;
   }
 }
@@ -43,7 +43,7 @@ const bug: Bug<Message> = {
   },
   program: (env) =>
     new LimiterNode(env, {
-      gate: (gateEnv, config) => new Gate(gateEnv, config, { purses: new FromTheAnswer(config) }),
+      gate: (gateEnv, config) => new Gate(gateEnv, config, { tokens: new LeaseFromReply(config) }),
     }),
 };
 

@@ -4,8 +4,8 @@ import { Coordinator } from '../budget/coordinator.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
-class NeverForgives extends Coordinator {
-  protected override onVoid(): void {}
+class NeverReclaims extends Coordinator {
+  protected override onLeaseExpired(): void {}
 }
 
 const bug: Bug<Message> = {
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
   seeds: 100,
   soak: { nemesis: 'kill' },
   program: (env) =>
-    new LimiterNode(env, { coordinator: (config, nowMs) => new NeverForgives(config, nowMs) }),
+    new LimiterNode(env, { coordinator: (config, nowMs) => new NeverReclaims(config, nowMs) }),
 };
 
 export default bug;

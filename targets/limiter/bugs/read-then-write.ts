@@ -9,12 +9,12 @@ class ReadThenWrite extends Coordinator {
   #readMs = 0;
   readonly #read = new Map<Budget, number>();
 
-  protected override roomOf(budget: Budget, nowMs: number): number {
+  protected override availableIn(budget: Budget, nowMs: number): number {
     if (nowMs !== this.#readMs) this.#read.clear();
     this.#readMs = nowMs;
-    const room = this.#read.get(budget) ?? super.roomOf(budget, nowMs);
-    this.#read.set(budget, room);
-    return room;
+    const available = this.#read.get(budget) ?? super.availableIn(budget, nowMs);
+    this.#read.set(budget, available);
+    return available;
   }
 }
 

@@ -1,12 +1,12 @@
 /** Slots are counted instead of identified, so a duplicate release frees another client's slot. */
 import type { Bug } from '../../../src/index.ts';
-import { Holds, type ReleaseOrder } from '../durable/holds.ts';
+import { Holds, type ReleaseOp } from '../durable/holds.ts';
 import { Ledger } from '../durable/ledger.ts';
 import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
 class Counted extends Holds {
-  override release({ key, hold }: ReleaseOrder): void {
+  override release({ key, hold }: ReleaseOp): void {
     const other = this.save().find((each) => each.key === key);
     const isHeld = this.save().some((each) => each.key === key && each.hold === hold);
     super.release({ kind: 'release', key, hold: isHeld ? hold : (other?.hold ?? hold) });

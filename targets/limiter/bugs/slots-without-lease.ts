@@ -6,7 +6,7 @@ import type { Message } from '../messages.ts';
 import { LimiterNode } from '../node.ts';
 
 class WithoutLease extends Holds {
-  protected override forget(): void {}
+  protected override expire(): void {}
 }
 
 const bug: Bug<Message> = {

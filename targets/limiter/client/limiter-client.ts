@@ -4,31 +4,31 @@
  * limit is never exceeded.
  */
 import { BadInputError, type Env, type NodeId } from '../../../src/index.ts';
-import { isLasting } from '../limits.ts';
+import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
-import { type Answer, type Claim, whyImpossible } from '../requests.ts';
+import { type Claim, type Decision, requestError } from '../requests.ts';
 
 /** Timeout before failing over to the next node. */
-const PATIENCE_MS = 600;
+const ATTEMPT_TIMEOUT_MS = 600;
 /** Overall deadline for a request. */
-const GIVE_UP_MS = 3000;
-const BEAT_MS = 50;
-const UNDER_WAY_MAX = 2;
+const DEADLINE_MS = 3000;
+const TICK_MS = 50;
+const IN_FLIGHT_MAX = 2;
 
-export interface Wanted {
+export interface TakeOptions {
   readonly cost: number;
   readonly claims: readonly Claim[];
-  /** See `Ask`. Defaults to false. */
+  /** See `PermitRequest`. Defaults to false. */
   readonly mayShare?: boolean;
 }
 
 interface Pending {
-  readonly wanted: Wanted;
-  readonly done: (answer: Answer) => void;
+  readonly request: TakeOptions;
+  readonly done: (decision: Decision) => void;
   readonly sinceMs: number;
-  askedMs: number;
+  sentMs: number;
   /** The last attempt was answered `unavailable`, so it charged no quota and is safe to retry. */
-  isRefused: boolean;
+  isRejected: boolean;
 }
 
 export class LimiterClient {
@@ -38,8 +38,8 @@ export class LimiterClient {
   readonly #pending = new Map<number, Pending>();
   #toSend: number[] = [];
   /** Number of messages in flight. */
-  #underWay = 0;
-  #isAwake = false;
+  #inFlight = 0;
+  #isTicking = false;
   #isClosed = false;
 
   constructor(env: Env<Message>, node: NodeId) {
@@ -48,79 +48,79 @@ export class LimiterClient {
   }
 
   /** Throws `BadInputError` if the request could never be granted. */
-  take(wanted: Wanted, done: (answer: Answer) => void): void {
-    const why = whyImpossible(wanted);
-    if (why !== null) throw new BadInputError('bad-argument', why);
+  take(request: TakeOptions, done: (decision: Decision) => void): void {
+    const reason = requestError(request);
+    if (reason !== null) throw new BadInputError('bad-argument', reason);
     const nowMs = this.#env.monotonic();
-    this.#pending.set(++this.#lastId, { wanted, done, sinceMs: nowMs, askedMs: nowMs, isRefused: false });
+    this.#pending.set(++this.#lastId, { request, done, sinceMs: nowMs, sentMs: nowMs, isRejected: false });
     this.#toSend.push(this.#lastId);
-    if (this.#underWay < UNDER_WAY_MAX) this.#send();
-    if (!this.#isAwake) this.#wake();
+    if (this.#inFlight < IN_FLIGHT_MAX) this.#send();
+    if (!this.#isTicking) this.#scheduleTick();
   }
 
-  #wake(): void {
-    this.#isAwake = true;
-    this.#env.after(BEAT_MS, this.#beat);
+  #scheduleTick(): void {
+    this.#isTicking = true;
+    this.#env.after(TICK_MS, this.#tick);
   }
 
-  readonly #beat = (): void => {
-    this.#isAwake = false;
+  readonly #tick = (): void => {
+    this.#isTicking = false;
     if (this.#isClosed || this.#pending.size === 0) return;
     const nowMs = this.#env.monotonic();
-    const late = [...this.#pending].filter(([, { askedMs }]) => nowMs - askedMs >= PATIENCE_MS);
-    if (late.length > 0) this.#goOn();
-    for (const [id, pending] of late) this.#again(id, pending, nowMs);
-    this.#underWay = 0;
+    const late = [...this.#pending].filter(([, { sentMs }]) => nowMs - sentMs >= ATTEMPT_TIMEOUT_MS);
+    if (late.length > 0) this.#failOver();
+    for (const [id, pending] of late) this.#retry(id, pending, nowMs);
+    this.#inFlight = 0;
     this.#send();
-    this.#wake();
+    this.#scheduleTick();
   };
 
   /** Retries or gives up. A request that may already have been charged to a quota is never resent. */
-  #again(id: number, pending: Pending, nowMs: number): void {
-    const isLate = nowMs - pending.sinceMs >= GIVE_UP_MS;
-    const isOnce = pending.wanted.claims.some(({ limit }) => isLasting(limit));
+  #retry(id: number, pending: Pending, nowMs: number): void {
+    const isLate = nowMs - pending.sinceMs >= DEADLINE_MS;
+    const isQuota = pending.request.claims.some(({ limit }) => isLongLived(limit));
     if (isLate) {
       this.#pending.delete(id);
-      pending.done({ id, outcome: isOnce ? 'unknown' : 'unavailable', retryMs: 0 });
-    } else if (!isOnce || pending.isRefused) {
-      pending.isRefused = false;
-      pending.askedMs = nowMs;
+      pending.done({ id, outcome: isQuota ? 'unknown' : 'unavailable', retryMs: 0 });
+    } else if (!isQuota || pending.isRejected) {
+      pending.isRejected = false;
+      pending.sentMs = nowMs;
       this.#toSend.push(id);
     }
   }
 
-  #goOn(): void {
+  #failOver(): void {
     this.#node = (this.#node + 1) % this.#env.nodes.length;
   }
 
   onMessage(_from: NodeId, message: Message): void {
     if (message.kind !== 'taken') return;
-    this.#underWay = Math.max(0, this.#underWay - 1);
-    for (const answer of message.items) {
-      const pending = this.#pending.get(answer.id);
-      if (pending !== undefined) this.#onAnswer(pending, answer);
+    this.#inFlight = Math.max(0, this.#inFlight - 1);
+    for (const decision of message.items) {
+      const pending = this.#pending.get(decision.id);
+      if (pending !== undefined) this.#onDecision(pending, decision);
     }
     this.#send();
   }
 
   /** A partitioned node replies `unavailable`, so the request is retried on another node. */
-  #onAnswer(pending: Pending, answer: Answer): void {
+  #onDecision(pending: Pending, decision: Decision): void {
     const nowMs = this.#env.monotonic();
-    if (answer.outcome === 'unavailable' && nowMs - pending.sinceMs < GIVE_UP_MS) {
-      pending.askedMs = nowMs - PATIENCE_MS;
-      pending.isRefused = true;
+    if (decision.outcome === 'unavailable' && nowMs - pending.sinceMs < DEADLINE_MS) {
+      pending.sentMs = nowMs - ATTEMPT_TIMEOUT_MS;
+      pending.isRejected = true;
       return;
     }
-    this.#pending.delete(answer.id);
-    pending.done(answer);
+    this.#pending.delete(decision.id);
+    pending.done(decision);
   }
 
   #send(): void {
     if (this.#toSend.length === 0) return;
-    this.#underWay++;
+    this.#inFlight++;
     const items = this.#toSend.flatMap((id) => {
-      const wanted = this.#pending.get(id)?.wanted;
-      return wanted === undefined ? [] : [{ id, mayShare: false, ...wanted }];
+      const request = this.#pending.get(id)?.request;
+      return request === undefined ? [] : [{ id, mayShare: false, ...request }];
     });
     this.#toSend = [];
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'take', items });

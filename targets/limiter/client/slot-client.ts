@@ -3,22 +3,22 @@
  * node. The lease runs from the first attempt: the holder must finish within `leaseMs` of it.
  */
 import type { Env, NodeId } from '../../../src/index.ts';
-import type { Order } from '../durable/ledger.ts';
+import type { LedgerOp } from '../durable/ledger.ts';
 import type { Message } from '../messages.ts';
-import type { Answer } from '../requests.ts';
+import type { Decision } from '../requests.ts';
 
-const PATIENCE_MS = 600;
-const PAUSE_MS = 50;
+const ATTEMPT_TIMEOUT_MS = 600;
+const BACKOFF_MS = 50;
 
 /**
  * `denied`: no slot became free in time. `unknown`: an attempt had no definite result, so the slot may be
  * held until its lease expires.
  */
-export type Held = 'granted' | 'denied' | 'unknown';
+export type SlotOutcome = 'granted' | 'denied' | 'unknown';
 
 interface Pending {
-  readonly order: Order;
-  readonly done: (held: Held) => void;
+  readonly op: LedgerOp;
+  readonly done: (outcome: SlotOutcome) => void;
   readonly untilMs: number;
   /** An earlier attempt may have taken effect. */
   isUncertain: boolean;
@@ -36,48 +36,48 @@ export class SlotClient {
   }
 
   /** Runs one acquire or release at a time, retrying for up to `waitMs`. */
-  do(order: Order, waitMs: number, done: (held: Held) => void): void {
-    this.#pending = { order, done, untilMs: this.#env.monotonic() + waitMs, isUncertain: false };
-    this.#ask();
+  do(op: LedgerOp, waitMs: number, done: (outcome: SlotOutcome) => void): void {
+    this.#pending = { op, done, untilMs: this.#env.monotonic() + waitMs, isUncertain: false };
+    this.#send();
   }
 
-  #ask(): void {
+  #send(): void {
     const pending = this.#pending;
     if (pending === null) return;
     const id = ++this.#id;
-    this.#env.send(this.#env.nodes[this.#node]!, { kind: 'order', id, order: pending.order });
-    this.#env.after(PATIENCE_MS, () => {
+    this.#env.send(this.#env.nodes[this.#node]!, { kind: 'op', id, op: pending.op });
+    this.#env.after(ATTEMPT_TIMEOUT_MS, () => {
       if (this.#pending !== pending || id !== this.#id) return;
       pending.isUncertain = true;
       this.#node = (this.#node + 1) % this.#env.nodes.length;
-      this.#again(pending);
+      this.#retry(pending);
     });
   }
 
-  #again(pending: Pending): void {
-    if (this.#env.monotonic() < pending.untilMs) this.#ask();
+  #retry(pending: Pending): void {
+    if (this.#env.monotonic() < pending.untilMs) this.#send();
     else this.#end(pending.isUncertain ? 'unknown' : 'denied');
   }
 
-  #end(held: Held): void {
+  #end(outcome: SlotOutcome): void {
     const done = this.#pending?.done;
     this.#pending = null;
-    done?.(held);
+    done?.(outcome);
   }
 
   onMessage(message: Message): void {
-    if (message.kind === 'ordered' && message.answer.id === this.#id) this.#onAnswer(message.answer);
+    if (message.kind === 'op-result' && message.decision.id === this.#id) this.#onDecision(message.decision);
   }
 
-  #onAnswer({ outcome }: Answer): void {
+  #onDecision({ outcome }: Decision): void {
     const pending = this.#pending;
     if (pending === null) return;
     if (outcome === 'granted') this.#end('granted');
     else {
       if (outcome !== 'denied') pending.isUncertain = true;
       this.#id++;
-      this.#env.after(PAUSE_MS, () => {
-        if (this.#pending === pending) this.#again(pending);
+      this.#env.after(BACKOFF_MS, () => {
+        if (this.#pending === pending) this.#retry(pending);
       });
     }
   }

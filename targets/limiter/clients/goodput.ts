@@ -23,13 +23,13 @@ export class GoodputClient implements ClientProgram<Message> {
     const { priority, patienceMs } = value as { readonly priority: number; readonly patienceMs: number };
     this.#done = done;
     this.#timer = this.#env.after(patienceMs, () => this.#end({ type: 'info', error: 'timeout' }));
-    const query = { id: ++this.#id, priority, patienceMs };
+    const query = { id: ++this.#id, priority, timeoutMs: patienceMs };
     this.#env.send(this.#node, { kind: 'query', query });
   }
 
   onMessage(_from: NodeId, message: Message): void {
-    if (message.kind !== 'queried' || message.answer.id !== this.#id) return;
-    const { outcome, life, served } = message.answer;
+    if (message.kind !== 'queried' || message.response.id !== this.#id) return;
+    const { outcome, incarnation: life, served } = message.response;
     if (outcome === 'done') this.#end({ type: 'ok', value: { life, served } });
     else this.#end({ type: 'fail', error: 'unavailable' });
   }

@@ -11,26 +11,26 @@ type Bound =
   | { readonly limit: number; readonly windowMs: number };
 
 /** A request under its key's limit, or under several named limits. */
-type Asked = { readonly permits: number } & (
+type TakeValue = { readonly permits: number } & (
   | Bound
   | { readonly limits: readonly ({ readonly name: string } & Bound)[] }
 );
 
-function claimsOf(key: unknown, asked: Asked): readonly Claim[] {
-  if (!('limits' in asked)) return [{ key: String(key ?? ''), limit: limitOf(asked) }];
-  return asked.limits.map((each) => ({ key: each.name, limit: limitOf(each) }));
+function claimsOf(key: unknown, request: TakeValue): readonly Claim[] {
+  if (!('limits' in request)) return [{ key: String(key ?? ''), limit: limitOf(request) }];
+  return request.limits.map((each) => ({ key: each.name, limit: limitOf(each) }));
 }
 
-function limitOf(asked: Bound): Limit {
-  if ('limit' in asked) return { kind: 'window', limit: asked.limit, windowMs: asked.windowMs };
-  return { kind: 'bucket', ratePerS: asked.ratePerS, burst: asked.burst };
+function limitOf(request: Bound): Limit {
+  if ('limit' in request) return { kind: 'window', limit: request.limit, windowMs: request.windowMs };
+  return { kind: 'bucket', ratePerS: request.ratePerS, burst: request.burst };
 }
 
 export class PermitsClient implements ClientProgram<Message> {
   readonly #limiter: LimiterClient | LocalLimiter;
   readonly #mayShare: boolean;
 
-  /** `mayShare`: see `Ask`. */
+  /** `mayShare`: see `PermitRequest`. */
   constructor(env: Env<Message>, node: NodeId, mayShare = false) {
     this.#mayShare = mayShare;
     const isLocal = !mayShare && env.settings.decisions === 'clients';
@@ -42,11 +42,11 @@ export class PermitsClient implements ClientProgram<Message> {
       done({ type: 'fail', error: 'not-supported' });
       return;
     }
-    const asked = value as Asked;
-    const claims = claimsOf(key, asked);
-    this.#limiter.take({ cost: asked.permits, claims, mayShare: this.#mayShare }, ({ outcome }) => {
+    const request = value as TakeValue;
+    const claims = claimsOf(key, request);
+    this.#limiter.take({ cost: request.permits, claims, mayShare: this.#mayShare }, ({ outcome }) => {
       if (outcome === 'granted' || outcome === 'denied')
-        done({ type: 'ok', value: outcome === 'granted' ? asked.permits : 0 });
+        done({ type: 'ok', value: outcome === 'granted' ? request.permits : 0 });
       else if (outcome === 'unknown') done({ type: 'info', error: 'timeout' });
       else done({ type: 'fail', error: outcome });
     });

@@ -4,7 +4,7 @@ import { SlotClient } from '../client/slot-client.ts';
 import type { Message } from '../messages.ts';
 
 const WAIT_MS = 2000;
-const NAMES = 0x1000_0000_0000;
+const ID_RANGE = 0x1000_0000_0000;
 
 export class SlotsClient implements ClientProgram<Message> {
   readonly #slots: SlotClient;
@@ -13,25 +13,25 @@ export class SlotsClient implements ClientProgram<Message> {
   #holds = 0;
 
   constructor(env: Env<Message>, node: NodeId) {
-    this.#name = `${env.id}-${env.random.int(NAMES)}`;
+    this.#name = `${env.id}-${env.random.int(ID_RANGE)}`;
     this.#slots = new SlotClient(env, node);
   }
 
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
     const name = String(key);
     if (f === 'release') {
-      const order = { kind: 'release', key: name, hold: this.#hold } as const;
-      this.#slots.do(order, WAIT_MS, (held) =>
-        done(held === 'granted' ? { type: 'ok', value: null } : { type: 'info', error: 'timeout' }),
+      const op = { kind: 'release', key: name, hold: this.#hold } as const;
+      this.#slots.do(op, WAIT_MS, (outcome) =>
+        done(outcome === 'granted' ? { type: 'ok', value: null } : { type: 'info', error: 'timeout' }),
       );
       return;
     }
     const { slots, leaseMs } = value as { readonly slots: number; readonly leaseMs: number };
     this.#holds++;
-    const order = { kind: 'hold', key: name, hold: this.#hold, slots, leaseMs } as const;
-    this.#slots.do(order, WAIT_MS, (held) => {
-      if (held === 'granted') done({ type: 'ok', value });
-      else if (held === 'denied') done({ type: 'fail', error: 'unavailable' });
+    const op = { kind: 'hold', key: name, hold: this.#hold, slots, leaseMs } as const;
+    this.#slots.do(op, WAIT_MS, (outcome) => {
+      if (outcome === 'granted') done({ type: 'ok', value });
+      else if (outcome === 'denied') done({ type: 'fail', error: 'unavailable' });
       else done({ type: 'info', error: 'timeout' });
     });
   }

@@ -5,7 +5,7 @@ import { type Codec, wire } from '../../../src/index.ts';
 
 const { float, list, record, text, uint } = wire;
 
-export interface HoldOrder {
+export interface AcquireOp {
   readonly kind: 'hold';
   readonly key: string;
   readonly hold: string;
@@ -14,7 +14,7 @@ export interface HoldOrder {
   readonly leaseMs: number;
 }
 
-export interface ReleaseOrder {
+export interface ReleaseOp {
   readonly kind: 'release';
   readonly key: string;
   readonly hold: string;
@@ -41,8 +41,8 @@ export class Holds {
    * Acquires a slot. `lastMs` is an upper bound on the time of acquisition. Returns 0 if the hold has a slot,
    * otherwise the time until the next lease expires.
    */
-  hold({ key, hold, slots, leaseMs }: HoldOrder, nowMs: number, lastMs: number): number {
-    this.forget(key, nowMs);
+  hold({ key, hold, slots, leaseMs }: AcquireOp, nowMs: number, lastMs: number): number {
+    this.expire(key, nowMs);
     const held = this.#byKey.get(key) ?? new Map<string, number>();
     if (held.has(hold)) return 0;
     if (held.size >= slots) return Math.min(...held.values()) - nowMs;
@@ -51,22 +51,22 @@ export class Holds {
     return 0;
   }
 
-  release({ key, hold }: ReleaseOrder): void {
+  release({ key, hold }: ReleaseOp): void {
     const held = this.#byKey.get(key);
     held?.delete(hold);
     if (held?.size === 0) this.#byKey.delete(key);
   }
 
   /** Drops the key's expired holds. */
-  protected forget(key: string, nowMs: number): void {
+  protected expire(key: string, nowMs: number): void {
     const held = this.#byKey.get(key);
     if (held === undefined) return;
     for (const [hold, untilMs] of held) if (untilMs <= nowMs) held.delete(hold);
     if (held.size === 0) this.#byKey.delete(key);
   }
 
-  forgetAll(nowMs: number): void {
-    for (const key of [...this.#byKey.keys()]) this.forget(key, nowMs);
+  expireAll(nowMs: number): void {
+    for (const key of [...this.#byKey.keys()]) this.expire(key, nowMs);
   }
 
   save(): readonly Hold[] {

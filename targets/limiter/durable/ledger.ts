@@ -12,19 +12,19 @@ import { type Limit, limit } from '../limits.ts';
 import { type Claim, claim } from '../requests.ts';
 
 import {
+  type AcquireOp,
   type Hold,
-  type HoldOrder,
   Holds,
   holdFields,
   holds,
-  type ReleaseOrder,
+  type ReleaseOp,
   releaseFields,
 } from './holds.ts';
 
 const { flag, float, list, record, text, uint, union } = wire;
 
 /** The leader proposes a tick once this much time has passed, before it handles any further command. */
-export const TICK_MS = 1000;
+export const LEDGER_TICK_MS = 1000;
 /** Approximate size of one budget. */
 const BUDGET_BYTES = 64;
 /** Full budgets are evicted at this interval, so all replicas evict at the same tick. */
@@ -37,14 +37,14 @@ export interface Charge {
   readonly claims: readonly Claim[];
 }
 
-export interface Verdict {
+export interface OpResult {
   readonly isGranted: boolean;
   readonly retryMs: number;
 }
 
-export type Order = Charge | HoldOrder | ReleaseOrder;
+export type LedgerOp = Charge | AcquireOp | ReleaseOp;
 
-export const order: Codec<Order> = union<Order>({
+export const op: Codec<LedgerOp> = union<LedgerOp>({
   charge: record({ cost: uint, claims: list(claim) }),
   hold: record(holdFields),
   release: record(releaseFields),
@@ -52,23 +52,25 @@ export const order: Codec<Order> = union<Order>({
 
 export type LedgerCommand =
   | { readonly kind: 'tick'; readonly ms: number }
-  | { readonly kind: 'orders'; readonly orders: readonly Order[] };
+  | { readonly kind: 'ops'; readonly ops: readonly LedgerOp[] };
 
 export const ledgerCommand: Codec<LedgerCommand> = union<LedgerCommand>({
   tick: record({ ms: float }),
-  orders: record({ orders: list(order) }),
+  ops: record({ ops: list(op) }),
 });
 
-export const verdicts: Codec<readonly Verdict[]> = list(record<Verdict>({ isGranted: flag, retryMs: float }));
+export const opResults: Codec<readonly OpResult[]> = list(
+  record<OpResult>({ isGranted: flag, retryMs: float }),
+);
 
-interface Saved {
+interface LedgerSnapshot {
   readonly nowMs: number;
   readonly ticks: number;
   readonly budgets: readonly { key: string; limit: Limit; taken: readonly Taken[] }[];
   readonly holds: readonly Hold[];
 }
 
-const saved: Codec<Saved> = record<Saved>({
+const ledgerSnapshot: Codec<LedgerSnapshot> = record<LedgerSnapshot>({
   nowMs: float,
   ticks: uint,
   budgets: list(record({ key: text, limit, taken: list(record<Taken>({ untilMs: float, permits: uint })) })),
@@ -77,7 +79,7 @@ const saved: Codec<Saved> = record<Saved>({
 
 export interface LedgerOptions {
   readonly driftRatio: number;
-  readonly windowParts: number;
+  readonly windowBuckets: number;
 }
 
 export class Ledger implements StateMachine {
@@ -111,9 +113,9 @@ export class Ledger implements StateMachine {
   apply(bytes: Uint8Array): Uint8Array {
     const command = ledgerCommand.decode(new Reader(bytes));
     if (command.kind === 'tick') this.#tick(command.ms);
-    const orders = command.kind === 'orders' ? command.orders : [];
-    verdicts.encode(
-      orders.map((each) => this.#do(each)),
+    const ops = command.kind === 'ops' ? command.ops : [];
+    opResults.encode(
+      ops.map((each) => this.#execute(each)),
       this.#writer.clear(),
     );
     return this.#writer.bytesCopy();
@@ -122,27 +124,27 @@ export class Ledger implements StateMachine {
   #tick(ms: number): void {
     this.#nowMs += ms;
     if (++this.#ticks % TICKS_PER_SWEEP !== 0) return;
-    this.#budgets.forgetFull(this.#nowMs);
-    this.holds.forgetAll(this.#nowMs);
+    this.#budgets.evictFull(this.#nowMs);
+    this.holds.expireAll(this.#nowMs);
   }
 
-  #do(given: Order): Verdict {
-    if (given.kind === 'charge') return this.#charge(given);
-    if (given.kind === 'release') {
-      this.holds.release(given);
+  #execute(op: LedgerOp): OpResult {
+    if (op.kind === 'charge') return this.#charge(op);
+    if (op.kind === 'release') {
+      this.holds.release(op);
       return { isGranted: true, retryMs: 0 };
     }
-    const leaseMs = given.leaseMs * (1 + this.#options.driftRatio);
-    const retryMs = this.holds.hold({ ...given, leaseMs }, this.#nowMs, this.#nowMs + TICK_MS);
+    const leaseMs = op.leaseMs * (1 + this.#options.driftRatio);
+    const retryMs = this.holds.hold({ ...op, leaseMs }, this.#nowMs, this.#nowMs + LEDGER_TICK_MS);
     return { isGranted: retryMs === 0, retryMs };
   }
 
-  #charge({ cost, claims }: Charge): Verdict {
+  #charge({ cost, claims }: Charge): OpResult {
     const nowMs = this.#nowMs;
     const budgets = claims.map(({ key, limit }) => this.#budgets.of(key, limit, nowMs));
     const retryMs = Math.max(0, ...budgets.map((budget) => budget.waitMs(cost, nowMs)));
-    const isGranted = budgets.every((budget) => budget.room(nowMs) >= cost);
-    if (isGranted) for (const budget of budgets) budget.take(cost, nowMs + TICK_MS);
+    const isGranted = budgets.every((budget) => budget.available(nowMs) >= cost);
+    if (isGranted) for (const budget of budgets) budget.take(cost, nowMs + LEDGER_TICK_MS);
     return { isGranted, retryMs };
   }
 
@@ -158,7 +160,10 @@ export class Ledger implements StateMachine {
       taken: budget.save(),
     }));
     const writer = new Writer();
-    saved.encode({ nowMs: this.#nowMs, ticks: this.#ticks, budgets, holds: this.holds.save() }, writer);
+    ledgerSnapshot.encode(
+      { nowMs: this.#nowMs, ticks: this.#ticks, budgets, holds: this.holds.save() },
+      writer,
+    );
     return wholeCapture(writer.bytesCopy());
   }
 
@@ -170,7 +175,7 @@ export class Ledger implements StateMachine {
   }
 
   restore(part: Uint8Array): void {
-    const { nowMs, ticks, budgets, holds: held } = saved.decode(new Reader(part));
+    const { nowMs, ticks, budgets, holds: held } = ledgerSnapshot.decode(new Reader(part));
     this.clear();
     this.#nowMs = nowMs;
     this.#ticks = ticks;

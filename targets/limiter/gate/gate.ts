@@ -5,30 +5,30 @@
  */
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
-import type { Order } from '../durable/ledger.ts';
-import { isLasting } from '../limits.ts';
+import type { LedgerOp } from '../durable/ledger.ts';
+import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
-import { type Answer, type Ask, type Claim, whyImpossible } from '../requests.ts';
-import { BEAT_MS, configOf } from '../settings.ts';
-import { Alone, type AloneOptions } from './alone.ts';
-import { Orders } from './orders.ts';
-import { Purses, type PursesConfig } from './purses.ts';
+import { type Claim, type Decision, type PermitRequest, requestError } from '../requests.ts';
+import { configOf, TICK_MS } from '../settings.ts';
+import { type FallbackOptions, LocalFallback } from './fallback.ts';
+import { LeasedTokens, type LeasedTokensConfig } from './leased-tokens.ts';
+import { LedgerClient } from './ledger-client.ts';
 
 /** How long a request waits for the coordinator before it is rejected, or decided by the fallback. */
-const PATIENCE_MS = 400;
-const SHARE_PATIENCE_MS = 150;
-const FIRST_NUMBERS = 0x1000_0000_0000;
+const COORDINATOR_TIMEOUT_MS = 400;
+const FALLBACK_TIMEOUT_MS = 150;
+const ID_RANGE = 0x1000_0000_0000;
 
-export interface GateConfig extends PursesConfig, AloneOptions {}
+export interface GateConfig extends LeasedTokensConfig, FallbackOptions {}
 
 /** Builds the configuration from the settings. Each incarnation of a gate gets its own range of ids. */
 export function gateConfigOf(env: Env<Message>): GateConfig {
   const { hotPerS, ...settings } = configOf(env);
   return {
     ...settings,
-    hotPermits: (hotPerS * BEAT_MS) / 1000,
+    hotPermits: (hotPerS * TICK_MS) / 1000,
     nodes: env.nodes.length,
-    firstNumber: 1 + env.random.int(FIRST_NUMBERS),
+    firstNumber: 1 + env.random.int(ID_RANGE),
   };
 }
 
@@ -42,28 +42,28 @@ const RAFT_PART = {
 
 /** The gate's collaborators, which planted bugs replace. */
 export interface GateParts {
-  readonly purses: Purses;
-  readonly alone: Alone;
-  readonly orders: Orders;
+  readonly tokens: LeasedTokens;
+  readonly fallback: LocalFallback;
+  readonly ledger: LedgerClient;
 }
 
-export type Answered = (answer: Answer) => void;
+export type OnDecision = (decision: Decision) => void;
 
 interface Pending {
-  readonly ask: Ask;
-  readonly done: Answered;
+  readonly request: PermitRequest;
+  readonly done: OnDecision;
   readonly sinceMs: number;
 }
 
-function isLastingClaim({ limit }: Claim): boolean {
-  return isLasting(limit);
+function isQuotaClaim({ limit }: Claim): boolean {
+  return isLongLived(limit);
 }
 
 export class Gate {
   readonly #env: GateEnv;
-  protected readonly purses: Purses;
-  readonly #alone: Alone;
-  readonly #orders: Orders;
+  protected readonly tokens: LeasedTokens;
+  readonly #fallback: LocalFallback;
+  readonly #ledger: LedgerClient;
   /** Requests that await the coordinator's decision, by gate-local id. */
   readonly #pending = new Map<number, Pending>();
   #toSend: number[] = [];
@@ -72,61 +72,63 @@ export class Gate {
   /**
    * The coordinator has timed out. `mayShare` requests then go to the fallback, apart from periodic probes.
    */
-  #isAlone = false;
+  #isIsolated = false;
   #isProbing = false;
 
-  constructor(env: GateEnv, config: GateConfig, others: Partial<GateParts> = {}) {
+  constructor(env: GateEnv, config: GateConfig, overrides: Partial<GateParts> = {}) {
     this.#env = env;
-    this.purses = others.purses ?? new Purses(config);
-    this.#alone = others.alone ?? new Alone(config, env.monotonic());
-    this.#orders = others.orders ?? new Orders(scopedEnv(env, RAFT_PART), config.firstNumber);
+    this.tokens = overrides.tokens ?? new LeasedTokens(config);
+    this.#fallback = overrides.fallback ?? new LocalFallback(config, env.monotonic());
+    this.#ledger = overrides.ledger ?? new LedgerClient(scopedEnv(env, RAFT_PART), config.firstNumber);
     this.#lastId = config.firstNumber;
   }
 
-  take(ask: Ask, done: Answered): void {
-    if (whyImpossible(ask) === null) this.takeValid(ask, done);
-    else done({ id: ask.id, outcome: 'impossible', retryMs: 0 });
+  take(request: PermitRequest, done: OnDecision): void {
+    if (requestError(request) === null) this.takeValid(request, done);
+    else done({ id: request.id, outcome: 'impossible', retryMs: 0 });
   }
 
-  /** Like `take`, for callers that have already checked `whyImpossible`. */
-  takeValid(ask: Ask, done: Answered): void {
-    if (ask.claims.some(isLastingClaim)) this.takeBoth(ask, ask.claims.filter(isLastingClaim), done);
-    else this.takeQuick(ask, done);
+  /** Like `take`, for callers that have already checked `requestError`. */
+  takeValid(request: PermitRequest, done: OnDecision): void {
+    if (request.claims.some(isQuotaClaim))
+      this.takeWithQuota(request, request.claims.filter(isQuotaClaim), done);
+    else this.takeShortLived(request, done);
   }
 
   /**
    * Charges the short-lived limits before the quotas. If a quota then rejects the request, those limits soon
    * refill. In the opposite order, a quota would be charged for a request that was never admitted.
    */
-  protected takeBoth(ask: Ask, lasting: readonly Claim[], done: Answered): void {
-    const quick = ask.claims.filter((claim) => !lasting.includes(claim));
-    if (quick.length === 0) this.charge(ask, lasting, done);
+  protected takeWithQuota(request: PermitRequest, quotas: readonly Claim[], done: OnDecision): void {
+    const shortLived = request.claims.filter((claim) => !quotas.includes(claim));
+    if (shortLived.length === 0) this.charge(request, quotas, done);
     else
-      this.takeQuick({ ...ask, claims: quick }, (answer) => {
-        if (answer.outcome === 'granted') this.charge(ask, lasting, done);
-        else done(answer);
+      this.takeShortLived({ ...request, claims: shortLived }, (decision) => {
+        if (decision.outcome === 'granted') this.charge(request, quotas, done);
+        else done(decision);
       });
   }
 
-  protected charge({ id, cost }: Ask, claims: readonly Claim[], done: Answered): void {
-    this.order({ kind: 'charge', cost, claims }, (answer) => done({ id, ...answer }));
+  protected charge({ id, cost }: PermitRequest, claims: readonly Claim[], done: OnDecision): void {
+    this.submit({ kind: 'charge', cost, claims }, (decision) => done({ id, ...decision }));
   }
 
   /** Submits an operation to the ledger: a quota charge, or the acquire or release of a slot. */
-  order(order: Order, done: (answer: Omit<Answer, 'id'>) => void): void {
-    this.#orders.add(order, (verdict) => {
-      if (verdict === null) done({ outcome: 'unknown', retryMs: 0 });
-      else done({ outcome: verdict.isGranted ? 'granted' : 'denied', retryMs: verdict.retryMs });
+  submit(op: LedgerOp, done: (decision: Omit<Decision, 'id'>) => void): void {
+    this.#ledger.add(op, (result) => {
+      if (result === null) done({ outcome: 'unknown', retryMs: 0 });
+      else done({ outcome: result.isGranted ? 'granted' : 'denied', retryMs: result.retryMs });
     });
   }
 
-  protected takeQuick(ask: Ask, done: Answered): void {
+  protected takeShortLived(request: PermitRequest, done: OnDecision): void {
     const nowMs = this.#env.monotonic();
-    if (this.purses.spend(ask, nowMs)) done({ id: ask.id, outcome: 'granted', retryMs: 0 });
-    else if (ask.mayShare && this.#isAlone && this.#isProbing) done(this.#alone.decide(ask, nowMs));
+    if (this.tokens.spend(request, nowMs)) done({ id: request.id, outcome: 'granted', retryMs: 0 });
+    else if (request.mayShare && this.#isIsolated && this.#isProbing)
+      done(this.#fallback.decide(request, nowMs));
     else {
       this.#isProbing = true;
-      this.#pending.set(++this.#lastId, { ask, done, sinceMs: nowMs });
+      this.#pending.set(++this.#lastId, { request, done, sinceMs: nowMs });
       this.#toSend.push(this.#lastId);
     }
   }
@@ -139,58 +141,60 @@ export class Gate {
   }
 
   endTurn(): void {
-    this.#orders.endTurn();
+    this.#ledger.endTurn();
     if (this.#coordinator === '') return;
     if (this.#toSend.length > 0) {
       const items = this.#toSend.flatMap((id) => {
         const pending = this.#pending.get(id);
-        return pending === undefined ? [] : [{ ...pending.ask, id }];
+        return pending === undefined ? [] : [{ ...pending.request, id }];
       });
       this.#toSend = [];
       this.#env.send(this.#coordinator, { kind: 'decide', items });
     }
-    if (this.purses.isReportDue) this.#report();
+    if (this.tokens.isReportDue) this.#report();
   }
 
-  /** Runs every `BEAT_MS`: updates demand, renews the lease and times out pending requests. */
-  beat(): void {
+  /** Runs every `TICK_MS`: updates demand, renews the lease and times out pending requests. */
+  tick(): void {
     const nowMs = this.#env.monotonic();
-    this.purses.beat();
+    this.tokens.tick();
     this.#report();
-    this.#alone.beat(nowMs);
+    this.#fallback.tick(nowMs);
     this.#isProbing = false;
-    for (const [id, { ask, done, sinceMs }] of this.#pending) {
-      if (nowMs - sinceMs < (ask.mayShare ? SHARE_PATIENCE_MS : PATIENCE_MS)) continue;
+    for (const [id, { request, done, sinceMs }] of this.#pending) {
+      if (nowMs - sinceMs < (request.mayShare ? FALLBACK_TIMEOUT_MS : COORDINATOR_TIMEOUT_MS)) continue;
       this.#pending.delete(id);
-      this.#isAlone = true;
+      this.#isIsolated = true;
       done(
-        ask.mayShare ? this.#alone.decide(ask, nowMs) : { id: ask.id, outcome: 'unavailable', retryMs: 0 },
+        request.mayShare
+          ? this.#fallback.decide(request, nowMs)
+          : { id: request.id, outcome: 'unavailable', retryMs: 0 },
       );
     }
   }
 
   #report(): void {
-    const report = this.purses.report(this.#env.monotonic());
+    const report = this.tokens.report(this.#env.monotonic());
     if (report !== null && this.#coordinator !== '')
       this.#env.send(this.#coordinator, { kind: 'report', report });
   }
 
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind === 'raft') this.#orders.onMessage(from, message.message);
-    else if (message.kind === 'elsewhere') this.follow(message.leader);
-    else if (message.kind === 'loan') this.purses.onLoan(message.loan, this.#env.monotonic());
-    else if (message.kind === 'decided') for (const answer of message.items) this.#onDecided(answer);
+    if (message.kind === 'raft') this.#ledger.onMessage(from, message.message);
+    else if (message.kind === 'not-leader') this.follow(message.leader);
+    else if (message.kind === 'grant') this.tokens.onGrant(message.grant, this.#env.monotonic());
+    else if (message.kind === 'decided') for (const decision of message.items) this.#onDecided(decision);
   }
 
-  #onDecided(answer: Answer): void {
-    const pending = this.#pending.get(answer.id);
-    this.#isAlone = false;
+  #onDecided(decision: Decision): void {
+    const pending = this.#pending.get(decision.id);
+    this.#isIsolated = false;
     if (pending === undefined) return;
-    this.#pending.delete(answer.id);
-    pending.done({ ...answer, id: pending.ask.id });
+    this.#pending.delete(decision.id);
+    pending.done({ ...decision, id: pending.request.id });
   }
 
   get status(): { readonly hotKeys: number; readonly isAlone: boolean } {
-    return { ...this.purses.status, isAlone: this.#isAlone };
+    return { ...this.tokens.status, isAlone: this.#isIsolated };
   }
 }

@@ -18,8 +18,8 @@ export class CountMin {
   }
 
   add(key: string, amount: number): void {
-    const places = placesOf(key);
-    for (let row = 0; row < DEPTH; row++) this.addTo(row * WIDTH + places(row), amount);
+    const column = columnsOf(key);
+    for (let row = 0; row < DEPTH; row++) this.addTo(row * WIDTH + column(row), amount);
   }
 
   protected addTo(cell: number, amount: number): void {
@@ -27,10 +27,10 @@ export class CountMin {
   }
 
   estimate(key: string): number {
-    const places = placesOf(key);
-    let least = Number.POSITIVE_INFINITY;
-    for (let row = 0; row < DEPTH; row++) least = Math.min(least, this.cells[row * WIDTH + places(row)]!);
-    return least;
+    const column = columnsOf(key);
+    let min = Number.POSITIVE_INFINITY;
+    for (let row = 0; row < DEPTH; row++) min = Math.min(min, this.cells[row * WIDTH + column(row)]!);
+    return min;
   }
 
   save(): readonly number[] {
@@ -46,7 +46,7 @@ export class CountMin {
  * A key's column in each row, mixed from all 64 bits of two hashes. Double hashing (`first + row * second`)
  * would use only 21 of them, so among a thousand keys two would often collide in every row.
  */
-function placesOf(key: string): (row: number) => number {
+function columnsOf(key: string): (row: number) => number {
   const first = hashString(key);
   const second = hashString(`\u0001${key}`);
   return (row) => hash3(row, first, second) & (WIDTH - 1);

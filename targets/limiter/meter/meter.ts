@@ -20,18 +20,18 @@ import type { CountMin } from './count-min.ts';
 import { HyperLogLog } from './hyper-log-log.ts';
 import type { Tally, Usage } from './tally.ts';
 
-const PATIENCE_MS = 400;
+const QUERY_TIMEOUT_MS = 400;
 /** Minimum time for which a node remembers request ids, for deduplication. */
-const REMEMBERED_MS = 5000;
+const DEDUP_WINDOW_MS = 5000;
 const cells = wire.list(wire.uint);
 
 interface Waiting {
   readonly position: number;
-  answer(): void;
+  reply(): void;
 }
 
 /** A query that awaits the replies of other nodes. */
-interface Asked {
+interface PendingQuery {
   readonly client: NodeId;
   readonly usage: Usage;
   readonly sinceMs: number;
@@ -46,16 +46,16 @@ export class Meter {
   readonly #counts: CountMin;
   readonly #keys = new HyperLogLog();
   readonly #waiting: Waiting[] = [];
-  readonly #asked = new Map<number, Asked>();
+  readonly #queries = new Map<number, PendingQuery>();
   readonly #recent = new RecentWrites();
-  #agedMs = 0;
+  #rotatedMs = 0;
   #isReady = false;
   #lastId: number;
 
-  constructor(env: Env<Message>, counts: CountMin, life: number) {
+  constructor(env: Env<Message>, counts: CountMin, incarnation: number) {
     this.#env = env;
     this.#counts = counts;
-    this.#lastId = life;
+    this.#lastId = incarnation;
     this.#state = new DurableState(env, {
       name: 'meter',
       segmentBytes: settingsOf(env).segmentBytes,
@@ -75,9 +75,9 @@ export class Meter {
     if (!this.#isReady || !this.#recent.isNew(client, id)) return;
     this.#state.record().string(key).varint(amount);
     this.#add(key, amount);
-    const answer = () =>
+    const reply = () =>
       this.#env.send(client, { kind: 'metered', metered: { id, outcome: 'ok', count: amount } });
-    this.#waiting.push({ position: this.#state.position, answer });
+    this.#waiting.push({ position: this.#state.position, reply });
   }
 
   #add(key: string, amount: number): void {
@@ -91,7 +91,7 @@ export class Meter {
 
   onDurable(): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.position <= this.#state.durable)
-      this.#waiting.shift()!.answer();
+      this.#waiting.shift()!.reply();
   }
 
   readRecord(from: Reader): void {
@@ -120,7 +120,7 @@ export class Meter {
   onEstimate(client: NodeId, usage: Usage): void {
     const missing = new Set(this.#env.nodes);
     const sinceMs = this.#env.monotonic();
-    this.#asked.set(++this.#lastId, { client, usage, sinceMs, missing, all: new HyperLogLog(), count: 0 });
+    this.#queries.set(++this.#lastId, { client, usage, sinceMs, missing, all: new HyperLogLog(), count: 0 });
     for (const node of this.#env.nodes)
       this.#env.send(node, { kind: 'tally-of', usage: { ...usage, id: this.#lastId } });
   }
@@ -133,28 +133,28 @@ export class Meter {
   }
 
   onTally(node: NodeId, { id, count, registers }: Tally): void {
-    const asked = this.#asked.get(id);
-    if (asked === undefined || !asked.missing.delete(node)) return;
-    asked.count += count;
-    if (registers.length > 0) asked.all.join(registers);
-    if (asked.missing.size > 0) return;
-    const isOfKeys = asked.usage.key === '';
-    this.#answer(id, asked, isOfKeys ? Math.round(asked.all.estimate()) : asked.count);
+    const query = this.#queries.get(id);
+    if (query === undefined || !query.missing.delete(node)) return;
+    query.count += count;
+    if (registers.length > 0) query.all.join(registers);
+    if (query.missing.size > 0) return;
+    const isCardinality = query.usage.key === '';
+    this.#reply(id, query, isCardinality ? Math.round(query.all.estimate()) : query.count);
   }
 
-  #answer(id: number, { client, usage }: Asked, count: number | null): void {
-    this.#asked.delete(id);
+  #reply(id: number, { client, usage }: PendingQuery, count: number | null): void {
+    this.#queries.delete(id);
     const outcome = count === null ? 'unavailable' : 'ok';
     this.#env.send(client, { kind: 'metered', metered: { id: usage.id, outcome, count: count ?? 0 } });
   }
 
-  beat(): void {
+  tick(): void {
     const nowMs = this.#env.monotonic();
-    if (nowMs - this.#agedMs >= REMEMBERED_MS) {
-      this.#agedMs = nowMs;
+    if (nowMs - this.#rotatedMs >= DEDUP_WINDOW_MS) {
+      this.#rotatedMs = nowMs;
       this.#recent.rotate();
     }
-    for (const [id, asked] of this.#asked)
-      if (nowMs - asked.sinceMs >= PATIENCE_MS) this.#answer(id, asked, null);
+    for (const [id, query] of this.#queries)
+      if (nowMs - query.sinceMs >= QUERY_TIMEOUT_MS) this.#reply(id, query, null);
   }
 }

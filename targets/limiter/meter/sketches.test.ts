@@ -6,7 +6,7 @@ import { HyperLogLog } from './hyper-log-log.ts';
 const KEYS = 50_000;
 
 describe('sketches of 50,000 keys', () => {
-  it('count no key too low, and hardly any too high by more than e / WIDTH of all', () => {
+  it('never underestimate, and rarely overestimate by more than e / WIDTH of the total', () => {
     const counts = new CountMin();
     for (let i = 0; i < KEYS; i++) counts.add(`k${i}`, 1 + (i % 10));
     const most = (Math.E / WIDTH) * KEYS * 5.5;
@@ -19,20 +19,20 @@ describe('sketches of 50,000 keys', () => {
     expect(tooHigh / KEYS).toBeLessThan(Math.exp(-5));
   });
 
-  it('take none of them for one of a hundred others', () => {
+  it('have no key that collides in every row with one of a hundred others', () => {
     const counts = new CountMin();
     for (let i = 0; i < 100; i++) counts.add(`busy${i}`, 1);
     const strangers = Array.from({ length: KEYS }, (_, i) => `k${i}`);
     expect(strangers.filter((key) => counts.estimate(key) > 0)).toEqual([]);
   });
 
-  it('stay full when they are full', () => {
+  it('saturate instead of wrapping around', () => {
     const counts = new CountMin();
     for (let i = 0; i < 3; i++) counts.add('k', 0xffff_fff0);
     expect(counts.estimate('k')).toBe(0xffff_ffff);
   });
 
-  it.each([10, 1000, KEYS])('know how many of %i keys are different, also joined', (keys) => {
+  it.each([10, 1000, KEYS])('estimate the cardinality of %i keys, also after a merge', (keys) => {
     const [all, odd, even] = [new HyperLogLog(), new HyperLogLog(), new HyperLogLog()];
     for (let i = 0; i < keys; i++) {
       all.add(`k${i}`);

@@ -110,12 +110,12 @@ export class Groups implements StateOwner {
       return;
     }
     const shares = assignPartitions([...group.members.values()], group.owners);
-    const mine = [...shares].filter(([, owner]) => owner === member).map(([partition]) => partition);
+    const assigned = [...shares].filter(([, owner]) => owner === member).map(([partition]) => partition);
     const isFree = (partition: number) =>
       !group.owners.has(partition) && !this.#hasPendingWrite(name, partition);
-    const taken = mine.filter(isFree);
+    const taken = assigned.filter(isFree);
     if (taken.length === 0) {
-      respond(this.#assigned(name, group, member, mine));
+      respond(this.#assigned(name, group, member, assigned));
       return;
     }
     for (const partition of taken) {
@@ -131,7 +131,7 @@ export class Groups implements StateOwner {
         group.awaitingGeneration.delete(partition);
         if (outcome !== 'written') group.owners.delete(partition);
       }
-      respond(outcome === 'written' ? this.#assigned(name, group, member, mine) : rejected('busy'));
+      respond(outcome === 'written' ? this.#assigned(name, group, member, assigned) : rejected('busy'));
     });
   }
 
@@ -171,9 +171,9 @@ export class Groups implements StateOwner {
     name: string,
     { owners, awaitingGeneration }: Group,
     member: string,
-    mine: readonly number[],
+    assigned: readonly number[],
   ): Reply {
-    const has = mine.filter(
+    const has = assigned.filter(
       (partition) => owners.get(partition) === member && !awaitingGeneration.has(partition),
     );
     return { kind: 'assigned', offsets: has.map((partition) => this.offsetOf(name, partition)) };

@@ -194,8 +194,8 @@ function isSame({ producer }: Transaction, { id, epoch }: Transaction['producer'
   return producer.id === id && producer.epoch === epoch;
 }
 
-function isDecided({ status: standing }: Transaction): boolean {
-  return standing === 'committing' || standing === 'aborting';
+function isDecided({ status }: Transaction): boolean {
+  return status === 'committing' || status === 'aborting';
 }
 
 function nextOf({ producer }: Transaction): Transaction['producer'] {

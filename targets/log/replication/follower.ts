@@ -62,7 +62,7 @@ export class Follower {
       return;
     }
     if (end < committed)
-      this.replica.invariantViolated(`offset ${end} would be cut off, ${committed} was committed`);
+      this.replica.invariantViolated(`offset ${end} would be truncated, although ${committed} was committed`);
     env.log({ name: 'truncated', partition: state.partition, from: log.end, to: end });
     log.truncate(end);
   }

@@ -3,7 +3,7 @@
  * watermark: the offset up to which all in-sync replicas (the ISR) are durable. It proposes removing a
  * lagging follower from the ISR, and adding it back once it has caught up. The controller decides both.
  */
-import { type BatchHead, headsOf, assignOffset as placeBatch, readHead, trimBefore } from '../batch.ts';
+import { assignOffset, type BatchHead, headsOf, readHead, trimBefore } from '../batch.ts';
 import type { Validation } from '../storage/producer-states.ts';
 import type { AppendAck, Follow, ReplicaMessage } from './messages.ts';
 import type { ReplicaContext } from './replica-context.ts';
@@ -90,7 +90,7 @@ export class Leader {
   append(batch: Uint8Array, done: AppendDone, acks: 'leader' | 'all' = 'all'): void {
     const { log } = this.replica;
     const offset = log.end;
-    placeBatch(batch, { baseOffset: offset, epoch: this.epoch });
+    assignOffset(batch, { baseOffset: offset, epoch: this.epoch });
     const end = offset + readHead(batch).span;
     log.append(batch);
     this.replica.wake();

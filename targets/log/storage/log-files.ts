@@ -88,10 +88,10 @@ export class LogFiles {
         (next) => disk.rename(temporary, this.#file(segment, '.open'), next),
         (next) => {
           // A retry after a full disk may find the rename already done.
-          const isAlone = this.#firstOpen === segment || !this.#present.has(segment - 1);
+          const isOnlyOpen = this.#firstOpen === segment || !this.#present.has(segment - 1);
           this.#present.add(segment);
           this.#firstOpen = segment;
-          if (isAlone) next(null);
+          if (isOnlyOpen) next(null);
           else disk.rename(this.#file(segment - 1, '.open'), this.#file(segment - 1, ''), next);
         },
         (next) => disk.syncDir(next),

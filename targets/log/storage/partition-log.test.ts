@@ -30,7 +30,7 @@ const step = fc.record({
 
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-const life = fc.record({
+const incarnation = fc.record({
   isAfterKill: fc.boolean(),
   steps: fc.array(step, { maxLength: 20 }),
   callsUntilCrash: fc.nat(200),
@@ -59,10 +59,10 @@ function live(machine: Machine, replica: Replica, steps: readonly Step[]): void 
   expect(replica.failures).toEqual([]);
 }
 
-const lives = fc.array(life, { minLength: 1, maxLength: 8 });
+const incarnations = fc.array(incarnation, { minLength: 1, maxLength: 8 });
 
 function liveAll(flush: 'before-ack' | 'background') {
-  return fc.property(lives, fc.nat(), (all, seed) => {
+  return fc.property(incarnations, fc.nat(), (all, seed) => {
     const machine = new Machine(seed);
     const truth = new LogModel();
     const options = { ...SMALL, flush };

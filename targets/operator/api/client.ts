@@ -6,14 +6,14 @@ import { type Env, type NodeId, scopedEnv, type Timer } from '../../../src/index
 import type { Message } from '../messages.ts';
 import type { ApiMessage } from './messages.ts';
 import {
-  type Answer,
-  type Answered,
   type Api,
+  type ApiResponse,
   type Call,
   type Change,
   type Fence,
-  type Question,
-  refusal,
+  type OnResponse,
+  type Query,
+  rejection,
 } from './requests.ts';
 import { WATCH_MS } from './server.ts';
 
@@ -22,14 +22,14 @@ type ClientEnv = Pick<Env<ApiMessage>, 'id' | 'nodes' | 'random' | 'monotonic' |
 /** Timeout for one attempt. */
 const ATTEMPT_MS = 500;
 /** Delay before trying the next server when there is no leader hint. */
-const PAUSE_MS = 40;
+const BACKOFF_MS = 40;
 /** Overall deadline, after which the call fails. */
-const PATIENCE_MS = 3000;
-const NUMBERS = 0x1_0000_0000_0000;
+const DEADLINE_MS = 3000;
+const ID_RANGE = 0x1_0000_0000_0000;
 
 interface Pending {
   readonly call: Call;
-  readonly done: Answered;
+  readonly done: OnResponse;
   readonly untilMs: number;
   timer: Timer | null;
 }
@@ -49,35 +49,35 @@ export class ApiClient implements Api {
     this.#env = env;
     this.#node = options.node;
     this.#by = options.by;
-    this.#id = env.random.int(NUMBERS);
+    this.#id = env.random.int(ID_RANGE);
   }
 
-  ask(question: Question, done: Answered): void {
-    this.#begin({ kind: 'ask', by: this.#by, question }, done);
+  query(query: Query, done: OnResponse): void {
+    this.#begin({ kind: 'query', by: this.#by, query }, done);
   }
 
-  change(change: Change, done: Answered, fence: Fence | null = null): void {
+  change(change: Change, done: OnResponse, fence: Fence | null = null): void {
     this.#begin({ kind: 'change', by: this.#by, change, fence }, done);
   }
 
-  #begin(call: Call, done: Answered): void {
-    this.#try({ call, done, untilMs: this.#env.monotonic() + PATIENCE_MS, timer: null });
+  #begin(call: Call, done: OnResponse): void {
+    this.#try({ call, done, untilMs: this.#env.monotonic() + DEADLINE_MS, timer: null });
   }
 
   #try(pending: Pending): void {
     const id = ++this.#id;
     const { call } = pending;
     this.#pending.set(id, pending);
-    const waitMs = call.kind === 'ask' && call.question.kind === 'watch' ? WATCH_MS : 0;
-    pending.timer = this.#env.after(waitMs + ATTEMPT_MS, () => this.#onSilence(id, pending));
+    const waitMs = call.kind === 'query' && call.query.kind === 'watch' ? WATCH_MS : 0;
+    pending.timer = this.#env.after(waitMs + ATTEMPT_MS, () => this.#onTimeout(id, pending));
     this.#env.send(this.#node, { kind: 'call', id, call });
   }
 
-  #onSilence(id: number, pending: Pending): void {
+  #onTimeout(id: number, pending: Pending): void {
     this.#pending.delete(id);
     this.#node = this.#nodeAfter(this.#node);
     const isOver = pending.call.kind === 'change' || this.#env.monotonic() >= pending.untilMs;
-    if (isOver) pending.done(refusal('Lost', 'no API server has answered'));
+    if (isOver) pending.done(rejection('Lost', 'no API server responded'));
     else this.#try(pending);
   }
 
@@ -86,20 +86,20 @@ export class ApiClient implements Api {
     return nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
   }
 
-  onAnswer(id: number, answer: Answer): void {
+  onResponse(id: number, result: ApiResponse): void {
     const pending = this.#pending.get(id);
     if (pending === undefined) return;
     this.#pending.delete(id);
     pending.timer?.cancel();
-    const isRefused = answer.kind === 'refusal' && answer.reason === 'ServiceUnavailable';
-    if (!isRefused || this.#env.monotonic() >= pending.untilMs) pending.done(answer);
-    else this.#askOther(pending, answer.leader);
+    const isUnavailable = result.kind === 'rejection' && result.reason === 'ServiceUnavailable';
+    if (!isUnavailable || this.#env.monotonic() >= pending.untilMs) pending.done(result);
+    else this.#redirect(pending, result.leader);
   }
 
-  #askOther(pending: Pending, leader: NodeId): void {
+  #redirect(pending: Pending, leader: NodeId): void {
     const isHint = leader !== '' && leader !== this.#node;
     this.#node = isHint ? leader : this.#nodeAfter(this.#node);
-    pending.timer = this.#env.after(isHint ? 0 : PAUSE_MS, () => this.#try(pending));
+    pending.timer = this.#env.after(isHint ? 0 : BACKOFF_MS, () => this.#try(pending));
   }
 
   /** Drops all pending calls without running their callbacks. */

@@ -5,9 +5,9 @@
  */
 import type { Env } from '../../../src/index.ts';
 import { databaseOf } from '../databases.ts';
+import { IndexedStore } from './indexed-store.ts';
 import { type KubeObject, keyOf, refOf, revisionOf } from './objects.ts';
-import { type Answer, type Api, isRefused, type WatchEvent } from './requests.ts';
-import { Shelves } from './shelves.ts';
+import { type Api, type ApiResponse, isRejected, type WatchEvent } from './requests.ts';
 
 /** Delay before retrying a failed list or watch. */
 const PAUSE_MS = 200;
@@ -26,7 +26,7 @@ export interface InformerOptions {
 
 export class Informer {
   readonly #options: InformerOptions;
-  readonly #objects = new Shelves((object) => [object.kind, `${object.kind}/${databaseOf(object)}`]);
+  readonly #objects = new IndexedStore((object) => [object.kind, `${object.kind}/${databaseOf(object)}`]);
   /** Tombstones: the revision of each deletion, by key, since stale events may still arrive. */
   readonly #deleted = new Map<string, number>();
   /** Revision of the last list. */
@@ -62,11 +62,11 @@ export class Informer {
     const { api, env, kinds, onChange } = this.#options;
     if (round !== this.#round) return;
     this.#isListing = true;
-    api.ask({ kind: 'list', kinds }, (answer) => {
-      if (answer.kind !== 'objects') env.after(PAUSE_MS, () => this.#list(round));
+    api.query({ kind: 'list', kinds }, (result) => {
+      if (result.kind !== 'objects') env.after(PAUSE_MS, () => this.#list(round));
       else if (round === this.#round) {
-        this.fill(answer.objects, answer.revision);
-        this.revision = answer.revision;
+        this.fill(result.objects, result.revision);
+        this.revision = result.revision;
         this.isSynced = true;
         this.#isListing = false;
         onChange();
@@ -91,18 +91,18 @@ export class Informer {
   #watch(round: number): void {
     const { api, kinds } = this.#options;
     if (round !== this.#round) return;
-    api.ask({ kind: 'watch', kinds, from: this.revision }, (answer) => {
-      if (round === this.#round) this.#onAnswer(answer, round);
+    api.query({ kind: 'watch', kinds, from: this.revision }, (result) => {
+      if (round === this.#round) this.#onResponse(result, round);
     });
   }
 
-  #onAnswer(answer: Answer, round: number): void {
-    if (answer.kind === 'events') {
-      for (const event of answer.events) this.take(event);
-      this.revision = answer.next;
+  #onResponse(result: ApiResponse, round: number): void {
+    if (result.kind === 'events') {
+      for (const event of result.events) this.take(event);
+      this.revision = result.next;
       if (this.#deleted.size > DELETED_MAX) this.resync();
       this.#watch(round);
-    } else if (isRefused(answer, 'Expired')) this.start();
+    } else if (isRejected(result, 'Expired')) this.start();
     else this.#options.env.after(PAUSE_MS, () => this.#watch(round));
   }
 
@@ -124,6 +124,6 @@ export class Informer {
 
   /** All objects of a kind, optionally only those of one database. */
   list<T extends KubeObject>(kind: string, database?: string): T[] {
-    return this.#objects.on<T>(database === undefined ? kind : `${kind}/${database}`);
+    return this.#objects.byIndex<T>(database === undefined ? kind : `${kind}/${database}`);
   }
 }

@@ -2,7 +2,7 @@
 import { type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
 import type { StateMachine } from '../../raft/index.ts';
 import type { Registry } from './registry.ts';
-import { type Answer, type Call, call, kubeObject, trailStep } from './requests.ts';
+import { type ApiResponse, auditEntry, type Call, call, kubeObject } from './requests.ts';
 
 const { float, list, record, text, uint } = wire;
 
@@ -16,13 +16,13 @@ export interface Command {
 
 const command: Codec<Command> = record<Command>({ from: text, id: uint, nowMs: float, call });
 const objects = list(kubeObject);
-const steps = list(trailStep);
-const NO_ANSWER = new Uint8Array(0);
+const steps = list(auditEntry);
+const NO_RESULT = new Uint8Array(0);
 
 export class RegistryMachine implements StateMachine {
   readonly registry: Registry;
   /** The last applied command and its result. */
-  latest: { readonly command: Command; readonly answer: Answer } | null = null;
+  latest: { readonly command: Command; readonly result: ApiResponse } | null = null;
 
   constructor(registry: Registry) {
     this.registry = registry;
@@ -31,14 +31,14 @@ export class RegistryMachine implements StateMachine {
   apply(bytes: Uint8Array): Uint8Array {
     const read = command.decode(new Reader(bytes));
     const { call, nowMs } = read;
-    if (call.kind !== 'change') return NO_ANSWER;
-    const answer = this.registry.apply(call.change, { by: call.by, fence: call.fence, nowMs });
-    this.latest = { command: read, answer };
-    return NO_ANSWER;
+    if (call.kind !== 'change') return NO_RESULT;
+    const result = this.registry.apply(call.change, { by: call.by, fence: call.fence, nowMs });
+    this.latest = { command: read, result };
+    return NO_RESULT;
   }
 
   query(): Uint8Array {
-    return NO_ANSWER;
+    return NO_RESULT;
   }
 
   readonly sizeBytes = 0;

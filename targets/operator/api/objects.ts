@@ -83,7 +83,7 @@ export function ofKind<T extends KubeObject>(objects: readonly KubeObject[], kin
   return objects.filter((object): object is T => object.kind === kind);
 }
 
-export function isGoing({ metadata }: KubeObject): boolean {
+export function isTerminating({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 

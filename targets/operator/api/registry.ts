@@ -6,11 +6,12 @@
 import { KIND } from '../databases.ts';
 import { DEFINITIONS } from '../definitions.ts';
 import { admitted } from './admission.ts';
-import { troubleWithEviction } from './eviction.ts';
-import { History } from './history.ts';
+import { AuditLog } from './audit-log.ts';
+import { evictionDenial } from './eviction.ts';
+import { IndexedStore } from './indexed-store.ts';
 import {
-  isGoing,
   isSame,
+  isTerminating,
   type KubeObject,
   type Metadata,
   NAMESPACE,
@@ -19,10 +20,16 @@ import {
   refOf,
   timeOf,
 } from './objects.ts';
-import { type Answer, type Change, type EventType, type Fence, type Part, refusal } from './requests.ts';
+import {
+  type ApiResponse,
+  type Change,
+  type EventType,
+  type Fence,
+  type Part,
+  rejection,
+} from './requests.ts';
 import { resourceOf } from './resources.ts';
-import { Shelves } from './shelves.ts';
-import { Trail } from './trail.ts';
+import { WatchCache } from './watch-cache.ts';
 
 /** Maximum `Event` objects retained. Kubernetes expires them after an hour instead. */
 const EVENTS_MAX = 1000;
@@ -36,42 +43,42 @@ export interface Request {
 
 export class Registry {
   /** Indexed by kind and by owner uid. */
-  readonly #objects = new Shelves(({ kind, metadata }) => [
+  readonly #objects = new IndexedStore(({ kind, metadata }) => [
     kind,
     ...(metadata.ownerReferences ?? []).map(({ uid }) => uid),
   ]);
   readonly #nodes: readonly string[];
-  readonly history: History;
-  readonly trail: Trail;
+  readonly watchCache: WatchCache;
+  readonly trail: AuditLog;
   revision = 0;
   #request: Request = { by: '', fence: null, nowMs: 0 };
 
   /** `nodes` are those that pods can be scheduled on. */
-  constructor(eventsKept: number, nodes: readonly string[]) {
-    this.history = new History(eventsKept);
-    this.trail = new Trail(this.#objects);
+  constructor(watchCacheSize: number, nodes: readonly string[]) {
+    this.watchCache = new WatchCache(watchCacheSize);
+    this.trail = new AuditLog(this.#objects);
     this.#nodes = nodes;
     for (const each of DEFINITIONS) this.#create({ ...each, metadata: { ...each.metadata, namespace: '' } });
   }
 
   // ---- reads ---------------------------------------------------------------------------------------
 
-  get(ref: Ref): Answer {
+  get(ref: Ref): ApiResponse {
     const object = this.#objects.get(ref);
     return object === undefined ? missing(ref) : { kind: 'object', object };
   }
 
   /** All objects of the given kinds, or of every kind if the list is empty. */
   list(kinds: readonly string[]): readonly KubeObject[] {
-    return kinds.length === 0 ? this.#objects.all() : kinds.flatMap((kind) => this.#objects.on(kind));
+    return kinds.length === 0 ? this.#objects.all() : kinds.flatMap((kind) => this.#objects.byIndex(kind));
   }
 
   // ---- writes --------------------------------------------------------------------------------------
 
-  apply(change: Change, request: Request): Answer {
+  apply(change: Change, request: Request): ApiResponse {
     this.#request = request;
     if (request.fence !== null && !this.#holds(request.fence))
-      return refusal(
+      return rejection(
         'Conflict',
         `${request.fence.holder} does not hold the lease ${request.fence.lease} any more`,
       );
@@ -92,10 +99,10 @@ export class Registry {
     return spec?.holderIdentity === holder && spec.leaseTransitions === transitions;
   }
 
-  #create(given: NewObject): Answer {
+  #create(given: NewObject): ApiResponse {
     const ref = refOf(given);
     if (this.#objects.get(ref) !== undefined)
-      return refusal('AlreadyExists', `${ref.kind} "${ref.name}" is there already`);
+      return rejection('AlreadyExists', `${ref.kind} "${ref.name}" is there already`);
     const { status: _, ...rest } = given;
     const { deletionTimestamp: __, ...metadata } = given.metadata;
     const next = this.#admitted({
@@ -118,10 +125,10 @@ export class Registry {
   }
 
   #admitted(object: KubeObject): KubeObject | string {
-    return admitted(object, { definitions: this.#objects.on(KIND.definition), nodes: this.#nodes });
+    return admitted(object, { definitions: this.#objects.byIndex(KIND.definition), nodes: this.#nodes });
   }
 
-  #replace(given: NewObject, part: Part): Answer {
+  #replace(given: NewObject, part: Part): ApiResponse {
     const { uid = '', resourceVersion = '' } = given.metadata;
     return this.#withObject({ ref: refOf(given), uid, resourceVersion }, (old) => {
       const next = this.#admitted(part === 'status' ? withStatus(old, given) : withSpec(old, given));
@@ -129,45 +136,45 @@ export class Registry {
       if (isSame(next, old)) return { kind: 'object', object: old };
       const generation = old.metadata.generation + Number(!isSame(next.spec, old.spec));
       const object = this.#put('MODIFIED', { ...next, metadata: { ...next.metadata, generation } });
-      if (isGoing(object) && !this.#isHeld(object)) this.#remove(object);
+      if (isTerminating(object) && !this.#isHeld(object)) this.#remove(object);
       return { kind: 'object', object };
     });
   }
 
   #withObject(
     { ref, uid, resourceVersion }: { ref: Ref; uid: string; resourceVersion: string },
-    change: (object: KubeObject) => Answer,
-  ): Answer {
+    change: (object: KubeObject) => ApiResponse,
+  ): ApiResponse {
     const object = this.#objects.get(ref);
     if (object === undefined) return missing(ref);
     const { metadata } = object;
     const isOther = uid !== '' && uid !== metadata.uid;
     if (isOther || (resourceVersion !== '' && resourceVersion !== metadata.resourceVersion))
-      return refusal('Conflict', `${ref.kind} "${ref.name}" has changed meanwhile: read it again`);
+      return rejection('Conflict', `${ref.kind} "${ref.name}" has changed meanwhile: read it again`);
     return change(object);
   }
 
-  #evict(pod: KubeObject): Answer {
-    const trouble = isGoing(pod) ? null : troubleWithEviction(pod, this.list([KIND.pod, KIND.budget]));
-    return trouble === null ? this.#delete(pod, false) : refusal('TooManyRequests', trouble);
+  #evict(pod: KubeObject): ApiResponse {
+    const problem = isTerminating(pod) ? null : evictionDenial(pod, this.list([KIND.pod, KIND.budget]));
+    return problem === null ? this.#delete(pod, false) : rejection('TooManyRequests', problem);
   }
 
-  #delete(object: KubeObject, isNow: boolean): Answer {
-    const defined = object.kind === KIND.definition ? this.#objects.on(resourceOf(object).kind) : [];
+  #delete(object: KubeObject, isNow: boolean): ApiResponse {
+    const defined = object.kind === KIND.definition ? this.#objects.byIndex(resourceOf(object).kind) : [];
     const held = defined.find((each) => this.#isHeld(each));
     if (held !== undefined)
-      return refusal(
+      return rejection(
         'Conflict',
         `${held.kind} "${held.metadata.name}" has a finalizer: delete it before its definition`,
       );
-    if (!isGoing(object)) this.#note(object, 'remove');
+    if (!isTerminating(object)) this.#audit(object, 'remove');
     if (isNow ? (object.metadata.finalizers ?? []).length === 0 : !this.#isHeld(object))
       return { kind: 'object', object: this.#remove(object) };
-    if (isGoing(object)) return { kind: 'object', object };
+    if (isTerminating(object)) return { kind: 'object', object };
     const deletionTimestamp = timeOf(this.#request.nowMs);
     const generation = object.metadata.generation + 1;
-    const going = { ...object, metadata: { ...object.metadata, deletionTimestamp, generation } };
-    return { kind: 'object', object: this.#put('MODIFIED', going) };
+    const terminating = { ...object, metadata: { ...object.metadata, deletionTimestamp, generation } };
+    return { kind: 'object', object: this.#put('MODIFIED', terminating) };
   }
 
   /** Whether removal must wait, either for a finalizer or for a scheduled pod to stop. */
@@ -179,13 +186,13 @@ export class Registry {
   #remove(object: KubeObject): KubeObject {
     this.#objects.remove(object);
     const removed = this.#stamped(object);
-    this.history.push({ type: 'DELETED', object: removed });
+    this.watchCache.push({ type: 'DELETED', object: removed });
     if (object.kind === KIND.definition)
-      for (const each of this.#objects.on(resourceOf(object).kind)) this.#remove(each);
+      for (const each of this.#objects.byIndex(resourceOf(object).kind)) this.#remove(each);
     // Deletion cascades, so each dependent is re-read before it is checked.
-    for (const ref of this.#objects.on(object.metadata.uid).map(refOf)) {
+    for (const ref of this.#objects.byIndex(object.metadata.uid).map(refOf)) {
       const other = this.#objects.get(ref);
-      if (other !== undefined && !isGoing(other) && this.#isOrphan(other)) this.#delete(other, false);
+      if (other !== undefined && !isTerminating(other) && this.#isOrphan(other)) this.#delete(other, false);
     }
     return removed;
   }
@@ -205,8 +212,8 @@ export class Registry {
     const before = this.#objects.get(refOf(object));
     const stamped = this.#stamped(object);
     this.#objects.put(stamped);
-    this.history.push({ type, object: stamped });
-    if (type === 'ADDED' || stamped.kind === KIND.lease) this.#note(stamped, 'add', before);
+    this.watchCache.push({ type, object: stamped });
+    if (type === 'ADDED' || stamped.kind === KIND.lease) this.#audit(stamped, 'add', before);
     return stamped;
   }
 
@@ -215,9 +222,9 @@ export class Registry {
     return { ...object, metadata: { ...object.metadata, resourceVersion } };
   }
 
-  #note(object: KubeObject, did: 'add' | 'remove', before?: KubeObject): void {
+  #audit(object: KubeObject, did: 'add' | 'remove', before?: KubeObject): void {
     const { by } = this.#request;
-    this.trail.note({ object, did, by, before, revision: this.revision });
+    this.trail.record({ object, did, by, before, revision: this.revision });
   }
 
   // ---- snapshots --------------------------------------------------------------------------------
@@ -225,7 +232,7 @@ export class Registry {
   clear(): void {
     this.#objects.clear();
     this.revision = 0;
-    this.history.beginAt(0);
+    this.watchCache.beginAt(0);
     this.trail.restore([]);
   }
 
@@ -234,12 +241,12 @@ export class Registry {
     this.clear();
     for (const object of objects) this.#objects.put(object);
     this.revision = revision;
-    this.history.beginAt(revision);
+    this.watchCache.beginAt(revision);
   }
 }
 
-function missing({ kind, name }: Ref): Answer {
-  return refusal('NotFound', `there is no ${kind} "${name}"`);
+function missing({ kind, name }: Ref): ApiResponse {
+  return rejection('NotFound', `there is no ${kind} "${name}"`);
 }
 
 function withStatus(old: KubeObject, { status }: NewObject): KubeObject {
@@ -265,6 +272,6 @@ function uidOf(revision: number): string {
   return `00000000-0000-4000-8000-${revision.toString(16).padStart(12, '0')}`;
 }
 
-function invalid({ kind, metadata }: NewObject, trouble: string): Answer {
-  return refusal('Invalid', `${kind} "${metadata.name}" is invalid: ${trouble}`);
+function invalid({ kind, metadata }: NewObject, problem: string): ApiResponse {
+  return rejection('Invalid', `${kind} "${metadata.name}" is invalid: ${problem}`);
 }

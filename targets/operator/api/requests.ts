@@ -29,7 +29,7 @@ export type Change =
 
 export type Part = 'spec' | 'status';
 
-export type Question =
+export type Query =
   | { readonly kind: 'get'; readonly ref: Ref }
   | { readonly kind: 'list'; readonly kinds: readonly string[] }
   /** Long poll for the events after revision `from`. */
@@ -39,7 +39,7 @@ export type Question =
 
 /** `by` identifies the caller in the audit log. */
 export type Call =
-  | { readonly kind: 'ask'; readonly by: string; readonly question: Question }
+  | { readonly kind: 'query'; readonly by: string; readonly query: Query }
   | { readonly kind: 'change'; readonly by: string; readonly change: Change; readonly fence: Fence | null };
 
 /** Kubernetes status reasons, plus `Lost`: there was no response, so the outcome is unknown. */
@@ -55,8 +55,8 @@ export const REASONS = [
 ] as const;
 export type Reason = (typeof REASONS)[number];
 
-export interface Refusal {
-  readonly kind: 'refusal';
+export interface Rejection {
+  readonly kind: 'rejection';
   readonly reason: Reason;
   readonly message: string;
   /** Leader hint, or empty if no leader is known. */
@@ -70,17 +70,25 @@ export interface WatchEvent {
   readonly object: KubeObject;
 }
 
-const DEEDS = ['add', 'remove', 'add-volume', 'remove-volume', 'say-added', 'say-removed', 'lead'] as const;
+const AUDIT_ACTIONS = [
+  'add',
+  'remove',
+  'add-volume',
+  'remove-volume',
+  'say-added',
+  'say-removed',
+  'lead',
+] as const;
 
 /**
  * An audit log entry: a member's pod or volume was added or removed, an event reported that, or the operator
  * leader changed. `ready` lists the other members that were ready, and `voters` is the configuration that the
  * database last reported.
  */
-export interface TrailStep {
+export interface AuditEntry {
   readonly revision: number;
   readonly by: string;
-  readonly did: (typeof DEEDS)[number];
+  readonly did: (typeof AUDIT_ACTIONS)[number];
   readonly database: string;
   readonly member: string;
   readonly ready: readonly string[];
@@ -91,31 +99,31 @@ export interface TrailStep {
   readonly isFailing: boolean;
 }
 
-export type Answer =
+export type ApiResponse =
   | { readonly kind: 'object'; readonly object: KubeObject }
   | { readonly kind: 'objects'; readonly revision: number; readonly objects: readonly KubeObject[] }
   /** `next` is the revision up to which all events have been delivered. */
   | { readonly kind: 'events'; readonly next: number; readonly events: readonly WatchEvent[] }
-  | { readonly kind: 'trail'; readonly steps: readonly TrailStep[] }
-  | Refusal;
+  | { readonly kind: 'trail'; readonly steps: readonly AuditEntry[] }
+  | Rejection;
 
-export type Answered = (answer: Answer) => void;
+export type OnResponse = (result: ApiResponse) => void;
 
 /**
  * The part of the Kubernetes API that the operator needs. `ApiClient` implements it over messages, and
  * `KubernetesApi` over HTTP for any cluster. Each call completes exactly once, asynchronously.
  */
 export interface Api {
-  ask(question: Question, done: Answered): void;
-  change(change: Change, done: Answered, fence?: Fence | null): void;
+  query(query: Query, done: OnResponse): void;
+  change(change: Change, done: OnResponse, fence?: Fence | null): void;
 }
 
-export function isRefused(answer: Answer, ...reasons: readonly Reason[]): boolean {
-  return answer.kind === 'refusal' && reasons.includes(answer.reason);
+export function isRejected(result: ApiResponse, ...reasons: readonly Reason[]): boolean {
+  return result.kind === 'rejection' && reasons.includes(result.reason);
 }
 
-export function refusal(reason: Reason, message: string, leader = ''): Refusal {
-  return { kind: 'refusal', reason, message, leader };
+export function rejection(reason: Reason, message: string, leader = ''): Rejection {
+  return { kind: 'rejection', reason, message, leader };
 }
 
 // ---- codecs --------------------------------------------------------------------------------------
@@ -130,7 +138,7 @@ function jsonObject<T extends NewObject>(): Codec<T> {
 
 function parsed(json: string): NewObject {
   const value = parsedObject(json);
-  if (JSON.stringify(value) !== json) throw new MalformedError('an object is not written as it would be');
+  if (JSON.stringify(value) !== json) throw new MalformedError('an object is not in canonical JSON form');
   return value;
 }
 
@@ -140,9 +148,9 @@ export function parsedObject(json: string): NewObject {
   try {
     value = JSON.parse(json);
   } catch {
-    throw new MalformedError('an object is no JSON');
+    throw new MalformedError('an object is not valid JSON');
   }
-  if (!isObject(value)) throw new MalformedError('an object lacks its kind, its apiVersion or its name');
+  if (!isObject(value)) throw new MalformedError('an object needs kind, apiVersion and metadata.name');
   return value;
 }
 
@@ -175,7 +183,7 @@ const change: Codec<Change> = union<Change>({
   evict: record({ ref, uid: text }),
 });
 
-const question: Codec<Question> = union<Question>({
+const query: Codec<Query> = union<Query>({
   get: record({ ref }),
   list: record({ kinds: list(text) }),
   watch: record({ kinds: list(text), from: uint }),
@@ -185,16 +193,16 @@ const question: Codec<Question> = union<Question>({
 const fence: Codec<Fence> = record<Fence>({ lease: text, holder: text, transitions: uint });
 
 export const call: Codec<Call> = union<Call>({
-  ask: record({ by: text, question }),
+  query: record({ by: text, query }),
   change: record({ by: text, change, fence: orNull(fence) }),
 });
 
 const eventType = oneOf<EventType>(['ADDED', 'MODIFIED', 'DELETED']);
 
-export const trailStep: Codec<TrailStep> = record<TrailStep>({
+export const auditEntry: Codec<AuditEntry> = record<AuditEntry>({
   revision: uint,
   by: text,
-  did: oneOf(DEEDS),
+  did: oneOf(AUDIT_ACTIONS),
   database: text,
   member: text,
   ready: list(text),
@@ -205,13 +213,13 @@ export const trailStep: Codec<TrailStep> = record<TrailStep>({
 
 export const kubeObject: Codec<KubeObject> = jsonObject<KubeObject>();
 
-export const answer: Codec<Answer> = union<Answer>({
+export const result: Codec<ApiResponse> = union<ApiResponse>({
   object: record({ object: kubeObject }),
   objects: record({ revision: uint, objects: list(kubeObject) }),
   events: record({
     next: uint,
     events: list(record<WatchEvent>({ type: eventType, object: kubeObject })),
   }),
-  trail: record({ steps: list(trailStep) }),
-  refusal: record({ reason: oneOf<Reason>(REASONS), message: text, leader: text }),
+  trail: record({ steps: list(auditEntry) }),
+  rejection: record({ reason: oneOf<Reason>(REASONS), message: text, leader: text }),
 });

@@ -38,8 +38,7 @@ export interface Resource {
   readonly plural: string;
   readonly shortNames: readonly string[];
   readonly isNamespaced: boolean;
-  /** Its subresources. */
-  readonly parts: readonly string[];
+  readonly subresources: readonly string[];
   readonly scale?: ScalePaths | undefined;
   readonly columns: readonly Column[];
   readonly schema: Schema;
@@ -53,7 +52,7 @@ export function resourceOf(definition: NewObject): Resource {
     ...names,
     groupVersion: `${group}/${name}`,
     isNamespaced: scope === 'Namespaced',
-    parts: Object.keys(subresources),
+    subresources: Object.keys(subresources),
     scale: subresources.scale,
     columns,
     schema: schema.openAPIV3Schema,
@@ -104,7 +103,7 @@ function builtIn(groupVersion: string, kind: string, more: Partial<Resource> = {
     plural,
     shortNames: [],
     isNamespaced: true,
-    parts: ['status'],
+    subresources: ['status'],
     columns: [],
     schema: {},
     ...more,
@@ -114,7 +113,7 @@ function builtIn(groupVersion: string, kind: string, more: Partial<Resource> = {
 export const BUILT_IN: readonly Resource[] = [
   builtIn('v1', KIND.pod, {
     shortNames: ['po'],
-    parts: ['status', 'eviction'],
+    subresources: ['status', 'eviction'],
     schema: POD,
     columns: [
       { name: 'Ready', jsonPath: '.status.conditions[0].status' },

@@ -22,8 +22,8 @@ export type Schema = {
 const TYPES: Readonly<Record<string, readonly [string, (value: unknown) => boolean]>> = {
   object: ['an object', isFields],
   array: ['a list', Array.isArray],
-  string: ['a text', (value) => typeof value === 'string'],
-  integer: ['a whole number', Number.isSafeInteger],
+  string: ['a string', (value) => typeof value === 'string'],
+  integer: ['an integer', Number.isSafeInteger],
   number: ['a number', Number.isFinite],
   boolean: ['true or false', (value) => typeof value === 'boolean'],
 };
@@ -40,26 +40,28 @@ export function withDefaults(value: unknown, schema: Schema): unknown {
 }
 
 /** Returns a validation error, or null. `path` is the value's field path, empty for a whole object. */
-export function troubleWith(value: unknown, schema: Schema, path = ''): string | null {
-  const demand = unmetDemand(value, schema);
-  if (demand !== null) return `${path}: must be ${demand}, not ${JSON.stringify(value)}`;
-  if (isFields(value)) return troubleWithFields(value, schema, path);
+export function validationError(value: unknown, schema: Schema, path = ''): string | null {
+  const constraint = violatedConstraint(value, schema);
+  if (constraint !== null) return `${path}: must be ${constraint}, not ${JSON.stringify(value)}`;
+  if (isFields(value)) return fieldsError(value, schema, path);
   if (!Array.isArray(value)) return null;
-  return value.map((item, i) => troubleWith(item, schema.items ?? {}, `${path}[${i}]`)).find(Boolean) ?? null;
+  return (
+    value.map((item, i) => validationError(item, schema.items ?? {}, `${path}[${i}]`)).find(Boolean) ?? null
+  );
 }
 
-function unmetDemand(
+function violatedConstraint(
   value: unknown,
   { type, minimum, maximum, pattern, enum: choices }: Schema,
 ): string | null {
   if (type !== undefined && !TYPES[type]![1](value)) return TYPES[type]![0];
   if (minimum !== undefined && Number(value) < minimum) return `at least ${minimum}`;
   if (maximum !== undefined && Number(value) > maximum) return `at most ${maximum}`;
-  if (pattern !== undefined && !new RegExp(pattern).test(String(value))) return `like ${pattern}`;
+  if (pattern !== undefined && !new RegExp(pattern).test(String(value))) return `a match for ${pattern}`;
   return choices?.every((each) => !isSame(each, value)) ? `one of ${JSON.stringify(choices)}` : null;
 }
 
-function troubleWithFields(fields: Fields, schema: Schema, path: string): string | null {
+function fieldsError(fields: Fields, schema: Schema, path: string): string | null {
   const { properties, additionalProperties, required = [] } = schema;
   const at = (name: string) => (path === '' ? name : `${path}.${name}`);
   // Schemas do not list the fields that all objects have.
@@ -67,10 +69,10 @@ function troubleWithFields(fields: Fields, schema: Schema, path: string): string
   for (const [name, value] of Object.entries(fields)) {
     const known = properties?.[name] ?? additionalProperties;
     if (known === undefined && properties !== undefined && !isOpen)
-      return `${at(name)}: there is no such field, only ${Object.keys(properties).join(', ')}`;
-    const trouble = known === undefined ? null : troubleWith(value, known, at(name));
-    if (trouble !== null) return trouble;
+      return `${at(name)}: unknown field; expected ${Object.keys(properties).join(', ')}`;
+    const problem = known === undefined ? null : validationError(value, known, at(name));
+    if (problem !== null) return problem;
   }
   const missing = required.find((name) => fields[name] === undefined);
-  return missing === undefined ? null : `${at(missing)}: must be given`;
+  return missing === undefined ? null : `${at(missing)}: is required`;
 }

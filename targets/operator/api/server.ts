@@ -7,7 +7,7 @@ import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft
 import { commandBytes, RegistryMachine } from './machine.ts';
 import type { ApiMessage } from './messages.ts';
 import { Registry } from './registry.ts';
-import { type Answer, type Call, type Question, refusal, type WatchEvent } from './requests.ts';
+import { type ApiResponse, type Call, type Query, rejection, type WatchEvent } from './requests.ts';
 
 /** Long-poll timeout of a watch. */
 export const WATCH_MS = 1000;
@@ -25,7 +25,7 @@ interface Watch {
 
 export interface ApiSettings {
   /** Number of events retained for watches. */
-  readonly eventsKept: number;
+  readonly watchCacheSize: number;
   /** Number of log entries between snapshots. */
   readonly snapshotEntries: number;
 }
@@ -36,11 +36,11 @@ export class ApiServer implements GroupOwner {
   readonly #group: RaftGroup;
   #watches: Watch[] = [];
   /** The revision at which watches were last checked. 0 forces a check. */
-  #toldRevision = 0;
+  #notifiedRevision = 0;
 
-  constructor(env: Env<ApiMessage>, { eventsKept, snapshotEntries }: ApiSettings) {
+  constructor(env: Env<ApiMessage>, { watchCacheSize, snapshotEntries }: ApiSettings) {
     this.#env = env;
-    this.#machine = new RegistryMachine(new Registry(eventsKept, env.nodes));
+    this.#machine = new RegistryMachine(new Registry(watchCacheSize, env.nodes));
     const wrap = (message: PeerMessage): ApiMessage => ({ kind: 'raft', message });
     this.#group = new RaftGroup(scopedEnv(env, { files: '', wrap }), {
       machine: this.#machine,
@@ -60,38 +60,38 @@ export class ApiServer implements GroupOwner {
   }
 
   #serve(from: NodeId, id: number, call: Call): void {
-    const isWatch = call.kind === 'ask' && call.question.kind === 'watch';
+    const isWatch = call.kind === 'query' && call.query.kind === 'watch';
     const { leaderId } = this.#group;
     if (isWatch ? leaderId === '' : !this.#group.isLeader)
-      this.#answer(from, id, refusal('ServiceUnavailable', 'this API server does not lead', leaderId));
-    else if (call.kind === 'ask') this.#ask(from, id, call.question);
+      this.#respond(from, id, rejection('ServiceUnavailable', 'this API server does not lead', leaderId));
+    else if (call.kind === 'query') this.#query(from, id, call.query);
     else this.#group.propose(commandBytes({ from, id, nowMs: this.#env.now(), call }));
   }
 
-  #answer(to: NodeId, id: number, answer: Answer): void {
-    this.#env.send(to, { kind: 'answer', id, answer });
+  #respond(to: NodeId, id: number, result: ApiResponse): void {
+    this.#env.send(to, { kind: 'result', id, result });
   }
 
   // ---- reads ---------------------------------------------------------------------------------------
 
-  #ask(from: NodeId, id: number, question: Question): void {
-    if (question.kind === 'watch') {
-      const { kinds, from: since } = question;
+  #query(from: NodeId, id: number, query: Query): void {
+    if (query.kind === 'watch') {
+      const { kinds, from: since } = query;
       this.#watches.push({ from, id, kinds, since, untilMs: this.#env.monotonic() + WATCH_MS });
-      if (since < this.#toldRevision) this.#toldRevision = 0;
+      if (since < this.#notifiedRevision) this.#notifiedRevision = 0;
       return;
     }
     this.#group.read((isReadable) => {
-      const lost = refusal('ServiceUnavailable', 'this API server does not lead any more');
-      this.#answer(from, id, isReadable ? this.#read(question) : lost);
+      const lost = rejection('ServiceUnavailable', 'this API server does not lead any more');
+      this.#respond(from, id, isReadable ? this.#read(query) : lost);
     });
   }
 
-  #read(question: Exclude<Question, { kind: 'watch' }>): Answer {
+  #read(query: Exclude<Query, { kind: 'watch' }>): ApiResponse {
     const { registry } = this.#machine;
-    if (question.kind === 'get') return registry.get(question.ref);
-    if (question.kind === 'trail') return { kind: 'trail', steps: registry.trail.steps };
-    return { kind: 'objects', revision: registry.revision, objects: registry.list(question.kinds) };
+    if (query.kind === 'get') return registry.get(query.ref);
+    if (query.kind === 'trail') return { kind: 'trail', steps: registry.trail.steps };
+    return { kind: 'objects', revision: registry.revision, objects: registry.list(query.kinds) };
   }
 
   // ---- watches ----------------------------------------------------------------------------------
@@ -100,30 +100,33 @@ export class ApiServer implements GroupOwner {
   endTurn(): void {
     const { revision } = this.#machine.registry;
     const [oldest] = this.#watches;
-    if (revision !== this.#toldRevision || (oldest !== undefined && this.#env.monotonic() >= oldest.untilMs))
-      this.#watches = this.#watches.filter((watch) => !this.#tell(watch));
-    this.#toldRevision = revision;
+    if (
+      revision !== this.#notifiedRevision ||
+      (oldest !== undefined && this.#env.monotonic() >= oldest.untilMs)
+    )
+      this.#watches = this.#watches.filter((watch) => !this.#notify(watch));
+    this.#notifiedRevision = revision;
     this.#group.flush();
   }
 
   /** Responds and returns true if the watch has events, has expired or has timed out. */
-  #tell(watch: Watch): boolean {
+  #notify(watch: Watch): boolean {
     const { registry } = this.#machine;
     const isOver = this.#env.monotonic() >= watch.untilMs;
     // This replica may lag behind the one that the client used before.
     if (registry.revision <= watch.since && !isOver) return false;
-    const all = registry.history.since(watch.since);
+    const all = registry.watchCache.since(watch.since);
     if (all === null) {
-      this.#answer(watch.from, watch.id, refusal('Expired', `changes since ${watch.since} are forgotten`));
+      this.#respond(watch.from, watch.id, rejection('Expired', `changes since ${watch.since} are forgotten`));
       return true;
     }
     const { kinds } = watch;
-    const told = kinds.length === 0 ? all : all.filter(({ object }) => kinds.includes(object.kind));
+    const matching = kinds.length === 0 ? all : all.filter(({ object }) => kinds.includes(object.kind));
     watch.since = Math.max(registry.revision, watch.since);
-    if (told.length === 0 && !isOver) return false;
-    const events = told.slice(0, EVENTS_MAX);
-    const next = events.length < told.length ? lastOf(events) : watch.since;
-    this.#answer(watch.from, watch.id, { kind: 'events', next, events });
+    if (matching.length === 0 && !isOver) return false;
+    const events = matching.slice(0, EVENTS_MAX);
+    const next = events.length < matching.length ? lastOf(events) : watch.since;
+    this.#respond(watch.from, watch.id, { kind: 'events', next, events });
     return true;
   }
 
@@ -132,7 +135,7 @@ export class ApiServer implements GroupOwner {
   onApplied(): void {
     const { latest } = this.#machine;
     if (latest === null || !this.#group.isLeader) return;
-    this.#answer(latest.command.from, latest.command.id, latest.answer);
+    this.#respond(latest.command.from, latest.command.id, latest.result);
   }
 
   /** Pending writes get no response. Their clients time out and must re-read to learn the outcome. */

@@ -1,15 +1,15 @@
 /** Marks a backup as complete as soon as it starts. */
 import type { Bug } from '../../../src/index.ts';
 import { type Ended, Jobs } from '../controller/jobs.ts';
-import { noted, type Observed } from '../controller/steps.ts';
+import { type Observed, statusUpdate } from '../controller/steps.ts';
 import type { Backup } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 import { locationFor } from '../vault/vault.ts';
 
-class Confident extends Jobs {
+class CompletesEarly extends Jobs {
   protected override backUp(backup: Backup, seen: Observed, done: Ended): void {
-    done(noted(backup, { phase: 'Complete', location: locationFor(backup, 0), pieces: 1, bytes: 0 }));
+    done(statusUpdate(backup, { phase: 'Complete', location: locationFor(backup, 0), pieces: 1, bytes: 0 }));
     super.backUp(backup, seen, () => {});
   }
 }
@@ -22,7 +22,7 @@ const bug: Bug<Message> = {
     'metadata was stored, although its data was not.',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { jobs: (options) => new Confident(options) }),
+  program: (env) => new OperatorNode(env, { jobs: (options) => new CompletesEarly(options) }),
 };
 
 export default bug;

@@ -1,7 +1,7 @@
 /** Pods get random names, and the operator does not wait for its own creates to reach the informer cache. */
 import type { Bug, Env } from '../../../src/index.ts';
 import type { NewObject } from '../api/objects.ts';
-import type { Answer, Change } from '../api/requests.ts';
+import type { ApiResponse, Change } from '../api/requests.ts';
 import { Operator } from '../controller/operator.ts';
 import { Planner } from '../controller/planner.ts';
 import type { Observed } from '../controller/steps.ts';
@@ -10,7 +10,7 @@ import { OperatorNode } from '../node.ts';
 
 const NAMES = 1e9;
 
-class NewNames extends Planner {
+class RandomPodNames extends Planner {
   readonly #env: Env<Message>;
 
   constructor(env: Env<Message>) {
@@ -25,9 +25,9 @@ class NewNames extends Planner {
   }
 }
 
-class Impatient extends Operator {
-  protected override learn(change: Change, answer: Answer): void {
-    if (change.kind !== 'create' || answer.kind === 'refusal') super.learn(change, answer);
+class IgnoresOwnCreates extends Operator {
+  protected override learn(change: Change, result: ApiResponse): void {
+    if (change.kind !== 'create' || result.kind === 'rejection') super.learn(change, result);
   }
 }
 
@@ -41,8 +41,8 @@ const bug: Bug<Message> = {
   seeds: 100,
   program: (env) =>
     new OperatorNode(env, {
-      planner: new NewNames(env),
-      operator: (options) => new Impatient(options),
+      planner: new RandomPodNames(env),
+      operator: (options) => new IgnoresOwnCreates(options),
     }),
 };
 

@@ -1,13 +1,13 @@
 /** Deadlock: the finalizer waits for volume claims that are garbage collected only after it is removed. */
 import type { Bug } from '../../../src/index.ts';
 import { Planner } from '../controller/planner.ts';
-import type { Found, Observed } from '../controller/steps.ts';
+import type { NextStep, Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Thorough extends Planner {
-  protected override end(seen: Observed): Found {
-    return seen.members.length === 0 && seen.claims.length > 0 ? null : super.end(seen);
+class WaitsForClaims extends Planner {
+  protected override finalize(seen: Observed): NextStep {
+    return seen.members.length === 0 && seen.claims.length > 0 ? null : super.finalize(seen);
   }
 }
 
@@ -21,7 +21,7 @@ const bug: Bug<Message> = {
     'removed, and the database was stuck terminating.',
   caughtBy: 'rollout',
   seeds: 100,
-  program: (env) => new OperatorNode(env, { planner: new Thorough() }),
+  program: (env) => new OperatorNode(env, { planner: new WaitsForClaims() }),
 };
 
 export default bug;

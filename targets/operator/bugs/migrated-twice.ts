@@ -4,11 +4,11 @@ import { Jobs } from '../controller/jobs.ts';
 import type { Migration } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
-import { Migrator, type Standing } from '../schema/migrator.ts';
+import { type MigrationState, Migrator } from '../schema/migrator.ts';
 
 class Forgetful extends Migrator {
-  protected override goOn(standing: Standing, applied: unknown): ReturnType<Migrator['goOn']> {
-    return standing.schema.change === undefined ? this.expand(standing) : super.goOn(standing, applied);
+  protected override resume(state: MigrationState, applied: unknown): ReturnType<Migrator['resume']> {
+    return state.schema.change === undefined ? this.expand(state) : super.resume(state, applied);
   }
 }
 

@@ -8,8 +8,8 @@ import { OperatorNode } from '../node.ts';
 const RESYNC_MS = 36e6;
 
 class GivesUp extends Operator {
-  protected override pauseMs(failures: number): number {
-    return failures === 0 ? super.pauseMs(failures) : RESYNC_MS;
+  protected override backoffMs(failures: number): number {
+    return failures === 0 ? super.backoffMs(failures) : RESYNC_MS;
   }
 }
 

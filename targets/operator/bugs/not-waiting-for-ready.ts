@@ -1,18 +1,20 @@
 /** A rolling update that continues as soon as the previous pod is created, without waiting for readiness. */
 import type { Bug } from '../../../src/index.ts';
 import { Planner } from '../controller/planner.ts';
-import type { Found, Observed } from '../controller/steps.ts';
+import type { NextStep, Observed } from '../controller/steps.ts';
 import { versionFor } from '../controller/versions.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Hasty extends Planner {
+class SkipsReadiness extends Planner {
   protected override readyMin(): number {
     return 0;
   }
 
-  protected override upgrade({ cluster, members }: Observed): Found {
-    const old = members.find(({ version, isGoing }) => version !== versionFor(cluster) && !isGoing);
+  protected override upgrade({ cluster, members }: Observed): NextStep {
+    const old = members.find(
+      ({ version, isTerminating }) => version !== versionFor(cluster) && !isTerminating,
+    );
     return old === undefined ? null : { kind: 'evict', object: old.pod };
   }
 }
@@ -25,7 +27,7 @@ const bug: Bug<Message> = {
     'restarted before the previous one was running.',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { planner: new Hasty() }),
+  program: (env) => new OperatorNode(env, { planner: new SkipsReadiness() }),
 };
 
 export default bug;

@@ -1,17 +1,17 @@
 /** Computes the quorum size from the ready members only. */
 import { type Bug, majorityOf } from '../../../src/index.ts';
 import { Planner } from '../controller/planner.ts';
-import type { Found, Observed } from '../controller/steps.ts';
+import type { NextStep, Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Optimist extends Planner {
+class QuorumOfReady extends Planner {
   protected override readyMin({ members }: Observed): number {
     const others = members.filter(({ isReady }) => isReady).length - 1;
     return others > 0 ? majorityOf(others) : 0;
   }
 
-  protected override upgrade(seen: Observed): Found {
+  protected override upgrade(seen: Observed): NextStep {
     return super.upgrade({ ...seen, members: seen.members.map((each) => ({ ...each, isReady: true })) });
   }
 }
@@ -26,7 +26,7 @@ const bug: Bug<Message> = {
   caughtBy: 'rollout',
   seeds: 100,
   soak: { nemesis: 'kill' },
-  program: (env) => new OperatorNode(env, { planner: new Optimist() }),
+  program: (env) => new OperatorNode(env, { planner: new QuorumOfReady() }),
 };
 
 export default bug;

@@ -1,14 +1,14 @@
 /** Computes the status without checking which version the members run. */
 import type { Bug } from '../../../src/index.ts';
 import { Planner } from '../controller/planner.ts';
-import type { Found, Observed } from '../controller/steps.ts';
+import type { NextStep, Observed } from '../controller/steps.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Boaster extends Planner {
-  protected override tell(seen: Observed): Found {
+class IgnoresVersions extends Planner {
+  protected override updateStatus(seen: Observed): NextStep {
     const { version } = seen.cluster.spec!;
-    return super.tell({
+    return super.updateStatus({
       ...seen,
       members: seen.members.map((each) => ({ ...each, version })),
     });
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
     'pods still ran the old version.',
   caughtBy: 'rollout',
   seeds: 50,
-  program: (env) => new OperatorNode(env, { planner: new Boaster() }),
+  program: (env) => new OperatorNode(env, { planner: new IgnoresVersions() }),
 };
 
 export default bug;

@@ -1,15 +1,15 @@
 /** Treats the volume of any terminating pod as unused. */
 import type { Bug } from '../../../src/index.ts';
 import { Planner } from '../controller/planner.ts';
-import type { Found, Observed } from '../controller/steps.ts';
+import type { NextStep, Observed } from '../controller/steps.ts';
 import { memberOfClaim } from '../members.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Tidy extends Planner {
-  override next(seen: Observed): Found {
-    const going = seen.members.filter(({ isGoing }) => isGoing).map(({ name }) => name);
-    const object = seen.claims.find((claim) => going.includes(memberOfClaim(claim)));
+class DeletesVolumes extends Planner {
+  override next(seen: Observed): NextStep {
+    const terminating = seen.members.filter(({ isTerminating }) => isTerminating).map(({ name }) => name);
+    const object = seen.claims.find((claim) => terminating.includes(memberOfClaim(claim)));
     return object === undefined ? super.next(seen) : { kind: 'delete', object };
   }
 }
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
     'deleted the volume of a pod that it believed was being removed.',
   caughtBy: 'rollout',
   seeds: 20,
-  program: (env) => new OperatorNode(env, { planner: new Tidy() }),
+  program: (env) => new OperatorNode(env, { planner: new DeletesVolumes() }),
 };
 
 export default bug;

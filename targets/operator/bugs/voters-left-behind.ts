@@ -4,7 +4,7 @@ import { Jobs } from '../controller/jobs.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Silent extends Jobs {
+class KeepsVoters extends Jobs {
   override changeVote(...[seen, change, done]: Parameters<Jobs['changeVote']>): void {
     if (change.f === 'leave') done(true);
     else super.changeVote(seen, change, done);
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
     'an ensemble was scaled down.',
   caughtBy: 'rollout',
   seeds: 50,
-  program: (env) => new OperatorNode(env, { jobs: (options) => new Silent(options) }),
+  program: (env) => new OperatorNode(env, { jobs: (options) => new KeepsVoters(options) }),
 };
 
 export default bug;

@@ -5,7 +5,7 @@ import type { KubeObject } from '../api/objects.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-class Gap extends Informer {
+class SkipsRelist extends Informer {
   #hasBegun = false;
 
   /** Later lists are discarded; only their revision is used, to restart the watch. */
@@ -25,7 +25,7 @@ const bug: Bug<Message> = {
   caughtBy: 'rollout',
   seeds: 50,
   soak: { nemesis: 'watch' },
-  program: (env) => new OperatorNode(env, { informer: (options) => new Gap(options) }),
+  program: (env) => new OperatorNode(env, { informer: (options) => new SkipsRelist(options) }),
 };
 
 export default bug;

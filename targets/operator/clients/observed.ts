@@ -22,7 +22,7 @@ export function observed(database: string, all: readonly KubeObject[]): object |
     // A removed member whose pod is still terminating is omitted here, but its volume is still listed.
     members: ofKind<Pod>(objects, KIND.pod)
       .map(memberOf)
-      .filter(({ name, isGoing }) => !isGoing || rosterOf(cluster).includes(name))
+      .filter(({ name, isTerminating }) => !isTerminating || rosterOf(cluster).includes(name))
       .map(({ name, version, isReady }) => [name, version, isReady]),
     volumes: ofKind(objects, KIND.claim).map(memberOfClaim),
     migrations: ofKind<Migration>(objects, KIND.migration).map((each) => [

@@ -4,15 +4,15 @@
  */
 import type { Completion, Timer } from '../../../src/index.ts';
 import type { ApiClient } from '../api/client.ts';
-import { type Fields, isGoing, NAMESPACE, type Ref } from '../api/objects.ts';
-import { isRefused } from '../api/requests.ts';
+import { type Fields, isTerminating, NAMESPACE, type Ref } from '../api/objects.ts';
+import { isRejected } from '../api/requests.ts';
 import { versionFor } from '../controller/versions.ts';
 import { type Backup, type DatabaseCluster, GROUP, KIND } from '../databases.ts';
 import { failed } from './failed.ts';
 
 type Done = (completion: Completion) => void;
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export interface RebuilderOptions {
   readonly database: string;
@@ -37,23 +37,23 @@ export class Rebuilder {
   }
 
   backUp(done: Done): void {
-    this.#api.ask({ kind: 'get', ref: this.#backup }, (answer) => {
-      const backup = answer.kind === 'object' ? (answer.object as Backup) : undefined;
+    this.#api.query({ kind: 'get', ref: this.#backup }, (result) => {
+      const backup = result.kind === 'object' ? (result.object as Backup) : undefined;
       if (backup?.status?.phase === 'Complete') done({ type: 'ok' });
-      else if (backup !== undefined) this.#options.after(LOOK_MS, () => this.backUp(done));
-      else if (isRefused(answer, 'NotFound')) this.#begin(done);
-      else done(failed(answer));
+      else if (backup !== undefined) this.#options.after(POLL_MS, () => this.backUp(done));
+      else if (isRejected(result, 'NotFound')) this.#begin(done);
+      else done(failed(result));
     });
   }
 
   /** Saves the spec in an annotation on the backup, for use after the database is deleted. */
   #begin(done: Done): void {
-    this.#api.ask({ kind: 'get', ref: this.#cluster }, (answer) => {
-      if (answer.kind !== 'object') {
-        done(failed(answer));
+    this.#api.query({ kind: 'get', ref: this.#cluster }, (result) => {
+      if (result.kind !== 'object') {
+        done(failed(result));
         return;
       }
-      const cluster = answer.object as DatabaseCluster;
+      const cluster = result.object as DatabaseCluster;
       const annotations = { spec: JSON.stringify({ ...cluster.spec, version: versionFor(cluster) }) };
       const metadata = { name: this.#backup.name, annotations };
       const object = {
@@ -67,7 +67,7 @@ export class Rebuilder {
   }
 
   rebuild(done: Done): void {
-    this.#api.ask({ kind: 'get', ref: this.#backup }, (backup) => {
+    this.#api.query({ kind: 'get', ref: this.#backup }, (backup) => {
       if (backup.kind !== 'object') done(failed(backup));
       else if ((backup.object as Backup).status?.phase !== 'Complete')
         done({ type: 'fail', error: 'precondition-failed' });
@@ -82,11 +82,11 @@ export class Rebuilder {
   /** The name becomes available once the operator has finalized the old database. */
   #replace(spec: Fields, done: Done): void {
     const ref = this.#cluster;
-    const again = () => this.#options.after(LOOK_MS, () => this.#replace(spec, done));
-    this.#api.ask({ kind: 'get', ref }, (found) => {
+    const again = () => this.#options.after(POLL_MS, () => this.#replace(spec, done));
+    this.#api.query({ kind: 'get', ref }, (found) => {
       const object = { apiVersion: GROUP, kind: KIND.cluster, metadata: { name: ref.name }, spec };
-      if (isRefused(found, 'NotFound')) this.#api.change({ kind: 'create', object }, again);
-      else if (found.kind !== 'object' || isGoing(found.object)) again();
+      if (isRejected(found, 'NotFound')) this.#api.change({ kind: 'create', object }, again);
+      else if (found.kind !== 'object' || isTerminating(found.object)) again();
       else if (found.object.spec?.restoreFrom === spec.restoreFrom) done({ type: 'ok' });
       else
         this.#api.change(

@@ -13,10 +13,10 @@ import type {
 import type { RaftMessage } from '../../raft/index.ts';
 import { type ApiClient, apiClientOf } from '../api/client.ts';
 import { NAMESPACE } from '../api/objects.ts';
-import { type Answer, isRefused } from '../api/requests.ts';
+import { type ApiResponse, isRejected } from '../api/requests.ts';
 import { GROUP, KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
-import { byPlaces, clientEnv } from '../pod-network.ts';
+import { clientEnv, toSlots } from '../pod-network.ts';
 import { failed } from './failed.ts';
 import { OBSERVED_KINDS, observed } from './observed.ts';
 import { Rebuilder } from './rebuilder.ts';
@@ -27,7 +27,7 @@ type Done = (completion: Completion) => void;
 const DATABASE = 'db';
 const REF = { kind: KIND.cluster, namespace: NAMESPACE, name: DATABASE } as const;
 /** Short timeouts, so that a short run exercises replacement, rollback and backups. */
-const USUAL = {
+const DEFAULT_SPEC = {
   replaceAfterSeconds: 3,
   rollBackAfterSeconds: 1,
   backups: { everySeconds: 15, keep: 1 },
@@ -39,14 +39,14 @@ export class RolloutClient implements ClientProgram<Message> {
   readonly #api: ApiClient;
   readonly #rebuilder: Rebuilder;
   readonly #database: ClientProgram<RaftMessage>;
-  readonly #places: readonly NodeId[];
+  readonly #slots: readonly NodeId[];
 
   /** `application` handles the operations on the database's data. */
   constructor(env: Env<Message>, node: NodeId, application: ClientFactory<RaftMessage>) {
     this.#api = apiClientOf(env, node);
     this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, after: (ms, fn) => env.after(ms, fn) });
     const inner = clientEnv(env, DATABASE, { id: env.id });
-    this.#places = inner.nodes;
+    this.#slots = inner.nodes;
     const member = inner.nodes[env.nodes.indexOf(node)]!;
     this.#database = application(inner, member);
   }
@@ -58,32 +58,37 @@ export class RolloutClient implements ClientProgram<Message> {
     else if (op.f === 'back-up') this.#rebuilder.backUp(done);
     else if (op.f === 'rebuild') this.#rebuilder.rebuild(done);
     else if (op.f === 'trail')
-      this.#api.ask({ kind: 'trail' }, (answer) =>
-        done(answer.kind === 'trail' ? { type: 'ok', value: answer.steps } : failed(answer)),
+      this.#api.query({ kind: 'trail' }, (result) =>
+        done(result.kind === 'trail' ? { type: 'ok', value: result.steps } : failed(result)),
       );
     else this.#database.invoke(op, done);
   }
 
   /** Like `kubectl apply`: reads the object and changes only the given fields. */
   #declare(spec: object, done: Done): void {
-    this.#api.ask({ kind: 'get', ref: REF }, (found) => {
-      const settle = (answer: Answer) => {
-        if (isRefused(answer, 'Conflict', 'AlreadyExists')) this.#declare(spec, done);
-        else done(answer.kind === 'object' ? { type: 'ok' } : failed(answer));
+    this.#api.query({ kind: 'get', ref: REF }, (found) => {
+      const settle = (result: ApiResponse) => {
+        if (isRejected(result, 'Conflict', 'AlreadyExists')) this.#declare(spec, done);
+        else done(result.kind === 'object' ? { type: 'ok' } : failed(result));
       };
       if (found.kind === 'object') {
         const object = { ...found.object, spec: { ...found.object.spec, ...spec } };
         this.#api.change({ kind: 'replace', object, part: 'spec' }, settle);
-      } else if (isRefused(found, 'NotFound')) {
+      } else if (isRejected(found, 'NotFound')) {
         const metadata = { name: DATABASE };
-        const object = { apiVersion: GROUP, kind: KIND.cluster, metadata, spec: { ...USUAL, ...spec } };
+        const object = {
+          apiVersion: GROUP,
+          kind: KIND.cluster,
+          metadata,
+          spec: { ...DEFAULT_SPEC, ...spec },
+        };
         this.#api.change({ kind: 'create', object }, settle);
       } else done(failed(found));
     });
   }
 
   #migrate(done: Done): void {
-    this.#api.ask({ kind: 'list', kinds: [KIND.migration] }, (listed) => {
+    this.#api.query({ kind: 'list', kinds: [KIND.migration] }, (listed) => {
       if (listed.kind !== 'objects') done(failed(listed));
       else if (
         listed.objects.filter(({ status }) => status?.phase !== 'Complete').length >= OPEN_MIGRATIONS_MAX
@@ -97,24 +102,24 @@ export class RolloutClient implements ClientProgram<Message> {
           metadata: { name: `to-${spec.version}` },
           spec,
         };
-        this.#api.change({ kind: 'create', object }, (answer) =>
-          done(answer.kind === 'object' ? { type: 'ok', value: spec.version } : failed(answer)),
+        this.#api.change({ kind: 'create', object }, (result) =>
+          done(result.kind === 'object' ? { type: 'ok', value: spec.version } : failed(result)),
         );
       }
     });
   }
 
   #observe(done: Done): void {
-    this.#api.ask({ kind: 'list', kinds: OBSERVED_KINDS }, (answer) => {
-      if (answer.kind !== 'objects') done(failed(answer));
-      else done({ type: 'ok', value: observed(DATABASE, answer.objects) });
+    this.#api.query({ kind: 'list', kinds: OBSERVED_KINDS }, (result) => {
+      if (result.kind !== 'objects') done(failed(result));
+      else done({ type: 'ok', value: observed(DATABASE, result.objects) });
     });
   }
 
   onMessage(_from: NodeId, message: Message): void {
-    if (message.kind === 'pod') this.#database.onMessage(...byPlaces(message, this.#places));
-    else if (message.kind === 'api' && message.message.kind === 'answer')
-      this.#api.onAnswer(message.message.id, message.message.answer);
+    if (message.kind === 'pod') this.#database.onMessage(...toSlots(message, this.#slots));
+    else if (message.kind === 'api' && message.message.kind === 'result')
+      this.#api.onResponse(message.message.id, message.message.result);
   }
 
   close(): void {

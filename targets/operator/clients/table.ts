@@ -55,13 +55,13 @@ class Application {
       ({ results }) => {
         const [reader, schema] = results.map(({ items }) => items[0]);
         return reader === undefined
-          ? this.#enrol(schema, () => this.#rows(prefix, next))
+          ? this.#register(schema, () => this.#rows(prefix, next))
           : next(results[2]!.items, schema);
       },
     );
   }
 
-  #enrol(schema: Item | undefined, next: () => StoreStep): StoreStep {
+  #register(schema: Item | undefined, next: () => StoreStep): StoreStep {
     const { version, change: running } = schemaIn(schema);
     this.#version = version - Number(running?.phase === 'both' && this.#env.random.chance(OLD_RATIO));
     return commandStep(

@@ -6,31 +6,31 @@ import { BadInputError, Writer } from '../../../src/index.ts';
 import { BackupOperator, BackupReader, type BackupSink, type OpenedBackup } from '../../raft/index.ts';
 import type { Backup, Stored } from '../databases.ts';
 import { fileOf, locationFor, type Vault } from '../vault/vault.ts';
-import type { Errand } from './admin.ts';
+import type { AdminTask } from './admin.ts';
 
-const PIECE_BYTES = 1 << 20;
+const CHUNK_BYTES = 1 << 20;
 const ATTEMPTS = 0x1_0000_0000_0000;
 
 /** Copies the database into the vault. A string outcome is an error message. */
-export function copying(backup: Backup, vault: Vault): Errand<Stored | string> {
+export function copying(backup: Backup, vault: Vault): AdminTask<Stored | string> {
   return (env, node, end) => {
-    const piece = new Writer();
+    const chunk = new Writer();
     let stored: Stored = { location: '', pieces: 0, bytes: 0 };
     const flush = (next: () => void) => {
       const { location, pieces, bytes } = stored;
-      stored = { location, pieces: pieces + 1, bytes: bytes + piece.length };
-      vault.put(fileOf(location, pieces), piece.bytesCopy(), (trouble) =>
-        trouble === null ? next() : end(trouble),
+      stored = { location, pieces: pieces + 1, bytes: bytes + chunk.length };
+      vault.put(fileOf(location, pieces), chunk.bytesCopy(), (problem) =>
+        problem === null ? next() : end(problem),
       );
-      piece.clear();
+      chunk.clear();
     };
     const sink: BackupSink = {
       begin() {
         stored = { location: locationFor(backup, env.random.int(ATTEMPTS)), pieces: 0, bytes: 0 };
-        piece.clear();
+        chunk.clear();
       },
-      write: (bytes) => void piece.raw(bytes),
-      whenReady: (more) => (piece.length < PIECE_BYTES ? more() : flush(more)),
+      write: (bytes) => void chunk.raw(bytes),
+      whenReady: (more) => (chunk.length < CHUNK_BYTES ? more() : flush(more)),
       end: (outcome) => (outcome instanceof BadInputError ? end(outcome.message) : flush(() => end(stored))),
     };
     const operator = new BackupOperator(env, node);
@@ -40,7 +40,7 @@ export function copying(backup: Backup, vault: Vault): Errand<Stored | string> {
 }
 
 /** Replaces the database's contents with the backup. */
-export function restoring(opened: OpenedBackup): Errand<boolean> {
+export function restoring(opened: OpenedBackup): AdminTask<boolean> {
   return (env, node, end) => {
     const operator = new BackupOperator(env, node);
     operator.restore(opened, { force: true }, (error) => end(error === null));
@@ -49,47 +49,47 @@ export function restoring(opened: OpenedBackup): Errand<boolean> {
 }
 
 /** Consumes chunks. Throws `BadInputError` if the backup is incomplete or corrupt. */
-interface Taker<T> {
-  push(piece: Uint8Array): void;
+interface ChunkSink<T> {
+  push(chunk: Uint8Array): void;
   end(): T;
 }
 
-/** `damage` describes permanent corruption. If neither field is set, the vault is unavailable. */
-export interface Reading<T> {
-  readonly whole?: T;
-  readonly damage?: string;
+/** `corruption` describes permanent corruption. If neither field is set, the vault is unavailable. */
+export interface ReadResult<T> {
+  readonly value?: T;
+  readonly corruption?: string;
 }
 
 export function read<T>(
   { vault, location, pieces }: Stored & { vault: Vault },
-  taker: Taker<T>,
-  done: (reading: Reading<T>) => void,
+  sink: ChunkSink<T>,
+  done: (result: ReadResult<T>) => void,
 ): void {
-  const taken = (piece: Uint8Array, isLast: boolean): Reading<T> | null => {
+  const consume = (chunk: Uint8Array, isLast: boolean): ReadResult<T> | null => {
     try {
-      taker.push(piece);
-      return isLast ? { whole: taker.end() } : null;
+      sink.push(chunk);
+      return isLast ? { value: sink.end() } : null;
     } catch (error) {
-      if (error instanceof BadInputError) return { damage: error.message };
+      if (error instanceof BadInputError) return { corruption: error.message };
       throw error;
     }
   };
   const next = (ordinal: number) =>
-    vault.get(fileOf(location, ordinal), (piece) => {
-      const lack =
-        piece === 'silent' ? {} : { damage: `piece ${ordinal + 1} of ${pieces} is missing or damaged` };
-      const reading = typeof piece === 'string' ? lack : taken(piece, ordinal + 1 >= pieces);
-      if (reading === null) next(ordinal + 1);
-      else done(reading);
+    vault.get(fileOf(location, ordinal), (chunk) => {
+      const failure =
+        chunk === 'silent' ? {} : { corruption: `piece ${ordinal + 1} of ${pieces} is missing or damaged` };
+      const result = typeof chunk === 'string' ? failure : consume(chunk, ordinal + 1 >= pieces);
+      if (result === null) next(ordinal + 1);
+      else done(result);
     });
   next(0);
 }
 
 /** Verifies all checksums and discards the data. */
-export function verifier(): Taker<true> {
+export function verifier(): ChunkSink<true> {
   const reader = new BackupReader({ onExtent() {}, onState() {}, onCommand() {} });
   return {
-    push: (piece) => reader.push(piece),
+    push: (chunk) => reader.push(chunk),
     end() {
       reader.end();
       return true;

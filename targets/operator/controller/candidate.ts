@@ -4,7 +4,7 @@
  */
 import { scopedEnv } from '../../../src/index.ts';
 import { Informer } from '../api/informer.ts';
-import { endableEnv } from '../endable-env.ts';
+import { cancellableEnv } from '../cancellable-env.ts';
 import type { PodMessage } from '../messages.ts';
 import { Elector, type ElectorOptions } from './elector.ts';
 import { Jobs } from './jobs.ts';
@@ -12,7 +12,7 @@ import { Operator, type OperatorOptions } from './operator.ts';
 import { Planner } from './planner.ts';
 
 /** Lease checks per lease duration. */
-const BEATS = 12;
+const TICKS_PER_LEASE = 12;
 
 /** The operator's components. Planted bugs override them. */
 export interface Parts extends Pick<OperatorOptions, 'planner' | 'informer' | 'jobs'> {
@@ -49,19 +49,19 @@ export class Candidate {
 
   start(): void {
     this.#elector.start();
-    this.#beat();
+    this.#tick();
   }
 
-  readonly #beat = (): void => {
-    this.#options.env.after(this.#options.leaseMs / BEATS, this.#beat);
-    this.#elector.beat();
+  readonly #tick = (): void => {
+    this.#options.env.after(this.#options.leaseMs / TICKS_PER_LEASE, this.#tick);
+    this.#elector.tick();
     if (!this.isLeading) this.#end();
   };
 
   #begin(): void {
     this.#end();
     const isLeading = (): boolean => this.#operator === operator && this.isLeading;
-    const { env } = endableEnv(
+    const { env } = cancellableEnv(
       scopedEnv(this.#options.env, { files: '', wrap: (none: never) => none }),
       isLeading,
     );

@@ -7,7 +7,7 @@
 import type { Env } from '../../../src/index.ts';
 import { Informer } from '../api/informer.ts';
 import { timeOf } from '../api/objects.ts';
-import type { Answer, Api, Fence } from '../api/requests.ts';
+import type { Api, ApiResponse, Fence } from '../api/requests.ts';
 import { KIND, type Lease } from '../databases.ts';
 
 const LEASE = 'database-operator';
@@ -31,7 +31,7 @@ export class Elector {
   /** The last observed resource version of the lease, and when it was first seen. */
   #seen = '';
   #seenMs = 0;
-  #isAsking = false;
+  #isWriting = false;
   /** This operator's latest term as leader, or 0 if it has never led. */
   #transitions = 0;
   #heldUntilMs = 0;
@@ -56,9 +56,9 @@ export class Elector {
   }
 
   /** Must be called periodically. */
-  beat(): void {
+  tick(): void {
     const { env, leaseMs } = this.options;
-    if (!this.#informer.isSynced || this.#isAsking) return;
+    if (!this.#informer.isSynced || this.#isWriting) return;
     const lease = this.#informer.get<Lease>(KIND.lease, LEASE);
     const nowMs = env.monotonic();
     const version = lease?.metadata.resourceVersion ?? 'none';
@@ -93,20 +93,20 @@ export class Elector {
     const spec = { holderIdentity: id, leaseTransitions, renewTime: timeOf(env.now()).replace('Z', '000Z') };
     const metadata = lease?.metadata ?? { name: LEASE, namespace };
     const object = { apiVersion: 'coordination.k8s.io/v1', kind: KIND.lease, metadata, spec };
-    const done = (answer: Answer) => {
-      this.#isAsking = false;
-      if (answer.kind !== 'object') {
+    const done = (result: ApiResponse) => {
+      this.#isWriting = false;
+      if (result.kind !== 'object') {
         this.#informer.start();
         return;
       }
       const isNew = !this.isLeading || leaseTransitions !== this.#transitions;
-      this.#informer.take({ type: 'MODIFIED', object: answer.object });
+      this.#informer.take({ type: 'MODIFIED', object: result.object });
       this.#transitions = leaseTransitions;
       this.#renewedMs = sentMs;
       this.#heldUntilMs = sentMs + leaseMs * HOLD_RATIO;
       if (isNew) onElected();
     };
-    this.#isAsking = true;
+    this.#isWriting = true;
     if (lease === undefined) api.change({ kind: 'create', object }, done);
     else api.change({ kind: 'replace', object, part: 'spec' }, done);
   }

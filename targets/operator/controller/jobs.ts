@@ -14,12 +14,12 @@ import type {
 } from '../databases.ts';
 import { Migrator } from '../schema/migrator.ts';
 import type { Vault } from '../vault/vault.ts';
-import { type Admin, type Errand, errandOf } from './admin.ts';
+import { type Admin, type AdminTask, taskOf } from './admin.ts';
 import { copying, read, restoring, verifier } from './backups.ts';
 import { progressNote } from './migrations.ts';
-import { type Found, type Job, type News, noted, type Observed } from './steps.ts';
+import { type EventSpec, type Job, type NextStep, type Observed, statusUpdate } from './steps.ts';
 
-export type Ended = (note: Found) => void;
+export type Ended = (note: NextStep) => void;
 
 export interface JobsOptions {
   readonly admin: Admin;
@@ -42,8 +42,8 @@ export class Jobs {
     else this.#migrate(job.object, seen, done);
   }
 
-  protected run<T>(seen: Observed, errand: Errand<T>, done: (outcome?: T) => void): void {
-    this.#options.admin.run(seen, errand, done);
+  protected run<T>(seen: Observed, task: AdminTask<T>, done: (outcome?: T) => void): void {
+    this.#options.admin.run(seen, task, done);
   }
 
   changeVote(
@@ -51,24 +51,24 @@ export class Jobs {
     { f, member }: { f: 'join' | 'leave'; member: string },
     done: (isDone: boolean) => void,
   ): void {
-    this.run(seen, errandOf(raft.membership!, { f, value: member }), (outcome) =>
-      done(outcome !== undefined),
-    );
+    this.run(seen, taskOf(raft.membership!, { f, value: member }), (outcome) => done(outcome !== undefined));
   }
 
   protected backUp(backup: Backup, seen: Observed, done: Ended): void {
     const { vault } = this.#options;
     const failures = (backup.status?.failures ?? 0) + 1;
     const fail = (why: string) =>
-      done(noted(backup, { phase: 'Waiting', failures, message: `${why}; it is tried again` }));
+      done(statusUpdate(backup, { phase: 'Waiting', failures, message: `${why}; it is tried again` }));
     this.run(seen, copying(backup, vault), (stored = 'the database does not answer') => {
       if (typeof stored === 'string') fail(stored);
       else
-        read({ ...stored, vault }, verifier(), ({ whole, damage = 'it cannot be read again' }) => {
-          const news = { reason: 'BackedUp', message: `${backup.metadata.name} has ${stored.bytes} bytes` };
-          if (whole)
-            done(noted(backup, { ...stored, phase: 'Complete', message: 'written and verified' }, news));
-          else fail(damage);
+        read({ ...stored, vault }, verifier(), ({ value, corruption = 'it cannot be read again' }) => {
+          const event = { reason: 'BackedUp', message: `${backup.metadata.name} has ${stored.bytes} bytes` };
+          if (value)
+            done(
+              statusUpdate(backup, { ...stored, phase: 'Complete', message: 'written and verified' }, event),
+            );
+          else fail(corruption);
         });
     });
   }
@@ -77,16 +77,17 @@ export class Jobs {
   #restore(seen: Observed, done: Ended): void {
     const { vault, settings, latest } = this.#options;
     const { metadata, status } = seen.source!;
-    const note = (change: ClusterStatus, news: News) => done(noted(latest(seen.cluster), change, news));
-    read({ ...(status as Stored), vault }, new BackupOpener(settings), ({ whole, damage }) => {
-      if (damage !== undefined)
+    const note = (change: ClusterStatus, event: EventSpec) =>
+      done(statusUpdate(latest(seen.cluster), change, event));
+    read({ ...(status as Stored), vault }, new BackupOpener(settings), ({ value, corruption }) => {
+      if (corruption !== undefined)
         note(
-          { restoreTrouble: damage },
-          { reason: 'RestoreFailed', message: `${metadata.name}: ${damage}`, isWarning: true },
+          { restoreTrouble: corruption },
+          { reason: 'RestoreFailed', message: `${metadata.name}: ${corruption}`, isWarning: true },
         );
-      else if (whole === undefined) done(null);
+      else if (value === undefined) done(null);
       else
-        this.run(seen, restoring(whole), (isDone) => {
+        this.run(seen, restoring(value), (isDone) => {
           if (isDone)
             note(
               { isRestored: true },
@@ -99,7 +100,7 @@ export class Jobs {
 
   #migrate(migration: Migration, seen: Observed, done: Ended): void {
     const client = storeClient(() => this.migratorOf(migration).advance());
-    this.run(seen, errandOf<MigrationProgress>(client, { f: 'migrate', value: null }), (progress) =>
+    this.run(seen, taskOf<MigrationProgress>(client, { f: 'migrate', value: null }), (progress) =>
       done(progress === undefined ? null : progressNote(migration, seen.cluster, progress)),
     );
   }

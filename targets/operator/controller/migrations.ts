@@ -1,9 +1,9 @@
 /** Selects the next migration. Progress is stored in the database itself: see `../schema/migrator.ts`. */
 import { isSame } from '../api/objects.ts';
 import { type DatabaseCluster, GROUP, KIND, type Migration, type MigrationProgress } from '../databases.ts';
-import { type Found, noted, type Observed } from './steps.ts';
+import { type NextStep, type Observed, statusUpdate } from './steps.ts';
 
-export function nextMigration(seen: Observed): Found {
+export function nextMigration(seen: Observed): NextStep {
   const { cluster, migrations, busy } = seen;
   const open = migrations.filter((each) => !isOver(each, cluster));
   for (const object of open) {
@@ -13,11 +13,11 @@ export function nextMigration(seen: Observed): Found {
       open.some(({ spec }) => spec!.table === table && spec!.version < version)
     )
       continue;
-    const lack = lackOfWayBack(object, seen);
-    const step: Found =
-      lack === null
+    const obstacle = whyIrreversible(object, seen);
+    const step: NextStep =
+      obstacle === null
         ? { kind: 'migrate', object }
-        : progressNote(object, cluster, { phase: 'Waiting', message: lack });
+        : progressNote(object, cluster, { phase: 'Waiting', message: obstacle });
     if (step !== null) return step;
   }
   return listed(seen);
@@ -30,16 +30,15 @@ function isOver({ metadata, status = {} }: Migration, cluster: DatabaseCluster):
 }
 
 /** Why the migration would be irreversible, or null. A dropped column can be recovered only from a backup. */
-function lackOfWayBack({ spec }: Migration, { backups }: Observed): string | null {
+function whyIrreversible({ spec }: Migration, { backups }: Observed): string | null {
   const { from, to, multiplyBy, backup } = spec!;
-  if (to === from)
-    return `there is no way back where ${from} is changed in its place: give spec.to another name`;
-  if (multiplyBy === 0) return 'there is no way back from a multiplication by 0: change spec.multiplyBy';
+  if (to === from) return `changing ${from} in place is irreversible: give spec.to another name`;
+  if (multiplyBy === 0) return 'multiplying by 0 is irreversible: change spec.multiplyBy';
   const isSaved = backups.some(
     ({ metadata, status }) => metadata.name === backup && status?.phase === 'Complete',
   );
   if (to !== undefined || isSaved) return null;
-  return `there is no way back once ${from} is dropped: name a complete backup of the database in spec.backup`;
+  return `dropping ${from} is irreversible: name a complete backup of the database in spec.backup`;
 }
 
 /** Returns null if the status is already up to date. */
@@ -47,18 +46,18 @@ export function progressNote(
   migration: Migration,
   cluster: DatabaseCluster,
   progress: MigrationProgress,
-): Found {
+): NextStep {
   const status = {
     ...progress,
     databaseUid: cluster.metadata.uid,
     observedGeneration: migration.metadata.generation,
   };
-  const news = progress.phase === 'Complete' ? { reason: 'Migrated', message: progress.message } : undefined;
-  return isSame(status, migration.status) ? null : noted(migration, status, news);
+  const event = progress.phase === 'Complete' ? { reason: 'Migrated', message: progress.message } : undefined;
+  return isSame(status, migration.status) ? null : statusUpdate(migration, status, event);
 }
 
 /** Creates or updates a SchemaMigration for each entry in the database's spec. */
-function listed({ cluster, migrations }: Observed): Found {
+function listed({ cluster, migrations }: Observed): NextStep {
   const { name: database, namespace } = cluster.metadata;
   // Of two entries for one version the last wins; otherwise they would overwrite each other forever.
   const byName = new Map(

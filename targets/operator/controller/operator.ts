@@ -6,30 +6,37 @@
 import type { Env } from '../../../src/index.ts';
 import type { Informer, InformerOptions } from '../api/informer.ts';
 import { refOf } from '../api/objects.ts';
-import { type Answer, type Answered, type Api, type Change, type Fence, isRefused } from '../api/requests.ts';
+import {
+  type Api,
+  type ApiResponse,
+  type Change,
+  type Fence,
+  isRejected,
+  type OnResponse,
+} from '../api/requests.ts';
 import { type DatabaseCluster, databaseOf, KIND } from '../databases.ts';
 import type { Vault } from '../vault/vault.ts';
 import { Admin, type AdminOptions } from './admin.ts';
 import type { Jobs, JobsOptions } from './jobs.ts';
-import { eventFor } from './parts.ts';
+import { eventFor } from './manifests.ts';
 import type { Planner } from './planner.ts';
-import { type Job, type News, noted, type Observed, type Step } from './steps.ts';
+import { type EventSpec, type Job, type Observed, type Step, statusUpdate } from './steps.ts';
 import { View } from './view.ts';
 import { WorkQueue } from './work-queue.ts';
 
-const PAUSE_MS = 50;
+const BACKOFF_MS = 50;
 /** Caps the exponential backoff after failures. */
 const DOUBLINGS_MAX = 5;
 /** Delay before another job starts for the same object. */
-const JOB_PAUSE_MS = 200;
+const JOB_BACKOFF_MS = 200;
 /** Periodic requeue interval, since time alone can make a step due. */
-const LOOK_MS = 500;
-const EVENTS = 0x1_0000_0000_0000;
+const REQUEUE_MS = 500;
+const ID_RANGE = 0x1_0000_0000_0000;
 
 /** `unseen`: the step succeeded, but the objects do not reflect it yet. */
 type Done = (outcome: 'done' | 'unseen' | 'failed') => void;
 
-export interface OperatorOptions extends AdminOptions, Pick<Observed, 'places' | 'image'> {
+export interface OperatorOptions extends AdminOptions, Pick<Observed, 'slots' | 'image'> {
   /** Its timers stop firing when the term ends. */
   readonly env: Env<never>;
   readonly api: Api;
@@ -53,15 +60,15 @@ export class Operator {
   /** Consecutive failed steps, by database. */
   readonly #failures = new Map<string, number>();
   /** Databases whose reconcile is deferred until the caches have synced. */
-  readonly #putOff = new Set<string>();
+  readonly #deferred = new Set<string>();
 
   constructor(options: OperatorOptions) {
     const { env, vault } = options;
     this.options = options;
     this.admin = new Admin(options);
-    this.#queue = new WorkQueue(env, (database, done) => this.#work(database, done));
+    this.#queue = new WorkQueue(env, (database, done) => this.#reconcile(database, done));
     const onChange: InformerOptions['onChange'] = (object) => {
-      for (const database of object === undefined ? this.#putOff : [databaseOf(object)])
+      for (const database of object === undefined ? this.#deferred : [databaseOf(object)])
         this.#queue.add(database);
     };
     this.#view = new View(env, (kind) => options.informer({ ...options, kinds: [kind], onChange }));
@@ -79,7 +86,7 @@ export class Operator {
       informer.start();
       this.#every(this.options.resyncMs, () => informer.resync());
     }
-    this.#every(LOOK_MS, () => {
+    this.#every(REQUEUE_MS, () => {
       for (const { metadata } of this.#view.list(KIND.cluster)) this.#queue.add(metadata.name);
     });
   }
@@ -100,48 +107,48 @@ export class Operator {
     return found?.metadata.uid === cluster.metadata.uid ? found : cluster;
   }
 
-  #work(database: string, done: (pauseMs: number) => void): boolean {
-    this.#putOff.add(database);
+  #reconcile(database: string, done: (backoffMs: number) => void): boolean {
+    this.#deferred.add(database);
     if (!this.#view.isSynced) return false;
-    this.#putOff.delete(database);
-    const { planner, places, image, newKey } = this.options;
+    this.#deferred.delete(database);
+    const { planner, slots, image, newKey } = this.options;
     const objects = this.#view.observe(database);
-    if (objects === undefined) return this.#tellStrays(database, done);
-    const seen = { ...objects, busy: this.#busy, places, image, newKey: newKey() };
+    if (objects === undefined) return this.#reportOrphans(database, done);
+    const seen = { ...objects, busy: this.#busy, slots, image, newKey: newKey() };
     const step = planner.next(seen);
     if (step === null) return false;
-    this.#take(step, seen, (outcome) => {
+    this.#execute(step, seen, (outcome) => {
       if (outcome === 'failed') this.#failures.set(database, (this.#failures.get(database) ?? 0) + 1);
       else this.#failures.delete(database);
-      done(outcome === 'done' ? 0 : this.pauseMs(this.#failures.get(database) ?? 0));
+      done(outcome === 'done' ? 0 : this.backoffMs(this.#failures.get(database) ?? 0));
     });
     return true;
   }
 
   /** Explains in their status why the backups and migrations of a missing database are stalled. */
-  #tellStrays(database: string, done: (pauseMs: number) => void): boolean {
+  #reportOrphans(database: string, done: (backoffMs: number) => void): boolean {
     const requests = [KIND.backup, KIND.migration].flatMap((kind) => this.#view.list(kind, database));
-    const stray = requests.find(({ status }) => status === undefined);
-    if (stray === undefined) return false;
+    const orphan = requests.find(({ status }) => status === undefined);
+    if (orphan === undefined) return false;
     const status = {
       phase: 'Waiting',
       message: `there is no database ${database}: make it, or change spec.database`,
     };
-    this.change({ kind: 'replace', part: 'status', object: { ...stray, status } }, () => done(LOOK_MS));
+    this.change({ kind: 'replace', part: 'status', object: { ...orphan, status } }, () => done(REQUEUE_MS));
     return true;
   }
 
   /** The backoff before the next reconcile, after this many consecutive failures. */
-  protected pauseMs(failures: number): number {
-    return PAUSE_MS << Math.min(failures, DOUBLINGS_MAX);
+  protected backoffMs(failures: number): number {
+    return BACKOFF_MS << Math.min(failures, DOUBLINGS_MAX);
   }
 
   // ---- steps ------------------------------------------------------------------------------------
 
-  #take(step: Step, seen: Observed, done: Done): void {
-    const settle = (answer: Answer) => {
-      this.#tell(seen, answer.kind === 'refusal' ? this.#complaint(answer, seen) : step.news);
-      done(answer.kind === 'refusal' ? 'failed' : 'done');
+  #execute(step: Step, seen: Observed, done: Done): void {
+    const settle = (result: ApiResponse) => {
+      this.#emitEvent(seen, result.kind === 'rejection' ? this.#warningFor(result, seen) : step.event);
+      done(result.kind === 'rejection' ? 'failed' : 'done');
     };
     switch (step.kind) {
       case 'create':
@@ -176,7 +183,11 @@ export class Operator {
       const cluster = this.#latest(seen.cluster);
       const { leaving = [] } = cluster.status!;
       if (isDone && leaving.includes(member))
-        this.#take(noted(cluster, { leaving: leaving.filter((each) => each !== member) }), seen, done);
+        this.#execute(
+          statusUpdate(cluster, { leaving: leaving.filter((each) => each !== member) }),
+          seen,
+          done,
+        );
       else done(isDone ? 'unseen' : 'failed');
     });
   }
@@ -185,45 +196,45 @@ export class Operator {
     const { uid } = job.object.metadata;
     const failures = job.kind === 'back-up' ? (job.object.status?.failures ?? 0) : 0;
     const end = () =>
-      this.options.env.after(JOB_PAUSE_MS << Math.min(failures, DOUBLINGS_MAX), () => {
+      this.options.env.after(JOB_BACKOFF_MS << Math.min(failures, DOUBLINGS_MAX), () => {
         this.#busy.delete(uid);
         this.#queue.add(seen.cluster.metadata.name);
       });
     this.#busy.add(uid);
-    this.#jobs.begin(job, seen, (note) => (note === null ? end() : this.#take(note, seen, end)));
+    this.#jobs.begin(job, seen, (note) => (note === null ? end() : this.#execute(note, seen, end)));
   }
 
-  protected change(change: Change, done: Answered): void {
+  protected change(change: Change, done: OnResponse): void {
     const { api, fence, isLeading } = this.options;
-    const answered = (answer: Answer) => {
+    const onResponse = (result: ApiResponse) => {
       if (!isLeading()) return;
-      this.learn(change, answer);
-      done(answer);
+      this.learn(change, result);
+      done(result);
     };
-    if (isLeading()) api.change(change, answered, fence);
+    if (isLeading()) api.change(change, onResponse, fence);
   }
 
   /** Read-your-writes: caches the response or relists, so that the next plan sees the write's outcome. */
-  protected learn(change: Change, answer: Answer): void {
+  protected learn(change: Change, result: ApiResponse): void {
     const informer = this.#view.informers.get('object' in change ? change.object.kind : change.ref.kind);
-    if ('object' in change && answer.kind === 'object')
-      informer?.take({ type: 'MODIFIED', object: answer.object });
+    if ('object' in change && result.kind === 'object')
+      informer?.take({ type: 'MODIFIED', object: result.object });
     else informer?.start();
   }
 
   /** Most rejections are transient. A persistent one is reported once, as a warning event. */
-  #complaint(answer: Answer & { kind: 'refusal' }, { cluster }: Observed): News | undefined {
-    const isLasting =
-      this.#failures.get(cluster.metadata.name) === DOUBLINGS_MAX && !isRefused(answer, 'Lost');
-    return isLasting ? { reason: 'StepRefused', message: answer.message, isWarning: true } : undefined;
+  #warningFor(result: ApiResponse & { kind: 'rejection' }, { cluster }: Observed): EventSpec | undefined {
+    const isPersistent =
+      this.#failures.get(cluster.metadata.name) === DOUBLINGS_MAX && !isRejected(result, 'Lost');
+    return isPersistent ? { reason: 'StepRefused', message: result.message, isWarning: true } : undefined;
   }
 
   /** Events are best-effort, and are never emitted before what they report is true. */
-  #tell(seen: Observed, news: News | undefined): void {
+  #emitEvent(seen: Observed, event: EventSpec | undefined): void {
     const { env } = this.options;
-    if (news === undefined) return;
-    env.log({ name: 'event', database: seen.cluster.metadata.name, ...news });
-    const object = eventFor({ ...seen, nowMs: env.now() }, news, env.random.int(EVENTS).toString(16));
+    if (event === undefined) return;
+    env.log({ name: 'event', database: seen.cluster.metadata.name, ...event });
+    const object = eventFor({ ...seen, nowMs: env.now() }, event, env.random.int(ID_RANGE).toString(16));
     this.change({ kind: 'create', object }, () => {});
   }
 }

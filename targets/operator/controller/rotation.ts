@@ -4,10 +4,10 @@
  */
 import { isUnrestored, rosterOf } from '../databases.ts';
 import { dataOf, type Keys, keysIn } from '../keys.ts';
-import { secretFor } from './parts.ts';
-import type { Found, Observed } from './steps.ts';
+import { secretFor } from './manifests.ts';
+import type { NextStep, Observed } from './steps.ts';
 
-export function keyChange(seen: Observed): Found {
+export function keyChange(seen: Observed): NextStep {
   const { cluster, secret, newKey } = seen;
   const keys = keysIn(secret);
   const first = {
@@ -22,8 +22,8 @@ export function keyChange(seen: Observed): Found {
   const change = nextStage(seen, keys);
   if (change === null) return null;
   const object = { ...secret, data: dataOf({ ...keys, ...change, stage: keys.stage + 1 }) };
-  const news = { reason: 'SecretRotated', message: `all members show the key of revision ${keys.revision}` };
-  return { kind: 'replace', part: 'spec', object, news: change.accepted?.length === 1 ? news : undefined };
+  const event = { reason: 'SecretRotated', message: `all members show the key of revision ${keys.revision}` };
+  return { kind: 'replace', part: 'spec', object, event: change.accepted?.length === 1 ? event : undefined };
 }
 
 function nextStage(seen: Observed, keys: Keys): Partial<Keys> | null {

@@ -1,12 +1,12 @@
 /** Computes a database's status. Users and automation that waits on it rely on it, so it must be accurate. */
-import { isGoing, timeOf } from '../api/objects.ts';
-import { type ClusterStatus, isDoomed, isUnrestored, rosterOf } from '../databases.ts';
+import { isTerminating, timeOf } from '../api/objects.ts';
+import { type ClusterStatus, isBeingDeleted, isUnrestored, rosterOf } from '../databases.ts';
 import type { Member } from '../members.ts';
 import { areKeysSettled } from './rotation.ts';
 import type { Observed } from './steps.ts';
 import { isDowngrade, isRolledBack, versionFor } from './versions.ts';
 
-type Finding = readonly [reason: string, message: string];
+type ConditionReason = readonly [reason: string, message: string];
 
 export function statusOf(seen: Observed): ClusterStatus {
   const { cluster, nowMs } = seen;
@@ -15,32 +15,34 @@ export function statusOf(seen: Observed): ClusterStatus {
     metadata: { generation: observedGeneration },
   } = cluster;
   // A removed member's pod can stay terminating for as long as its node is lost.
-  const members = seen.members.filter(({ name, isGoing }) => !isGoing || rosterOf(cluster).includes(name));
-  const underWay = ofMembers(seen, members);
-  const lack = ofWhole(seen) ?? underWay ?? ofData(seen) ?? ofWish(seen);
-  const [reason, message] = lack ?? asWanted(seen);
-  const status = lack === null ? 'True' : 'False';
+  const members = seen.members.filter(
+    ({ name, isTerminating }) => !isTerminating || rosterOf(cluster).includes(name),
+  );
+  const inProgress = memberObstacle(seen, members);
+  const obstacle = clusterObstacle(seen) ?? inProgress ?? dataObstacle(seen) ?? specObstacle(seen);
+  const [reason, message] = obstacle ?? converged(seen);
+  const status = obstacle === null ? 'True' : 'False';
   const [before] = old.conditions ?? [];
   const lastTransitionTime = before?.status === status ? before.lastTransitionTime! : timeOf(nowMs);
   return {
     ...old,
-    ...(underWay === null && { version: versionFor(cluster) }),
+    ...(inProgress === null && { version: versionFor(cluster) }),
     observedGeneration,
     readyMembers: members.filter(({ isReady }) => isReady).length,
     conditions: [{ type: 'Ready', status, reason, message, observedGeneration, lastTransitionTime }],
   };
 }
 
-function ofWhole({ cluster, places }: Observed): Finding | null {
+function clusterObstacle({ cluster, slots }: Observed): ConditionReason | null {
   const { paused, size } = cluster.spec!;
-  if (paused) return ['Paused', 'nothing is touched until spec.paused is taken back'];
-  if (isDoomed(cluster)) return ['Deleting', 'its members are ending'];
-  if (isGoing(cluster))
-    return ['DeletionBlocked', 'it was deleted, and runs on until spec.deletionProtection is taken back'];
-  return size > places ? ['TooLarge', `there is room for ${places} members: lower spec.size`] : null;
+  if (paused) return ['Paused', 'reconciliation is suspended until spec.paused is unset'];
+  if (isBeingDeleted(cluster)) return ['Deleting', 'its members are ending'];
+  if (isTerminating(cluster))
+    return ['DeletionBlocked', 'deletion is pending until spec.deletionProtection is unset'];
+  return size > slots ? ['TooLarge', `at most ${slots} members fit: lower spec.size`] : null;
 }
 
-function ofMembers({ cluster }: Observed, members: readonly Member[]): Finding | null {
+function memberObstacle({ cluster }: Observed, members: readonly Member[]): ConditionReason | null {
   const { size } = cluster.spec!;
   const version = versionFor(cluster);
   const failing = members.find(({ isFailing }) => isFailing);
@@ -59,7 +61,7 @@ function ofMembers({ cluster }: Observed, members: readonly Member[]): Finding |
   return unready.length > 0 ? ['MembersNotReady', `not ready: ${unready.join(', ')}`] : null;
 }
 
-function ofData(seen: Observed): Finding | null {
+function dataObstacle(seen: Observed): ConditionReason | null {
   const { source, restoreTrouble } = seen.cluster.status ?? {};
   if (restoreTrouble !== undefined)
     return [
@@ -74,7 +76,7 @@ function ofData(seen: Observed): Finding | null {
 }
 
 /** The database is healthy, but part of the spec was refused or rolled back. */
-function ofWish({ cluster }: Observed): Finding | null {
+function specObstacle({ cluster }: Observed): ConditionReason | null {
   const { version, restoreFrom } = cluster.spec!;
   const kept = `all members have ${versionFor(cluster)}`;
   if (isRolledBack(cluster))
@@ -84,11 +86,11 @@ function ofWish({ cluster }: Observed): Finding | null {
   if (restoreFrom === undefined || restoreFrom === cluster.status?.source) return null;
   return [
     'RestoreRefused',
-    'spec.restoreFrom counts only when a database is made: make a new one from the backup',
+    'spec.restoreFrom applies only at creation: create a new database from the backup',
   ];
 }
 
-function asWanted({ cluster }: Observed): Finding {
+function converged({ cluster }: Observed): ConditionReason {
   const { size, version } = cluster.spec!;
   const advice =
     size % 2 === 0 ? `; ${size - 1} would survive as many failures, as a majority is needed` : '';

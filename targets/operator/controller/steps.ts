@@ -9,7 +9,7 @@ export interface Observed {
   /** One per pod. */
   readonly members: readonly Member[];
   /** How long this operator has seen each member unhealthy, for reasons other than a lost quorum. */
-  readonly ailingMs: ReadonlyMap<string, number>;
+  readonly unhealthyMs: ReadonlyMap<string, number>;
   readonly claims: readonly KubeObject[];
   readonly budget: Budget | undefined;
   readonly secret: KubeObject | undefined;
@@ -23,7 +23,7 @@ export interface Observed {
   /** Uids of the objects that have a job in progress. */
   readonly busy: ReadonlySet<string>;
   /** Number of address slots, which limits how many members can exist at once. */
-  readonly places: number;
+  readonly slots: number;
   /** The image name without a tag. */
   readonly image: string;
   /** A fresh random key. */
@@ -32,7 +32,7 @@ export interface Observed {
 }
 
 /** Emitted as a Kubernetes event once the step has succeeded. */
-export interface News {
+export interface EventSpec {
   readonly reason: string;
   readonly message: string;
   readonly isWarning?: boolean;
@@ -46,7 +46,7 @@ export type Job =
   /** Advances a migration to its next phase. */
   | { readonly kind: 'migrate'; readonly object: Migration };
 
-export type Step = { readonly news?: News | undefined } & (
+export type Step = { readonly event?: EventSpec | undefined } & (
   | Job
   | { readonly kind: 'create'; readonly object: NewObject }
   | { readonly kind: 'replace'; readonly object: KubeObject; readonly part: 'spec' | 'status' }
@@ -56,14 +56,14 @@ export type Step = { readonly news?: News | undefined } & (
 );
 
 /** Null if there is nothing to do, or the next step has to wait. */
-export type Found = Step | null;
+export type NextStep = Step | null;
 
 /** A step that updates these status fields. */
-export function noted<Status extends object>(
+export function statusUpdate<Status extends object>(
   object: KubeObject<object, Status>,
   change: Status,
-  news?: News,
+  event?: EventSpec,
 ): Step {
   const changed = { ...object, status: { ...object.status, ...change } } as unknown as KubeObject;
-  return { kind: 'replace', part: 'status', object: changed, news };
+  return { kind: 'replace', part: 'status', object: changed, event };
 }

@@ -1,6 +1,6 @@
 /** Selects the version to run: the one in the spec, unless it is a downgrade or was rolled back. */
 import type { DatabaseCluster } from '../databases.ts';
-import { type Found, noted, type Observed } from './steps.ts';
+import { type NextStep, type Observed, statusUpdate } from './steps.ts';
 
 /** An older major version cannot read the data written by a newer one. */
 export function isDowngrade({ spec, status }: DatabaseCluster): boolean {
@@ -16,15 +16,20 @@ export function versionFor(cluster: DatabaseCluster): string {
 }
 
 /** Only a failure to start triggers a rollback: a member that is merely unready may be partitioned. */
-export function rollback({ cluster, members, ailingMs }: Observed): Found {
+export function rollback({ cluster, members, unhealthyMs }: Observed): NextStep {
   const { version: wanted, rollBackAfterSeconds } = cluster.spec!;
   const { version: proven = wanted, failedVersion = '' } = cluster.status!;
-  if (failedVersion !== '') return failedVersion === wanted ? null : noted(cluster, { failedVersion: '' });
+  if (failedVersion !== '')
+    return failedVersion === wanted ? null : statusUpdate(cluster, { failedVersion: '' });
   const failed = members.find(
     ({ name, version, isFailing }) =>
-      version === wanted && isFailing && (ailingMs.get(name) ?? 0) >= 1000 * rollBackAfterSeconds,
+      version === wanted && isFailing && (unhealthyMs.get(name) ?? 0) >= 1000 * rollBackAfterSeconds,
   );
   if (failed === undefined || proven === wanted) return null;
   const message = `${failed.name} does not start with version ${wanted}: back to ${proven}`;
-  return noted(cluster, { failedVersion: wanted }, { reason: 'RollingBack', message, isWarning: true });
+  return statusUpdate(
+    cluster,
+    { failedVersion: wanted },
+    { reason: 'RollingBack', message, isWarning: true },
+  );
 }

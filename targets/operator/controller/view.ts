@@ -22,7 +22,7 @@ export class View {
   readonly informers: ReadonlyMap<string, Informer>;
   readonly #env: Pick<Env<never>, 'now' | 'monotonic'>;
   /** By database and pod uid, on the local monotonic clock: timestamps in objects come from other clocks. */
-  readonly #ailingSinceMs = new Map<string, ReadonlyMap<string, number>>();
+  readonly #unhealthySinceMs = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(env: Pick<Env<never>, 'now' | 'monotonic'>, informerOf: (kind: string) => Informer) {
     this.#env = env;
@@ -42,17 +42,17 @@ export class View {
   }
 
   /** Returns undefined if the database does not exist. */
-  observe(name: string): Omit<Observed, 'busy' | 'places' | 'image' | 'newKey'> | undefined {
+  observe(name: string): Omit<Observed, 'busy' | 'slots' | 'image' | 'newKey'> | undefined {
     const cluster = this.get<DatabaseCluster>(KIND.cluster, name);
     const parts = <T extends KubeObject>(kind: string) =>
       this.list<T>(kind, name).filter((each) => cluster && isOwnedBy(each, cluster));
     const members = parts<Pod>(KIND.pod).map(memberOf);
-    const ailingMs = this.#ailing(name, members);
+    const unhealthyMs = this.#unhealthy(name, members);
     return (
       cluster && {
         cluster,
         members,
-        ailingMs,
+        unhealthyMs,
         claims: parts(KIND.claim),
         budget: parts<NonNullable<Observed['budget']>>(KIND.budget)[0],
         secret: parts(KIND.secret)[0],
@@ -66,18 +66,18 @@ export class View {
   }
 
   /** Without a quorum no member is ready, so that time must not count against the last ones to come back. */
-  #ailing(database: string, members: readonly Member[]): ReadonlyMap<string, number> {
+  #unhealthy(database: string, members: readonly Member[]): ReadonlyMap<string, number> {
     const nowMs = this.#env.monotonic();
-    const before = this.#ailingSinceMs.get(database);
+    const before = this.#unhealthySinceMs.get(database);
     const sinceMs = ({ pod }: Member) => before?.get(pod.metadata.uid) ?? nowMs;
-    const isServed = isMajorityReady(members);
-    const ailing = members.filter((each) => !each.isReady && (isServed || each.isFailing));
-    if (ailing.length === 0) this.#ailingSinceMs.delete(database);
+    const hasQuorum = isMajorityReady(members);
+    const unhealthy = members.filter((each) => !each.isReady && (hasQuorum || each.isFailing));
+    if (unhealthy.length === 0) this.#unhealthySinceMs.delete(database);
     else
-      this.#ailingSinceMs.set(
+      this.#unhealthySinceMs.set(
         database,
-        new Map(ailing.map((each) => [each.pod.metadata.uid, sinceMs(each)])),
+        new Map(unhealthy.map((each) => [each.pod.metadata.uid, sinceMs(each)])),
       );
-    return new Map(ailing.map((each) => [each.name, nowMs - sinceMs(each)]));
+    return new Map(unhealthy.map((each) => [each.name, nowMs - sinceMs(each)]));
   }
 }

@@ -9,7 +9,7 @@ const STEPS_PER_S = 200;
 const BURST = 100;
 
 /** Starts a step and later reports the delay before the next one. Returns false if there is nothing to do. */
-export type Work = (key: string, done: (pauseMs: number) => void) => boolean;
+export type Work = (key: string, done: (backoffMs: number) => void) => boolean;
 
 export class WorkQueue {
   readonly #env: Pick<Env<never>, 'after' | 'monotonic'>;
@@ -18,7 +18,7 @@ export class WorkQueue {
   /** Keys in progress or backing off. They are always requeued afterwards. */
   readonly #held = new Set<string>();
   /** Token bucket state: the time at which the bucket will be full again. */
-  #paidMs = 0;
+  #fullAtMs = 0;
   #isWaking = false;
 
   constructor(env: Pick<Env<never>, 'after' | 'monotonic'>, work: Work) {
@@ -41,11 +41,11 @@ export class WorkQueue {
     this.#isWaking = false;
     const nowMs = this.#env.monotonic();
     for (const key of this.#due) {
-      if (this.#paidMs - nowMs >= (1000 * BURST) / STEPS_PER_S) break;
+      if (this.#fullAtMs - nowMs >= (1000 * BURST) / STEPS_PER_S) break;
       this.#due.delete(key);
       this.#held.add(key);
-      if (this.#work(key, (pauseMs) => this.#env.after(pauseMs, () => this.#release(key))))
-        this.#paidMs = Math.max(this.#paidMs, nowMs) + 1000 / STEPS_PER_S;
+      if (this.#work(key, (backoffMs) => this.#env.after(backoffMs, () => this.#release(key))))
+        this.#fullAtMs = Math.max(this.#fullAtMs, nowMs) + 1000 / STEPS_PER_S;
       else this.#held.delete(key);
     }
     if (this.#due.size > 0) this.#wakeIn(1000 / STEPS_PER_S);

@@ -12,7 +12,7 @@ import type {
 } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 
-const AGAIN_MS = 200;
+const RESEND_MS = 200;
 
 export class FailpointClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
@@ -34,7 +34,7 @@ export class FailpointClient implements ClientProgram<Message> {
     const number = ++this.#number;
     const send = () => {
       this.#pending.get(name + node)?.timer.cancel();
-      this.#pending.set(name + node, { number, mode, done, timer: this.#env.after(AGAIN_MS, send) });
+      this.#pending.set(name + node, { number, mode, done, timer: this.#env.after(RESEND_MS, send) });
       this.#env.send(node, { kind: 'set-failpoint', number, name, mode });
     };
     send();

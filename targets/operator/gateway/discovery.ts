@@ -17,7 +17,10 @@ export function discovered(path: string, all: readonly Resource[]): object | und
     kind: 'APIResourceList',
     apiVersion: 'v1',
     groupVersion,
-    resources: resources.flatMap((each) => [whole(each), ...each.parts.map((part) => partOf(each, part))]),
+    resources: resources.flatMap((each) => [
+      describeResource(each),
+      ...each.subresources.map((part) => describeSubresource(each, part)),
+    ]),
   };
 }
 
@@ -32,12 +35,12 @@ function groups(all: readonly Resource[]): object[] {
     });
 }
 
-function whole({ plural, kind, shortNames, isNamespaced: namespaced }: Resource): object {
+function describeResource({ plural, kind, shortNames, isNamespaced: namespaced }: Resource): object {
   const singularName = kind.toLowerCase();
   return { name: plural, singularName, namespaced, kind, verbs: VERBS, shortNames };
 }
 
-function partOf({ plural, kind, isNamespaced: namespaced }: Resource, part: string): object {
+function describeSubresource({ plural, kind, isNamespaced: namespaced }: Resource, part: string): object {
   const common = { name: `${plural}/${part}`, singularName: '', namespaced };
   if (part === 'scale')
     return {
@@ -60,7 +63,7 @@ export function emptySchemas(): Uint8Array {
   const text = (field: number, value: string) => [
     field * 8 + 2,
     value.length,
-    ...[...value].map((sign) => sign.charCodeAt(0)),
+    ...[...value].map((char) => char.charCodeAt(0)),
   ];
   const info = [...text(1, 'faultline'), ...text(2, '1')];
   return new Uint8Array([...text(1, '2.0'), 2 * 8 + 2, info.length, ...info]);

@@ -9,26 +9,26 @@ import {
 } from '../../../src/index.ts';
 import { type ApiClient, apiClientOf } from '../api/client.ts';
 import type { KubeObject, NewObject, Ref } from '../api/objects.ts';
-import { type Answer, type Change, parsedObject, refusal } from '../api/requests.ts';
+import { type ApiResponse, type Change, parsedObject, rejection } from '../api/requests.ts';
 import { BUILT_IN, type Resource, resourceOf } from '../api/resources.ts';
 import { KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { discovered, emptySchemas } from './discovery.ts';
-import { merged, operated } from './patches.ts';
+import { HttpWatch } from './http-watch.ts';
+import { applyJsonPatch, applyMergePatch } from './patches.ts';
 import { type Route, routeOf } from './routes.ts';
 import { scaleOf, withScale } from './scale.ts';
 import { fieldOf, selectorOf } from './selectors.ts';
 import { codeOf, statusOf } from './statuses.ts';
 import { tableOf } from './tables.ts';
-import { Watching } from './watching.ts';
 
 const JSON_TYPE = { 'content-type': 'application/json' } as const;
 /** Clients decode the body as the type that they requested. */
 const SCHEMA_TYPE = { 'content-type': 'application/octet-stream' } as const;
 
-type Respond = (answer: Answer, status?: number) => void;
+type Respond = (result: ApiResponse, status?: number) => void;
 
-interface Asked {
+interface RequestContext {
   readonly request: HttpRequest;
   readonly route: Route;
   readonly ref: Ref;
@@ -46,18 +46,18 @@ export class KubeGateway implements Gateway<Message> {
   }
 
   onMessage(_from: NodeId, message: Message): void {
-    if (message.kind === 'api' && message.message.kind === 'answer')
-      this.#api.onAnswer(message.message.id, message.message.answer);
+    if (message.kind === 'api' && message.message.kind === 'result')
+      this.#api.onResponse(message.message.id, message.message.result);
   }
 
   onRequest(request: HttpRequest, response: HttpResponse): void {
     if (!request.path.startsWith('/apis') || routeOf(request.path, BUILT_IN) !== undefined)
       this.#route(request, response, BUILT_IN);
     else
-      this.#api.ask({ kind: 'list', kinds: [KIND.definition] }, (answer) => {
-        if (answer.kind === 'objects')
-          this.#route(request, response, [...BUILT_IN, ...answer.objects.map(resourceOf)]);
-        else if (answer.kind === 'refusal') send(response, codeOf(answer), statusOf(answer));
+      this.#api.query({ kind: 'list', kinds: [KIND.definition] }, (result) => {
+        if (result.kind === 'objects')
+          this.#route(request, response, [...BUILT_IN, ...result.objects.map(resourceOf)]);
+        else if (result.kind === 'rejection') send(response, codeOf(result), statusOf(result));
       });
   }
 
@@ -70,162 +70,163 @@ export class KubeGateway implements Gateway<Message> {
       response.write(emptySchemas());
       response.end();
     } else if (route === undefined)
-      send(response, 404, statusOf(refusal('NotFound', `there is nothing at ${request.path}`)));
+      send(response, 404, statusOf(rejection('NotFound', `there is nothing at ${request.path}`)));
     else this.#serve(request, route, response);
   }
 
   #serve(request: HttpRequest, route: Route, response: HttpResponse): void {
     const { resource, namespace, name, part } = route;
-    const respond: Respond = (answer, status = 200) => {
-      if (answer.kind === 'refusal') send(response, codeOf(answer), statusOf(answer));
-      else if (answer.kind === 'object')
+    const respond: Respond = (result, status = 200) => {
+      if (result.kind === 'rejection') send(response, codeOf(result), statusOf(result));
+      else if (result.kind === 'object')
         send(
           response,
           status,
-          this.#shown(
+          this.#format(
             request,
             route,
-            part === 'scale' ? scaleOf(answer.object, resource.scale!) : answer.object,
+            part === 'scale' ? scaleOf(result.object, resource.scale!) : result.object,
           ),
         );
     };
     const ref = { kind: resource.kind, namespace: resource.isNamespaced ? namespace || 'default' : '', name };
-    const asked: Asked = { request, route, ref, response, respond };
+    const context: RequestContext = { request, route, ref, response, respond };
     try {
-      this.#serveAsked(asked);
+      this.#dispatch(context);
     } catch (error) {
-      respond(refusal('Invalid', messageOf(error)));
+      respond(rejection('Invalid', messageOf(error)));
     }
   }
 
-  #serveAsked(asked: Asked): void {
-    const { request, route, ref, respond } = asked;
+  #dispatch(context: RequestContext): void {
+    const { request, route, ref, respond } = context;
     if (request.query.dryRun !== undefined)
-      throw new Error('this server makes no dry runs: use --dry-run=client');
+      throw new Error('server-side dry runs are not supported: use --dry-run=client');
     switch (request.method) {
       case 'GET':
-        if (request.query.watch !== undefined || route.name === '') this.#list(asked);
-        else this.#api.ask({ kind: 'get', ref }, respond);
+        if (request.query.watch !== undefined || route.name === '') this.#list(context);
+        else this.#api.query({ kind: 'get', ref }, respond);
         return;
       case 'POST':
-        if (route.part === 'eviction') this.#evict(asked);
-        else this.#change({ kind: 'create', object: objectOf(request.body, ref) }, asked, 201);
+        if (route.part === 'eviction') this.#evict(context);
+        else this.#change({ kind: 'create', object: objectOf(request.body, ref) }, context, 201);
         return;
       case 'PUT':
         if (route.part === 'scale')
-          this.#alter(asked, (old) => withScale(old, JSON.parse(request.body), route.resource.scale!));
-        else this.#replace(objectOf(request.body, ref), asked);
+          this.#update(context, (old) => withScale(old, JSON.parse(request.body), route.resource.scale!));
+        else this.#replace(objectOf(request.body, ref), context);
         return;
       case 'PATCH':
-        this.#patch(asked);
+        this.#patch(context);
         return;
       case 'DELETE':
-        this.#delete(asked);
+        this.#delete(context);
         return;
       default:
-        respond(refusal('Invalid', `${request.method} is not possible here`));
+        respond(rejection('Invalid', `${request.method} is not supported here`));
     }
   }
 
-  #change(change: Change, { respond }: Asked, status = 200): void {
-    this.#api.change(change, (answer) => respond(answer, status));
+  #change(change: Change, { respond }: RequestContext, status = 200): void {
+    this.#api.change(change, (result) => respond(result, status));
   }
 
-  #replace(object: NewObject, asked: Asked): void {
-    const part = asked.route.part === 'status' ? 'status' : 'spec';
-    this.#change({ kind: 'replace', object, part }, asked);
+  #replace(object: NewObject, context: RequestContext): void {
+    const part = context.route.part === 'status' ? 'status' : 'spec';
+    this.#change({ kind: 'replace', object, part }, context);
   }
 
   // ---- lists and watches ------------------------------------------------------------------------
 
-  #list(asked: Asked): void {
-    const { request, route, response, respond } = asked;
-    const isWanted = selectorOf(route, request.query);
+  #list(context: RequestContext): void {
+    const { request, route, response, respond } = context;
+    const matches = selectorOf(route, request.query);
     const kinds = [route.resource.kind];
     if (request.query.watch === 'true' || request.query.watch === '1') {
-      const show = (object: KubeObject) => this.#shown(request, route, object);
-      new Watching({
+      const format = (object: KubeObject) => this.#format(request, route, object);
+      new HttpWatch({
         api: this.#api,
         env: this.#env,
         resource: route.resource,
-        isWanted,
-        show,
+        matches,
+        format,
         response,
       }).start(request.query);
       return;
     }
-    this.#api.ask({ kind: 'list', kinds }, (answer) => {
-      if (answer.kind !== 'objects') {
-        respond(answer);
+    this.#api.query({ kind: 'list', kinds }, (result) => {
+      if (result.kind !== 'objects') {
+        respond(result);
         return;
       }
       const { kind, groupVersion: apiVersion } = route.resource;
-      const metadata = { resourceVersion: String(answer.revision) };
-      const items = answer.objects.filter(isWanted);
+      const metadata = { resourceVersion: String(result.revision) };
+      const items = result.objects.filter(matches);
       if (wantsTable(request))
         send(response, 200, { ...tableOf(route.resource, items, this.#env.now()), metadata });
       else send(response, 200, { kind: `${kind}List`, apiVersion, metadata, items });
     });
   }
 
-  #shown(request: HttpRequest, { resource }: Route, object: KubeObject): object {
+  #format(request: HttpRequest, { resource }: Route, object: KubeObject): object {
     return wantsTable(request) ? tableOf(resource, [object], this.#env.now()) : object;
   }
 
   // ---- updates and deletes -------------------------------------------------------------------------
 
-  #patch(asked: Asked): void {
-    const { request, route, ref } = asked;
+  #patch(context: RequestContext): void {
+    const { request, route, ref } = context;
     const type = request.headers['content-type'] ?? '';
     const patch: unknown = JSON.parse(request.body);
     const object = type.startsWith('application/apply-patch') ? objectOf(request.body, ref) : undefined;
-    this.#alter(
-      asked,
+    this.#update(
+      context,
       (old) => {
-        if (type.startsWith('application/json-patch')) return operated(old, patch as []);
+        if (type.startsWith('application/json-patch')) return applyJsonPatch(old, patch as []);
         const paths = route.resource.scale!;
         return route.part === 'scale'
-          ? withScale(old, merged(scaleOf(old, paths), patch), paths)
-          : merged(old, patch);
+          ? withScale(old, applyMergePatch(scaleOf(old, paths), patch), paths)
+          : applyMergePatch(old, patch);
       },
-      object && (() => this.#change({ kind: 'create', object }, asked, 201)),
+      object && (() => this.#change({ kind: 'create', object }, context, 201)),
     );
   }
 
   /** Read-modify-write, retried on a conflict with a concurrent update. */
-  #alter(asked: Asked, alter: (old: KubeObject) => unknown, otherwise?: () => void): void {
-    const { ref, route, respond } = asked;
-    this.#api.ask({ kind: 'get', ref }, (found) => {
+  #update(context: RequestContext, update: (old: KubeObject) => unknown, onNotFound?: () => void): void {
+    const { ref, route, respond } = context;
+    this.#api.query({ kind: 'get', ref }, (found) => {
       if (found.kind !== 'object') {
-        if (found.kind === 'refusal' && found.reason === 'NotFound' && otherwise !== undefined) otherwise();
+        if (found.kind === 'rejection' && found.reason === 'NotFound' && onNotFound !== undefined)
+          onNotFound();
         else respond(found);
         return;
       }
       let object: NewObject;
       try {
-        object = objectOf(JSON.stringify(alter(found.object)), ref);
+        object = objectOf(JSON.stringify(update(found.object)), ref);
       } catch (error) {
-        respond(refusal('Invalid', messageOf(error)));
+        respond(rejection('Invalid', messageOf(error)));
         return;
       }
       const part = route.part === 'status' ? 'status' : 'spec';
-      this.#api.change({ kind: 'replace', object, part }, (answer) => {
+      this.#api.change({ kind: 'replace', object, part }, (result) => {
         const { resourceVersion } = object.metadata;
         const isOurs = resourceVersion === found.object.metadata.resourceVersion;
-        if (isOurs && answer.kind === 'refusal' && answer.reason === 'Conflict')
-          this.#alter(asked, alter, otherwise);
-        else respond(answer);
+        if (isOurs && result.kind === 'rejection' && result.reason === 'Conflict')
+          this.#update(context, update, onNotFound);
+        else respond(result);
       });
     });
   }
 
-  #evict(asked: Asked): void {
-    const uid = String(fieldOf(JSON.parse(asked.request.body), 'deleteOptions.preconditions.uid') ?? '');
-    this.#change({ kind: 'evict', ref: asked.ref, uid }, asked, 201);
+  #evict(context: RequestContext): void {
+    const uid = String(fieldOf(JSON.parse(context.request.body), 'deleteOptions.preconditions.uid') ?? '');
+    this.#change({ kind: 'evict', ref: context.ref, uid }, context, 201);
   }
 
-  #delete(asked: Asked): void {
-    const { request, ref } = asked;
+  #delete(context: RequestContext): void {
+    const { request, ref } = context;
     const options = (request.body === '' ? {} : JSON.parse(request.body)) as {
       readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
       readonly gracePeriodSeconds?: number;
@@ -233,10 +234,10 @@ export class KubeGateway implements Gateway<Message> {
       readonly dryRun?: unknown;
     };
     if (options.dryRun !== undefined || options.propagationPolicy === 'Orphan')
-      throw new Error('this server makes no dry runs, and leaves no orphans: nothing was deleted');
+      throw new Error('dry runs and orphaning are not supported: nothing was deleted');
     const { uid = '', resourceVersion = '' } = options.preconditions ?? {};
     const now = options.gracePeriodSeconds === 0;
-    this.#change({ kind: 'delete', ref, uid, resourceVersion, now }, asked);
+    this.#change({ kind: 'delete', ref, uid, resourceVersion, now }, context);
   }
 }
 

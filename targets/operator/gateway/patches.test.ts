@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { operated } from './patches.ts';
+import { applyJsonPatch } from './patches.ts';
 
 const OBJECT = { list: [1, { a: 1, b: 2 }], 'a/b': 3, spec: {} };
 
@@ -31,7 +31,7 @@ describe('JSON Patch', () => {
       { ...OBJECT, list: OBJECT.list.toReversed() },
     ],
   ])('applies %j', (operation, expected) => {
-    expect(operated(OBJECT, [operation])).toEqual(expected);
+    expect(applyJsonPatch(OBJECT, [operation])).toEqual(expected);
   });
 
   it.each([
@@ -44,6 +44,6 @@ describe('JSON Patch', () => {
     [{ op: 'move', from: '/spec', path: '/spec/x' }, 'there is nothing at /spec/x'],
     [{ op: 'swap', path: '/spec' }, 'unknown operation "swap"'],
   ])('rejects %j', (operation, message) => {
-    expect(() => operated(OBJECT, [operation])).toThrow(message);
+    expect(() => applyJsonPatch(OBJECT, [operation])).toThrow(message);
   });
 });

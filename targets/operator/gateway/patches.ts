@@ -2,12 +2,12 @@
 import { isFields, isSame } from '../api/objects.ts';
 
 /** Null removes a field; omitted fields are unchanged. */
-export function merged(target: unknown, patch: unknown): unknown {
+export function applyMergePatch(target: unknown, patch: unknown): unknown {
   if (!isFields(patch)) return patch;
   const result: Record<string, unknown> = isFields(target) ? { ...target } : {};
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete result[name];
-    else result[name] = merged(result[name], value);
+    else result[name] = applyMergePatch(result[name], value);
   }
   return result;
 }
@@ -22,7 +22,7 @@ interface Operation {
 type Edit = { readonly op: 'add' | 'replace' | 'remove'; readonly path: string; readonly value?: unknown };
 
 /** Applies a JSON Patch. Throws a descriptive error if an operation does not apply. */
-export function operated(target: unknown, operations: readonly Operation[]): unknown {
+export function applyJsonPatch(target: unknown, operations: readonly Operation[]): unknown {
   return operations.reduce(applied, target);
 }
 

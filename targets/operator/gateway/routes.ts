@@ -12,13 +12,13 @@ export interface Route {
 }
 
 export function routeOf(path: string, resources: readonly Resource[]): Route | undefined {
-  const words = path.split('/').filter((word) => word !== '');
-  const isCore = words.shift() === 'api';
-  const groupVersion = words.splice(0, isCore ? 1 : 2).join('/');
-  const isNamespaced = words[0] === 'namespaces' && words.length > 2;
-  const [, namespace = ''] = isNamespaced ? words.splice(0, 2) : [];
-  const [plural = '', name = '', part = ''] = words;
+  const segments = path.split('/').filter((segment) => segment !== '');
+  const isCore = segments.shift() === 'api';
+  const groupVersion = segments.splice(0, isCore ? 1 : 2).join('/');
+  const isNamespaced = segments[0] === 'namespaces' && segments.length > 2;
+  const [, namespace = ''] = isNamespaced ? segments.splice(0, 2) : [];
+  const [plural = '', name = '', part = ''] = segments;
   const resource = resources.find((each) => each.groupVersion === groupVersion && each.plural === plural);
-  if (resource === undefined || (part !== '' && !resource.parts.includes(part))) return undefined;
+  if (resource === undefined || (part !== '' && !resource.subresources.includes(part))) return undefined;
   return { resource, namespace, name, part };
 }

@@ -1,7 +1,7 @@
 /** The scale subresource, which `kubectl scale` uses. */
 import type { KubeObject } from '../api/objects.ts';
 import type { ScalePaths } from '../api/resources.ts';
-import { merged } from './patches.ts';
+import { applyMergePatch } from './patches.ts';
 import { fieldOf, stepsOf } from './selectors.ts';
 
 export function scaleOf(object: KubeObject, paths: ScalePaths): KubeObject {
@@ -16,7 +16,7 @@ export function scaleOf(object: KubeObject, paths: ScalePaths): KubeObject {
 
 export function withScale(object: KubeObject, scale: unknown, paths: ScalePaths): unknown {
   const replicas = fieldOf(scale, 'spec.replicas') ?? 0;
-  return merged(
+  return applyMergePatch(
     object,
     stepsOf(paths.specReplicasPath).reduceRight<unknown>((inner, name) => ({ [name]: inner }), replicas),
   );

@@ -21,14 +21,14 @@ type Read = (object: KubeObject, key: string) => unknown;
 function termsOf(text = '', read: Read): Test[] {
   const terms = text.split(/,(?![^(]*\))/).filter((term) => term !== '');
   return terms.map((term) => {
-    const [, name, word, set] = /^\s*(\S+) +(in|notin) *\((.*)\)$/.exec(term) ?? [];
+    const [, name, keyword, set] = /^\s*(\S+) +(in|notin) *\((.*)\)$/.exec(term) ?? [];
     const choices: readonly unknown[] = set?.split(/ *, */) ?? [];
-    if (name !== undefined) return (object) => choices.includes(read(object, name)) === (word === 'in');
-    const [, not, key = '', sign, value] = /^(!?)([^=!]+)(==?|!=)?(.*)$/.exec(term) ?? [];
+    if (name !== undefined) return (object) => choices.includes(read(object, name)) === (keyword === 'in');
+    const [, not, key = '', operator, value] = /^(!?)([^=!]+)(==?|!=)?(.*)$/.exec(term) ?? [];
     return (object) => {
       const found = read(object, key);
-      if (sign === undefined) return (found !== undefined) === (not !== '!');
-      return (found !== undefined && String(found) === value) === (sign !== '!=');
+      if (operator === undefined) return (found !== undefined) === (not !== '!');
+      return (found !== undefined && String(found) === value) === (operator !== '!=');
     };
   });
 }

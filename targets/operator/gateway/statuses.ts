@@ -1,7 +1,7 @@
 /** Kubernetes `Status` responses for failed requests. */
 import type { Reason } from '../api/requests.ts';
 
-interface Refused {
+interface Failure {
   readonly reason: Reason;
   readonly message: string;
 }
@@ -18,12 +18,20 @@ const CODES: Readonly<Record<Reason, number>> = {
 };
 
 /** The HTTP status code for a failure reason. */
-export function codeOf({ reason }: Refused): number {
+export function codeOf({ reason }: Failure): number {
   return CODES[reason];
 }
 
-export function statusOf({ reason, message }: Refused): object {
-  const told = reason === 'Lost' ? 'Timeout' : reason;
+export function statusOf({ reason, message }: Failure): object {
+  const statusReason = reason === 'Lost' ? 'Timeout' : reason;
   const code = CODES[reason];
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason: told, code };
+  return {
+    kind: 'Status',
+    apiVersion: 'v1',
+    metadata: {},
+    status: 'Failure',
+    message,
+    reason: statusReason,
+    code,
+  };
 }

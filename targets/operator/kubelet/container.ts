@@ -1,6 +1,6 @@
 /** A pod's container: a member on its volume. It starts after a delay, is probed, and may crash. */
 import { type Env, scopedEnv } from '../../../src/index.ts';
-import { type EndableEnv, endableEnv } from '../endable-env.ts';
+import { type CancellableEnv, cancellableEnv } from '../cancellable-env.ts';
 import type { Keys } from '../keys.ts';
 import { MemberProgram } from '../member-program.ts';
 import { type Member, type PodStatus, reportCondition } from '../members.ts';
@@ -25,7 +25,7 @@ export class Container {
   isEnding = false;
   readonly #env: Env<Message>;
   readonly #member: Member;
-  #life: EndableEnv<Message> | null = null;
+  #scope: CancellableEnv<Message> | null = null;
   #isFailing = false;
 
   constructor(env: Env<Message>, { member, volume, keys }: ContainerOptions) {
@@ -38,8 +38,8 @@ export class Container {
   /** Kills the program and starts it again after the delay. */
   restart(afterMs: number): void {
     this.kill();
-    this.#life = endableEnv(this.#env);
-    const { env } = this.#life;
+    this.#scope = cancellableEnv(this.#env);
+    const { env } = this.#scope;
     const { name, founders, version } = this.#member;
     env.after(afterMs, () => {
       this.#isFailing = BROKEN.test(version);
@@ -74,7 +74,7 @@ export class Container {
   }
 
   kill(): void {
-    this.#life?.end();
+    this.#scope?.end();
     this.program = null;
   }
 }

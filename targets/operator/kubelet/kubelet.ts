@@ -4,14 +4,14 @@
  */
 import type { Env } from '../../../src/index.ts';
 import type { Informer } from '../api/informer.ts';
-import { isGoing, isSame, refOf } from '../api/objects.ts';
-import { type Api, type Change, isRefused } from '../api/requests.ts';
+import { isSame, isTerminating, refOf } from '../api/objects.ts';
+import { type Api, type Change, isRejected } from '../api/requests.ts';
 import { KIND } from '../databases.ts';
 import type { Failpoints } from '../failpoints/failpoints.ts';
 import { keysIn, secretName } from '../keys.ts';
 import { claimName, databaseOfMember, leaderOf, memberOf, type Pod, type PodStatus } from '../members.ts';
 import type { Message, PodMessage } from '../messages.ts';
-import { turnAway } from '../pod-network.ts';
+import { rejectRequest } from '../pod-network.ts';
 import { Container } from './container.ts';
 import { Volumes, volumeOf } from './volumes.ts';
 
@@ -64,12 +64,12 @@ export class Kubelet {
       container.kill();
       this.#running.delete(database);
     }
-    for (const pod of informer.list<Pod>(KIND.pod)) if (pod.spec?.nodeName === env.id) this.#care(pod);
+    for (const pod of informer.list<Pod>(KIND.pod)) if (pod.spec?.nodeName === env.id) this.#syncPod(pod);
     const claims = informer.list(KIND.claim).map(({ metadata }) => volumeOf(metadata.uid));
     this.#volumes.keep([...claims, ...[...this.#running.values()].map(({ container }) => container.volume)]);
   }
 
-  #care(pod: Pod): void {
+  #syncPod(pod: Pod): void {
     const { informer, env } = this.#options;
     const member = memberOf(pod);
     const database = databaseOfMember(member.name);
@@ -79,8 +79,8 @@ export class Kubelet {
     if (running?.pod.metadata.uid === pod.metadata.uid) {
       running.pod = pod;
       running.container.keys = keys ?? running.container.keys;
-      if (isGoing(pod)) running.container.end(() => this.#tellEnd(pod));
-    } else if (isGoing(pod)) this.#tellEnd(pod);
+      if (isTerminating(pod)) running.container.end(() => this.#confirmStopped(pod));
+    } else if (isTerminating(pod)) this.#confirmStopped(pod);
     else if (running === undefined && claim !== undefined && keys !== undefined) {
       const container = new Container(env, { member, keys, volume: volumeOf(claim.metadata.uid) });
       this.#running.set(database, { pod, container, isReporting: false });
@@ -90,19 +90,19 @@ export class Kubelet {
 
   #restart(container: Container): void {
     const { env, failpoints, podStartMs } = this.#options;
-    container.restart(podStartMs + (failpoints.strikes('pods', 'slow') ? env.random.int(SLOW_START_MS) : 0));
+    container.restart(podStartMs + (failpoints.fires('pods', 'slow') ? env.random.int(SLOW_START_MS) : 0));
   }
 
   /** Confirms that the pod has stopped, so that the API server can remove it. */
-  #tellEnd(pod: Pod): void {
+  #confirmStopped(pod: Pod): void {
     const { uid } = pod.metadata;
     if (this.#leaving.has(uid)) return;
     this.#leaving.add(uid);
     this.#options.api.change(
       { kind: 'delete', ref: refOf(pod), uid, resourceVersion: '', now: true },
-      (answer) => {
+      (result) => {
         this.#leaving.delete(uid);
-        if (isRefused(answer, 'Lost', 'ServiceUnavailable')) this.#tellEnd(pod);
+        if (isRejected(result, 'Lost', 'ServiceUnavailable')) this.#confirmStopped(pod);
       },
     );
   }
@@ -113,13 +113,13 @@ export class Kubelet {
     for (const running of this.#running.values()) {
       const { pod, container } = running;
       if (container.isEnding) continue;
-      if (failpoints.strikes('pods', 'flapping', FLAP_RATIO)) this.#restart(container);
+      if (failpoints.fires('pods', 'flapping', FLAP_RATIO)) this.#restart(container);
       const status = container.status();
       if (running.isReporting || isSame(status, pod.status)) continue;
       running.isReporting = true;
-      api.change(statusChange(pod, status), (answer) => {
+      api.change(statusChange(pod, status), (result) => {
         running.isReporting = false;
-        if (answer.kind === 'object') informer.take({ type: 'MODIFIED', object: answer.object });
+        if (result.kind === 'object') informer.take({ type: 'MODIFIED', object: result.object });
       });
     }
   }
@@ -129,7 +129,7 @@ export class Kubelet {
   /** Handles a message for a member whose address slot is on this node. */
   onMessage(message: PodMessage): void {
     const { env, failpoints } = this.#options;
-    if (failpoints.strikes('pods', 'slow')) env.after(SLOW_MESSAGE_MS, () => this.#deliver(message));
+    if (failpoints.fires('pods', 'slow')) env.after(SLOW_MESSAGE_MS, () => this.#deliver(message));
     else this.#deliver(message);
   }
 
@@ -139,7 +139,7 @@ export class Kubelet {
     const program = this.#running.get(database)?.container.program;
     if (program) program.onMessage(sent);
     else if (sent.message.kind === 'request')
-      turnAway(env, sent, leaderOf(informer.list<Pod>(KIND.pod, database).map(memberOf))?.name ?? '');
+      rejectRequest(env, sent, leaderOf(informer.list<Pod>(KIND.pod, database).map(memberOf))?.name ?? '');
   }
 
   endTurn(): void {

@@ -12,7 +12,7 @@ export function volumeOf(claimUid: string): string {
 
 export class Volumes {
   readonly #disk: Disk;
-  #kept: readonly string[] = [];
+  #retained: readonly string[] = [];
   #isClearing = false;
 
   constructor(disk: Disk) {
@@ -21,13 +21,15 @@ export class Volumes {
 
   /** Deletes all volumes except these. */
   keep(volumes: readonly string[]): void {
-    const isSame = volumes.length === this.#kept.length && volumes.every((each) => this.#kept.includes(each));
-    this.#kept = volumes;
+    const isSame =
+      volumes.length === this.#retained.length && volumes.every((each) => this.#retained.includes(each));
+    this.#retained = volumes;
     if (isSame || this.#isClearing) return;
     this.#isClearing = true;
     this.#disk.list((_, files) => {
       this.#isClearing = false;
-      const isOld = (file: string) => VOLUME.test(file) && !this.#kept.some((each) => file.startsWith(each));
+      const isOld = (file: string) =>
+        VOLUME.test(file) && !this.#retained.some((each) => file.startsWith(each));
       for (const file of files.filter(isOld)) this.#disk.remove(file);
     });
   }

@@ -17,13 +17,13 @@ import {
 import { BadInputError, messageOf } from '../../../src/index.ts';
 import { type KubeObject, type NewObject, type Ref, revisionOf } from '../api/objects.ts';
 import {
-  type Answer,
-  type Answered,
   type Api,
+  type ApiResponse,
   type Change,
-  type Question,
+  type OnResponse,
+  type Query,
   type Reason,
-  refusal,
+  rejection,
   type WatchEvent,
 } from '../api/requests.ts';
 import { BUILT_IN, type Resource, resourceOf } from '../api/resources.ts';
@@ -72,56 +72,56 @@ export class KubernetesApi implements Api {
 
   /** Throws `BadInputError` if the operator cannot work with this cluster. */
   async check(): Promise<void> {
-    const answer = await new Promise<Answer>((resolve) =>
-      this.ask({ kind: 'list', kinds: [KIND.cluster] }, resolve),
+    const result = await new Promise<ApiResponse>((resolve) =>
+      this.query({ kind: 'list', kinds: [KIND.cluster] }, resolve),
     );
-    if (answer.kind !== 'refusal') return;
+    if (result.kind !== 'rejection') return;
     const advice =
-      answer.reason === 'Lost'
-        ? 'see that the kubeconfig names one that runs'
+      result.reason === 'Lost'
+        ? 'check that the kubeconfig names a running cluster'
         : 'apply the manifests in docker/kubernetes/operator first';
     const { server } = this.#config.getCurrentCluster()!;
     throw new BadInputError(
       'no-kubernetes',
-      `the API server at ${server} lists no databases (${answer.message}); ${advice}`,
+      `the API server at ${server} lists no databases (${result.message}); ${advice}`,
     );
   }
 
-  ask(question: Question, done: Answered): void {
-    this.#answer(this.#asked(question), done);
+  query(query: Query, done: OnResponse): void {
+    this.#complete(this.#query(query), done);
   }
 
-  change(change: Change, done: Answered): void {
-    this.#answer(this.#changed(change).then(objectAnswer), done);
+  change(change: Change, done: OnResponse): void {
+    this.#complete(this.#write(change).then(objectResponse), done);
   }
 
   /** Patches one pod condition, leaving the kubelet's conditions intact. */
-  report(name: string, condition: Condition, done: Answered): void {
+  report(name: string, condition: Condition, done: OnResponse): void {
     const patch = { name, namespace: this.namespace, body: { status: { conditions: [condition] } } };
     const type = setHeaderOptions('Content-Type', PatchStrategy.StrategicMergePatch);
-    this.#answer(
-      this.#config.makeApiClient(CoreV1Api).patchNamespacedPodStatus(patch, type).then(objectAnswer),
+    this.#complete(
+      this.#config.makeApiClient(CoreV1Api).patchNamespacedPodStatus(patch, type).then(objectResponse),
       done,
     );
   }
 
-  #answer(call: Promise<Answer>, done: Answered): void {
+  #complete(call: Promise<ApiResponse>, done: OnResponse): void {
     let timer: NodeJS.Timeout;
-    const late = new Promise<Answer>((resolve) => {
-      timer = setTimeout(resolve, CALL_MS, refusal('Lost', `no answer within ${CALL_MS / 1000} s`));
+    const late = new Promise<ApiResponse>((resolve) => {
+      timer = setTimeout(resolve, CALL_MS, rejection('Lost', `no response within ${CALL_MS / 1000} s`));
     });
-    void Promise.race([call.catch(refusalOf), late]).then((answer) => {
+    void Promise.race([call.catch(rejectionOf), late]).then((result) => {
       clearTimeout(timer);
-      this.#enter(() => done(answer));
+      this.#enter(() => done(result));
     });
   }
 
-  async #asked(question: Question): Promise<Answer> {
-    if (question.kind === 'get') return objectAnswer(await this.#objects.read(headOf(question.ref)));
-    if (question.kind === 'trail' || question.kinds.length !== 1)
-      return refusal('Invalid', 'only the bundled API server can answer that');
-    const resource = resourceFor(question.kinds[0]!);
-    if (question.kind === 'watch') return this.#watched(resource, question.from);
+  async #query(query: Query): Promise<ApiResponse> {
+    if (query.kind === 'get') return objectResponse(await this.#objects.read(headOf(query.ref)));
+    if (query.kind === 'trail' || query.kinds.length !== 1)
+      return rejection('Invalid', 'only the bundled API server supports this query');
+    const resource = resourceFor(query.kinds[0]!);
+    if (query.kind === 'watch') return this.#watch(resource, query.from);
     const { groupVersion: apiVersion, kind } = resource;
     const [_, labels] = [undefined, labelsFor(resource)];
     const { items, metadata } = await this.#objects.list(
@@ -139,7 +139,7 @@ export class KubernetesApi implements Api {
   }
 
   /** Watches until the first events arrive. */
-  #watched(resource: Resource, from: number): Promise<Answer> {
+  #watch(resource: Resource, from: number): Promise<ApiResponse> {
     const { groupVersion, plural } = resource;
     const path = `/${groupVersion === 'v1' ? 'api' : 'apis'}/${groupVersion}/namespaces/${this.namespace}/${plural}`;
     const query = {
@@ -166,7 +166,7 @@ export class KubernetesApi implements Api {
     });
   }
 
-  async #changed(change: Change): Promise<object> {
+  async #write(change: Change): Promise<object> {
     if (change.kind === 'create') return this.#objects.create(typed(change.object));
     if (change.kind === 'replace')
       return change.part === 'spec'
@@ -213,16 +213,16 @@ function typed(object: NewObject): object {
   });
 }
 
-function objectAnswer(object: object): Answer {
+function objectResponse(object: object): ApiResponse {
   return { kind: 'object', object: plain(object) };
 }
 
 /** Only an HTTP status below 500 is a definite failure. */
-function refusalOf(error: unknown): Answer {
+function rejectionOf(error: unknown): ApiResponse {
   if (!(error instanceof ApiException) || error.code >= 500)
-    return refusal('Lost', messageOf(error).split('\n')[0]!);
+    return rejection('Lost', messageOf(error).split('\n')[0]!);
   const quoted = /"message":("(?:[^"\\]|\\.)*")/.exec(String(error.body))?.[1];
-  return refusal(
+  return rejection(
     BY_CODE[error.code] ?? 'Invalid',
     quoted === undefined ? `status ${error.code}` : JSON.parse(quoted),
   );

@@ -1,22 +1,23 @@
 /**
- * Entry point of a member on real Kubernetes: `member-process.js NAME FOUNDER …`. `podFor` defines its pod.
+ * Entry point of a member on real Kubernetes: `member-process.js NAME BOOTSTRAP_VOTER …`. `podFor` defines
+ * its pod.
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { POD } from '../controller/parts.ts';
+import { POD } from '../controller/manifests.ts';
 import { parsedKeys } from '../keys.ts';
 import { MemberProgram } from '../member-program.ts';
-import { databaseOfMember, memberName, placeOf, reportCondition } from '../members.ts';
+import { databaseOfMember, memberName, reportCondition, slotOf } from '../members.ts';
 import { loadApi } from './load-api.ts';
-import { envFor, PLACES } from './pod-env.ts';
+import { ADDRESS_SLOTS, envFor } from './pod-env.ts';
 import { onCrash, onLog } from './pod-process.ts';
 
-const BEAT_MS = 250;
+const TICK_MS = 250;
 
 async function main([name = '', ...founders]: readonly string[]): Promise<void> {
   const database = databaseOfMember(name);
   const env = envFor(database, {
-    id: memberName(database, placeOf(name, PLACES)),
+    id: memberName(database, slotOf(name, ADDRESS_SLOTS)),
     dataFolder: POD.data,
     onLog,
     onCrash,
@@ -31,14 +32,15 @@ async function main([name = '', ...founders]: readonly string[]): Promise<void> 
     onMessage: (_, message) => message.kind === 'pod' && member.onMessage(message),
     onTurnEnd: () => member.endTurn(),
   });
-  const beat = (told: string | undefined) => {
+  const tick = (reported: string | undefined) => {
     keys = readKeys();
     const condition = reportCondition(member.report());
-    const next = (isTold: boolean) => env.after(BEAT_MS, () => beat(isTold ? condition.message : undefined));
-    if (condition.message === told) next(true);
+    const next = (isReported: boolean) =>
+      env.after(TICK_MS, () => tick(isReported ? condition.message : undefined));
+    if (condition.message === reported) next(true);
     else api.report(name, condition, ({ kind }) => next(kind === 'object'));
   };
-  beat(undefined);
+  tick(undefined);
   createServer(({ url }, response) =>
     response.writeHead(url === '/alive' || member.isReady ? 200 : 503).end(),
   ).listen(POD.probePort);

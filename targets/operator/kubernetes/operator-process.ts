@@ -11,11 +11,10 @@ import { KIND } from '../databases.ts';
 import { type Message, protocol } from '../messages.ts';
 import { DiskVault } from '../vault/vault.ts';
 import { loadApi } from './load-api.ts';
-import { envFor, PLACES } from './pod-env.ts';
+import { ADDRESS_SLOTS, envFor } from './pod-env.ts';
 import { onCrash, onLog } from './pod-process.ts';
 
-const USAGE =
-  'operator-process.js --backups FOLDER [--image NAME] [--kubeconfig FILE] [--bundled CLUSTER.json]';
+const USAGE = 'operator-process.js --backups DIR [--image NAME] [--kubeconfig FILE] [--bundled CLUSTER.json]';
 const TEXT = { type: 'string' } as const;
 const TIMES = { leaseMs: 15_000, resyncMs: 60_000 } as const;
 
@@ -62,7 +61,7 @@ async function main(args: string[]): Promise<void> {
     id,
     vault,
     image,
-    places: cluster?.nodes.length ?? PLACES,
+    slots: cluster?.nodes.length ?? ADDRESS_SLOTS,
     networkOf: (database) => networks.get(database) ?? connect(database),
     newKey: () => randomBytes(16).toString('base64url'),
   });

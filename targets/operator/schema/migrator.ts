@@ -21,33 +21,33 @@ const BATCH_ROWS = 100;
 type Next = Completion | StoreStep;
 
 /** The migration state as read, with guards that hold for as long as it is unchanged. */
-export interface Standing {
+export interface MigrationState {
   readonly schema: TableSchema;
   readonly cursor: string;
   readonly guards: readonly Comparison[];
 }
 
 export class Migrator {
-  protected readonly wanted: ColumnChange;
+  protected readonly change: ColumnChange;
   readonly #keys: TableKeys;
   /** Halved on each conflict with writers, so that some batch eventually commits. */
   #batchRows = BATCH_ROWS;
 
   constructor({ table, version, from, to, multiplyBy }: ColumnChange) {
-    this.wanted = { table, version, from, multiplyBy, ...(to !== undefined && { to }) };
+    this.change = { table, version, from, multiplyBy, ...(to !== undefined && { to }) };
     this.#keys = keysOfTable(table);
   }
 
   /** Completes with a `MigrationProgress`. */
   advance(): StoreStep {
     const keys = this.#keys;
-    const gets = [keys.schema, keys.cursor, keys.applied(this.wanted.version)].map(
+    const gets = [keys.schema, keys.cursor, keys.applied(this.change.version)].map(
       (key) => ({ f: 'get', key }) as const,
     );
     return queryStep(gets, ({ results }) => {
       const [schema, cursor, applied] = results.map(({ items }) => items[0]);
       const guards = [unchanged(keys.schema, schema), unchanged(keys.cursor, cursor)];
-      return this.goOn(
+      return this.resume(
         { schema: schemaIn(schema), cursor: String(cursor?.value ?? keys.rows), guards },
         applied?.value,
       );
@@ -55,42 +55,42 @@ export class Migrator {
   }
 
   /** `applied` is the change that was started under this version number, if any. */
-  protected goOn(standing: Standing, applied: unknown): Next {
-    const { table, version } = this.wanted;
-    const { version: readable, change: running } = standing.schema;
+  protected resume(state: MigrationState, applied: unknown): Next {
+    const { table, version } = this.change;
+    const { version: readable, change: running } = state.schema;
     if (applied === undefined) {
-      if (readable === version - 1 && running === undefined) return this.expand(standing);
-      return told('Waiting', `${table} has to come to version ${version - 1} first`);
+      if (readable === version - 1 && running === undefined) return this.expand(state);
+      return progress('Waiting', `${table} has to come to version ${version - 1} first`);
     }
-    if (!isSame(applied, this.wanted))
-      return told(
+    if (!isSame(applied, this.change))
+      return progress(
         'Refused',
-        `version ${version} is ${JSON.stringify(applied)}: say that, or take the next number`,
+        `version ${version} is ${JSON.stringify(applied)}: use that spec, or the next version number`,
       );
     if (running?.version !== version) return this.#complete();
-    return running.phase === 'both' ? this.#awaitReaders(standing) : this.#sweep(standing);
+    return running.phase === 'both' ? this.#awaitReaders(state) : this.#sweep(state);
   }
 
-  protected expand({ guards }: Standing): Next {
-    const { wanted } = this;
-    const begun: StoreOperation = { f: 'put', key: this.#keys.applied(wanted.version), value: wanted };
-    const schema: TableSchema = { version: wanted.version - 1, change: { ...wanted, phase: 'filling' } };
+  protected expand({ guards }: MigrationState): Next {
+    const { change } = this;
+    const started: StoreOperation = { f: 'put', key: this.#keys.applied(change.version), value: change };
+    const schema: TableSchema = { version: change.version - 1, change: { ...change, phase: 'filling' } };
     return this.#commit(
       guards,
-      [begun, ...this.#enter(schema)],
-      told('Backfilling', 'writers fill both columns'),
+      [started, ...this.#enter(schema)],
+      progress('Backfilling', 'writers fill both columns'),
     );
   }
 
   /** Backfills the new column, or clears the old one, in one batch of rows. */
-  #sweep({ schema, cursor, guards }: Standing): Next {
-    const { wanted } = this;
+  #sweep({ schema, cursor, guards }: MigrationState): Next {
+    const { change } = this;
     return queryStep(
       [{ f: 'range', from: cursor, to: this.#keys.rowsEnd, limit: this.#batchRows }],
       ({ results }) => {
         const { items, more } = results[0]!;
         const rewritten = ({ value }: Item) =>
-          isFields(value) ? completed(value, wanted.from, schema) : value;
+          isFields(value) ? completed(value, change.from, schema) : value;
         const old = items.filter((item) => !isSame(rewritten(item), item.value));
         const all = [...guards, ...old.map((item) => unchanged(item.key, item))];
         const puts = old.map((item): StoreOperation => ({ f: 'put', key: item.key, value: rewritten(item) }));
@@ -99,20 +99,20 @@ export class Migrator {
             ...puts,
             { f: 'put', key: this.#keys.cursor, value: `${items.at(-1)!.key}\0` },
           ]);
-        const { version } = wanted;
+        const { version } = change;
         if (schema.change!.phase === 'clearing')
           return this.#commit(all, [...puts, ...this.#enter({ version })], this.#complete());
         return this.#commit(all, [
           ...puts,
-          ...this.#enter({ version, change: { ...wanted, phase: 'both' } }),
+          ...this.#enter({ version, change: { ...change, phase: 'both' } }),
         ]);
       },
     );
   }
 
   /** The old column stays while it has readers. A reader that registers after the count fails the guard. */
-  #awaitReaders({ guards }: Standing): Next {
-    const old = this.wanted.version - 1;
+  #awaitReaders({ guards }: MigrationState): Next {
+    const old = this.change.version - 1;
     const key = this.#keys.arrivals(old);
     return queryStep(
       [
@@ -121,7 +121,7 @@ export class Migrator {
       ],
       ({ results: [readers, arrivals] }) => {
         if (readers!.count === 0) return this.#contract([...guards, unchanged(key, arrivals!.items[0])]);
-        return told(
+        return progress(
           'WaitingForReaders',
           `both versions can be read, and some still read ${old}: upgrade them`,
         );
@@ -130,17 +130,17 @@ export class Migrator {
   }
 
   #contract(guards: readonly Comparison[]): Next {
-    const { wanted } = this;
-    const schema: TableSchema = { version: wanted.version, change: { ...wanted, phase: 'clearing' } };
+    const { change } = this;
+    const schema: TableSchema = { version: change.version, change: { ...change, phase: 'clearing' } };
     return this.#commit(
       guards,
       this.#enter(schema),
-      told('Contracting', `the column ${wanted.from} is being removed`),
+      progress('Contracting', `the column ${change.from} is being removed`),
     );
   }
 
   #complete(): Completion {
-    return told('Complete', `${this.wanted.table} has come to version ${this.wanted.version}`);
+    return progress('Complete', `${this.change.table} has come to version ${this.change.version}`);
   }
 
   #enter(value: TableSchema): StoreOperation[] {
@@ -161,6 +161,6 @@ export class Migrator {
   }
 }
 
-function told(phase: MigrationProgress['phase'], message: string): Completion {
+function progress(phase: MigrationProgress['phase'], message: string): Completion {
   return { type: 'ok', value: { phase, message } };
 }

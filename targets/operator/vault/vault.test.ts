@@ -10,11 +10,11 @@ const backup = (letter: string, revision: number, status = {}) =>
 it.each([
   ['of a complete backup', backup('a', 3), 1, true],
   ['of another attempt at it', backup('a', 3), 2, false],
-  ['of an attempt that may be under way', backup('b', 8), 1, true],
+  ['of an attempt that may be in progress', backup('b', 8), 1, true],
   ['of one that has failed', backup('b', 6), 1, false],
   ['of a backup that was deleted', backup('c', 2), 1, false],
-  ['of one that this node has not heard of yet', backup('d', 11), 1, true],
-])('a piece %s', (_, begun, attempt, isKept) => {
+  ['of one that this node has not seen yet', backup('d', 11), 1, true],
+])('garbage collection of a chunk %s', (_, begun, attempt, isRetained) => {
   const files = new Set(['api-log', fileOf(locationFor(begun, attempt), 0)]);
   const disk: Partial<Disk> = {
     list: (done) => done(null, [...files]),
@@ -22,5 +22,5 @@ it.each([
   };
   const known = [backup('a', 5, { location: locationFor(backup('a', 3), 1) }), backup('b', 8)];
   new DiskVault(disk as Disk).clear({ revision: 10, list: () => known } as unknown as Informer);
-  expect(files.size).toBe(isKept ? 2 : 1);
+  expect(files.size).toBe(isRetained ? 2 : 1);
 });

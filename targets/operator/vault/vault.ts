@@ -8,20 +8,20 @@ export type Fetched = Uint8Array | 'missing' | 'silent';
 
 export interface Vault {
   /** Calls back with null once the file is durable, or with an error message. */
-  put(file: string, content: Uint8Array, done: (trouble: string | null) => void): void;
+  put(file: string, content: Uint8Array, done: (problem: string | null) => void): void;
   get(file: string, done: (fetched: Fetched) => void): void;
 }
 
 const FILE = /^(backup-([0-9a-f-]{36})-(\d+)-[0-9a-z]+)-\d+$/;
-const SUM_BYTES = 4;
+const CHECKSUM_BYTES = 4;
 
 /** Each attempt has its own location, so that a deposed operator cannot overwrite another one's files. */
 export function locationFor({ metadata }: Backup, attempt: number): string {
   return `backup-${metadata.uid}-${metadata.resourceVersion}-${attempt.toString(36)}`;
 }
 
-export function fileOf(location: string, piece: number): string {
-  return `${location}-${piece}`;
+export function fileOf(location: string, chunk: number): string {
+  return `${location}-${chunk}`;
 }
 
 /** A vault on a single disk. */
@@ -32,12 +32,12 @@ export class DiskVault implements Vault {
     this.#disk = disk;
   }
 
-  put(file: string, content: Uint8Array, done: (trouble: string | null) => void): void {
+  put(file: string, content: Uint8Array, done: (problem: string | null) => void): void {
     const then = (next: () => void) => (error: string | null) =>
       error === null ? next() : done(`the disk of the backups says ${error}`);
-    const bytes = new Writer(content.length + SUM_BYTES).u32(crc32(content)).raw(content).bytesView();
+    const bytes = new Writer(content.length + CHECKSUM_BYTES).u32(crc32(content)).raw(content).bytesView();
     const syncName = () => this.#disk.syncDir(then(() => done(null)));
-    if (!FILE.test(file)) done(`${file} is no name for a piece of a backup`);
+    if (!FILE.test(file)) done(`${file} is not a valid backup chunk name`);
     else
       this.#disk.write(
         file,
@@ -51,8 +51,9 @@ export class DiskVault implements Vault {
     if (!FILE.test(file)) done('missing');
     else
       this.#disk.read(file, (error, bytes) => {
-        const isWhole = bytes.length > SUM_BYTES && new Reader(bytes).u32() === crc32(bytes, SUM_BYTES);
-        if (isWhole) done(bytes.subarray(SUM_BYTES));
+        const isIntact =
+          bytes.length > CHECKSUM_BYTES && new Reader(bytes).u32() === crc32(bytes, CHECKSUM_BYTES);
+        if (isIntact) done(bytes.subarray(CHECKSUM_BYTES));
         else done(error === 'EIO' ? 'silent' : 'missing');
       });
   }
@@ -69,8 +70,8 @@ export class DiskVault implements Vault {
         const { metadata, status } = backups.get(uid) ?? {};
         // An attempt can succeed only while its backup is unchanged. Stale ones are deleted, or a full disk
         // would stay full.
-        const isKept = status?.location === location || metadata?.resourceVersion === revision;
-        if (!isKept && Number(revision) <= informer.revision) this.#disk.remove(file);
+        const isRetained = status?.location === location || metadata?.resourceVersion === revision;
+        if (!isRetained && Number(revision) <= informer.revision) this.#disk.remove(file);
       }
     });
   }

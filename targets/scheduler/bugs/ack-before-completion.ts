@@ -5,7 +5,7 @@ import { SchedulerNode } from '../node.ts';
 import { Jobs } from '../rules/jobs.ts';
 import type { Lease } from '../state/records.ts';
 
-class HastyJobs extends Jobs {
+class EarlyAckJobs extends Jobs {
   override lose(lease: Lease): void {
     this.release(lease, 'lost', 0);
     const job = this.tables.jobs.get(lease.job);
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'jobs',
   seeds: 50,
   soak: { workload: 'jobs', nemesis: 'kill' },
-  program: (env) => new SchedulerNode(env, { jobs: (tables) => new HastyJobs(tables) }),
+  program: (env) => new SchedulerNode(env, { jobs: (tables) => new EarlyAckJobs(tables) }),
 };
 
 export default bug;

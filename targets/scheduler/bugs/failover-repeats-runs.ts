@@ -17,7 +17,7 @@ class ForgetfulSchedules extends Schedules {
   }
 }
 
-class ZealousCoordinator extends Coordinator {
+class ReplanningCoordinator extends Coordinator {
   protected override takeOver(): void {
     super.takeOver();
     for (const schedule of this.machine.tables.schedules.values()) this.decide({ kind: 'plan', schedule });
@@ -37,7 +37,7 @@ const bug: Bug<Message> = {
   program: (env) =>
     new SchedulerNode(env, {
       schedules: (...parts) => new ForgetfulSchedules(...parts),
-      coordinator: (...parts) => new ZealousCoordinator(...parts),
+      coordinator: (...parts) => new ReplanningCoordinator(...parts),
     }),
 };
 

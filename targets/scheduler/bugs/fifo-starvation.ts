@@ -6,7 +6,7 @@ import type { Tenant } from '../state/records.ts';
 import { Tables } from '../state/tables.ts';
 
 class SingleQueue extends Tables {
-  protected override isNeedier(a: Tenant, b: Tenant): boolean {
+  protected override isServedBefore(a: Tenant, b: Tenant): boolean {
     return this.#waitingSince(a) < this.#waitingSince(b);
   }
 
@@ -30,7 +30,7 @@ const bug: Bug<Message> = {
   caughtBy: 'fair-share',
   seeds: 20,
   soak: { workload: 'fair-share' },
-  program: (env) => new SchedulerNode(env, { tables: (memory) => new SingleQueue(memory) }),
+  program: (env) => new SchedulerNode(env, { tables: (limits) => new SingleQueue(limits) }),
 };
 
 export default bug;

@@ -8,19 +8,19 @@ import { Jobs } from '../rules/jobs.ts';
 import { Worker } from '../worker/worker.ts';
 
 /** Finishes its running jobs even after losing its lease. */
-class StubbornWorker extends Worker {
-  protected override mayGoOn(): boolean {
-    return this.running > 0 || super.mayGoOn();
+class UnfencedWorker extends Worker {
+  protected override holdsLease(): boolean {
+    return this.running > 0 || super.holdsLease();
   }
 }
 
-class CredulousCoordinator extends Coordinator {
+class UnfencedCoordinator extends Coordinator {
   protected override isAwaited(): boolean {
     return true;
   }
 }
 
-class CredulousJobs extends Jobs {
+class UnfencedJobs extends Jobs {
   override report(report: Report): void {
     const lost = [...this.tables.entries.values()].find(({ token }) => token === report.token);
     if (lost?.ending !== 'lost' || report.ending !== 'done') super.report(report);
@@ -40,9 +40,9 @@ const bug: Bug<Message> = {
   soak: { workload: 'effects', nemesis: 'pause,partition' },
   program: (env) =>
     new SchedulerNode(env, {
-      jobs: (tables) => new CredulousJobs(tables),
-      coordinator: (...parts) => new CredulousCoordinator(...parts),
-      worker: (...parts) => new StubbornWorker(...parts),
+      jobs: (tables) => new UnfencedJobs(tables),
+      coordinator: (...parts) => new UnfencedCoordinator(...parts),
+      worker: (...parts) => new UnfencedWorker(...parts),
     }),
 };
 

@@ -6,15 +6,15 @@ import type { Message } from '../messages.ts';
 import { SchedulerNode } from '../node.ts';
 import type { WorkerRecord } from '../state/records.ts';
 
-class NewcomersLessor extends Lessor {
+class OwnTermLessor extends Lessor {
   override overdue(workers: Iterable<WorkerRecord>): Generator<WorkerRecord> {
-    return super.overdue([...workers].filter((worker) => this.hasAnswered(worker)));
+    return super.overdue([...workers].filter((worker) => this.hasRenewed(worker)));
   }
 }
 
-class NewcomersCoordinator extends Coordinator {
+class OwnTermCoordinator extends Coordinator {
   protected override newLessor(options: LessorOptions): Lessor {
-    return new NewcomersLessor(options);
+    return new OwnTermLessor(options);
   }
 }
 
@@ -26,7 +26,7 @@ const bug: Bug<Message> = {
   caughtBy: 'jobs',
   seeds: 100,
   soak: { workload: 'jobs', nemesis: 'kill' },
-  program: (env) => new SchedulerNode(env, { coordinator: (...parts) => new NewcomersCoordinator(...parts) }),
+  program: (env) => new SchedulerNode(env, { coordinator: (...parts) => new OwnTermCoordinator(...parts) }),
 };
 
 export default bug;

@@ -3,10 +3,10 @@ import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { SchedulerNode } from '../node.ts';
 import type { Lease, Tenant } from '../state/records.ts';
-import { minus, type Size } from '../state/size.ts';
+import { minus, type Resources } from '../state/resources.ts';
 import { Tables } from '../state/tables.ts';
 
-class GenerousTables extends Tables {
+class DoubleReleaseTables extends Tables {
   override putLease(lease: Lease): void {
     super.putLease(lease);
     if (!lease.isRevoked) return;
@@ -16,11 +16,11 @@ class GenerousTables extends Tables {
 
   /** Clamps usage at zero, since a negative value would expose the bug. */
   override putTenant(tenant: Tenant): void {
-    super.putTenant({ ...tenant, used: atLeastNothing(tenant.used) });
+    super.putTenant({ ...tenant, used: clampedAtZero(tenant.used) });
   }
 }
 
-function atLeastNothing({ cpu, memory, slots }: Size): Size {
+function clampedAtZero({ cpu, memory, slots }: Resources): Resources {
   return { cpu: Math.max(0, cpu), memory: Math.max(0, memory), slots: Math.max(0, slots) };
 }
 
@@ -33,7 +33,7 @@ const bug: Bug<Message> = {
   caughtBy: 'jobs',
   seeds: 50,
   soak: { workload: 'jobs' },
-  program: (env) => new SchedulerNode(env, { tables: (memory) => new GenerousTables(memory) }),
+  program: (env) => new SchedulerNode(env, { tables: (limits) => new DoubleReleaseTables(limits) }),
 };
 
 export default bug;

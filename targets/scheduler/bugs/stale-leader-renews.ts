@@ -4,9 +4,9 @@ import { Coordinator } from '../coordinator/coordinator.ts';
 import type { Message } from '../messages.ts';
 import { SchedulerNode } from '../node.ts';
 
-class UnawareCoordinator extends Coordinator {
-  protected override confirm(goOn: () => void): void {
-    goOn();
+class UnconfirmedCoordinator extends Coordinator {
+  protected override confirm(proceed: () => void): void {
+    proceed();
   }
 }
 
@@ -22,7 +22,8 @@ const bug: Bug<Message> = {
   caughtBy: 'jobs',
   seeds: 100,
   soak: { workload: 'jobs', nemesis: 'partition' },
-  program: (env) => new SchedulerNode(env, { coordinator: (...parts) => new UnawareCoordinator(...parts) }),
+  program: (env) =>
+    new SchedulerNode(env, { coordinator: (...parts) => new UnconfirmedCoordinator(...parts) }),
 };
 
 export default bug;

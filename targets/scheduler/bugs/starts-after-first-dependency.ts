@@ -4,7 +4,7 @@ import type { Message } from '../messages.ts';
 import { SchedulerNode } from '../node.ts';
 import { Jobs } from '../rules/jobs.ts';
 
-class ImpatientJobs extends Jobs {
+class AnyDependencyJobs extends Jobs {
   protected override isFree(): boolean {
     return true;
   }
@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'jobs',
   seeds: 20,
   soak: { workload: 'jobs' },
-  program: (env) => new SchedulerNode(env, { jobs: (tables) => new ImpatientJobs(tables) }),
+  program: (env) => new SchedulerNode(env, { jobs: (tables) => new AnyDependencyJobs(tables) }),
 };
 
 export default bug;

@@ -8,7 +8,7 @@ import type { Schedule } from '../state/records.ts';
 const MISSED_S = 100;
 const NEVER_S = 4e9;
 
-class DauntedSchedules extends Schedules {
+class GivesUpSchedules extends Schedules {
   protected override run(schedule: Schedule, nowS: number): void {
     if (nowS - schedule.dueS <= MISSED_S) super.run(schedule, nowS);
     else this.tables.putSchedule({ ...schedule, dueS: NEVER_S });
@@ -24,7 +24,7 @@ const bug: Bug<Message> = {
   caughtBy: 'schedules',
   seeds: 100,
   soak: { workload: 'schedules', nemesis: 'clock' },
-  program: (env) => new SchedulerNode(env, { schedules: (...parts) => new DauntedSchedules(...parts) }),
+  program: (env) => new SchedulerNode(env, { schedules: (...parts) => new GivesUpSchedules(...parts) }),
 };
 
 export default bug;

@@ -5,7 +5,7 @@ import type { Message } from '../messages.ts';
 import { SchedulerNode } from '../node.ts';
 import type { Rules } from '../rules/machine.ts';
 
-class SelfAssuredCoordinator extends Coordinator {
+class OwnClockCoordinator extends Coordinator {
   readonly #clock: Env<Message>;
 
   constructor(env: Env<Message>, rules: Rules) {
@@ -28,8 +28,7 @@ const bug: Bug<Message> = {
   caughtBy: 'schedules',
   seeds: 100,
   soak: { workload: 'schedules', nemesis: 'clock', 'nemesis-targets': 'bump,leader' },
-  program: (env) =>
-    new SchedulerNode(env, { coordinator: (...parts) => new SelfAssuredCoordinator(...parts) }),
+  program: (env) => new SchedulerNode(env, { coordinator: (...parts) => new OwnClockCoordinator(...parts) }),
 };
 
 export default bug;

@@ -5,9 +5,9 @@
 import { type Env, type NodeId, Reader, scopedEnv } from '../../../src/index.ts';
 import { Caller, laneOf, type RaftMessage } from '../../raft/index.ts';
 import type { Message } from '../messages.ts';
-import { command, refusals } from '../rules/commands.ts';
+import { command, rejections } from '../rules/commands.ts';
 import type { JobSpec } from '../state/records.ts';
-import { encoded } from './link.ts';
+import { encoded } from './rpc-client.ts';
 
 /** Maximum requests in flight: one can be in transit while the other is being written to disk. */
 const LANES = 2;
@@ -18,7 +18,7 @@ interface Waiting {
   /**
    * Receives the rejection reason, empty on success. Null means an unknown outcome; it is safe to resubmit.
    */
-  readonly done: (refusal: string | null) => void;
+  readonly done: (rejection: string | null) => void;
 }
 
 export class Submitter {
@@ -44,9 +44,9 @@ export class Submitter {
     this.#idle.pop();
     const sent = this.#waiting.splice(0, JOBS_MAX);
     const body = encoded(command, { kind: 'submit', jobs: sent.map(({ job }) => job) });
-    caller.command(body, (answer) => {
+    caller.command(body, (result) => {
       this.#idle.push(caller);
-      const each = answer === null ? null : refusals.decode(new Reader(answer));
+      const each = result === null ? null : rejections.decode(new Reader(result));
       sent.forEach(({ done }, i) => {
         done(each === null ? null : each[i]!);
       });

@@ -3,7 +3,7 @@
  * completes.
  */
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
-import { Link } from '../client/link.ts';
+import { RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
 import type { JobSpec } from '../state/records.ts';
 import { DEFAULT_TENANT } from '../state/tables.ts';
@@ -30,11 +30,11 @@ function jobOf(id: number): JobSpec {
 
 export class EffectsClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
-  readonly #link: Link;
+  readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
-    this.#link = new Link(env, node);
+    this.#rpc = new RpcClient(env, node);
   }
 
   invoke({ f, value }: Invocation, done: (completion: Completion) => void): void {
@@ -44,33 +44,33 @@ export class EffectsClient implements ClientProgram<Message> {
   }
 
   #submit(id: number, done: (completion: Completion) => void): void {
-    this.#link.command({ kind: 'submit', jobs: [jobOf(id)] }, (refusals) => done(completionOf(refusals)));
+    this.#rpc.command({ kind: 'submit', jobs: [jobOf(id)] }, (rejections) => done(completionOf(rejections)));
   }
 
   /** Waits for all accepted jobs to finish before reading. */
   #read(done: (completion: Completion) => void): void {
-    this.#link.ask({ kind: 'shares' }, (answer) => {
-      const isOver = answer?.kind === 'shares' && answer.open === 0;
+    this.#rpc.query({ kind: 'shares' }, (result) => {
+      const isOver = result?.kind === 'shares' && result.open === 0;
       if (isOver) this.#readAll(done);
       else this.#env.after(POLL_MS, () => this.#read(done));
     });
   }
 
   #readAll(done: (completion: Completion) => void): void {
-    this.#link.ask({ kind: 'ledger' }, (answer) => {
-      if (answer?.kind !== 'ledger') done({ type: 'fail', error: 'unavailable' });
+    this.#rpc.query({ kind: 'ledger' }, (result) => {
+      if (result?.kind !== 'ledger') done({ type: 'fail', error: 'unavailable' });
       else {
-        const effects = answer.entries.filter(({ ending }) => ending === 'done');
+        const effects = result.entries.filter(({ ending }) => ending === 'done');
         done({ type: 'ok', value: effects.map(({ job, token }) => ({ id: Number(job), token })) });
       }
     });
   }
 
   onMessage(from: NodeId, message: Message): void {
-    this.#link.onMessage(from, message);
+    this.#rpc.onMessage(from, message);
   }
 
   close(): void {
-    this.#link.close();
+    this.#rpc.close();
   }
 }

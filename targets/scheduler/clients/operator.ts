@@ -1,6 +1,6 @@
 /**
- * Client for the admin command line. An operation takes one argument: JSON (see `client/wanted.ts`), an id,
- * or a node name. A rejected command fails with the reason.
+ * Client for the admin command line. An operation takes one argument: JSON (see `client/parse-specs.ts`), an
+ * id, or a node name. A rejected command fails with the reason.
  */
 import {
   BadInputError,
@@ -10,11 +10,11 @@ import {
   type Invocation,
   type NodeId,
 } from '../../../src/index.ts';
-import { Link, type Refusals } from '../client/link.ts';
-import { wantedJob, wantedSchedule, wantedTenant } from '../client/wanted.ts';
+import { parseJob, parseSchedule, parseTenant } from '../client/parse-specs.ts';
+import { type Rejections, RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
 import type { Command } from '../rules/commands.ts';
-import type { Question } from '../rules/questions.ts';
+import type { Query } from '../rules/queries.ts';
 
 type Done = (completion: Completion) => void;
 
@@ -23,80 +23,81 @@ const OPERATIONS = 'submit, cancel, retry, plan, unplan, tenant, drain, resume, 
 
 export class OperatorClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
-  readonly #link: Link;
+  readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
-    this.#link = new Link(env, node);
+    this.#rpc = new RpcClient(env, node);
   }
 
   invoke({ f, value }: Invocation, done: Done): void {
-    const [word] = value as readonly unknown[];
-    const asked = this.#questionOf(f, word);
-    if (asked !== undefined) this.#link.ask(asked, (answer) => done({ type: 'ok', value: answer }));
+    const [arg] = value as readonly unknown[];
+    const query = this.#queryOf(f, arg);
+    if (query !== undefined) this.#rpc.query(query, (result) => done({ type: 'ok', value: result }));
     else {
-      const wanted = this.#commandOf(f, word);
-      this.#link.command(wanted, (refusals) => this.#settle(wanted, refusals, done));
+      const command = this.#commandOf(f, arg);
+      this.#rpc.command(command, (rejections) => this.#settle(command, rejections, done));
     }
   }
 
-  #questionOf(f: string, word: unknown): Question | undefined {
-    if (f === 'job') return { kind: 'job', job: String(word) };
-    if (f === 'runs') return { kind: 'runs', schedule: String(word) };
+  #queryOf(f: string, arg: unknown): Query | undefined {
+    if (f === 'job') return { kind: 'job', job: String(arg) };
+    if (f === 'runs') return { kind: 'runs', schedule: String(arg) };
     return f === 'shares' || f === 'ledger' ? { kind: f } : undefined;
   }
 
-  #commandOf(f: string, word: unknown): Command {
+  #commandOf(f: string, arg: unknown): Command {
     switch (f) {
       case 'submit':
-        return { kind: 'submit', jobs: [wantedJob(word)] };
+        return { kind: 'submit', jobs: [parseJob(arg)] };
       case 'plan':
-        return { kind: 'plan', schedule: wantedSchedule(word, this.#env.now()) };
+        return { kind: 'plan', schedule: parseSchedule(arg, this.#env.now()) };
       case 'tenant':
-        return { kind: 'tenant', tenant: wantedTenant(word) };
+        return { kind: 'tenant', tenant: parseTenant(arg) };
       case 'cancel':
       case 'retry':
-        return { kind: f, job: String(word) };
+        return { kind: f, job: String(arg) };
       case 'unplan':
-        return { kind: 'unplan', schedule: String(word) };
+        return { kind: 'unplan', schedule: String(arg) };
       case 'drain':
       case 'resume':
-        return { kind: 'drain', node: this.#numberOf(word), isDraining: f === 'drain' };
+        return { kind: 'drain', node: this.#numberOf(arg), isDraining: f === 'drain' };
       default:
-        throw new BadInputError('unknown-name', `scheduler knows ${OPERATIONS}, and not "${f}"`);
+        throw new BadInputError('unknown-name', `unknown command "${f}"; the commands are ${OPERATIONS}`);
     }
   }
 
-  #numberOf(word: unknown): number {
+  #numberOf(arg: unknown): number {
     const { nodes } = this.#env;
-    const number = 1 + nodes.indexOf(String(word));
+    const number = 1 + nodes.indexOf(String(arg));
     if (number > 0) return number;
     throw new BadInputError(
       'unknown-name',
-      `there is no node ${JSON.stringify(word)}, only ${nodes.join(', ')}`,
+      `there is no node ${JSON.stringify(arg)}, only ${nodes.join(', ')}`,
     );
   }
 
-  #settle(wanted: Command, refusals: Refusals, done: Done): void {
-    const refusal = refusals === null ? 'nobody knows whether it was done; ask again' : refusals.join('; ');
-    if (refusal !== '') throw new BadInputError('bad-argument', refusal);
-    if (wanted.kind === 'drain' && wanted.isDraining) this.#untilIdle(wanted.node, done);
+  #settle(command: Command, rejections: Rejections, done: Done): void {
+    const rejection =
+      rejections === null ? 'the outcome is unknown; retry the command' : rejections.join('; ');
+    if (rejection !== '') throw new BadInputError('bad-argument', rejection);
+    if (command.kind === 'drain' && command.isDraining) this.#untilIdle(command.node, done);
     else done({ type: 'ok', value: 'done' });
   }
 
   /** Polls until the drained worker has finished its jobs and is safe to remove. */
   #untilIdle(node: number, done: Done): void {
-    this.#link.ask({ kind: 'worker', node }, (answer) => {
-      if (answer?.kind === 'worker' && answer.leases === 0) done({ type: 'ok', value: 'idle' });
+    this.#rpc.query({ kind: 'worker', node }, (result) => {
+      if (result?.kind === 'worker' && result.leases === 0) done({ type: 'ok', value: 'idle' });
       else this.#env.after(POLL_MS, () => this.#untilIdle(node, done));
     });
   }
 
   onMessage(from: NodeId, message: Message): void {
-    this.#link.onMessage(from, message);
+    this.#rpc.onMessage(from, message);
   }
 
   close(): void {
-    this.#link.close();
+    this.#rpc.close();
   }
 }

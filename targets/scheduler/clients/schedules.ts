@@ -3,16 +3,16 @@
  * now and changes back half a year later.
  */
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
-import { Link } from '../client/link.ts';
+import { RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
-import type { Answer } from '../rules/questions.ts';
+import type { QueryResult } from '../rules/queries.ts';
 import type { ScheduleSpec } from '../state/records.ts';
 import { DEFAULT_TENANT } from '../state/tables.ts';
 import { completionOf } from './jobs.ts';
 
 type Done = (completion: Completion) => void;
 
-interface Wanted {
+interface PlanValue {
   readonly id: string;
   readonly everyS: number | null;
   readonly shiftS: number;
@@ -20,30 +20,30 @@ interface Wanted {
 
 const DAY_S = 86_400;
 /** Seconds from now until the transition. */
-const CHANGE_S = 6;
+const TRANSITION_S = 6;
 /** A fixed-time job is set this close to the transition, so that its local time is repeated or skipped. */
 const NEAR_S = 3;
 
 export class SchedulesClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
-  readonly #link: Link;
+  readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
-    this.#link = new Link(env, node);
+    this.#rpc = new RpcClient(env, node);
   }
 
   invoke({ f, value }: Invocation, done: Done): void {
-    if (f === 'plan') this.#plan(value as Wanted, done);
+    if (f === 'plan') this.#plan(value as PlanValue, done);
     else if (f === 'runs') this.#read(value as string, done);
     else done({ type: 'fail', error: 'not-supported' });
   }
 
-  #plan(wanted: Wanted, done: Done): void {
+  #plan(plan: PlanValue, done: Done): void {
     const atS = Math.floor(this.#env.now() / 1000);
-    const { line, zone, firstS } = timesOf(wanted, atS);
+    const { line, zone, firstS } = timesOf(plan, atS);
     const schedule: ScheduleSpec = {
-      id: wanted.id,
+      id: plan.id,
       tenant: DEFAULT_TENANT,
       task: 'work',
       input: '5',
@@ -55,53 +55,53 @@ export class SchedulesClient implements ClientProgram<Message> {
       fromS: atS,
       missed: 'all',
     };
-    this.#link.command({ kind: 'plan', schedule }, (refusals) => {
-      const completion = completionOf(refusals);
+    this.#rpc.command({ kind: 'plan', schedule }, (rejections) => {
+      const completion = completionOf(rejections);
       done(completion.type === 'ok' ? { type: 'ok', value: { atS, firstS } } : completion);
     });
   }
 
   #read(schedule: string, done: Done): void {
-    this.#link.ask({ kind: 'runs', schedule }, (answer) => {
-      if (answer?.kind !== 'runs') done({ type: 'fail', error: 'unavailable' });
-      else if (answer.dueS === 0) done({ type: 'fail', error: 'key-does-not-exist' });
-      else done({ type: 'ok', value: runsOf(answer) });
+    this.#rpc.query({ kind: 'runs', schedule }, (result) => {
+      if (result?.kind !== 'runs') done({ type: 'fail', error: 'unavailable' });
+      else if (result.dueS === 0) done({ type: 'fail', error: 'key-does-not-exist' });
+      else done({ type: 'ok', value: runsOf(result) });
     });
   }
 
   onMessage(from: NodeId, message: Message): void {
-    this.#link.onMessage(from, message);
+    this.#rpc.onMessage(from, message);
   }
 
   close(): void {
-    this.#link.close();
+    this.#rpc.close();
   }
 }
 
-function timesOf({ everyS, shiftS }: Wanted, atS: number) {
-  const changeS = atS + CHANGE_S;
-  const zone = zoneOf(changeS, shiftS);
+function timesOf({ everyS, shiftS }: PlanValue, atS: number) {
+  const transitionS = atS + TRANSITION_S;
+  const zone = zoneOf(transitionS, shiftS);
   if (everyS !== null)
     return { line: `*/${everyS} * * * * *`, zone, firstS: everyS * Math.floor(atS / everyS + 1) };
   // If the transition skips this time, the job runs at the transition.
-  const localS = shiftS > 0 ? changeS + NEAR_S : changeS - NEAR_S;
+  const localS = shiftS > 0 ? transitionS + NEAR_S : transitionS - NEAR_S;
   const time = new Date(localS * 1000);
   const line = `${time.getUTCSeconds()} ${time.getUTCMinutes()} ${time.getUTCHours()} * * *`;
-  return { line, zone, firstS: shiftS > 0 ? changeS : localS };
+  return { line, zone, firstS: shiftS > 0 ? transitionS : localS };
 }
 
 /** In POSIX TZ rules, offsets west of Greenwich are positive and days are zero-based. */
-function zoneOf(changeS: number, shiftS: number): string {
+function zoneOf(transitionS: number, shiftS: number): string {
   if (shiftS === 0) return 'UTC0';
-  const year = new Date(changeS * 1000).getUTCFullYear();
-  const day = Math.floor((changeS - Date.UTC(year, 0, 1) / 1000) / DAY_S);
-  const time = new Date(changeS * 1000).toISOString().slice(11, 19);
+  const year = new Date(transitionS * 1000).getUTCFullYear();
+  const day = Math.floor((transitionS - Date.UTC(year, 0, 1) / 1000) / DAY_S);
+  const time = new Date(transitionS * 1000).toISOString().slice(11, 19);
   const offset = `${shiftS > 0 ? '-' : ''}0:00:${Math.abs(shiftS)}`;
   return `AAA0BBB${offset},${day}/${time},${(day + 180) % 365}/0`;
 }
 
 /** Returns the completed runs. The list is complete up to `untilS`, just before the first unfinished run. */
-function runsOf({ dueS, runs }: Extract<Answer, { kind: 'runs' }>) {
+function runsOf({ dueS, runs }: Extract<QueryResult, { kind: 'runs' }>) {
   const isDone = (state: string) => state === 'done';
   const openS = runs.filter(({ state }) => !isDone(state)).map(({ atS }) => atS);
   const untilS = Math.min(dueS, ...openS) - 1;

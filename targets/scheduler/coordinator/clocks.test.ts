@@ -6,8 +6,8 @@ it.each([
   [[100, 9000, 8000], 100],
   [[100, 9000, 8000, 101, 102], 102],
   [[100, 1, 2, 101, 102], 100],
-])('of five clocks these are heard, two of them wrong: %j', (times, expected) => {
+])('tolerates two wrong clocks of five: %j', (times, expected) => {
   const clocks = new Clocks({ nodes: 5, freshMs: 1, monotonic: () => 0 });
-  for (const [node, nowMs] of times.entries()) clocks.hear(node, nowMs);
+  for (const [node, nowMs] of times.entries()) clocks.record(node, nowMs);
   expect(clocks.nowMs()).toBe(expected);
 });

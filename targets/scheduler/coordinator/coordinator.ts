@@ -5,31 +5,37 @@
  */
 import { type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../../raft/index.ts';
-import { type Assignment, type Beat, type Message, type Orders, UNASKED } from '../messages.ts';
+import {
+  type Assignment,
+  type Heartbeat,
+  type Instructions,
+  type Message,
+  UNSOLICITED,
+} from '../messages.ts';
 import { type Command, command, type Report } from '../rules/commands.ts';
-import type { News } from '../rules/jobs.ts';
+import type { JobEvents } from '../rules/jobs.ts';
 import { Machine, type Rules } from '../rules/machine.ts';
-import { question } from '../rules/questions.ts';
+import { queryCodec } from '../rules/queries.ts';
 import { type SchedulerSettings, settingsOf } from '../settings.ts';
 import type { Job, Lease, WorkerRecord } from '../state/records.ts';
 import { Clocks } from './clocks.ts';
 import { Lessor, type LessorOptions } from './lessor.ts';
-import { Patience } from './patience.ts';
+import { StarvationTimers } from './starvation-timers.ts';
 import { Waiters } from './waiters.ts';
 
-const DUE_MS = 50;
+const TICK_MS = 50;
 /** Caps the exponential backoff between attempts. */
 const DOUBLINGS_MAX = 6;
 
-/** The orders for one worker in one turn. */
-type Told = { -readonly [Name in 'start' | 'stop' | 'gone']: Orders[Name][number][] };
+/** The instructions for one worker in one turn. */
+type PendingInstructions = { -readonly [Name in 'start' | 'stop' | 'gone']: Instructions[Name][number][] };
 
 export class Coordinator extends RaftServer {
   readonly #env: Env<Message>;
   readonly #settings: SchedulerSettings;
   protected readonly machine: Machine;
   readonly #lessor: Lessor;
-  readonly #patience: Patience;
+  readonly #starvation: StarvationTimers;
   readonly #clocks: Clocks;
   readonly #waiters: Waiters;
   /** Tokens whose reports are proposed but not yet applied. */
@@ -50,8 +56,8 @@ export class Coordinator extends RaftServer {
     const monotonic = () => env.monotonic();
     this.#lessor = this.newLessor({ leaseMs, monotonic });
     this.#clocks = new Clocks({ nodes: env.nodes.length, freshMs: 2 * leaseMs, monotonic });
-    this.#patience = new Patience(settings.patienceMs);
-    this.#waiters = new Waiters(env, (asked) => machine.query(asked));
+    this.#starvation = new StarvationTimers(settings.preemptionTimeoutMs);
+    this.#waiters = new Waiters(env, (queryBytes) => machine.query(queryBytes));
   }
 
   protected newLessor(options: LessorOptions): Lessor {
@@ -60,26 +66,26 @@ export class Coordinator extends RaftServer {
 
   override onStart(): void {
     super.onStart();
-    this.#lookForDue();
+    this.#tick();
   }
 
   override onLeadershipLost(): void {
     this.#isLeading = false;
     this.#lessor.reset();
-    this.#patience.reset();
+    this.#starvation.reset();
     this.#reported.clear();
   }
 
-  protected decide(wanted: Command): void {
+  protected decide(request: Command): void {
     const writer = new Writer(64);
-    command.encode(wanted, writer);
+    command.encode(request, writer);
     this.propose(writer.bytesCopy());
   }
 
   // ---- timers --------------------------------------------------------------------------------------
 
-  readonly #lookForDue = (): void => {
-    this.#env.after(DUE_MS, this.#lookForDue);
+  readonly #tick = (): void => {
+    this.#env.after(TICK_MS, this.#tick);
     if (!this.group.isLeader) {
       this.#predecessor = this.group.leaderId || this.#predecessor;
       return;
@@ -88,7 +94,7 @@ export class Coordinator extends RaftServer {
       if (!worker.isSilent && this.#lessor.isSilent(worker)) this.#setSilent(worker, true);
     for (const { node, registration } of this.#lessor.overdue(this.machine.tables.workers.values()))
       this.decide({ kind: 'lost', node, registration });
-    for (const tenant of this.#patience.overdue(this.machine.blocked(), this.#env.monotonic()))
+    for (const tenant of this.#starvation.overdue(this.machine.blocked(), this.#env.monotonic()))
       this.decide({ kind: 'preempt', tenant });
     const dueS = this.machine.tables.due.first?.dueS ?? Infinity;
     const nowMs = this.nowMs() ?? 0;
@@ -104,9 +110,9 @@ export class Coordinator extends RaftServer {
     return this.#clocks.nowMs();
   }
 
-  #rest({ id, failures }: Job): void {
-    const pauseMs = this.#settings.backoffMs << Math.min(failures - 1, DOUBLINGS_MAX);
-    this.#env.after(pauseMs, () => {
+  #scheduleRetry({ id, failures }: Job): void {
+    const backoffMs = this.#settings.backoffMs << Math.min(failures - 1, DOUBLINGS_MAX);
+    this.#env.after(backoffMs, () => {
       if (this.group.isLeader) this.decide({ kind: 'wake', job: id, failures });
     });
   }
@@ -114,70 +120,74 @@ export class Coordinator extends RaftServer {
   // ---- workers ----------------------------------------------------------------------------------
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */
-  onBeat(from: NodeId, beat: Beat): void {
+  onHeartbeat(from: NodeId, heartbeat: Heartbeat): void {
     if (!this.group.isLeader) return;
-    this.onReports(beat.reports);
-    this.confirm(() => this.#answerBeat(from, beat));
+    this.onReports(heartbeat.reports);
+    this.confirm(() => this.#replyToHeartbeat(from, heartbeat));
   }
 
-  /** Calls `goOn` only if this node is still the leader. */
-  protected confirm(goOn: () => void): void {
+  /** Calls `proceed` only if this node is still the leader. */
+  protected confirm(proceed: () => void): void {
     this.group.read((isReadable) => {
-      if (isReadable) goOn();
+      if (isReadable) proceed();
     });
   }
 
-  #answerBeat(from: NodeId, beat: Beat): void {
+  #replyToHeartbeat(from: NodeId, heartbeat: Heartbeat): void {
     const node = 1 + this.#env.nodes.indexOf(from);
-    this.#clocks.hear(node, beat.nowMs);
+    this.#clocks.record(node, heartbeat.nowMs);
     const worker = this.machine.tables.workers.get(node);
-    if (worker === undefined) this.#admit(node, beat);
-    else if (worker.nonce === beat.nonce && this.#lessor.extend(worker)) {
+    if (worker === undefined) this.#register(node, heartbeat);
+    else if (worker.nonce === heartbeat.nonce && this.#lessor.extend(worker)) {
       if (worker.isSilent) this.#setSilent(worker, false);
-      this.#order(worker, this.#unknownTo(worker, beat), beat.sentMs);
+      this.#sendInstructions(worker, this.#missedBy(worker, heartbeat), heartbeat.sentMs);
     }
   }
 
-  #admit(node: number, { nonce, registration }: Beat): void {
+  #register(node: number, { nonce, registration }: Heartbeat): void {
     const { workerCpu: cpu, workerMemory: memory, workerSlots: slots } = this.#settings;
     if (registration === 0) this.decide({ kind: 'join', node, nonce, capacity: { cpu, memory, slots } });
   }
 
-  /** Diffs the heartbeat against the lease table to find the orders that the worker has missed. */
-  #unknownTo({ node }: WorkerRecord, { running, reports }: Beat): Told {
+  /** Diffs the heartbeat against the lease table to find the instructions that the worker has missed. */
+  #missedBy({ node }: WorkerRecord, { running, reports }: Heartbeat): PendingInstructions {
     const known = new Set([...running, ...reports.map(({ token }) => token)]);
-    const told: Told = { start: [], stop: [], gone: [] };
+    const pending: PendingInstructions = { start: [], stop: [], gone: [] };
     for (const lease of this.machine.tables.leases.values()) {
       if (lease.node !== node) continue;
       const isKnown = known.delete(lease.token);
-      if (lease.isRevoked) told.stop.push(lease.token);
-      else if (!isKnown) this.#assign(lease, told);
+      if (lease.isRevoked) pending.stop.push(lease.token);
+      else if (!isKnown) this.#assign(lease, pending);
     }
-    told.gone.push(...known);
-    return told;
+    pending.gone.push(...known);
+    return pending;
   }
 
-  #assign({ token, job: id }: Lease, told: Told): void {
+  #assign({ token, job: id }: Lease, pending: PendingInstructions): void {
     const job = this.machine.tables.jobs.get(id);
     if (job?.token !== token) return;
     const { task, input, failures } = job;
     const assignment: Assignment = { token, job: id, task, input, failures };
-    told.start.push(assignment);
+    pending.start.push(assignment);
   }
 
-  #order({ node, nonce, registration }: WorkerRecord, told: Told, beatMs: number): void {
+  #sendInstructions(
+    { node, nonce, registration }: WorkerRecord,
+    pending: PendingInstructions,
+    heartbeatMs: number,
+  ): void {
     const { lastApplied: index } = this.group;
     const to = this.#env.nodes[node - 1]!;
-    this.#env.send(to, { kind: 'orders', nonce, registration, index, beatMs, ...told });
+    this.#env.send(to, { kind: 'instructions', nonce, registration, index, heartbeatMs, ...pending });
   }
 
   /** Proposes the reports, except duplicates and stale ones. */
   onReports(reports: readonly Report[]): void {
     if (!this.group.isLeader) return;
-    const news = reports.filter((report) => this.isAwaited(report) && !this.#reported.has(report.token));
-    if (news.length === 0) return;
-    for (const { token } of news) this.#reported.add(token);
-    this.decide({ kind: 'ended', reports: news });
+    const fresh = reports.filter((report) => this.isAwaited(report) && !this.#reported.has(report.token));
+    if (fresh.length === 0) return;
+    for (const { token } of fresh) this.#reported.add(token);
+    this.decide({ kind: 'ended', reports: fresh });
   }
 
   /** Whether the report's lease still exists. */
@@ -188,44 +198,44 @@ export class Coordinator extends RaftServer {
   // ---- clients ----------------------------------------------------------------------------------
 
   /** Long poll: a query for a job's state waits for the job to finish. */
-  protected override watch(asked: Uint8Array, answer: (body: Uint8Array | null) => void): void {
+  protected override watch(queryBytes: Uint8Array, reply: (body: Uint8Array | null) => void): void {
     const { jobs, ended } = this.machine.tables;
-    const wanted = question.decode(new Reader(asked));
-    if (this.group.leaderId === '') answer(null);
-    else if (wanted.kind !== 'job' || (ended.has(wanted.job) && !jobs.has(wanted.job)))
-      answer(this.machine.query(asked));
-    else this.#waiters.add(wanted.job, { asked, answer });
+    const request = queryCodec.decode(new Reader(queryBytes));
+    if (this.group.leaderId === '') reply(null);
+    else if (request.kind !== 'job' || (ended.has(request.job) && !jobs.has(request.job)))
+      reply(this.machine.query(queryBytes));
+    else this.#waiters.add(request.job, { queryBytes, reply });
   }
 
   // ---- turns ------------------------------------------------------------------------------------
 
   override onTurnEnd(): void {
-    const news = this.machine.takeNews();
-    for (const id of news.ended) this.#waiters.onEnded(id);
-    if (this.group.isLeader) this.#spread(news);
+    const events = this.machine.takeEvents();
+    for (const id of events.ended) this.#waiters.onEnded(id);
+    if (this.group.isLeader) this.#publish(events);
     super.onTurnEnd();
   }
 
-  #spread(news: News): void {
+  #publish(events: JobEvents): void {
     if (!this.#isLeading) {
       this.#isLeading = true;
       this.takeOver();
-    } else for (const job of news.resting) this.#rest(job);
-    const toldTo = new Map<number, Told>();
-    const telling = ({ node }: Lease): Told => {
-      const told = toldTo.get(node) ?? { start: [], stop: [], gone: [] };
-      toldTo.set(node, told);
-      return told;
+    } else for (const job of events.resting) this.#scheduleRetry(job);
+    const byNode = new Map<number, PendingInstructions>();
+    const pendingFor = ({ node }: Lease): PendingInstructions => {
+      const pending = byNode.get(node) ?? { start: [], stop: [], gone: [] };
+      byNode.set(node, pending);
+      return pending;
     };
-    for (const lease of news.released) {
+    for (const lease of events.released) {
       this.#reported.delete(lease.token);
-      telling(lease).gone.push(lease.token);
+      pendingFor(lease).gone.push(lease.token);
     }
-    for (const lease of news.revoked) telling(lease).stop.push(lease.token);
-    for (const lease of news.started) this.#assign(lease, telling(lease));
-    for (const [node, told] of toldTo) {
+    for (const lease of events.revoked) pendingFor(lease).stop.push(lease.token);
+    for (const lease of events.started) this.#assign(lease, pendingFor(lease));
+    for (const [node, pending] of byNode) {
       const worker = this.machine.tables.workers.get(node);
-      if (worker !== undefined) this.#order(worker, told, UNASKED);
+      if (worker !== undefined) this.#sendInstructions(worker, pending, UNSOLICITED);
     }
   }
 
@@ -234,7 +244,8 @@ export class Coordinator extends RaftServer {
     // The previous leader is probably down, so assign no jobs to its worker.
     const before = this.machine.tables.workers.get(1 + this.#env.nodes.indexOf(this.#predecessor));
     if (before !== undefined) this.#setSilent(before, true);
-    for (const job of this.machine.tables.jobs.values()) if (job.state === 'resting') this.#rest(job);
+    for (const job of this.machine.tables.jobs.values())
+      if (job.state === 'resting') this.#scheduleRetry(job);
   }
 
   override status(): ReturnType<RaftServer['status']> {

@@ -16,9 +16,9 @@ export interface LessorOptions {
 export class Lessor {
   readonly #options: LessorOptions;
   /** Time of the last renewal, by registration. */
-  readonly #answeredMs = new Map<number, number>();
+  readonly #renewedMs = new Map<number, number>();
   /** Registrations whose expiry has been proposed. */
-  readonly #condemned = new Set<number>();
+  readonly #expiring = new Set<number>();
 
   constructor(options: LessorOptions) {
     this.#options = options;
@@ -26,25 +26,25 @@ export class Lessor {
 
   /** Called when this node loses leadership. */
   reset(): void {
-    this.#answeredMs.clear();
-    this.#condemned.clear();
+    this.#renewedMs.clear();
+    this.#expiring.clear();
   }
 
   /** Renews the lease. Returns false once its expiry has been proposed, since its jobs may be reassigned. */
   extend({ registration }: WorkerRecord): boolean {
-    if (this.#condemned.has(registration)) return false;
-    this.#answeredMs.set(registration, this.#options.monotonic());
+    if (this.#expiring.has(registration)) return false;
+    this.#renewedMs.set(registration, this.#options.monotonic());
     return true;
   }
 
   /** True after half a lease period without a heartbeat. New jobs should then go to other workers. */
   isSilent({ registration }: WorkerRecord): boolean {
-    const answeredMs = this.#answeredMs.get(registration);
-    return answeredMs !== undefined && this.#options.monotonic() - answeredMs > this.#options.leaseMs / 2;
+    const renewedMs = this.#renewedMs.get(registration);
+    return renewedMs !== undefined && this.#options.monotonic() - renewedMs > this.#options.leaseMs / 2;
   }
 
-  protected hasAnswered({ registration }: WorkerRecord): boolean {
-    return this.#answeredMs.has(registration);
+  protected hasRenewed({ registration }: WorkerRecord): boolean {
+    return this.#renewedMs.has(registration);
   }
 
   /** Yields each worker whose lease has newly expired. */
@@ -52,16 +52,16 @@ export class Lessor {
     const nowMs = this.#options.monotonic();
     for (const worker of workers) {
       const { registration } = worker;
-      const answeredMs = this.#answeredMs.get(registration);
-      if (answeredMs === undefined) this.#answeredMs.set(registration, nowMs);
-      else if (nowMs - answeredMs > this.patienceMs() && !this.#condemned.has(registration)) {
-        this.#condemned.add(registration);
+      const renewedMs = this.#renewedMs.get(registration);
+      if (renewedMs === undefined) this.#renewedMs.set(registration, nowMs);
+      else if (nowMs - renewedMs > this.expiryMs() && !this.#expiring.has(registration)) {
+        this.#expiring.add(registration);
         yield worker;
       }
     }
   }
 
-  protected patienceMs(): number {
+  protected expiryMs(): number {
     return this.#options.leaseMs * (1 + 2 * CLOCK_DRIFT_RATIO);
   }
 }

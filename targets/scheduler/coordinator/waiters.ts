@@ -4,16 +4,16 @@ import type { Env, Timer } from '../../../src/index.ts';
 const WAIT_MS = 900;
 
 interface Waiter {
-  readonly asked: Uint8Array;
-  answer(body: Uint8Array): void;
+  readonly queryBytes: Uint8Array;
+  reply(body: Uint8Array): void;
 }
 
 export class Waiters {
   readonly #env: Pick<Env<never>, 'after'>;
-  readonly #query: (asked: Uint8Array) => Uint8Array;
+  readonly #query: (queryBytes: Uint8Array) => Uint8Array;
   readonly #byJob = new Map<string, Map<Waiter, Timer>>();
 
-  constructor(env: Pick<Env<never>, 'after'>, query: (asked: Uint8Array) => Uint8Array) {
+  constructor(env: Pick<Env<never>, 'after'>, query: (queryBytes: Uint8Array) => Uint8Array) {
     this.#env = env;
     this.#query = query;
   }
@@ -24,7 +24,7 @@ export class Waiters {
     const timer = this.#env.after(WAIT_MS, () => {
       waiters.delete(waiter);
       if (waiters.size === 0 && this.#byJob.get(job) === waiters) this.#byJob.delete(job);
-      waiter.answer(this.#query(waiter.asked));
+      waiter.reply(this.#query(waiter.queryBytes));
     });
     waiters.set(waiter, timer);
   }
@@ -35,7 +35,7 @@ export class Waiters {
     this.#byJob.delete(job);
     for (const [waiter, timer] of waiters) {
       timer.cancel();
-      waiter.answer(this.#query(waiter.asked));
+      waiter.reply(this.#query(waiter.queryBytes));
     }
   }
 }

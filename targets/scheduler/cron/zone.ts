@@ -7,10 +7,10 @@
 const DAY_S = 86_400;
 const YEAR_S = 366 * DAY_S;
 /** Default time of day of a transition. */
-const CHANGE_S = 2 * 3600;
+const TRANSITION_S = 2 * 3600;
 
 /** A transition: its Unix time in seconds, and the UTC offsets before and after it. */
-export interface Change {
+export interface Transition {
   readonly atS: number;
   readonly beforeS: number;
   readonly afterS: number;
@@ -23,7 +23,7 @@ interface Rule {
 
 export interface Zone {
   readonly standardS: number;
-  readonly summer: { readonly offsetS: number; readonly begins: Rule; readonly ends: Rule } | null;
+  readonly dst: { readonly offsetS: number; readonly begins: Rule; readonly ends: Rule } | null;
 }
 
 const NAME = '([a-z]{3,}|<[-+a-z0-9]+>)';
@@ -31,20 +31,20 @@ const TIME = '([-+]?\\d{1,3}(?::\\d{2}){0,2})';
 const ZONE = new RegExp(`^${NAME}${TIME}(?:${NAME}${TIME}?(?:,([^,]+),([^,]+))?)?$`, 'i');
 const RULE = new RegExp(`^(?:M(\\d+)\\.(\\d)\\.(\\d)|J(\\d+)|(\\d+))(?:/${TIME})?$`);
 /** The conventional default when the rules are omitted: those of the United States. */
-const USUAL_RULES = ['M3.2.0', 'M11.1.0'] as const;
+const DEFAULT_RULES = ['M3.2.0', 'M11.1.0'] as const;
 
 /** Returns an error message if the zone is invalid. */
 export function parseZone(text: string): Zone | string {
-  const [, , west, summer, summerWest, begins, ends] = ZONE.exec(text === 'UTC' ? 'UTC0' : text) ?? [];
+  const [, , west, dst, dstWest, begins, ends] = ZONE.exec(text === 'UTC' ? 'UTC0' : text) ?? [];
   if (west === undefined)
-    return `"${text}" is no time zone; give its rules, as in CET-1CEST,M3.5.0,M10.5.0/3, or UTC`;
+    return `"${text}" is not a valid time zone; give POSIX TZ rules, such as CET-1CEST,M3.5.0,M10.5.0/3, or UTC`;
   const standardS = -secondsOf(west);
-  if (summer === undefined) return { standardS, summer: null };
-  const offsetS = summerWest === undefined ? standardS + 3600 : -secondsOf(summerWest);
-  const rules = [begins ?? USUAL_RULES[0], ends ?? USUAL_RULES[1]].map(parseRule);
-  const wrong = rules.indexOf(undefined);
-  if (wrong >= 0) return `"${text}": "${[begins, ends][wrong]}" is no day on which clocks change`;
-  return { standardS, summer: { offsetS, begins: rules[0]!, ends: rules[1]! } };
+  if (dst === undefined) return { standardS, dst: null };
+  const offsetS = dstWest === undefined ? standardS + 3600 : -secondsOf(dstWest);
+  const rules = [begins ?? DEFAULT_RULES[0], ends ?? DEFAULT_RULES[1]].map(parseRule);
+  const invalid = rules.indexOf(undefined);
+  if (invalid >= 0) return `"${text}": "${[begins, ends][invalid]}" is not a valid transition date`;
+  return { standardS, dst: { offsetS, begins: rules[0]!, ends: rules[1]! } };
 }
 
 /** `1`, `-3:30`, `+2:00:05`. */
@@ -57,7 +57,7 @@ function secondsOf(text: string): number {
 /** The rule's `dayOf` returns days since 1970. */
 function parseRule(text: string): Rule | undefined {
   const [, month, week, weekday, julian, ordinal, time] = RULE.exec(text) ?? [];
-  const timeS = time === undefined ? CHANGE_S : secondsOf(time);
+  const timeS = time === undefined ? TRANSITION_S : secondsOf(time);
   if (month !== undefined) {
     const [m, w, d] = [Number(month), Number(week), Number(weekday)];
     const fits = m >= 1 && m <= 12 && w >= 1 && w <= 5 && d <= 6;
@@ -88,22 +88,25 @@ function weekdayOf(year: number, month: number, at: { week: number; weekday: num
 }
 
 /** The last transition at or before `atS` and the first after it. Null without daylight saving time. */
-export function changesAround({ standardS, summer }: Zone, atS: number): readonly [Change, Change] | null {
-  if (summer === null) return null;
+export function transitionsAround(
+  { standardS, dst }: Zone,
+  atS: number,
+): readonly [Transition, Transition] | null {
+  if (dst === null) return null;
   const year = new Date(atS * 1000).getUTCFullYear();
-  const changes: Change[] = [];
+  const transitions: Transition[] = [];
   for (const each of [year - 1, year, year + 1]) {
-    const begin = DAY_S * summer.begins.dayOf(each) + summer.begins.timeS - standardS;
-    const end = DAY_S * summer.ends.dayOf(each) + summer.ends.timeS - summer.offsetS;
-    changes.push({ atS: begin, beforeS: standardS, afterS: summer.offsetS });
-    changes.push({ atS: end, beforeS: summer.offsetS, afterS: standardS });
+    const begin = DAY_S * dst.begins.dayOf(each) + dst.begins.timeS - standardS;
+    const end = DAY_S * dst.ends.dayOf(each) + dst.ends.timeS - dst.offsetS;
+    transitions.push({ atS: begin, beforeS: standardS, afterS: dst.offsetS });
+    transitions.push({ atS: end, beforeS: dst.offsetS, afterS: standardS });
   }
-  changes.sort((a, b) => a.atS - b.atS);
-  const next = changes.findIndex((change) => change.atS > atS && change.atS <= atS + YEAR_S);
-  return next < 1 ? null : [changes[next - 1]!, changes[next]!];
+  transitions.sort((a, b) => a.atS - b.atS);
+  const next = transitions.findIndex((transition) => transition.atS > atS && transition.atS <= atS + YEAR_S);
+  return next < 1 ? null : [transitions[next - 1]!, transitions[next]!];
 }
 
 /** The UTC offset in seconds, positive east of Greenwich. */
 export function offsetAt(zone: Zone, atS: number): number {
-  return changesAround(zone, atS)?.[0].afterS ?? zone.standardS;
+  return transitionsAround(zone, atS)?.[0].afterS ?? zone.standardS;
 }

@@ -8,7 +8,7 @@ import {
   type TenantSpec,
   tenantSpec,
 } from '../state/records.ts';
-import { type Size, size } from '../state/size.ts';
+import { type Resources, size } from '../state/resources.ts';
 
 const { flag, list, oneOf, record, text, uint, union } = wire;
 
@@ -40,7 +40,7 @@ export type Command =
   /** A draining worker gets no new jobs; its running jobs continue. */
   | { readonly kind: 'drain'; readonly node: number; readonly isDraining: boolean }
   // The remaining commands are issued by the coordinator.
-  | { readonly kind: 'join'; readonly node: number; readonly nonce: number; readonly capacity: Size }
+  | { readonly kind: 'join'; readonly node: number; readonly nonce: number; readonly capacity: Resources }
   /** The worker's lease has expired. */
   | { readonly kind: 'lost'; readonly node: number; readonly registration: number }
   /** The worker has missed heartbeats, or has resumed sending them. */
@@ -73,4 +73,4 @@ export const command: Codec<Command> = union<Command>({
 });
 
 /** One rejection reason per item of the command, empty on success. */
-export const refusals: Codec<readonly string[]> = list(text);
+export const rejections: Codec<readonly string[]> = list(text);

@@ -4,11 +4,11 @@
  */
 import type { Ending, Job, JobSpec, Lease, WorkerRecord } from '../state/records.ts';
 import type { Tables } from '../state/tables.ts';
-import { refusalOf } from './admission.ts';
+import { jobRejection } from './admission.ts';
 import type { Report } from './commands.ts';
 
 /** Events since the coordinator last collected them. It forwards them to workers and clients. */
-export interface News {
+export interface JobEvents {
   started: Lease[];
   revoked: Lease[];
   released: Lease[];
@@ -16,13 +16,13 @@ export interface News {
   ended: string[];
 }
 
-export function noNews(): News {
+export function noEvents(): JobEvents {
   return { started: [], revoked: [], released: [], resting: [], ended: [] };
 }
 
 export class Jobs {
   protected readonly tables: Tables;
-  news: News = noNews();
+  events: JobEvents = noEvents();
 
   constructor(tables: Tables) {
     this.tables = tables;
@@ -32,13 +32,13 @@ export class Jobs {
   submit(spec: JobSpec): string {
     const known = this.known(spec.id);
     if (known !== undefined) return isSame(known, spec) ? '' : `job ${spec.id}: another job has this id`;
-    const refusal = refusalOf(this.tables, spec);
-    if (refusal === '') this.takeIn(spec);
-    return refusal;
+    const rejection = jobRejection(this.tables, spec);
+    if (rejection === '') this.enqueue(spec);
+    return rejection;
   }
 
   /** Adds the job without admission control. */
-  takeIn(spec: JobSpec): void {
+  enqueue(spec: JobSpec): void {
     const { id, tenant, task, input, size, priority, after, attempts } = spec;
     const blockers = this.blockersOf(spec);
     const state = blockers === 0 ? 'ready' : 'blocked';
@@ -84,11 +84,11 @@ export class Jobs {
   /** Requeues a dead job. Its dependents failed with it and must be retried separately. */
   retry(id: string): string {
     const job = this.tables.ended.get(id);
-    if (job?.state !== 'dead') return `job ${id} was not given up, so there is nothing to try again`;
-    const refusal = refusalOf(this.tables, job);
-    if (refusal !== '') return refusal;
+    if (job?.state !== 'dead') return `job ${id} is not dead, so it cannot be retried`;
+    const rejection = jobRejection(this.tables, job);
+    if (rejection !== '') return rejection;
     this.tables.ended.delete(id);
-    this.takeIn(job);
+    this.enqueue(job);
     return '';
   }
 
@@ -99,14 +99,14 @@ export class Jobs {
     const lease = { token: this.tables.next(), job: id, tenant, node, size, isRevoked: false };
     this.tables.putLease(lease);
     this.tables.putJob({ ...job, state: 'running', token: lease.token });
-    this.news.started.push(lease);
+    this.events.started.push(lease);
   }
 
-  /** Orders the worker to stop. The job is not reassigned until the lease is released. */
+  /** Instructs the worker to stop. The job is not reassigned until the lease is released. */
   revoke(lease: Lease): void {
     if (lease.isRevoked) return;
     this.tables.putLease({ ...lease, isRevoked: true });
-    this.news.revoked.push(lease);
+    this.events.revoked.push(lease);
   }
 
   /** Applies a worker's report. It changes the job only if its token is that of the job's current lease. */
@@ -140,7 +140,7 @@ export class Jobs {
       ranMs,
     });
     this.charge(lease, ranMs);
-    this.news.released.push(lease);
+    this.events.released.push(lease);
   }
 
   protected charge({ tenant: name, size }: Lease, ranMs: number): void {
@@ -159,7 +159,7 @@ export class Jobs {
     else {
       const resting: Job = { ...job, state: 'resting', failures: job.failures + 1 };
       this.tables.putJob(resting);
-      this.news.resting.push(resting);
+      this.events.resting.push(resting);
     }
   }
 
@@ -175,7 +175,7 @@ export class Jobs {
     for (const { job, state } of ending) {
       // A job is listed more than once if several of its dependencies failed.
       if (!this.tables.jobs.has(job.id)) continue;
-      this.news.ended.push(job.id);
+      this.events.ended.push(job.id);
       for (const id of this.tables.endJob(job, state)) {
         const dependent = this.tables.jobs.get(id);
         if (dependent?.state !== 'blocked') continue;

@@ -4,29 +4,29 @@
  */
 import { type Capture, type Codec, Reader, Writer } from '../../../src/index.ts';
 import type { StateMachine } from '../../raft/index.ts';
-import { dominantShare, hasRoom, NOTHING, plus } from '../state/size.ts';
-import { type Memory, newTenant, Tables } from '../state/tables.ts';
-import { refusalOfTenant } from './admission.ts';
-import { type Command, type CommandOf, command, refusals } from './commands.ts';
-import { Jobs, type News, noNews } from './jobs.ts';
+import { dominantShare, fits, plus, ZERO_SIZE } from '../state/resources.ts';
+import { type Limits, newTenant, Tables } from '../state/tables.ts';
+import { tenantRejection } from './admission.ts';
+import { type Command, type CommandOf, command, rejections } from './commands.ts';
+import { type JobEvents, Jobs, noEvents } from './jobs.ts';
 import { Placement } from './placement.ts';
 import { preempt } from './preemption.ts';
-import { type Answer, answer, type Question, question, type Share } from './questions.ts';
+import { type Query, type QueryResult, queryCodec, result, type Share } from './queries.ts';
 import { Schedules } from './schedules.ts';
 
 /** Factories for the state machine's components. Planted bugs override them. */
 export interface Rules {
-  tables(memory: Memory): Tables;
+  tables(limits: Limits): Tables;
   jobs(tables: Tables): Jobs;
   placement(tables: Tables, jobs: Jobs): Placement;
-  schedules(tables: Tables, jobs: Jobs, memory: Memory): Schedules;
+  schedules(tables: Tables, jobs: Jobs, limits: Limits): Schedules;
 }
 
 export const RULES: Rules = {
-  tables: (memory) => new Tables(memory),
+  tables: (limits) => new Tables(limits),
   jobs: (tables) => new Jobs(tables),
   placement: (tables, jobs) => new Placement(tables, jobs),
-  schedules: (tables, jobs, memory) => new Schedules(tables, jobs, memory),
+  schedules: (tables, jobs, limits) => new Schedules(tables, jobs, limits),
 };
 
 const DONE: readonly string[] = [''];
@@ -37,18 +37,18 @@ export class Machine implements StateMachine {
   readonly #placement: Placement;
   readonly #schedules: Schedules;
 
-  constructor(memory: Memory, rules: Rules = RULES) {
-    this.tables = rules.tables(memory);
+  constructor(limits: Limits, rules: Rules = RULES) {
+    this.tables = rules.tables(limits);
     this.#jobs = rules.jobs(this.tables);
     this.#placement = rules.placement(this.tables, this.#jobs);
-    this.#schedules = rules.schedules(this.tables, this.#jobs, memory);
+    this.#schedules = rules.schedules(this.tables, this.#jobs, limits);
   }
 
   /** Returns and clears the events since the last call. */
-  takeNews(): News {
-    const { news } = this.#jobs;
-    this.#jobs.news = noNews();
-    return news;
+  takeEvents(): JobEvents {
+    const { events } = this.#jobs;
+    this.#jobs.events = noEvents();
+    return events;
   }
 
   /** Tenants whose next job fits on no worker, lowest weighted share first. */
@@ -57,59 +57,59 @@ export class Machine implements StateMachine {
   }
 
   apply(bytes: Uint8Array): Uint8Array {
-    const answers = this.#done(command.decode(new Reader(bytes)));
+    const results = this.#execute(command.decode(new Reader(bytes)));
     this.#placement.run();
-    return encoded(refusals, answers);
+    return encoded(rejections, results);
   }
 
-  #done(wanted: Command): readonly string[] {
-    switch (wanted.kind) {
+  #execute(request: Command): readonly string[] {
+    switch (request.kind) {
       case 'submit':
-        return wanted.jobs.map((job) => this.#jobs.submit(job));
+        return request.jobs.map((job) => this.#jobs.submit(job));
       case 'cancel':
-        return [this.#jobs.cancel(wanted.job)];
+        return [this.#jobs.cancel(request.job)];
       case 'retry':
-        return [this.#jobs.retry(wanted.job)];
+        return [this.#jobs.retry(request.job)];
       case 'plan':
-        return [this.#schedules.plan(wanted.schedule)];
+        return [this.#schedules.plan(request.schedule)];
       case 'unplan':
-        return [this.#schedules.unplan(wanted.schedule)];
+        return [this.#schedules.unplan(request.schedule)];
       case 'tenant':
-        return [this.#define(wanted)];
+        return [this.#define(request)];
       case 'drain':
-        this.tables.drain(wanted.node, wanted.isDraining);
+        this.tables.drain(request.node, request.isDraining);
         return DONE;
       case 'join':
-        this.#join(wanted);
+        this.#join(request);
         return DONE;
       case 'lost':
-        this.#lose(wanted);
+        this.#lose(request);
         return DONE;
       case 'silent':
         for (const worker of this.tables.workers.values())
-          if (worker.registration === wanted.registration)
-            this.tables.changeWorker({ ...worker, isSilent: wanted.isSilent });
+          if (worker.registration === request.registration)
+            this.tables.changeWorker({ ...worker, isSilent: request.isSilent });
         return DONE;
       case 'ended':
-        for (const report of wanted.reports) this.#jobs.report(report);
+        for (const report of request.reports) this.#jobs.report(report);
         return DONE;
       case 'tick':
-        this.#schedules.tick(wanted.nowS);
+        this.#schedules.tick(request.nowS);
         return DONE;
       case 'wake':
-        this.#jobs.wake(wanted.job, wanted.failures);
+        this.#jobs.wake(request.job, request.failures);
         return DONE;
       case 'preempt':
-        for (const lease of preempt(this.tables, wanted.tenant)) this.#jobs.revoke(lease);
+        for (const lease of preempt(this.tables, request.tenant)) this.#jobs.revoke(lease);
         return DONE;
     }
   }
 
   #define({ tenant }: CommandOf<'tenant'>): string {
-    const refusal = refusalOfTenant(tenant);
+    const rejection = tenantRejection(tenant);
     const known = this.tables.tenants.get(tenant.name) ?? newTenant(tenant);
-    if (refusal === '') this.tables.putTenant({ ...known, ...tenant });
-    return refusal;
+    if (rejection === '') this.tables.putTenant({ ...known, ...tenant });
+    return rejection;
   }
 
   /**
@@ -119,7 +119,7 @@ export class Machine implements StateMachine {
   #join({ node, nonce, capacity }: CommandOf<'join'>): void {
     if (this.tables.workers.has(node)) return;
     const registration = this.tables.next();
-    this.tables.putWorker({ node, nonce, registration, capacity, used: NOTHING, isSilent: false });
+    this.tables.putWorker({ node, nonce, registration, capacity, used: ZERO_SIZE, isSilent: false });
   }
 
   #lose({ node, registration }: CommandOf<'lost'>): void {
@@ -129,15 +129,15 @@ export class Machine implements StateMachine {
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    return encoded(answer, this.#answer(question.decode(new Reader(bytes))));
+    return encoded(result, this.#respond(queryCodec.decode(new Reader(bytes))));
   }
 
-  #answer(asked: Question): Answer {
+  #respond(request: Query): QueryResult {
     const { tables } = this;
     const { jobs, ended } = tables;
-    switch (asked.kind) {
+    switch (request.kind) {
       case 'job': {
-        const job = jobs.get(asked.job) ?? ended.get(asked.job);
+        const job = jobs.get(request.job) ?? ended.get(request.job);
         return { kind: 'job', state: job?.state ?? 'unknown', token: job?.token ?? 0 };
       }
       case 'ledger':
@@ -152,9 +152,9 @@ export class Machine implements StateMachine {
       case 'shares':
         return { kind: 'shares', open: jobs.size, shares: this.#shares() };
       case 'runs':
-        return this.#runsOf(asked.schedule);
+        return this.#runsOf(request.schedule);
       case 'worker': {
-        const leases = [...tables.leases.values()].filter(({ node }) => node === asked.node);
+        const leases = [...tables.leases.values()].filter(({ node }) => node === request.node);
         return { kind: 'worker', leases: leases.length };
       }
     }
@@ -164,7 +164,7 @@ export class Machine implements StateMachine {
     const { tables } = this;
     return [...tables.tenants.values()].map(({ name, weight, used, quota }) => {
       const size = tables.queueOf(name).first?.size;
-      const isWaiting = size !== undefined && hasRoom(quota, used, size);
+      const isWaiting = size !== undefined && fits(quota, used, size);
       const share = dominantShare(used, tables.capacity);
       const next = isWaiting ? dominantShare(plus(used, size), tables.capacity) - share : 0;
       return { name, weight, share, next };
@@ -172,7 +172,7 @@ export class Machine implements StateMachine {
   }
 
   /** The runs of a schedule whose jobs are still retained. */
-  #runsOf(id: string): Answer {
+  #runsOf(id: string): QueryResult {
     const { jobs, ended, schedules } = this.tables;
     const prefix = `${id}@`;
     const runs = [...ended.values(), ...jobs.values()].filter((job) => job.id.startsWith(prefix));

@@ -4,12 +4,12 @@
  * et al., "Dominant Resource Fairness", NSDI 2011, algorithm 1).
  */
 import type { Job, Tenant, WorkerRecord } from '../state/records.ts';
-import { hasRoom } from '../state/size.ts';
+import { fits } from '../state/resources.ts';
 import type { Tables } from '../state/tables.ts';
 import type { Jobs } from './jobs.ts';
 
 /** After skipping this many tenants whose next job fits nowhere, the cluster is treated as full. */
-const PASSED_MAX = 8;
+const SKIPPED_MAX = 8;
 
 export class Placement {
   protected readonly tables: Tables;
@@ -23,8 +23,8 @@ export class Placement {
   /** Starts every job that can start now. */
   run(): void {
     const { ranking } = this.tables;
-    const passed: Tenant[] = [];
-    while (passed.length < PASSED_MAX && this.#hasFreeSlot()) {
+    const skipped: Tenant[] = [];
+    while (skipped.length < SKIPPED_MAX && this.#hasFreeSlot()) {
       const tenant = ranking.first;
       if (tenant === undefined) break;
       ranking.pop();
@@ -32,17 +32,17 @@ export class Placement {
       // The tenant re-enters the ranking when its record next changes.
       if (!this.isWithinQuota(tenant, job)) continue;
       const worker = this.workerFor(job);
-      if (worker === undefined) passed.push(tenant);
+      if (worker === undefined) skipped.push(tenant);
       else this.#jobs.start(job, worker);
     }
-    for (const tenant of passed) ranking.push(tenant);
+    for (const tenant of skipped) ranking.push(tenant);
   }
 
   /** Tenants with a ready job that is within quota but not placed, lowest weighted share first. Read-only. */
   blocked(): readonly string[] {
     const { ranking } = this.tables;
     const waiting: Tenant[] = [];
-    while (waiting.length < PASSED_MAX && ranking.first !== undefined) {
+    while (waiting.length < SKIPPED_MAX && ranking.first !== undefined) {
       const tenant = ranking.first;
       ranking.pop();
       if (this.isWithinQuota(tenant, this.tables.queueOf(tenant.name).first!)) waiting.push(tenant);
@@ -58,7 +58,7 @@ export class Placement {
   }
 
   protected isWithinQuota(tenant: Tenant, { size }: Job): boolean {
-    return hasRoom(tenant.quota, tenant.used, size);
+    return fits(tenant.quota, tenant.used, size);
   }
 
   /** The worker with the most free slots that fits the job. The lowest node number breaks ties. */
@@ -70,7 +70,7 @@ export class Placement {
       const isBetter =
         free > mostFree || (free === mostFree && best !== undefined && worker.node < best.node);
       if (!isBetter || !this.tables.takesJobs(worker)) continue;
-      if (!hasRoom(worker.capacity, worker.used, size)) continue;
+      if (!fits(worker.capacity, worker.used, size)) continue;
       best = worker;
       mostFree = free;
     }

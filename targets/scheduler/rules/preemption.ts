@@ -4,7 +4,7 @@
  * first, which loses the least work.
  */
 import type { Job, Lease, Tenant, WorkerRecord } from '../state/records.ts';
-import { hasRoom, minus, plus, type Size } from '../state/size.ts';
+import { fits, minus, plus, type Resources } from '../state/resources.ts';
 import type { Tables } from '../state/tables.ts';
 
 /** The leases to revoke so that the tenant's next job can start. Empty if that would be unfair. */
@@ -12,7 +12,7 @@ export function preempt(tables: Tables, name: string): readonly Lease[] {
   const tenant = tables.tenants.get(name);
   const job = tables.queueOf(name).first;
   if (tenant === undefined || job === undefined) return [];
-  if (!hasRoom(tenant.quota, tenant.used, job.size)) return [];
+  if (!fits(tenant.quota, tenant.used, job.size)) return [];
   let fewest: readonly Lease[] | undefined;
   for (const worker of tables.workers.values()) {
     if (!tables.takesJobs(worker)) continue;
@@ -32,17 +32,17 @@ function victimsOn(
   // Leases that are already revoked count as free capacity.
   let left = here.filter(({ isRevoked }) => isRevoked).reduce((sum, { size }) => minus(sum, size), used);
   const target = tables.shareOf({ ...tenant, used: plus(tenant.used, job.size) });
-  const given = new Map<string, Size>();
+  const usageAfter = new Map<string, Resources>();
   const victims: Lease[] = [];
   const youngestFirst = here.filter(({ isRevoked }) => !isRevoked).sort((a, b) => b.token - a.token);
   for (const lease of youngestFirst) {
-    if (hasRoom(capacity, left, job.size)) break;
+    if (fits(capacity, left, job.size)) break;
     const owner = tables.tenants.get(lease.tenant)!;
-    const after = minus(given.get(owner.name) ?? owner.used, lease.size);
+    const after = minus(usageAfter.get(owner.name) ?? owner.used, lease.size);
     if (owner.name === tenant.name || tables.shareOf({ ...owner, used: after }) < target) continue;
-    given.set(owner.name, after);
+    usageAfter.set(owner.name, after);
     left = minus(left, lease.size);
     victims.push(lease);
   }
-  return hasRoom(capacity, left, job.size) ? victims : undefined;
+  return fits(capacity, left, job.size) ? victims : undefined;
 }

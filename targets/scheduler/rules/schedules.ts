@@ -2,36 +2,36 @@
  * Cron schedules. The last and next due times are replicated state, and a run's job id is derived from its
  * scheduled time, so neither a failover nor a clock jump can duplicate or drop a run.
  */
-import { type CronLine, parseLine } from '../cron/line.ts';
+import { type CronExpression, parseExpression } from '../cron/expression.ts';
 import { nextAfter } from '../cron/next.ts';
 import { parseZone, type Zone } from '../cron/zone.ts';
 import type { Schedule, ScheduleSpec } from '../state/records.ts';
-import type { Memory, Tables } from '../state/tables.ts';
-import { refusalOf } from './admission.ts';
+import type { Limits, Tables } from '../state/tables.ts';
+import { jobRejection } from './admission.ts';
 import type { Jobs } from './jobs.ts';
 
 export interface Times {
-  readonly line: CronLine;
+  readonly line: CronExpression;
   readonly zone: Zone;
 }
 
 export class Schedules {
   protected readonly tables: Tables;
   readonly #jobs: Jobs;
-  readonly #runsAtOnce: number;
+  readonly #runsPerTick: number;
 
-  constructor(tables: Tables, jobs: Jobs, { runsAtOnce }: Memory) {
+  constructor(tables: Tables, jobs: Jobs, { scheduledRunsPerTick }: Limits) {
     this.tables = tables;
     this.#jobs = jobs;
-    this.#runsAtOnce = runsAtOnce;
+    this.#runsPerTick = scheduledRunsPerTick;
   }
 
   /** Creates or updates a schedule. Returns the rejection reason, or an empty string. */
   plan(spec: ScheduleSpec): string {
     const times = timesOf(spec);
     if (typeof times === 'string') return `schedule ${spec.id}: ${times}`;
-    const refusal = refusalOf(this.tables, { ...spec, after: [] });
-    if (refusal !== '') return `schedule of ${refusal}`;
+    const rejection = jobRejection(this.tables, { ...spec, after: [] });
+    if (rejection !== '') return `schedule of ${rejection}`;
     const lastS = this.tables.schedules.get(spec.id)?.lastS ?? 0;
     const dueS = this.nextAfter(times, this.beginOf(spec, lastS)) ?? 0;
     this.tables.putSchedule({ ...spec, lastS, dueS });
@@ -54,13 +54,13 @@ export class Schedules {
   /** Starts the runs that are due at `nowS`. */
   tick(nowS: number): void {
     const { due } = this.tables;
-    for (let i = 0; i < this.#runsAtOnce && due.first !== undefined && due.first.dueS <= nowS; i++)
+    for (let i = 0; i < this.#runsPerTick && due.first !== undefined && due.first.dueS <= nowS; i++)
       this.run(due.first, nowS);
   }
 
   protected run(schedule: Schedule, nowS: number): void {
     const { dueS, missed } = schedule;
-    this.#jobs.takeIn({ ...schedule, id: this.runId(schedule), after: [] });
+    this.#jobs.enqueue({ ...schedule, id: this.runId(schedule), after: [] });
     const nextS = this.nextAfter(timesOf(schedule) as Times, missed === 'all' ? dueS : nowS);
     this.tables.putSchedule({ ...schedule, lastS: dueS, dueS: nextS ?? 0 });
   }
@@ -71,7 +71,7 @@ export class Schedules {
 }
 
 function timesOf(spec: ScheduleSpec): Times | string {
-  const [line, zone] = [parseLine(spec.line), parseZone(spec.zone)];
+  const [line, zone] = [parseExpression(spec.line), parseZone(spec.zone)];
   if (typeof line === 'string') return line;
   return typeof zone === 'string' ? zone : { line, zone };
 }

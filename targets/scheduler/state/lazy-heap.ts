@@ -14,7 +14,7 @@ export class LazyHeap<T> {
   readonly #rules: HeapRules<T>;
   #items: T[] = [];
   /** Insertion buffer. Most of these items become stale before `first` is next read. */
-  #fresh: T[] = [];
+  #buffer: T[] = [];
   /** Stale items are purged when the heap reaches this size. */
   #sizeMax = SIZE_MIN;
 
@@ -23,27 +23,27 @@ export class LazyHeap<T> {
   }
 
   push(item: T): void {
-    if (this.#fresh.length >= SIZE_MIN) this.#sortIn();
-    this.#fresh.push(item);
+    if (this.#buffer.length >= SIZE_MIN) this.#flushBuffer();
+    this.#buffer.push(item);
   }
 
-  #sortIn(): void {
-    for (const item of this.#fresh) if (this.#rules.isAlive(item)) this.#rise(this.#items.push(item) - 1);
-    this.#fresh = [];
+  #flushBuffer(): void {
+    for (const item of this.#buffer) if (this.#rules.isAlive(item)) this.#siftUp(this.#items.push(item) - 1);
+    this.#buffer = [];
     if (this.#items.length >= this.#sizeMax) this.refill(this.#items);
   }
 
   /** Rebuilds the heap from `items`. Also needed when their order has changed. */
   refill(items: Iterable<T>): void {
-    this.#fresh = [];
+    this.#buffer = [];
     this.#items = [...items].filter((item) => this.#rules.isAlive(item));
-    for (let i = (this.#items.length >> 1) - 1; i >= 0; i--) this.#sink(i);
+    for (let i = (this.#items.length >> 1) - 1; i >= 0; i--) this.#siftDown(i);
     this.#sizeMax = Math.max(SIZE_MIN, 2 * this.#items.length);
   }
 
   /** The minimum live item. */
   get first(): T | undefined {
-    if (this.#fresh.length > 0) this.#sortIn();
+    if (this.#buffer.length > 0) this.#flushBuffer();
     while (this.#items.length > 0 && !this.#rules.isAlive(this.#items[0]!)) this.pop();
     return this.#items[0];
   }
@@ -53,10 +53,10 @@ export class LazyHeap<T> {
     const last = this.#items.pop();
     if (last === undefined || this.#items.length === 0) return;
     this.#items[0] = last;
-    this.#sink(0);
+    this.#siftDown(0);
   }
 
-  #rise(from: number): void {
+  #siftUp(from: number): void {
     const items = this.#items;
     const item = items[from]!;
     let at = from;
@@ -69,7 +69,7 @@ export class LazyHeap<T> {
     items[at] = item;
   }
 
-  #sink(from: number): void {
+  #siftDown(from: number): void {
     const items = this.#items;
     const item = items[from]!;
     let at = from;

@@ -3,7 +3,7 @@
  * therefore a list of references, and an identity comparison shows whether a record is current.
  */
 import { type Codec, wire } from '../../../src/index.ts';
-import { type Size, size } from './size.ts';
+import { type Resources, size } from './resources.ts';
 
 const { flag, list, oneOf, record, text, uint } = wire;
 
@@ -15,7 +15,7 @@ export interface JobSpec {
   /** The name of the task to run: see `worker/tasks.ts`. */
   readonly task: string;
   readonly input: string;
-  readonly size: Size;
+  readonly size: Resources;
   /** Among a tenant's ready jobs, the highest priority starts first. */
   readonly priority: number;
   /** Ids of the jobs that must succeed first. */
@@ -47,7 +47,7 @@ export interface Lease {
   readonly job: string;
   readonly tenant: string;
   readonly node: number;
-  readonly size: Size;
+  readonly size: Resources;
   /** The worker has been ordered to stop. The job's resources stay allocated until it confirms. */
   readonly isRevoked: boolean;
 }
@@ -61,8 +61,8 @@ export interface WorkerRecord {
    */
   readonly nonce: number;
   readonly registration: number;
-  readonly capacity: Size;
-  readonly used: Size;
+  readonly capacity: Resources;
+  readonly used: Resources;
   /** The worker has missed heartbeats, and gets no new jobs until they resume. */
   readonly isSilent: boolean;
 }
@@ -72,13 +72,13 @@ export interface TenantSpec {
   readonly name: string;
   readonly weight: number;
   /** Limit on the total size of its running jobs. */
-  readonly quota: Size;
+  readonly quota: Resources;
   /** Limit on the number of its unfinished jobs. */
   readonly jobsMax: number;
 }
 
 export interface Tenant extends TenantSpec {
-  readonly used: Size;
+  readonly used: Resources;
   readonly jobs: number;
   readonly ready: number;
   /** Token of its most recent lease. */
@@ -92,21 +92,21 @@ export interface Tenant extends TenantSpec {
 export type Ending = 'done' | 'failed' | 'stopped' | 'refused' | 'lost';
 
 /** Ledger entry for a released lease. An entry with the ending `done` is the job's effect. */
-export interface Entry {
+export interface LedgerEntry {
   /** From the same sequence as tokens, so lease starts and ends are totally ordered. */
   readonly number: number;
   readonly token: number;
   readonly job: string;
   readonly tenant: string;
   readonly node: number;
-  readonly size: Size;
+  readonly size: Resources;
   readonly ending: Ending;
   readonly ranMs: number;
 }
 
 /** A cron schedule and the template for its jobs. */
 export interface ScheduleSpec extends Omit<JobSpec, 'after'> {
-  /** See `cron/line.ts` and `cron/zone.ts`. */
+  /** See `cron/expression.ts` and `cron/zone.ts`. */
   readonly line: string;
   readonly zone: string;
   /** Runs are due only after this time, in Unix seconds. */
@@ -173,10 +173,10 @@ export const worker: Codec<WorkerRecord> = record<WorkerRecord>({
   isSilent: flag,
 });
 
-const { after: _, ...timelessFields } = specFields;
+const { after: _, ...templateFields } = specFields;
 
 const scheduleFields = {
-  ...timelessFields,
+  ...templateFields,
   line: text,
   zone: text,
   fromS: uint,
@@ -203,7 +203,7 @@ export const tenant: Codec<Tenant> = record<Tenant>({
 
 export const ENDINGS: readonly Ending[] = ['done', 'failed', 'stopped', 'refused', 'lost'];
 
-export const entry: Codec<Entry> = record<Entry>({
+export const entry: Codec<LedgerEntry> = record<LedgerEntry>({
   number: uint,
   token: uint,
   job: text,

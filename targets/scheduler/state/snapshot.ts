@@ -5,11 +5,11 @@
  */
 import { type Capture, type Codec, Reader, Writer, wire } from '../../../src/index.ts';
 import {
-  type Entry,
   entry,
   type Job,
   job,
   type Lease,
+  type LedgerEntry,
   lease,
   type Schedule,
   schedule,
@@ -22,14 +22,14 @@ import {
 const PART_BYTES = 65_536;
 
 /** The state that a snapshot covers. */
-export interface Kept {
+export interface SnapshotState {
   sequence: number;
   readonly workers: ReadonlyMap<number, WorkerRecord>;
   readonly tenants: ReadonlyMap<string, Tenant>;
   readonly jobs: ReadonlyMap<string, Job>;
   readonly ended: Map<string, Job>;
   readonly leases: Map<number, Lease>;
-  readonly entries: Map<number, Entry>;
+  readonly entries: Map<number, LedgerEntry>;
   readonly draining: Set<number>;
   readonly schedules: ReadonlyMap<string, Schedule>;
   putWorker(worker: WorkerRecord): void;
@@ -40,8 +40,8 @@ export interface Kept {
 
 interface Section<T> {
   readonly codec: Codec<T>;
-  values(from: Kept): Iterable<T>;
-  restore(to: Kept, value: T): void;
+  values(from: SnapshotState): Iterable<T>;
+  restore(to: SnapshotState, value: T): void;
 }
 
 function section<T>(parts: Section<T>): Section<unknown> {
@@ -74,7 +74,7 @@ const SECTIONS: readonly Section<unknown>[] = [
     values: (from) => from.leases.values(),
     restore: (to, value) => void to.leases.set(value.token, value),
   }),
-  section<Entry>({
+  section<LedgerEntry>({
     codec: entry,
     values: (from) => from.entries.values(),
     restore: (to, value) => void to.entries.set(value.number, value),
@@ -94,7 +94,7 @@ const SECTIONS: readonly Section<unknown>[] = [
 /**
  * Each part holds its section number (which raft requires to be small), the sequence counter, and records.
  */
-export function captureOf(tables: Kept): Capture {
+export function captureOf(tables: SnapshotState): Capture {
   const { sequence } = tables;
   const rest = SECTIONS.map(({ codec, values }) => ({ codec, values: [...values(tables)], at: 0 }));
   const writer = new Writer();
@@ -115,7 +115,7 @@ export function captureOf(tables: Kept): Capture {
   };
 }
 
-export function restorePart(tables: Kept, part: Uint8Array): void {
+export function restorePart(tables: SnapshotState, part: Uint8Array): void {
   const reader = new Reader(part);
   const { codec, restore } = SECTIONS[reader.u8()]!;
   tables.sequence = reader.varint();

@@ -4,37 +4,37 @@
  */
 import type { Capture } from '../../../src/index.ts';
 import { LazyHeap } from './lazy-heap.ts';
-import type { Entry, Job, Lease, Schedule, Tenant, WorkerRecord } from './records.ts';
-import { dominantShare, minus, NOTHING, plus, type Size, UNLIMITED } from './size.ts';
-import { captureOf, type Kept, restorePart } from './snapshot.ts';
+import type { Job, Lease, LedgerEntry, Schedule, Tenant, WorkerRecord } from './records.ts';
+import { dominantShare, minus, plus, type Resources, UNLIMITED, ZERO_SIZE } from './resources.ts';
+import { captureOf, restorePart, type SnapshotState } from './snapshot.ts';
 
 export const DEFAULT_TENANT = 'default';
 
 /** Retention limits, and the limit on work per command. */
-export interface Memory {
+export interface Limits {
   /** The number of most recently finished jobs whose ids are deduplicated. */
-  readonly endedKept: number;
-  readonly entriesKept: number;
+  readonly retainedJobs: number;
+  readonly retainedLedgerEntries: number;
   /** Maximum scheduled runs started by one command. Later commands start the rest. */
-  readonly runsAtOnce: number;
+  readonly scheduledRunsPerTick: number;
 }
 
-export class Tables implements Kept {
-  readonly #memory: Memory;
+export class Tables implements SnapshotState {
+  readonly #limits: Limits;
   /** Unfinished jobs. `ended` holds the most recently finished ones. */
   readonly jobs = new Map<string, Job>();
   readonly ended = new Map<string, Job>();
   readonly leases = new Map<number, Lease>();
   readonly workers = new Map<number, WorkerRecord>();
   readonly tenants = new Map<string, Tenant>();
-  readonly entries = new Map<number, Entry>();
+  readonly entries = new Map<number, LedgerEntry>();
   readonly schedules = new Map<string, Schedule>();
   /** Nodes that get no new jobs, whether or not their workers are registered. */
   readonly draining = new Set<number>();
   /** The last number assigned to a job, lease, ledger entry or worker. */
   sequence = 0;
   /** Total capacity of all workers. */
-  capacity: Size = NOTHING;
+  capacity: Resources = ZERO_SIZE;
 
   /** Long-lived iterators: a new one would first skip the deleted entries, tens of thousands for each job. */
   readonly #oldestEnded = this.ended.keys();
@@ -46,7 +46,7 @@ export class Tables implements Kept {
   readonly #dependents = new Map<string, Map<string, number>>();
   /** Tenants with ready jobs, in the order in which they are served. */
   readonly ranking = new LazyHeap<Tenant>({
-    isBefore: (a, b) => this.isNeedier(a, b),
+    isBefore: (a, b) => this.isServedBefore(a, b),
     isAlive: (tenant) => tenant.ready > 0 && this.tenants.get(tenant.name) === tenant,
   });
 
@@ -56,8 +56,8 @@ export class Tables implements Kept {
     isAlive: (schedule) => schedule.dueS > 0 && this.schedules.get(schedule.id) === schedule,
   });
 
-  constructor(memory: Memory) {
-    this.#memory = memory;
+  constructor(limits: Limits) {
+    this.#limits = limits;
     this.clear();
   }
 
@@ -66,7 +66,7 @@ export class Tables implements Kept {
   }
 
   /** The lower weighted dominant share comes first. On a tie, the least recently served tenant does. */
-  protected isNeedier(a: Tenant, b: Tenant): boolean {
+  protected isServedBefore(a: Tenant, b: Tenant): boolean {
     const difference = this.shareOf(a) - this.shareOf(b);
     if (difference !== 0) return difference < 0;
     return a.served === b.served ? a.name < b.name : a.served < b.served;
@@ -91,7 +91,7 @@ export class Tables implements Kept {
   /** Returns the ids of the job's dependents. */
   endJob(job: Job, state: 'done' | 'dead' | 'cancelled'): readonly string[] {
     this.jobs.delete(job.id);
-    this.#remember({ ...job, state });
+    this.#retain({ ...job, state });
     this.#count(job.tenant, { jobs: -1, ready: -readiness(job) });
     // The id may be retried or reused, and must not be unblocked twice by the same dependency.
     for (const id of job.after) this.#dependents.get(id)?.delete(job.id);
@@ -101,9 +101,9 @@ export class Tables implements Kept {
     return [...dependents].flatMap(([id, count]) => new Array<string>(count).fill(id));
   }
 
-  #remember(job: Job): void {
+  #retain(job: Job): void {
     this.ended.set(job.id, job);
-    if (this.ended.size > this.#memory.endedKept) this.ended.delete(this.#oldestEnded.next().value!);
+    if (this.ended.size > this.#limits.retainedJobs) this.ended.delete(this.#oldestEnded.next().value!);
   }
 
   #count(name: string, more: { readonly jobs: number; readonly ready: number }): void {
@@ -169,7 +169,7 @@ export class Tables implements Kept {
 
   /** Shares are relative to the total capacity, so the ranking must be rebuilt. */
   #onCapacityChanged(): void {
-    this.capacity = [...this.workers.values()].reduce((all, { capacity }) => plus(all, capacity), NOTHING);
+    this.capacity = [...this.workers.values()].reduce((all, { capacity }) => plus(all, capacity), ZERO_SIZE);
     this.ranking.refill(this.tenants.values());
   }
 
@@ -193,9 +193,10 @@ export class Tables implements Kept {
     this.due.push(schedule);
   }
 
-  putEntry(entry: Entry): void {
+  putEntry(entry: LedgerEntry): void {
     this.entries.set(entry.number, entry);
-    if (this.entries.size > this.#memory.entriesKept) this.entries.delete(this.#oldestEntries.next().value!);
+    if (this.entries.size > this.#limits.retainedLedgerEntries)
+      this.entries.delete(this.#oldestEntries.next().value!);
   }
 
   // ---- snapshots --------------------------------------------------------------------------------
@@ -217,9 +218,9 @@ export class Tables implements Kept {
     this.#queues.clear();
     this.#dependents.clear();
     this.sequence = 0;
-    this.capacity = NOTHING;
-    const usual = { name: DEFAULT_TENANT, weight: 1, quota: UNLIMITED, jobsMax: Number.MAX_SAFE_INTEGER };
-    this.tenants.set(DEFAULT_TENANT, newTenant(usual));
+    this.capacity = ZERO_SIZE;
+    const spec = { name: DEFAULT_TENANT, weight: 1, quota: UNLIMITED, jobsMax: Number.MAX_SAFE_INTEGER };
+    this.tenants.set(DEFAULT_TENANT, newTenant(spec));
     this.ranking.refill([]);
   }
 
@@ -236,7 +237,7 @@ export class Tables implements Kept {
 }
 
 export function newTenant(spec: Pick<Tenant, 'name' | 'weight' | 'quota' | 'jobsMax'>): Tenant {
-  return { ...spec, used: NOTHING, jobs: 0, ready: 0, served: 0, cpuMs: 0, memoryMs: 0 };
+  return { ...spec, used: ZERO_SIZE, jobs: 0, ready: 0, served: 0, cpuMs: 0, memoryMs: 0 };
 }
 
 function readiness(job: Job | undefined): number {

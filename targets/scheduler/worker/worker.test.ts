@@ -7,7 +7,7 @@ import { Worker } from './worker.ts';
 it.each([
   [900, 1],
   [1100, 0],
-])('a first lease of a second that arrives after %i ms lets %i jobs begin', (lateMs, running) => {
+])('a first lease of one second that arrives after %i ms starts %i jobs', (lateMs, running) => {
   const env = new ManualEnv();
   const options = { leaseMs: 1000, leader: () => 'n1', tasks: { wait: () => () => {} } };
   const worker = new Worker(env as unknown as Env<Message>, options);
@@ -15,6 +15,6 @@ it.each([
   env.advance(lateMs);
   const { nonce } = env.sent[0]!.message as unknown as { nonce: number };
   const start = [{ token: 1, job: 'j', task: 'wait', input: '', failures: 0 }];
-  worker.onOrders({ nonce, registration: 1, index: 1, beatMs: 0, start, stop: [], gone: [] });
+  worker.onInstructions({ nonce, registration: 1, index: 1, heartbeatMs: 0, start, stop: [], gone: [] });
   expect(worker.running).toBe(running);
 });

@@ -4,16 +4,16 @@
  * on monotonic clocks alone. After a pause, a worker checks its lease before doing anything else.
  */
 import type { Env, NodeId, Timer } from '../../../src/index.ts';
-import { type Assignment, type Message, type Orders, UNASKED } from '../messages.ts';
+import { type Assignment, type Instructions, type Message, UNSOLICITED } from '../messages.ts';
 import type { Report } from '../rules/commands.ts';
 import { TASKS, type TaskEnv, type Tasks } from './tasks.ts';
 
 const NONCES = 0x1_0000_0000_0000;
-const BEATS_PER_LEASE = 5;
-const LOOK_MS_MIN = 1;
+const HEARTBEATS_PER_LEASE = 5;
+const LEASE_CHECK_MS_MIN = 1;
 
 interface Run {
-  readonly begunMs: number;
+  readonly startedMs: number;
   stop(): void;
 }
 
@@ -34,7 +34,7 @@ export class Worker {
   #fresh: Report[] = [];
   #nonce = 0;
   #registration = 0;
-  /** Log index of the latest orders. */
+  /** Log index of the latest instructions. */
   #index = 0;
   #leaseUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | null = null;
@@ -46,8 +46,8 @@ export class Worker {
   }
 
   start(): void {
-    this.#beginAnew();
-    this.#beat();
+    this.#reincarnate();
+    this.#heartbeat();
   }
 
   get running(): number {
@@ -55,7 +55,7 @@ export class Worker {
   }
 
   /** Starts a new incarnation, discarding all running jobs and unacknowledged reports. */
-  #beginAnew(): void {
+  #reincarnate(): void {
     for (const run of this.#runs.values()) run.stop();
     this.#runs.clear();
     this.#reports.clear();
@@ -65,11 +65,11 @@ export class Worker {
   }
 
   /** Whether the lease is still valid. Starts a new incarnation if it has expired. */
-  protected mayGoOn(): boolean {
+  protected holdsLease(): boolean {
     if (this.#registration === 0) return false;
     if (this.clockMs() < this.#leaseUntilMs) return true;
     this.#env.log({ name: 'lease-over', running: this.#runs.size });
-    this.#beginAnew();
+    this.#reincarnate();
     return false;
   }
 
@@ -78,11 +78,11 @@ export class Worker {
     return this.#env.monotonic();
   }
 
-  readonly #beat = (): void => {
-    this.#env.after(this.#options.leaseMs / BEATS_PER_LEASE, this.#beat);
-    this.mayGoOn();
+  readonly #heartbeat = (): void => {
+    this.#env.after(this.#options.leaseMs / HEARTBEATS_PER_LEASE, this.#heartbeat);
+    this.holdsLease();
     this.#send({
-      kind: 'beat',
+      kind: 'heartbeat',
       nonce: this.#nonce,
       registration: this.#registration,
       sentMs: this.clockMs(),
@@ -97,41 +97,41 @@ export class Worker {
     if (leader !== '') this.#env.send(leader, message);
   }
 
-  // ---- orders -----------------------------------------------------------------------------------
+  // ---- instructions-----------------------------------------------------------------------------
 
-  onOrders(orders: Orders): void {
-    if (orders.nonce !== this.#nonce || orders.index < this.#index) return;
-    this.#index = orders.index;
+  onInstructions(instructions: Instructions): void {
+    if (instructions.nonce !== this.#nonce || instructions.index < this.#index) return;
+    this.#index = instructions.index;
     // An unregistered worker has no lease to lose yet.
-    if (this.#registration !== 0 && !this.mayGoOn()) return;
-    if (orders.beatMs !== UNASKED) this.#extend(orders);
+    if (this.#registration !== 0 && !this.holdsLease()) return;
+    if (instructions.heartbeatMs !== UNSOLICITED) this.#extend(instructions);
     // Even the first lease may have expired on arrival, if the reply was delayed by a pause.
-    if (!this.mayGoOn()) return;
-    for (const token of orders.gone) this.#forget(token);
-    for (const token of orders.stop) this.#stop(token);
-    for (const each of orders.start) this.#run(each);
+    if (!this.holdsLease()) return;
+    for (const token of instructions.gone) this.#forget(token);
+    for (const token of instructions.stop) this.#stop(token);
+    for (const each of instructions.start) this.#run(each);
   }
 
-  #extend({ registration, beatMs }: Orders): void {
+  #extend({ registration, heartbeatMs }: Instructions): void {
     this.#registration = registration;
-    this.#leaseUntilMs = Math.max(this.#leaseUntilMs, beatMs + this.#options.leaseMs);
-    if (this.#timer === null) this.#lookAtLease();
+    this.#leaseUntilMs = Math.max(this.#leaseUntilMs, heartbeatMs + this.#options.leaseMs);
+    if (this.#timer === null) this.#scheduleLeaseCheck();
   }
 
-  #lookAtLease(): void {
+  #scheduleLeaseCheck(): void {
     const leftMs = this.#leaseUntilMs - this.clockMs();
-    this.#timer = this.#env.after(Math.max(LOOK_MS_MIN, leftMs), this.#onLeaseTimer);
+    this.#timer = this.#env.after(Math.max(LEASE_CHECK_MS_MIN, leftMs), this.#onLeaseTimer);
   }
 
   readonly #onLeaseTimer = (): void => {
     this.#timer = null;
-    if (this.mayGoOn()) this.#lookAtLease();
+    if (this.holdsLease()) this.#scheduleLeaseCheck();
   };
 
   #run(job: Assignment): void {
     const { token } = job;
     if (this.#runs.has(token) || this.#reports.has(token)) return;
-    const run: Run = { begunMs: this.#env.monotonic(), stop: () => {} };
+    const run: Run = { startedMs: this.#env.monotonic(), stop: () => {} };
     this.#runs.set(token, run);
     const task = this.#tasks[job.task];
     const ended = (isDone: boolean) => this.#report(token, isDone ? 'done' : 'failed');
@@ -143,7 +143,7 @@ export class Worker {
   #envOf(token: number, run: Run): TaskEnv {
     const env = this.#env;
     const act = (fn: () => void) => {
-      if (this.mayGoOn() && this.#runs.get(token) === run) fn();
+      if (this.holdsLease() && this.#runs.get(token) === run) fn();
     };
     return { after: (ms, fn) => env.after(ms, () => act(fn)), log: (event) => env.log(event) };
   }
@@ -160,9 +160,9 @@ export class Worker {
   }
 
   #report(token: number, ending: Report['ending']): void {
-    const begunMs = this.#runs.get(token)?.begunMs ?? this.#env.monotonic();
+    const startedMs = this.#runs.get(token)?.startedMs ?? this.#env.monotonic();
     this.#runs.delete(token);
-    const report = { token, ending, ranMs: Math.round(this.#env.monotonic() - begunMs) };
+    const report = { token, ending, ranMs: Math.round(this.#env.monotonic() - startedMs) };
     this.#reports.set(token, report);
     this.#fresh.push(report);
   }

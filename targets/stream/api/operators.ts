@@ -38,8 +38,8 @@ export function join(isLeft: (value: unknown) => boolean, withinMs: number): Ope
           const pair = isFromLeft ? [event.value, value] : [value, event.value];
           context.emit({ key: context.key, value: pair, timeMs: Math.max(timeMs, event.timeMs) });
         }
-      const mine: Timed = [event.timeMs, event.value];
-      context.state = isFromLeft ? { left: [...left, mine], right } : { left, right: [...right, mine] };
+      const current: Timed = [event.timeMs, event.value];
+      context.state = isFromLeft ? { left: [...left, current], right } : { left, right: [...right, current] };
       context.at(event.timeMs + withinMs + 1);
     },
     onTimer(_timeMs, context) {
@@ -132,23 +132,23 @@ export function session<A>(
   return {
     onEvent(event, context) {
       if (event.timeMs + gapMs <= context.watermarkMs) return;
-      let mine: OpenWindow<A> = {
+      let current: OpenWindow<A> = {
         fromMs: event.timeMs,
         toMs: event.timeMs + gapMs,
         value: next(first, event),
       };
       const others: OpenWindow<A>[] = [];
       for (const window of context.state ?? []) {
-        if (window.toMs < mine.fromMs || window.fromMs > mine.toMs) others.push(window);
+        if (window.toMs < current.fromMs || window.fromMs > current.toMs) others.push(window);
         else
-          mine = {
-            fromMs: Math.min(window.fromMs, mine.fromMs),
-            toMs: Math.max(window.toMs, mine.toMs),
-            value: merge(window.value, mine.value),
+          current = {
+            fromMs: Math.min(window.fromMs, current.fromMs),
+            toMs: Math.max(window.toMs, current.toMs),
+            value: merge(window.value, current.value),
           };
       }
-      context.state = [...others, mine];
-      context.at(mine.toMs);
+      context.state = [...others, current];
+      context.at(current.toMs);
     },
     onTimer: (timeMs, context) => close(context, (window) => window.toMs <= timeMs),
   };

@@ -160,7 +160,7 @@ export class Manager {
     const isGone = [...this.#workers].some(([worker, incarnation]) => now.get(worker) !== incarnation);
     const isLate = this.#phase !== 'running' && this.#nowMs - this.#sinceMs > TIMEOUT_MS;
     if (isGone || isLate) {
-      if (this.#phase !== 'ending') this.#restart(isGone ? 'a worker is gone' : 'a worker takes too long');
+      if (this.#phase !== 'ending') this.#restart(isGone ? 'a worker has left' : 'a worker has timed out');
       return;
     }
     if (this.#phase === 'deploying') this.#sendToPending(this.#deployment());
@@ -192,7 +192,7 @@ export class Manager {
       this.#options.send(worker, { kind: 'start', attempt: this.#attempt });
     if (aliveCount === this.#workers.size) this.#moreSinceMs = Number.POSITIVE_INFINITY;
     else this.#moreSinceMs = Math.min(this.#moreSinceMs, this.#nowMs);
-    if (this.#nowMs - this.#moreSinceMs > RESCALE_DELAY_MS) this.#restart('there are more workers');
+    if (this.#nowMs - this.#moreSinceMs > RESCALE_DELAY_MS) this.#restart('workers have joined');
   }
 
   /** Lets events flow, and schedules the next checkpoint. */
@@ -225,7 +225,7 @@ export class Manager {
       const savepointPartitions = savepoint === null ? [] : [savepoint.list, ...savepoint.state];
       this.#producer.enlist([checkpoints, ...state, ...output, ...savepointPartitions], (isEnlisted) => {
         if (this.#phase === 'stopped') return;
-        if (!isEnlisted) this.#restart('its transaction is over');
+        if (!isEnlisted) this.#restart('its transaction has ended');
         else {
           this.#enter('writing');
           this.#sendToPending(this.#checkpointRequest());
@@ -273,7 +273,7 @@ export class Manager {
     const { checkpoints } = this.#options.partitions;
     const end = (outcome: unknown): void => {
       if (this.#phase === 'stopped') return;
-      if (typeof outcome !== 'number') this.#restart('its transaction is over');
+      if (typeof outcome !== 'number') this.#restart('its transaction has ended');
       else this.#producer.end(true, (ended) => this.#onEnded(ended === 'ended' ? next : null));
     };
     this.#producer.send(checkpoints, jsonRecord('last', next), (outcome) => {
@@ -293,7 +293,7 @@ export class Manager {
     this.#options.link.env.log({ name: 'checkpointed', checkpoint: next.checkpoint, tookMs });
     const isUpgraded = next.version !== this.#last.version;
     this.#last = next;
-    if (isUpgraded) this.#restart(`the job has version ${next.version} from now on`);
+    if (isUpgraded) this.#restart(`the job was upgraded to version ${next.version}`);
     else this.#resume();
   }
 

@@ -75,7 +75,7 @@ export class KeyedState {
     if (version < this.#version && this.#operator.migrate !== undefined)
       return this.#operator.migrate(state, version);
     throw new StateVersionError(
-      `the state of "${key}" is of version ${version}, and the job knows version ${this.#version} only`,
+      `the state of "${key}" has version ${version}, but the job supports only version ${this.#version}`,
     );
   }
 

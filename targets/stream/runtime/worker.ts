@@ -60,7 +60,7 @@ export class Worker {
     readonly producer: ProducerId;
     readonly sources: readonly SourceOffset[];
     /** The savepoint's partitions by key group; empty if there is no savepoint. */
-    readonly copies: readonly number[];
+    readonly savepointPartitions: readonly number[];
   } | null = null;
   /** The last checkpoint whose barrier has passed all stages. */
   #passed = 0;
@@ -213,20 +213,23 @@ export class Worker {
   /** Idempotent, because the manager retries. `savepoint` is a topic name, or empty. */
   startCheckpoint(number: number, producer: ProducerId, savepoint: string): void {
     if (savepoint === '') this.#injectBarrier(number, producer, []);
-    else this.options.openState(savepoint, (copies) => this.#injectBarrier(number, producer, copies));
+    else
+      this.options.openState(savepoint, (savepointPartitions) =>
+        this.#injectBarrier(number, producer, savepointPartitions),
+      );
   }
 
-  #injectBarrier(number: number, producer: ProducerId, copies: readonly number[]): void {
+  #injectBarrier(number: number, producer: ProducerId, savepointPartitions: readonly number[]): void {
     if (this.#isStopped || (this.#checkpoint !== null && this.#checkpoint.number >= number)) return;
-    this.#checkpoint = { number, producer, sources: this.#source.offsets, copies };
+    this.#checkpoint = { number, producer, sources: this.#source.offsets, savepointPartitions };
     this.#broadcast(0, { kind: 'barrier', checkpoint: number });
   }
 
   #onBarrier(stage: number, checkpoint: number): void {
     const { keys } = this.#stages[stage]!.part;
-    const { copies } = this.#checkpoint!;
+    const { savepointPartitions } = this.#checkpoint!;
     this.#writeState(stage, keys.takeChanges(), this.options.partitions.state);
-    if (copies.length > 0) this.#writeState(stage, keys.all(), copies);
+    if (savepointPartitions.length > 0) this.#writeState(stage, keys.all(), savepointPartitions);
     this.#broadcast(stage + 1, { kind: 'barrier', checkpoint });
     if (stage === this.#stages.length - 1) this.#writeAll(checkpoint);
   }

@@ -45,7 +45,7 @@ export class Replica {
     const { log } = this;
     if (from < log.end)
       log.read(from, { bytesMax: 700, below: log.end }, (batches) => {
-        assert(batches.length > 0, `nothing is there at ${from}`);
+        assert(batches.length > 0, `no batch at ${from}`);
         const copy = batches.slice();
         this.#readAll(endOfBatches(copy), [...before, copy]);
       });
@@ -109,13 +109,13 @@ export class Replica {
         // The log may have been truncated since, and the batch at `from` may now extend beyond `below`.
         const exists = from >= log.start && this.#model.bytes(from, from + 1).length > 0;
         const isBelow = exists && endOfBatch(this.#model.bytes(from, from + 1)) <= below;
-        assert(!isBelow, `nothing is there at ${from}`);
+        assert(!isBelow, `no batch at ${from}`);
         return;
       }
       const { size } = readHead(batches);
       assert(batches.length <= Math.max(size, bytesMax), `${batches.length} bytes came, not ${bytesMax}`);
       const expected = beginAt(this.#model.bytes(from, endOfBatches(batches)), from);
-      assert(Buffer.compare(expected, batches) === 0, `other batches are there at ${from}`);
+      assert(Buffer.compare(expected, batches) === 0, `unexpected batches at ${from}`);
       this.#inUse.push({ batches, expected });
     });
   }
@@ -144,9 +144,9 @@ export class Replica {
       each.write(writer);
       return writer.bytesCopy();
     });
-    assert(Buffer.compare(known!, written!) === 0, 'the producers are others');
+    assert(Buffer.compare(known!, written!) === 0, 'the producer states differ');
     const [found, aborted] = [producers, expected].map((each) => JSON.stringify(each.abortedIn(start, end)));
-    assert(found === aborted, `aborted are ${aborted}, and not ${found}`);
+    assert(found === aborted, `expected the aborted transactions ${aborted}, not ${found}`);
   }
 
   onSynced(): void {

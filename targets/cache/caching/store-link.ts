@@ -1,0 +1,67 @@
+/**
+ * A cache's side of its session with a store. The lease is timed from when the renewal was requested, and is
+ * shortened by the drift bound, so it expires here before it does on the store.
+ */
+import type { Env } from '../../../src/index.ts';
+import type { Message, ToCache, ToStore } from '../messages.ts';
+import { DRIFT_RATIO, settingsOf, TICK_MS } from '../settings.ts';
+
+type Frame = Extract<Message, { kind: 'to-cache' }>;
+
+/** Renewals per lease period. */
+const RENEWALS_PER_LEASE = 5;
+
+export class StoreLink {
+  readonly #env: Env<Message>;
+  readonly #store: number;
+  readonly #incarnation: number;
+  /** The store's incarnation, and the number of its last message. */
+  #storeIncarnation = 0;
+  #last = 0;
+  #sent = 0;
+  #items: ToStore[] = [];
+  #renewedMs = Number.NEGATIVE_INFINITY;
+  /** The session id; 0 until the first renewal. */
+  session = 0;
+
+  constructor(env: Env<Message>, store: number, incarnation: number) {
+    this.#env = env;
+    this.#store = store;
+    this.#incarnation = incarnation;
+  }
+
+  /** Requests a lease renewal if one is due. */
+  tick(): void {
+    const nowMs = this.#env.monotonic();
+    const gapMs = settingsOf(this.#env).leaseMs / RENEWALS_PER_LEASE;
+    if (nowMs - this.#renewedMs < gapMs - TICK_MS / 2) return;
+    this.#renewedMs = nowMs;
+    this.send({ kind: 'renew', stampMs: Math.floor(nowMs) });
+  }
+
+  /** Returns the message's items, or none if it is a duplicate. */
+  accept({ incarnation, number, items }: Frame): readonly ToCache[] {
+    if (incarnation !== this.#storeIncarnation) this.#last = 0;
+    this.#storeIncarnation = incarnation;
+    if (number <= this.#last) return [];
+    this.#last = number;
+    return items;
+  }
+
+  /** The expiry of a lease that was requested at `stampMs`. */
+  leaseEndMs(stampMs: number): number {
+    return stampMs + settingsOf(this.#env).leaseMs * (1 - DRIFT_RATIO);
+  }
+
+  send(item: ToStore): void {
+    this.#items.push(item);
+  }
+
+  endTurn(): void {
+    if (this.#items.length === 0) return;
+    const items = this.#items;
+    this.#items = [];
+    const frame = { incarnation: this.#incarnation, number: ++this.#sent, session: this.session, items };
+    this.#env.send(this.#env.nodes[this.#store]!, { kind: 'to-store', ...frame });
+  }
+}

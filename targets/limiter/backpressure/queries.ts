@@ -1,0 +1,72 @@
+/**
+ * Routes a query from a client through its node's admission control to the database on the first node, and
+ * back. Each node adapts its own concurrency limit independently.
+ */
+import type { Env, NodeId } from '../../../src/index.ts';
+import type { Message } from '../messages.ts';
+import type { Admission } from './admission.ts';
+import { Database } from './database.ts';
+import type { Query, QueryResponse } from './query.ts';
+
+interface PendingQuery {
+  readonly client: NodeId;
+  readonly id: number;
+}
+
+export class Queries {
+  readonly #env: Env<Message>;
+  readonly #admission: Admission;
+  readonly #database: Database;
+  /** Identifies this incarnation of the node. */
+  readonly #incarnation: number;
+  readonly #pending = new Map<number, PendingQuery>();
+  #lastId: number;
+
+  constructor(env: Env<Message>, admission: Admission, incarnation: number) {
+    this.#env = env;
+    this.#admission = admission;
+    this.#database = new Database(env);
+    this.#incarnation = incarnation;
+    this.#lastId = incarnation;
+  }
+
+  onQuery(client: NodeId, { id, priority, timeoutMs }: Query): void {
+    const number = ++this.#lastId;
+    if (!this.#admission.admit(number, { priority, timeoutMs }, this.#env.monotonic())) {
+      this.#reply(client, { id, outcome: 'shed', incarnation: 0, served: 0 });
+      return;
+    }
+    this.#pending.set(number, { client, id });
+    this.#env.send(this.#env.nodes[0]!, { kind: 'work', id: number });
+  }
+
+  onWork(gate: NodeId, id: number): void {
+    this.#database.work((served) =>
+      this.#env.send(gate, { kind: 'worked', response: this.#responseOf(id, served) }),
+    );
+  }
+
+  #responseOf(id: number, served: number | null): QueryResponse {
+    if (served === null) return { id, outcome: 'failed', incarnation: 0, served: 0 };
+    return { id, outcome: 'done', incarnation: this.#incarnation, served };
+  }
+
+  onWorked(response: QueryResponse): void {
+    this.#admission.end(response.id, this.#env.monotonic());
+    const pending = this.#pending.get(response.id);
+    this.#pending.delete(response.id);
+    if (pending !== undefined) this.#reply(pending.client, { ...response, id: pending.id });
+  }
+
+  #reply(client: NodeId, response: QueryResponse): void {
+    this.#env.send(client, { kind: 'queried', response });
+  }
+
+  tick(): void {
+    this.#admission.expire(this.#env.monotonic());
+  }
+
+  get status(): Readonly<Record<string, number>> {
+    return { ...this.#admission.status, ...this.#database.status };
+  }
+}
