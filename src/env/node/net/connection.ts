@@ -1,0 +1,174 @@
+/**
+ * A program's side of a stream socket, in the role of libuv: it turns changes in the kernel into events of
+ * the program, one callback per event. `net.Socket` and `fetch` are built on it.
+ */
+import type { Handle } from '../host.ts';
+import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { systemError } from './errors.ts';
+import type { OpenSocket, ProgramNetwork } from './program-network.ts';
+import { Endpoint } from './tcp.ts';
+
+export interface ConnectionListener {
+  onConnect(): void;
+  onData(data: Buffer): void;
+  onEnd(): void;
+  onError(error: Error): void;
+}
+
+export type WriteCallback = (error?: Error | null) => void;
+
+export const READ_BYTES_MAX = 64 * 1024;
+const UNREACHABLE_NS = 1_000_000;
+
+export class Connection implements OpenSocket {
+  endpoint: Endpoint | null = null;
+  readBytesMax = READ_BYTES_MAX;
+  readonly #network: ProgramNetwork;
+  readonly #listener: ConnectionListener;
+  readonly #handle: Handle;
+  #shown: SocketAddress | undefined;
+  #isConnecting = false;
+  #isReading = false;
+  #hasEnded = false;
+  #isReferenced = true;
+  #isClosed = false;
+  #isPollPending = false;
+  /** The callback of a write that waits for room in the send buffer. */
+  #blockedWrite: WriteCallback | null = null;
+
+  constructor(network: ProgramNetwork, listener: ConnectionListener) {
+    this.#network = network;
+    this.#listener = listener;
+    this.#handle = network.host.handle();
+    this.#update();
+  }
+
+  /** `to` has an IP address or an absolute path. Errors name `shown`. */
+  connect(to: SocketAddress, shown = to, localPort = 0): void {
+    const network = this.#network;
+    if (this.#isClosed || !network.host.live()) return;
+    const remote = to.port === UNIX_PORT ? to : { address: destinationOf(to.address), port: to.port };
+    const peer = to.port === UNIX_PORT ? network.kernel : network.kernel.route(remote.address);
+    if (peer === undefined) {
+      network.reportUnknownHost(to.address);
+      const error = systemError('connect', 'EHOSTUNREACH', shown);
+      network.defer(() => this.#isClosed || this.#listener.onError(error), UNREACHABLE_NS);
+      return;
+    }
+    this.#isConnecting = true;
+    this.#shown = shown;
+    this.adopt(Endpoint.connect(network.kernel, peer, remote, localPort));
+  }
+
+  adopt(endpoint: Endpoint): void {
+    this.endpoint = endpoint;
+    endpoint.onChange = () => this.#update();
+    if (this.#network.host.isAlive) this.#network.sockets.add(this);
+    else endpoint.close();
+    this.#update();
+  }
+
+  setReading(isReading: boolean): void {
+    if (this.#isReading === isReading) return;
+    this.#isReading = isReading;
+    this.#update();
+  }
+
+  setReferenced(isReferenced: boolean): void {
+    this.#isReferenced = isReferenced;
+    this.#update();
+  }
+
+  /** Calls back at once if the send buffer has room. The caller must not modify `data` afterwards. */
+  write(data: Buffer, done: WriteCallback): void {
+    if (!this.#network.host.live()) return;
+    const endpoint = this.endpoint!;
+    if (endpoint.error !== null) {
+      done(systemError('write', endpoint.error));
+      return;
+    }
+    endpoint.write(data);
+    if (endpoint.hasRoom) done();
+    else {
+      this.#blockedWrite = done;
+      this.#update();
+    }
+  }
+
+  shutdown(): void {
+    if (this.#network.host.live()) this.endpoint!.shutdown();
+  }
+
+  /** Returns the callback of a write that was still waiting. */
+  close(how: 'close' | 'abort' = 'close'): WriteCallback | null {
+    if (this.#isClosed || !this.#network.host.live()) return null;
+    this.#isClosed = true;
+    this.#handle.close();
+    this.#network.sockets.delete(this);
+    this.endpoint?.[how]();
+    return this.#blockedWrite;
+  }
+
+  release(): void {
+    this.#isClosed = true;
+    this.endpoint?.close();
+  }
+
+  /** As in libuv, only a socket that waits for something keeps its program alive. */
+  #update(): void {
+    if (this.#isClosed) return;
+    const isReceiving = this.#isReading && !this.#hasEnded && this.endpoint !== null;
+    if (this.#isConnecting || this.#blockedWrite !== null || (isReceiving && this.#isReferenced))
+      this.#handle.ref();
+    else this.#handle.unref();
+    if (this.#isPollPending || this.#nextStep() === null) return;
+    this.#isPollPending = true;
+    this.#network.host.later(0, this.#poll);
+  }
+
+  #nextStep(): 'connect' | 'write' | 'read' | 'end' | null {
+    const endpoint = this.endpoint;
+    if (endpoint === null || this.#isClosed) return null;
+    const hasFailed = endpoint.error !== null;
+    if (this.#isConnecting) return endpoint.isEstablished || hasFailed ? 'connect' : null;
+    if (this.#isReading && !this.#hasEnded) {
+      if (endpoint.readableBytes > 0) return 'read';
+      if (endpoint.hasFin || hasFailed) return 'end';
+    }
+    return this.#blockedWrite !== null && endpoint.hasRoom ? 'write' : null;
+  }
+
+  readonly #poll = (): void => {
+    try {
+      this.#takeStep(this.endpoint!);
+    } finally {
+      this.#isPollPending = false;
+      this.#update();
+    }
+  };
+
+  #takeStep(endpoint: Endpoint): void {
+    const listener = this.#listener;
+    const { error } = endpoint;
+    switch (this.#nextStep()) {
+      case 'connect':
+        this.#isConnecting = false;
+        if (endpoint.isEstablished) listener.onConnect();
+        else listener.onError(systemError('connect', error!, this.#shown));
+        break;
+      case 'read':
+        listener.onData(endpoint.read(this.readBytesMax));
+        break;
+      case 'end':
+        this.#hasEnded = true;
+        if (endpoint.hasFin) listener.onEnd();
+        else listener.onError(systemError('read', error!));
+        break;
+      case 'write': {
+        const done = this.#blockedWrite!;
+        this.#blockedWrite = null;
+        done(error === null ? null : systemError('write', error));
+      }
+    }
+  }
+}

@@ -1,0 +1,285 @@
+/** One program's `node:dgram`. Datagrams may be lost, duplicated and reordered. */
+import { EventEmitter } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { hashBytes } from '../../../core/random.ts';
+import type { Handle, NodeHost } from '../host.ts';
+import { destinationOf, familyOf, LOOPBACK, MAPPED_PREFIX, type SocketAddress } from './addresses.ts';
+import { codedError, dnsError, invalidType, systemError, validPort } from './errors.ts';
+import type { Kernel } from './kernel.ts';
+import { type OpenSocket, ProgramNetwork } from './program-network.ts';
+import { addressInfo } from './socket.ts';
+
+type SendCallback = (error: Error | null, bytes?: number) => void;
+type SocketOptions = { readonly type?: unknown; readonly signal?: AbortSignal };
+
+const DATAGRAM_BYTES_MAX = 65_507;
+const HEADER_BYTES = 28;
+/** Linux's default. Datagrams that exceed it while the program is paused are dropped. */
+const BUFFER_BYTES = 212_992;
+
+function bytesOf(message: unknown): Buffer {
+  if (typeof message === 'string') return Buffer.from(message);
+  if (ArrayBuffer.isView(message)) return Buffer.from(message.buffer, message.byteOffset, message.byteLength);
+  throw invalidType('buffer', 'of type string or an instance of Buffer, TypedArray, or DataView', message);
+}
+
+function transmit(kernel: Kernel, peer: Kernel, data: Buffer, fromPort: number, to: SocketAddress): void {
+  const from = { address: kernel.sourceFor(to.address), port: fromPort };
+  kernel.transmit(peer, {
+    digest: hashBytes(data, 0, data.length),
+    bytes: HEADER_BYTES + data.length,
+    notBeforeNs: 0,
+    describe: () => ({ kind: 'udp', port: to.port, bytes: data.length }),
+    arrive: () => peer.udp.find(to)?.receive(data, from),
+  });
+}
+
+class UdpSocket extends EventEmitter {
+  readonly type: 'udp4' | 'udp6';
+  readonly #network: ProgramNetwork;
+  readonly #open: OpenSocket = { release: () => this.#network.kernel.udp.unbind(this.#local!) };
+  #state: 'unbound' | 'binding' | 'bound' | 'closed' = 'unbound';
+  #handle: Handle | null = null;
+  #isReferenced = true;
+  #local: SocketAddress | null = null;
+  #remote: SocketAddress | null = null;
+  #queuedBytes = 0;
+  /** Calls that wait for the socket to be bound. */
+  #waiting: (() => void)[] = [];
+  #bufferBytes = { receive: BUFFER_BYTES, send: BUFFER_BYTES };
+
+  constructor(network: ProgramNetwork, options: SocketOptions | string, onMessage?: () => void) {
+    super();
+    const { type, signal }: SocketOptions = typeof options === 'object' ? options : { type: options };
+    if (type !== 'udp4' && type !== 'udp6')
+      throw codedError(
+        'ERR_SOCKET_BAD_TYPE',
+        'Bad socket type specified. Valid types are: udp4, udp6',
+        TypeError,
+      );
+    this.type = type;
+    this.#network = network;
+    if (typeof onMessage === 'function') this.on('message', onMessage);
+    signal?.addEventListener('abort', () => this.#state === 'closed' || this.close(), { once: true });
+  }
+
+  bind(...args: unknown[]): this {
+    this.#assertRunning();
+    if (this.#state !== 'unbound') throw codedError('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound');
+    if (typeof args.at(-1) === 'function') this.once('listening', args.pop() as () => void);
+    const [first, second] = args;
+    const given = typeof first === 'object' && first !== null ? first : { port: first, address: second };
+    const { port, address } = given as { port?: unknown; address?: string };
+    const name = address || (this.type === 'udp4' ? '0.0.0.0' : '::');
+    const wanted = validPort(port ?? 0);
+    this.#state = 'binding';
+    this.#network.lookup(name, (found) => {
+      if (this.#state === 'closed' || !this.#network.host.live()) return;
+      const error =
+        found === undefined
+          ? dnsError('getaddrinfo', 'ENOTFOUND', name)
+          : this.#bindTo({ address: found, port: wanted });
+      this.#state = error === null ? 'bound' : 'unbound';
+      const waiting = this.#waiting.splice(0);
+      if (error !== null) this.emit('error', error);
+      else {
+        this.emit('listening');
+        for (const call of waiting) call();
+      }
+    });
+    return this;
+  }
+
+  #bindTo(at: SocketAddress): Error | null {
+    const { kernel, host, sockets } = this.#network;
+    const bound = kernel.udp.bind(at, () => ({ receive: (data, from) => this.#receive(data, from) }));
+    if (typeof bound === 'string') return systemError('bind', bound, at);
+    this.#local = bound;
+    this.#handle = host.handle();
+    if (!this.#isReferenced) this.#handle.unref();
+    sockets.add(this.#open);
+    return null;
+  }
+
+  #receive(data: Buffer, from: SocketAddress): void {
+    const remote = this.#remote;
+    if (remote !== null && (destinationOf(remote.address) !== from.address || remote.port !== from.port))
+      return;
+    if (this.#queuedBytes + data.length > this.#bufferBytes.receive) return;
+    this.#queuedBytes += data.length;
+    const isMapped = this.type === 'udp6' && familyOf(from.address) === 'IPv4';
+    const sender = addressInfo(isMapped ? { ...from, address: MAPPED_PREFIX + from.address } : from);
+    this.#network.host.later(0, () => {
+      this.#queuedBytes -= data.length;
+      if (this.#state === 'bound')
+        this.emit('message', Buffer.from(new Uint8Array(data).buffer), { ...sender, size: data.length });
+    });
+  }
+
+  /** `(message, [offset, length], [port], [address], [callback])` */
+  send(message: unknown, ...args: unknown[]): void {
+    const callback = typeof args.at(-1) === 'function' ? (args.pop() as SendCallback) : undefined;
+    let data = Buffer.concat((Array.isArray(message) ? message : [message]).map(bytesOf));
+    if (typeof args[1] === 'number' && (this.#remote !== null || args[2] !== undefined)) {
+      const [offset, length] = args.splice(0, 2) as [number, number];
+      data = data.subarray(offset, offset + length);
+    }
+    if (this.#remote !== null && args.some(Boolean)) throw alreadyConnected();
+    const port = this.#remote?.port ?? validPort(args[0], 'Port', 1);
+    this.#resolve(this.#remote?.address ?? (args[1] as string | undefined), callback, (address) => {
+      const error = this.#sendTo(data, { address, port });
+      if (callback !== undefined) process.nextTick(callback, error, error === null ? data.length : undefined);
+    });
+  }
+
+  #sendTo(data: Buffer, to: SocketAddress): Error | null {
+    if (data.length > DATAGRAM_BYTES_MAX) return systemError('send', 'EMSGSIZE', to);
+    const { kernel, host } = this.#network;
+    const address = destinationOf(to.address);
+    const peer = kernel.route(address);
+    if (peer === undefined) {
+      this.#network.reportUnknownHost(to.address);
+      return systemError('send', 'EHOSTUNREACH', to);
+    }
+    if (host.live()) transmit(kernel, peer, data, this.#local!.port, { address, port: to.port });
+    return null;
+  }
+
+  /** Binds the socket if necessary, and resolves the peer's name. */
+  #resolve(
+    given: string | undefined,
+    onError: SendCallback | undefined,
+    then: (address: string) => void,
+  ): void {
+    this.#assertRunning();
+    const name = given || (this.type === 'udp4' ? LOOPBACK : '::1');
+    const lookUp = () =>
+      this.#network.lookup(name, (address) => {
+        if (this.#state === 'closed') return;
+        if (address !== undefined) then(address);
+        else (onError ?? ((error) => this.emit('error', error)))(dnsError('getaddrinfo', 'ENOTFOUND', name));
+      });
+    if (this.#state === 'unbound') this.bind();
+    if (this.#state === 'bound') lookUp();
+    else this.#waiting.push(lookUp);
+  }
+
+  connect(port: unknown, ...args: unknown[]): void {
+    const callback = typeof args.at(-1) === 'function' ? (args.pop() as SendCallback) : undefined;
+    const remotePort = validPort(port, 'Port', 1);
+    if (this.#remote !== null) throw alreadyConnected();
+    this.#resolve(args[0] as string | undefined, callback, (address) => {
+      this.#remote = { address, port: remotePort };
+      if (callback !== undefined) this.once('connect', callback);
+      this.emit('connect');
+    });
+  }
+
+  disconnect(): void {
+    this.remoteAddress();
+    this.#remote = null;
+  }
+
+  close(callback?: () => void): this {
+    this.#assertRunning();
+    if (typeof callback === 'function') this.once('close', callback);
+    if (this.#waiting.length > 0) {
+      this.#waiting.push(() => this.close());
+      return this;
+    }
+    this.#state = 'closed';
+    this.#handle?.close();
+    if (this.#network.host.live() && this.#network.sockets.delete(this.#open)) this.#open.release();
+    process.nextTick(() => this.emit('close'));
+    return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return new Promise((resolve) => (this.#state === 'closed' ? resolve() : this.close(resolve)));
+  }
+
+  address(): Partial<AddressInfo> {
+    this.#assertRunning();
+    if (this.#local === null) throw systemError('getsockname', 'EBADF');
+    return addressInfo(this.#local);
+  }
+
+  remoteAddress(): Partial<AddressInfo> {
+    this.#assertRunning();
+    if (this.#remote === null) throw codedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected');
+    return addressInfo(this.#remote);
+  }
+
+  ref(): this {
+    this.#isReferenced = true;
+    if (this.#state === 'bound') this.#handle!.ref();
+    return this;
+  }
+
+  unref(): this {
+    this.#isReferenced = false;
+    if (this.#state === 'bound') this.#handle!.unref();
+    return this;
+  }
+
+  getRecvBufferSize(): number {
+    return this.#bufferBytes.receive;
+  }
+
+  /** Linux doubles the requested size. */
+  setRecvBufferSize(bytes: number): void {
+    this.#bufferBytes.receive = 2 * bytes;
+  }
+
+  getSendBufferSize(): number {
+    return this.#bufferBytes.send;
+  }
+
+  setSendBufferSize(bytes: number): void {
+    this.#bufferBytes.send = 2 * bytes;
+  }
+
+  getSendQueueSize(): number {
+    return 0;
+  }
+
+  getSendQueueCount(): number {
+    return 0;
+  }
+
+  /** There are no routers. */
+  setTTL(ttl: number): number {
+    return ttl;
+  }
+
+  setBroadcast(isEnabled: boolean): void {
+    if (isEnabled) this.#network.host.unsupported('UDP broadcast');
+  }
+
+  #assertRunning(): void {
+    if (this.#state === 'closed') throw codedError('ERR_SOCKET_DGRAM_NOT_RUNNING', 'Not running');
+  }
+}
+
+function alreadyConnected(): Error {
+  return codedError('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected');
+}
+
+const MULTICAST_METHODS = [
+  ...['add', 'drop'].flatMap((verb) => [`${verb}Membership`, `${verb}SourceSpecificMembership`]),
+  ...['Interface', 'Loopback', 'TTL'].map((setting) => `setMulticast${setting}`),
+];
+
+export function createDgram(host: NodeHost): object {
+  class Socket extends UdpSocket {
+    constructor(options: SocketOptions | string, onMessage?: () => void) {
+      super(ProgramNetwork.of(host), options, onMessage);
+    }
+  }
+  for (const name of MULTICAST_METHODS)
+    Reflect.set(Socket.prototype, name, () => host.unsupported(`UDP multicast (socket.${name})`));
+  return {
+    Socket,
+    createSocket: (options: SocketOptions | string, onMessage?: () => void) => new Socket(options, onMessage),
+  };
+}

@@ -1,0 +1,138 @@
+/** One program's `node:dns`. The only names are those of the nodes and `localhost`; each has one A record. */
+import real, { type LookupAddress, type LookupOptions } from 'node:dns';
+import { isIP } from 'node:net';
+import { promisify } from 'node:util';
+import type { NodeHost } from '../host.ts';
+import { LOOPBACK } from './addresses.ts';
+import { dnsError, invalidType } from './errors.ts';
+import { ProgramNetwork } from './program-network.ts';
+
+type Callback = (error: Error | null, ...results: unknown[]) => void;
+type Query = (name: string, ...args: unknown[]) => void;
+
+const RECORD_TYPES = ['Any', 'Caa', 'Cname', 'Mx', 'Naptr', 'Ns', 'Ptr', 'Soa', 'Srv', 'Txt'] as const;
+const TTL_S = 60;
+const CONSTANTS = Object.fromEntries(Object.entries(real).filter(([name]) => /^[A-Z0-9_]+$/.test(name)));
+
+/** Splits off the callback, which comes after optional arguments. */
+function callbackOf(name: unknown, args: unknown[]): Callback {
+  if (typeof name !== 'string') throw invalidType('hostname', 'of type string', name);
+  const callback = args.pop();
+  if (typeof callback !== 'function') throw invalidType('callback', 'of type function', callback);
+  return callback as Callback;
+}
+
+function lookupFunction(network: ProgramNetwork): Query {
+  return (name, ...args) => {
+    const callback = callbackOf(name, args);
+    const { family, all } = (
+      typeof args[0] === 'number' ? { family: args[0] } : (args[0] ?? {})
+    ) as LookupOptions;
+    network.lookup(name, (found) => {
+      let address = found;
+      if ((family === 6 || family === 'IPv6') && isIP(name) === 0)
+        address = found === LOOPBACK ? '::1' : undefined;
+      if (address === undefined) callback(dnsError('getaddrinfo', 'ENOTFOUND', name));
+      else if (all) callback(null, [{ address, family: isIP(address) }]);
+      else callback(null, address, isIP(address));
+    });
+  };
+}
+
+/** The methods of a resolver that send a query. */
+function queries(network: ProgramNetwork): Record<string, Query> {
+  const query =
+    (type: string): Query =>
+    (name, ...args) => {
+      const callback = callbackOf(name, args);
+      const hasTtl = (args[0] as { ttl?: boolean } | undefined)?.ttl;
+      network.lookup(name, (address) => {
+        if (address === undefined) callback(dnsError(`query${type}`, 'ENOTFOUND', name));
+        else if (type !== 'A') callback(dnsError(`query${type}`, 'ENODATA', name));
+        else callback(null, [hasTtl ? { address, ttl: TTL_S } : address]);
+      });
+    };
+  return {
+    ...Object.fromEntries(RECORD_TYPES.map((type) => [`resolve${type}`, query(type)])),
+    resolve4: query('A'),
+    resolve6: query('Aaaa'),
+    resolve: (name, ...args) => {
+      const type = typeof args[0] === 'string' ? (args.shift() as string) : 'A';
+      query(type.charAt(0) + type.slice(1).toLowerCase())(name, ...args);
+    },
+    reverse: (address, ...args) => {
+      const callback = callbackOf(address, args);
+      const name = network.nameOf(address);
+      network.defer(() =>
+        name === undefined
+          ? callback(dnsError('getHostByAddr', 'ENOTFOUND', address))
+          : callback(null, [name]),
+      );
+    },
+  };
+}
+
+/** The servers and the result order are stored, and have no effect. */
+function settings(): Record<string, unknown> {
+  const state = { servers: [LOOPBACK], order: 'verbatim' };
+  return {
+    getServers: () => [...state.servers],
+    setServers: (servers: string[]) => void Object.assign(state, { servers: [...servers] }),
+    getDefaultResultOrder: () => state.order,
+    setDefaultResultOrder: (order: string) => void Object.assign(state, { order }),
+  };
+}
+
+function resolverClass(methods: object): new () => object {
+  class Resolver {
+    cancel(): void {}
+    setLocalAddress(): void {}
+  }
+  Object.assign(Resolver.prototype, methods);
+  return Resolver;
+}
+
+export function createDns(host: NodeHost): object {
+  const network = ProgramNetwork.of(host);
+  const lookup = lookupFunction(network);
+  const lookupService: Query = (address, ...args) => {
+    const callback = callbackOf(address, args);
+    const name = network.nameOf(address);
+    network.defer(() =>
+      name === undefined
+        ? callback(dnsError('getnameinfo', 'ENOTFOUND', address))
+        : callback(null, name, `${args[0]}`),
+    );
+  };
+  const lookupPromise = (name: string, options?: unknown) =>
+    new Promise<LookupAddress | LookupAddress[]>((resolve, reject) =>
+      lookup(name, options, (error: Error | null, address: string | LookupAddress[], family: number) => {
+        if (error) reject(error);
+        else resolve(Array.isArray(address) ? address : { address, family });
+      }),
+    );
+  const lookupServicePromise = (address: string, port: number) =>
+    new Promise((resolve, reject) =>
+      lookupService(address, port, (error: Error | null, hostname: string, service: string) =>
+        error ? reject(error) : resolve({ hostname, service }),
+      ),
+    );
+  const shared = settings();
+  const callbacks = { ...shared, ...queries(network) };
+  const promised = Object.entries(queries(network)).map(([name, query]) => [name, promisify(query)]);
+  const promises = { ...shared, ...Object.fromEntries(promised) };
+  return {
+    ...CONSTANTS,
+    ...callbacks,
+    lookup: Object.assign(lookup, { [promisify.custom]: lookupPromise }),
+    lookupService: Object.assign(lookupService, { [promisify.custom]: lookupServicePromise }),
+    Resolver: resolverClass(callbacks),
+    promises: {
+      ...CONSTANTS,
+      ...promises,
+      lookup: lookupPromise,
+      lookupService: lookupServicePromise,
+      Resolver: resolverClass(promises),
+    },
+  };
+}

@@ -1,0 +1,222 @@
+/** `net.Server`: a listening socket of the simulated kernel. */
+import { EventEmitter } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import type { Handle } from '../host.ts';
+import { type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { codedError, dnsError, invalidType, listenError, validPort } from './errors.ts';
+import type { OpenSocket, ProgramNetwork } from './program-network.ts';
+import {
+  addressInfo,
+  normalizeArguments,
+  type Socket,
+  type SocketOptions,
+  STATE,
+  unixAddress,
+} from './socket.ts';
+import type { Acceptor, Endpoint } from './tcp.ts';
+
+export interface ServerOptions extends SocketOptions {
+  readonly pauseOnConnect?: boolean;
+}
+
+interface ListenOptions {
+  readonly port?: unknown;
+  readonly host?: string;
+  readonly path?: string;
+  readonly fd?: number;
+  readonly signal?: AbortSignal;
+}
+
+/** Takes connections from the kernel and gives them to the program, one per event. */
+class Listener implements Acceptor, OpenSocket {
+  readonly isDualStack: boolean;
+  readonly handle: Handle;
+  /** As `server.address()` reports it. */
+  readonly shown: SocketAddress;
+  readonly #network: ProgramNetwork;
+  readonly #bound: SocketAddress;
+  readonly #onConnection: (endpoint: Endpoint) => void;
+  readonly #backlog = new Set<Endpoint>();
+
+  constructor(
+    network: ProgramNetwork,
+    bound: SocketAddress,
+    shown: SocketAddress,
+    onConnection: (endpoint: Endpoint) => void,
+  ) {
+    this.#network = network;
+    this.#bound = bound;
+    this.shown = shown;
+    this.isDualStack = bound.address === '::';
+    this.#onConnection = onConnection;
+    this.handle = network.host.handle();
+    network.sockets.add(this);
+  }
+
+  accept(endpoint: Endpoint): void {
+    this.#backlog.add(endpoint);
+    this.#network.host.later(0, () => this.#backlog.delete(endpoint) && this.#onConnection(endpoint));
+  }
+
+  close(): void {
+    if (!this.#network.host.live()) return;
+    this.handle.close();
+    this.#network.sockets.delete(this);
+    this.release();
+  }
+
+  release(): void {
+    this.#network.kernel.listeners.unbind(this.#bound);
+    for (const endpoint of this.#backlog) endpoint.abort();
+    this.#backlog.clear();
+  }
+}
+
+interface ServerState {
+  readonly network: ProgramNetwork;
+  readonly options: ServerOptions;
+  listener: Listener | null;
+  isReferenced: boolean;
+  /** Counts calls of `listen` and `close`, so that a late lookup binds nothing. */
+  generation: number;
+}
+
+/** The methods of every program's `net.Server`. `initializeServer` is its constructor. */
+export abstract class Server extends EventEmitter {
+  declare [STATE]: ServerState;
+  declare _connections: number;
+  declare maxConnections: number | undefined;
+
+  listen(...args: unknown[]): this {
+    const [options, callback] = normalizeArguments<ListenOptions>(args);
+    const state = this[STATE];
+    const { network } = state;
+    if (state.listener !== null)
+      throw codedError(
+        'ERR_SERVER_ALREADY_LISTEN',
+        'Listen method has been called more than once without closing.',
+      );
+    if (options.fd !== undefined) network.host.unsupported('server.listen on a file descriptor');
+    const { host, path, signal } = options;
+    const isUnix = (options.port ?? null) === null && typeof path === 'string';
+    const port = isUnix ? UNIX_PORT : validPort(options.port ?? 0, 'options.port');
+    if (callback !== null) this.once('listening', callback);
+    if (signal?.aborted) process.nextTick(() => this.close());
+    else signal?.addEventListener('abort', () => this.close(), { once: true });
+    const generation = ++state.generation;
+    if (isUnix) bind(this, unixAddress(network, path), { address: path, port });
+    else if (!host) bind(this, { address: '::', port });
+    else
+      network.lookup(host, (address) => {
+        if (generation !== state.generation) return;
+        if (address === undefined) this.emit('error', dnsError('getaddrinfo', 'ENOTFOUND', host));
+        else bind(this, { address, port });
+      });
+    return this;
+  }
+
+  close(callback?: (error?: Error) => void): this {
+    const state = this[STATE];
+    state.generation++;
+    if (typeof callback === 'function') {
+      const error = state.listener === null && codedError('ERR_SERVER_NOT_RUNNING', 'Server is not running.');
+      this.once('close', error ? () => callback(error) : callback);
+    }
+    state.listener?.close();
+    state.listener = null;
+    closeIfDrained(this);
+    return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return new Promise((resolve) => (this.listening ? this.close(() => resolve()) : resolve()));
+  }
+
+  address(): Partial<AddressInfo> | string | null {
+    const shown = this[STATE].listener?.shown;
+    if (shown === undefined) return null;
+    return shown.port === UNIX_PORT ? shown.address : addressInfo(shown);
+  }
+
+  get listening(): boolean {
+    return this[STATE].listener !== null;
+  }
+
+  getConnections(callback: (error: null, count: number) => void): this {
+    process.nextTick(callback, null, this._connections);
+    return this;
+  }
+
+  ref(): this {
+    this[STATE].isReferenced = true;
+    this[STATE].listener?.handle.ref();
+    return this;
+  }
+
+  unref(): this {
+    this[STATE].isReferenced = false;
+    this[STATE].listener?.handle.unref();
+    return this;
+  }
+}
+
+export function initializeServer(server: Server, network: ProgramNetwork, args: readonly unknown[]): void {
+  const [first, second] = args;
+  const [options, onConnection] = typeof first === 'function' ? [{}, first] : [first ?? {}, second];
+  if (typeof options !== 'object') throw invalidType('options', 'of type object', options);
+  Reflect.apply(EventEmitter, server, []);
+  server[STATE] = { network, options, listener: null, isReferenced: true, generation: 0 };
+  server._connections = 0;
+  if (typeof onConnection === 'function') server.on('connection', onConnection as () => void);
+}
+
+function bind(server: Server, at: SocketAddress, unixName?: SocketAddress): void {
+  const state = server[STATE];
+  const { network } = state;
+  if (!network.host.live()) return;
+  const bound = network.kernel.listeners.bind(at, (address) => {
+    state.listener = new Listener(network, address, unixName ?? address, (each) =>
+      onConnection(server, each),
+    );
+    return state.listener;
+  });
+  if (typeof bound === 'string') {
+    const error = listenError(bound, unixName ?? at);
+    process.nextTick(() => server.emit('error', error));
+    return;
+  }
+  if (!state.isReferenced) server.unref();
+  process.nextTick(() => server.listening && server.emit('listening'));
+}
+
+function onConnection(server: Server, endpoint: Endpoint): void {
+  const { network, options } = server[STATE];
+  if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
+    const [local, remote] = [addressInfo(endpoint.local), addressInfo(endpoint.remote)];
+    endpoint.close();
+    server.emit('drop', {
+      localAddress: local.address,
+      localPort: local.port,
+      localFamily: local.family,
+      remoteAddress: remote.address,
+      remotePort: remote.port,
+      remoteFamily: remote.family,
+    });
+    return;
+  }
+  const { allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay, pauseOnConnect = false } = options;
+  const net = network.host.builtin<{ Socket: new (options: object) => Socket }>('net');
+  const socket = new net.Socket({ allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay });
+  socket.server = server;
+  socket[STATE].accept(endpoint, pauseOnConnect);
+  socket[STATE].onDestroy = () => {
+    server._connections--;
+    closeIfDrained(server);
+  };
+  server._connections++;
+  server.emit('connection', socket);
+}
+
+function closeIfDrained(server: Server): void {
+  if (!server.listening && server._connections === 0) process.nextTick(() => server.emit('close'));
+}

@@ -1,0 +1,59 @@
+/**
+ * `tls`, `https` and `http2`. Libraries import them whether or not they use them, so they load, and their
+ * classes can be extended. Opening a connection or a server ends the run with an error that names the API.
+ */
+import { EventEmitter } from 'node:events';
+import type http from 'node:http';
+import { createRequire } from 'node:module';
+import type { NodeHost } from '../host.ts';
+import { legacyClass } from './legacy-class.ts';
+
+/** Exports of a real module that do no I/O. It is loaded late, because most runs do not need it. */
+function harmless(module: string, names: readonly string[]): Record<string, unknown> {
+  const real: Record<string, unknown> = createRequire(import.meta.url)(`node:${module}`);
+  return Object.fromEntries(names.map((name) => [name, real[name]]));
+}
+
+/** Functions, or classes, that are rejected when called. */
+export function rejecting(host: NodeHost, prefix: string, names: readonly string[]): Record<string, unknown> {
+  const reject = (name: string) => legacyClass(name, EventEmitter, () => host.unsupported(prefix + name));
+  return Object.fromEntries(names.map((name) => [name, reject(name)]));
+}
+
+export function createTls(host: NodeHost): object {
+  const defaults = ['CIPHERS', 'ECDH_CURVE', 'MIN_VERSION', 'MAX_VERSION'].map((name) => `DEFAULT_${name}`);
+  return {
+    ...harmless('tls', [...defaults, 'checkServerIdentity', 'createSecureContext', 'getCiphers']),
+    ...rejecting(host, 'tls.', ['connect', 'createServer', 'Server', 'TLSSocket']),
+    rootCertificates: [],
+  };
+}
+
+export function createHttps(host: NodeHost): object {
+  const HttpAgent = host.builtin<typeof http>('http').Agent;
+  // HTTP clients create an agent for each protocol up front.
+  const Agent = legacyClass('Agent', HttpAgent, (agent, options?: http.AgentOptions) => {
+    Reflect.apply(HttpAgent, agent, [options]);
+    Object.assign(agent, { defaultPort: 443, protocol: 'https:' });
+  });
+  Object.assign(Agent.prototype, { createConnection: () => host.unsupported('https.Agent') });
+  return {
+    ...rejecting(host, 'https.', ['createServer', 'Server', 'request', 'get']),
+    Agent,
+    globalAgent: new Agent(),
+  };
+}
+
+export function createHttp2(host: NodeHost): object {
+  const settings = ['getDefaultSettings', 'getPackedSettings', 'getUnpackedSettings'];
+  return {
+    ...harmless('http2', [
+      ...settings,
+      'constants',
+      'sensitiveHeaders',
+      'Http2ServerRequest',
+      'Http2ServerResponse',
+    ]),
+    ...rejecting(host, 'http2.', ['connect', 'createServer', 'createSecureServer', 'performServerHandshake']),
+  };
+}
