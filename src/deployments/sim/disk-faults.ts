@@ -1,6 +1,6 @@
 /**
- * Faults of the simulated disks. The evidence tells how many writes and syncs met a full or slow disk; a
- * power failure strikes all its victims between the same two events.
+ * Faults of the simulated disks. The evidence counts the writes and syncs that a full or slow disk affected.
+ * A power failure stops all of its nodes between the same two events.
  */
 import type { Crashes, CrashPoint, DiskDamage, DiskFaults, Effect, Repair } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -8,12 +8,12 @@ import type { Random } from '../../core/random.ts';
 import type { Storage } from '../../env/sim/storage.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 
-/** What these faults need of those of the processes. */
+/** The process control that disk faults need. */
 export interface NodeSwitch {
   isDown(node: NodeId): boolean;
-  /** A node that was killed may have a last moment to live: this ends it. */
+  /** Completes a pending kill. */
   end(node: NodeId): void;
-  /** Ends the node now; gives the number of bytes that were not synced and are lost. */
+  /** Stops the node now. Returns the number of unsynced bytes lost. */
   cutPower(node: NodeId): number;
 }
 
@@ -96,7 +96,7 @@ export class SimDiskFaults implements Required<DiskFaults> {
     return { count: met.length + late.length, evidence, nodes: [...met, ...late] };
   }
 
-  /** Nobody waits for a crash point any more. */
+  /** Cancels pending crash points. */
   disarm(nodes: readonly NodeId[]): void {
     for (const disk of nodes.map((node) => this.#disk(node))) {
       disk.crashPoint = null;

@@ -12,7 +12,7 @@ const FLIPPED_BYTES_MAX = 8;
 /** A change of one file that is not durable yet. */
 interface Pending {
   readonly offset: number;
-  /** What stood there before, as far as the file reached. */
+  /** The overwritten bytes, up to the old end of the file. */
   readonly before: Uint8Array;
   readonly sizeBefore: number;
   /** Bytes written; 0 for a change of size. */
@@ -34,12 +34,15 @@ interface Damage {
 export class Inode {
   #buffer = new Uint8Array(256);
   size = 0;
+  /** The number of names that refer to it. */
+  links = 0;
   #pending: Pending[] = [];
-  /** Where the last whole write began. */
+  #changeCount = 0;
+  /** The offset of the last complete write. */
   #lastWriteAt = 0;
-  /** So long was the file when it got its name by a rename, whole and synced. */
+  /** The size at which the file, complete and synced, was renamed into place. */
   #sealedSize = 0;
-  /** What was damaged and not repaired, in order. */
+  /** Corruptions that have not been repaired, in order. */
   #damages: Damage[] = [];
   /** What a lost write reverts to: the content at the previous lost write, initially nothing. */
   #earlier: Uint8Array = NO_BYTES;
@@ -49,20 +52,25 @@ export class Inode {
     return this.#buffer.slice(offset, Math.min(offset + length, this.size));
   }
 
+  /** Copies from `offset` on into `target`, and returns the number of bytes. */
+  read(offset: number, target: Uint8Array): number {
+    const bytes = this.#buffer.subarray(offset, Math.min(offset + target.length, this.size));
+    target.set(bytes);
+    return bytes.length;
+  }
+
   /** Writes that the next sync will make durable: a mark to hand to `synced`. */
   get pendingCount(): number {
     return this.#pending.length;
   }
 
-  /**
-   * `isWhole`: all that was asked for. What a full disk takes of a write looks like one that a crash cut
-   * short.
-   */
+  /** `isWhole` is false for a short write on a full disk, which looks like a torn one. */
   write(offset: number, bytes: Uint8Array, isWhole = true): void {
-    // An empty write fills no gap, wherever it points; so it is on a real file system.
+    // As on a real file system, an empty write does not extend the file.
     if (bytes.length === 0) return;
     const end = offset + bytes.length;
     const lastWriteAfter = isWhole ? offset : this.#lastWriteAt;
+    this.#changeCount++;
     this.#pending.push({
       offset,
       before: offset < this.size ? this.#buffer.slice(offset, Math.min(end, this.size)) : NO_BYTES,
@@ -78,8 +86,9 @@ export class Inode {
   }
 
   resize(size: number): void {
-    // What is written behind a cut is no part of what was whole.
+    // Bytes written after a truncation are not part of the sealed content.
     this.#sealedSize = Math.min(this.#sealedSize, size);
+    this.#changeCount++;
     this.#pending.push({
       offset: size,
       before: size < this.size ? this.#buffer.slice(size, this.size) : NO_BYTES,
@@ -99,7 +108,19 @@ export class Inode {
     else this.#pending.splice(0, count);
   }
 
-  /** What a crash leaves; returns the number of bytes lost. */
+  /** Identifies the writes so far, for `syncUpTo`. Unlike a count, it stays valid when syncs overlap. */
+  get mark(): number {
+    return this.#changeCount;
+  }
+
+  /** Makes the writes before `mark` durable, and returns whether there were any. */
+  syncUpTo(mark: number): boolean {
+    const count = this.#pending.length - (this.#changeCount - mark);
+    if (count > 0) this.synced(count);
+    return count > 0;
+  }
+
+  /** A power failure. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
     const pending = this.#pending;
     this.#pending = [];
@@ -136,7 +157,7 @@ export class Inode {
     return cut;
   }
 
-  /** The file gets its name by a rename: if it is synced, it can never again be a write cut short. */
+  /** The file is renamed into place. If it is synced, its end can no longer be a torn write. */
   seal(): void {
     if (this.#pending.length === 0) this.#sealedSize = this.size;
   }
@@ -147,8 +168,8 @@ export class Inode {
   }
 
   /**
-   * So many bytes from the beginning can be damaged in this way so that a correct program can tell: what is
-   * cut off behind the sealed part, or hit in the last write, looks like a write that a crash cut short.
+   * The length of the prefix in which a correct program can detect this corruption. Truncation after the
+   * sealed part, or a change within the last write, is indistinguishable from a torn write.
    */
   damageable(damage: DiskDamage): number {
     const sealed = Math.min(this.#sealedSize, this.size);
@@ -184,17 +205,17 @@ export class Inode {
     return fault;
   }
 
-  /** Puts back what was damaged, where it is still as the damage left it. */
+  /** Restores the corrupted bytes that have not been overwritten since. */
   repair(): boolean {
-    let isMended = false;
+    let isRepaired = false;
     for (const { offset, before, after } of this.#damages.splice(0).reverse()) {
       const found = this.#buffer.subarray(offset, Math.min(this.size, offset + before.length));
       const isAsLeft = this.size >= offset && found.length === after.length;
       if (!isAsLeft || found.some((byte, i) => byte !== after[i])) continue;
       this.#put(offset, before);
-      isMended = true;
+      isRepaired = true;
     }
-    return isMended;
+    return isRepaired;
   }
 
   #put(offset: number, bytes: Uint8Array): void {
@@ -203,7 +224,7 @@ export class Inode {
     this.#buffer.set(bytes, offset);
   }
 
-  /** Grows with zeros: bytes behind the old end may hold what was cut off before. */
+  /** Extends with zeros: the buffer may still hold bytes from before a truncation. */
   #setSize(size: number): void {
     if (size > this.#buffer.length) {
       const bigger = new Uint8Array(Math.max(size, this.#buffer.length * 2));

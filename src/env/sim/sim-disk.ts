@@ -44,7 +44,7 @@ interface Syncable {
   synced(count: number): void;
 }
 
-type Answer<T> = (error: DiskError | null, seen: T) => void;
+type ReadDone<T> = (error: DiskError | null, seen: T) => void;
 
 interface Write {
   readonly offset: number;
@@ -63,7 +63,7 @@ export class SimDisk implements Disk {
   readonly #random: Random;
   readonly #conditions: Conditions;
   readonly #lanes = new Map<Inode, Lane>();
-  readonly #folder = new Lane();
+  readonly #directory = new Lane();
   readonly #names: Syncable;
 
   constructor(storage: Storage, host: DiskHost, noise: { random: Random; conditions: Conditions }) {
@@ -80,7 +80,7 @@ export class SimDisk implements Disk {
   }
 
   #laneOf(inode: Inode | undefined): Lane {
-    if (inode === undefined) return this.#folder;
+    if (inode === undefined) return this.#directory;
     let lane = this.#lanes.get(inode);
     if (lane === undefined) {
       lane = new Lane();
@@ -90,14 +90,14 @@ export class SimDisk implements Disk {
   }
 
   /** Calls back after `delayNs`, or when the lane's earlier callbacks have come. */
-  #answer(lane: Lane, delayNs: number, fn: () => void): void {
+  #complete(lane: Lane, delayNs: number, fn: () => void): void {
     const nowNs = this.#host.nowNs();
     lane.lastNs = Math.max(lane.lastNs, nowNs + delayNs);
     this.#host.later(lane.lastNs - nowNs, fn);
   }
 
   /** A possible crash point; if the power fails here, the step is not taken. */
-  #comeTo(step: FileStep, file: string): void {
+  #crashPoint(step: FileStep, file: string): void {
     if (this.#storage.crashPoint !== null && this.#storage.failsBefore(step, file)) this.#host.crash();
   }
 
@@ -124,19 +124,19 @@ export class SimDisk implements Disk {
   }
 
   /** Calls back later with the current content, or with `none`. */
-  #look<T>(file: string, none: T, see: (inode: Inode) => T, done: Answer<T>): void {
+  #look<T>(file: string, none: T, see: (inode: Inode) => T, done: ReadDone<T>): void {
     const opened = this.#open(file, false);
     if (opened === null) return;
     const { inode } = opened;
     const seen = inode === undefined ? none : see(inode);
     const error = inode === undefined ? 'ENOENT' : null;
-    this.#answer(this.#laneOf(inode), READ_NS, () => done(error, seen));
+    this.#complete(this.#laneOf(inode), READ_NS, () => done(error, seen));
   }
 
   list(done: (error: DiskError | null, files: readonly string[]) => void): void {
     if (!this.#host.live()) return;
     const files = this.#storage.list();
-    this.#answer(this.#folder, READ_NS, () => done(null, files));
+    this.#complete(this.#directory, READ_NS, () => done(null, files));
   }
 
   write(file: string, offset: number, bytes: Uint8Array, done?: DiskDone): void {
@@ -156,12 +156,12 @@ export class SimDisk implements Disk {
     const isWhole = end === offset + bytes.length;
     inode.write(offset, isWhole ? bytes : bytes.subarray(0, Math.max(0, end - offset)), isWhole);
     if (done !== undefined)
-      this.#answer(this.#laneOf(inode), QUICK_NS, () => done(isWhole ? null : 'ENOSPC'));
+      this.#complete(this.#laneOf(inode), QUICK_NS, () => done(isWhole ? null : 'ENOSPC'));
   }
 
   truncate(file: string, size: number, done?: DiskDone): void {
     checkOffset(size);
-    this.#comeTo('truncate', file);
+    this.#crashPoint('truncate', file);
     const opened = this.#open(file, false);
     opened?.inode?.resize(size);
     if (opened !== null) this.#quick(opened.inode, done);
@@ -169,14 +169,14 @@ export class SimDisk implements Disk {
 
   rename(from: string, to: string, done?: DiskDone): void {
     checkFileName(to);
-    this.#comeTo('rename', to);
+    this.#crashPoint('rename', to);
     const opened = this.#open(from, false);
     if (opened?.inode !== undefined) this.#storage.rename(from, to);
     if (opened !== null) this.#quick(opened.inode, done);
   }
 
   remove(file: string, done?: DiskDone): void {
-    this.#comeTo('remove', file);
+    this.#crashPoint('remove', file);
     const opened = this.#open(file, false);
     if (opened?.inode !== undefined) this.#storage.remove(file);
     if (opened !== null) this.#quick(opened.inode, done);
@@ -190,19 +190,19 @@ export class SimDisk implements Disk {
   }
 
   syncDir(done: DiskDone): void {
-    this.#comeTo('sync-folder', '');
-    if (this.#host.live()) this.#join(this.#folder, this.#names, { file: null, done });
+    this.#crashPoint('sync-folder', '');
+    if (this.#host.live()) this.#join(this.#directory, this.#names, { file: null, done });
   }
 
   #quick(inode: Inode | undefined, done: DiskDone | undefined): void {
     const error = inode === undefined ? 'ENOENT' : null;
-    if (done !== undefined) this.#answer(this.#laneOf(inode), QUICK_NS, () => done(error));
+    if (done !== undefined) this.#complete(this.#laneOf(inode), QUICK_NS, () => done(error));
   }
 
   /** Joins the sync that has not started yet, or schedules one after any in flight. */
   #join(lane: Lane, what: Syncable, { file, done }: Sync): void {
     if (!lane.hasBegun) {
-      this.#answer(lane, 0, () => done(null));
+      this.#complete(lane, 0, () => done(null));
       return;
     }
     const waitNs = Math.max(0, lane.syncEndNs - this.#host.nowNs());
@@ -214,24 +214,11 @@ export class SimDisk implements Disk {
     lane.hasBegun = false;
     if (waitNs === 0) begin();
     else this.#host.later(waitNs, begin);
-    this.#answer(lane, waitNs + this.#syncNs(), () => {
+    this.#complete(lane, waitNs + this.#storage.syncNs(this.#random, this.#conditions), () => {
       what.synced(count);
       if (count > 0) this.#host.synced?.(file);
       done(null);
     });
     lane.syncEndNs = lane.lastNs;
-  }
-
-  #syncNs(): number {
-    const { syncBaseMs, syncMeanMs, tailRatio, tailMs } = this.#conditions;
-    const tail = tailRatio > 0 && this.#random.chance(tailRatio) ? this.#random.exponential(tailMs) : 0;
-    return Math.ceil((syncBaseMs + this.#random.exponential(syncMeanMs) + tail + this.#stallMs()) * 1e6);
-  }
-
-  #stallMs(): number {
-    const { stallMs } = this.#storage;
-    if (stallMs === 0) return 0;
-    this.#storage.stalledSyncs++;
-    return this.#random.unit() * stallMs;
   }
 }

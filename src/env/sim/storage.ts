@@ -1,46 +1,74 @@
 /**
  * What a simulated disk holds, and what of it survives a crash. Names are a layer of their own: a created,
- * renamed or removed name is durable only after `syncDir`.
+ * renamed or removed name is durable only after its directory is synced. `Env` programs use only the root
+ * directory; Node programs use the whole tree.
  */
 import type { CrashPoint, DiskDamage, FileStep } from '../../core/cluster.ts';
 import type { Random } from '../../core/random.ts';
+import type { Conditions } from './conditions.ts';
+import { Directory, type Entry } from './directory.ts';
 import { Inode } from './inode.ts';
 
-/** A file takes whole blocks: the last one has room even on a full disk. Small, so that this is soon over. */
+/** A file occupies whole blocks, so its last block has room even on a full disk. Small, to fill up soon. */
 const BLOCK_BYTES = 512;
 
-/** What was done to a file, for a person. */
+/** Evidence of a corruption. */
 export interface FileDamage {
   readonly file: string;
   readonly offset: number;
   readonly bytes: number;
 }
 
-type NameChange = (names: Map<string, Inode>) => void;
+/** A name in a directory, which may or may not exist. */
+export interface Slot {
+  readonly directory: Directory;
+  readonly name: string;
+}
+
+interface Edit extends Slot {
+  /** Null removes the name. */
+  readonly entry: Entry | null;
+}
+
+/** Edits that reach the disk atomically. */
+interface NameChange {
+  readonly number: number;
+  readonly edits: readonly Edit[];
+  /** It can become durable only after all earlier changes. */
+  readonly isBarrier: boolean;
+}
 
 export class Storage {
-  #names = new Map<string, Inode>();
-  #durable = new Map<string, Inode>();
+  readonly root = new Directory();
+  /** Not yet durable, oldest first. */
   #changes: NameChange[] = [];
-  /** Faults that last: the disk has no space, or every sync may have to wait. */
+  #changeCount = 0;
+  /** Whether a server's initial files have been written. A wipe resets it. */
+  isInitialized = false;
+  /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
-  /** The power is to fail there. */
+  /** Where the power will fail. */
   crashPoint: CrashPoint | null = null;
-  /** What was about to happen when it did, in words. */
+  /** The operation that the crash point interrupted. */
   crashedBefore: string | null = null;
-  /** Writes and syncs that met them. */
+  /** Writes and syncs that the faults affected. */
   refusedWrites = 0;
   stalledSyncs = 0;
-  /** What all crashes have taken. */
+  /** The total over all crashes. */
   lostBytes = 0;
 
-  get isUnsynced(): boolean {
-    for (const inode of this.#names.values()) if (inode.pendingCount > 0) return true;
-    return false;
+  constructor() {
+    this.root.links = 1;
   }
 
-  /** Whether the power fails now that this is about to happen. */
+  get isUnsynced(): boolean {
+    return hasUnsyncedFile(this.root);
+  }
+
+  // ---- faults -----------------------------------------------------------------------------------
+
+  /** Whether the power fails before this operation. */
   failsBefore(step: FileStep, file: string): boolean {
     if (this.crashPoint?.before !== step) return false;
     const occurrence = this.crashPoint.occurrence - 1;
@@ -57,100 +85,214 @@ export class Storage {
     return room;
   }
 
-  /** Damages one file, if there is one of which a correct program could tell. */
+  /** As `roomFor`, but the last free blocks run out in the middle of the first write that the fault affects. */
+  roomWhileFilling(inode: Inode, end: number, random: Random): number {
+    const room = this.roomFor(inode, end);
+    if (room === end || this.refusedWrites > 1) return room;
+    return room + BLOCK_BYTES * random.int(Math.ceil((end - room) / BLOCK_BYTES));
+  }
+
+  /** Samples the duration of a sync. */
+  syncNs(random: Random, { syncBaseMs, syncMeanMs, tailRatio, tailMs }: Conditions): number {
+    const tail = tailRatio > 0 && random.chance(tailRatio) ? random.exponential(tailMs) : 0;
+    return Math.ceil((syncBaseMs + random.exponential(syncMeanMs) + tail + this.#stallMs(random)) * 1e6);
+  }
+
+  #stallMs(random: Random): number {
+    if (this.stallMs === 0) return 0;
+    this.stalledSyncs++;
+    return random.unit() * this.stallMs;
+  }
+
+  /** Corrupts one file, if there is one in which a correct program could detect it. */
   damage(damage: DiskDamage, random: Random): FileDamage | null {
-    const files = this.list().filter((name) => this.#names.get(name)!.damageable(damage) > 0);
+    const files = this.#files().filter(([, inode]) => inode.damageable(damage) > 0);
     if (files.length === 0) return null;
     if (damage === 'misdirected-write' || damage === 'lost-write') {
-      for (const file of random.shuffle(files)) {
-        const fault = this.#names.get(file)!.replaceSector(damage, random);
+      for (const [file, inode] of random.shuffle(files)) {
+        const fault = inode.replaceSector(damage, random);
         if (fault !== null) return { file, offset: fault.offset, bytes: fault.bytes.length };
       }
       return null;
     }
-    const file = random.pick(files);
-    const inode = this.#names.get(file)!;
+    const [file, inode] = random.pick(files);
     const offset = random.int(inode.damageable(damage));
     return { file, offset, bytes: inode.damage(damage, offset, random) };
   }
 
-  /** The files that were put back. */
+  /** Returns the files that were restored. */
   repair(): string[] {
-    return this.list().filter((name) => this.#names.get(name)!.repair());
+    return this.#files().flatMap(([file, inode]) => (inode.repair() ? file : []));
   }
 
-  /** Nothing is left, also after a crash; returns the number of files. */
+  /** Durably removes everything. Returns the number of files. */
   wipe(): number {
-    const count = this.#names.size;
-    this.#names.clear();
-    this.#durable.clear();
+    const count = this.#files().length;
+    this.root.entries.clear();
+    this.root.durable.clear();
     this.#changes = [];
+    this.isInitialized = false;
     return count;
   }
 
+  // ---- the root directory, for `Env` ------------------------------------------------------------
+
+  /** The paths of all regular files, sorted. */
   list(): string[] {
-    return [...this.#names.keys()].sort();
+    return this.#files().map(([file]) => file);
   }
 
   file(name: string): Inode | undefined {
-    return this.#names.get(name);
+    const entry = this.root.entries.get(name);
+    return entry instanceof Inode ? entry : undefined;
   }
 
   fileOrNew(name: string): Inode {
-    const known = this.#names.get(name);
+    const known = this.file(name);
     if (known !== undefined) return known;
     const inode = new Inode();
-    this.#change((names) => names.set(name, inode));
+    this.link({ directory: this.root, name }, inode);
     return inode;
   }
 
   rename(from: string, to: string): boolean {
-    const inode = this.#names.get(from);
-    if (inode === undefined) return false;
-    inode.seal();
-    this.#change((names) => {
-      names.delete(from);
-      names.set(to, inode);
-    });
+    if (!this.root.entries.has(from)) return false;
+    this.move({ directory: this.root, name: from }, { directory: this.root, name: to });
     return true;
   }
 
   remove(name: string): boolean {
-    if (!this.#names.has(name)) return false;
-    this.#change((names) => names.delete(name));
+    if (!this.root.entries.has(name)) return false;
+    this.unlink({ directory: this.root, name });
     return true;
   }
 
-  #change(change: NameChange): void {
-    change(this.#names);
-    this.#changes.push(change);
+  // ---- names ------------------------------------------------------------------------------------
+
+  link({ directory, name }: Slot, entry: Entry): void {
+    this.#change([{ directory, name, entry }]);
   }
 
+  unlink({ directory, name }: Slot): void {
+    this.#change([{ directory, name, entry: null }]);
+  }
+
+  /** Renames an existing entry, replacing any at `to`. */
+  move(from: Slot, to: Slot): void {
+    const entry = from.directory.entries.get(from.name)!;
+    if (entry instanceof Inode) entry.seal();
+    const edits = [
+      { directory: from.directory, name: from.name, entry: null },
+      { directory: to.directory, name: to.name, entry },
+    ];
+    // Reordering moves of directories could make one its own ancestor.
+    this.#change(edits, entry instanceof Directory && from.directory !== to.directory);
+  }
+
+  #change(edits: readonly Edit[], isBarrier = false): void {
+    for (const edit of edits) {
+      const replaced = edit.directory.entries.get(edit.name);
+      if (replaced !== undefined) replaced.links--;
+      if (edit.entry !== null) edit.entry.links++;
+      apply(edit, edit.directory.entries);
+    }
+    this.#changes.push({ number: this.#changeCount++, edits, isBarrier });
+  }
+
+  // ---- durability -------------------------------------------------------------------------------
+
+  /** The number of name changes that are not durable. */
   get nameChangeCount(): number {
     return this.#changes.length;
   }
 
+  /** Makes the oldest `count` name changes durable. */
   namesSynced(count: number): void {
-    for (const change of this.#changes.splice(0, count)) change(this.#durable);
+    for (const change of this.#changes.splice(0, count)) persist(change);
   }
 
-  /** As if all that was written and renamed had been synced. */
+  /** Identifies the name changes so far, for `syncDirectory`. */
+  get nameMark(): number {
+    return this.#changeCount;
+  }
+
+  /**
+   * Makes the changes of one directory before `mark` durable, and returns whether there were any. A rename
+   * between directories is atomic, so it takes the earlier changes of the other directory with it.
+   */
+  syncDirectory(directory: Directory, mark: number): boolean {
+    const directories = new Set([directory]);
+    const synced = new Set<NameChange>();
+    let isPastBarrier = false;
+    for (const change of this.#changes.toReversed()) {
+      if (change.number >= mark) continue;
+      if (!isPastBarrier && !change.edits.some((edit) => directories.has(edit.directory))) continue;
+      synced.add(change);
+      for (const edit of change.edits) directories.add(edit.directory);
+      if (change.isBarrier) isPastBarrier = true;
+    }
+    for (const change of this.#changes) if (synced.has(change)) persist(change);
+    this.#changes = this.#changes.filter((change) => !synced.has(change));
+    return synced.size > 0;
+  }
+
+  /** Makes everything durable. */
   keepAll(): void {
     this.namesSynced(this.#changes.length);
-    for (const inode of this.#names.values()) inode.synced(inode.pendingCount);
+    for (const [, inode] of this.#files()) inode.synced(inode.pendingCount);
   }
 
-  /** What a crash leaves; returns the number of bytes lost. Some names may have reached the disk unasked. */
+  /** A power failure. A prefix of the unsynced changes may survive. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
     const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.length + 1);
     this.namesSynced(kept);
-    this.#changes = [];
-    // Under its old name a segment is the end of its log again, and nobody could tell that it was cut.
-    for (const [name, inode] of this.#names) if (this.#durable.get(name) !== inode) inode.unseal();
-    this.#names = new Map(this.#durable);
+    const lostEdits = this.#changes.splice(0).flatMap((change) => change.edits);
+    for (const directory of new Set(lostEdits.map((edit) => edit.directory))) revert(directory);
+    const entries = entriesBelow(this.root);
+    for (const [, entry] of entries) entry.links = 0;
+    for (const [, entry] of entries) entry.links++;
     let lost = 0;
-    for (const name of this.list()) lost += this.#names.get(name)!.crash(random, loseAllRatio);
+    for (const [, inode] of this.#files()) lost += inode.crash(random, loseAllRatio);
     this.lostBytes += lost;
     return lost;
   }
+
+  /** Sorted by path. */
+  #files(): [string, Inode][] {
+    return entriesBelow(this.root)
+      .filter((each): each is [string, Inode] => each[1] instanceof Inode)
+      .sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+}
+
+function apply({ name, entry }: Edit, names: Map<string, Entry>): void {
+  if (entry === null) names.delete(name);
+  else names.set(name, entry);
+}
+
+function persist({ edits }: NameChange): void {
+  for (const edit of edits) apply(edit, edit.directory.durable);
+}
+
+function revert(directory: Directory): void {
+  // Under its old name a segment is the tail of its log again, where truncation cannot be detected.
+  for (const [name, entry] of directory.entries)
+    if (entry instanceof Inode && directory.durable.get(name) !== entry) entry.unseal();
+  directory.entries = new Map(directory.durable);
+}
+
+function entriesBelow(directory: Directory, prefix = '', found: [string, Entry][] = []): [string, Entry][] {
+  for (const [name, entry] of directory.entries) {
+    found.push([prefix + name, entry]);
+    if (entry instanceof Directory) entriesBelow(entry, `${prefix}${name}/`, found);
+  }
+  return found;
+}
+
+function hasUnsyncedFile(directory: Directory): boolean {
+  for (const entry of directory.entries.values()) {
+    if (entry instanceof Inode && entry.pendingCount > 0) return true;
+    if (entry instanceof Directory && hasUnsyncedFile(entry)) return true;
+  }
+  return false;
 }

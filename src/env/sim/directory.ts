@@ -1,0 +1,22 @@
+/** The names on a simulated disk. `Storage` makes every change, so that it can undo those not yet synced. */
+import type { Inode } from './inode.ts';
+
+export type Entry = Inode | Directory | Symlink;
+
+export class Directory {
+  /** What programs see. */
+  entries = new Map<string, Entry>();
+  /** What a power failure is certain to leave. */
+  readonly durable = new Map<string, Entry>();
+  /** The number of names that refer to it: 0 once it is removed. */
+  links = 0;
+}
+
+export class Symlink {
+  readonly target: string;
+  links = 0;
+
+  constructor(target: string) {
+    this.target = target;
+  }
+}
