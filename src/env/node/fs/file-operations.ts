@@ -1,0 +1,176 @@
+/** The operations of `node:fs` on the content of files. Arguments are as the program passed them. */
+import { constants } from 'node:fs';
+import {
+  toBytes,
+  toFd,
+  toFlags,
+  toInteger,
+  toMode,
+  toOptions,
+  toPath,
+  toPosition,
+  toTransfer,
+  toViews,
+} from './arguments.ts';
+import type { DescriptorCalls } from './descriptor-calls.ts';
+import { codeOf, type ErrorCode, systemError, throwIfAborted } from './errors.ts';
+import { type Steps, step } from './steps.ts';
+
+const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_WRONLY } = constants;
+const FILE_MODE = 0o666;
+
+export class FileOperations {
+  readonly #calls: DescriptorCalls;
+
+  constructor(calls: DescriptorCalls) {
+    this.#calls = calls;
+  }
+
+  *open(path: unknown, flags?: unknown, mode?: unknown): Steps<number> {
+    const args = [toPath(path), toFlags(flags, 'r'), toMode(mode, FILE_MODE)] as const;
+    return yield* step(() => this.#calls.open(...args));
+  }
+
+  *close(fd: unknown): Steps<void> {
+    const descriptor = toFd(fd);
+    yield* step(() => this.#calls.close(descriptor));
+  }
+
+  *read(fd: unknown, buffer: unknown, ...rest: unknown[]): Steps<number> {
+    const descriptor = toFd(fd);
+    const { bytes, position } = toTransfer(buffer, rest);
+    return bytes.length === 0 ? 0 : yield* step(() => this.#calls.read(descriptor, bytes, position));
+  }
+
+  *readv(fd: unknown, buffers: unknown, position?: unknown): Steps<number> {
+    const [descriptor, views, start] = [toFd(fd), toViews(buffers), toPosition(position)];
+    yield;
+    let total = 0;
+    for (const view of views)
+      total += this.#calls.read(descriptor, view, start === null ? null : start + total);
+    return total;
+  }
+
+  /** A string is followed by `position, encoding`, and a buffer by `offset, length, position`. */
+  *write(fd: unknown, data: unknown, ...rest: unknown[]): Steps<number> {
+    const descriptor = toFd(fd);
+    const { bytes, position } = ArrayBuffer.isView(data)
+      ? toTransfer(data, rest)
+      : { bytes: toBytes(data, rest[1], 'buffer'), position: toPosition(rest[0]) };
+    return yield* this.#write(descriptor, bytes, position);
+  }
+
+  *writev(fd: unknown, buffers: unknown, position?: unknown): Steps<number> {
+    return yield* this.#write(toFd(fd), Buffer.concat(toViews(buffers)), toPosition(position));
+  }
+
+  *#write(fd: number, bytes: Uint8Array, position: number | null): Steps<number> {
+    const count = yield* step(() => this.#calls.write(fd, bytes, position));
+    if (this.#calls.isSynchronous(fd)) yield* this.#sync(fd, 'fsync');
+    return count;
+  }
+
+  *#writeAll(fd: number, bytes: Uint8Array, signal?: AbortSignal): Steps<void> {
+    for (let written = 0; written < bytes.length; ) {
+      throwIfAborted(signal);
+      written += yield* this.#write(fd, bytes.subarray(written), null);
+    }
+  }
+
+  *fsync(fd: unknown): Steps<void> {
+    const descriptor = toFd(fd);
+    yield;
+    yield* this.#sync(descriptor, 'fsync');
+  }
+
+  *fdatasync(fd: unknown): Steps<void> {
+    const descriptor = toFd(fd);
+    yield;
+    yield* this.#sync(descriptor, 'fdatasync');
+  }
+
+  *#sync(fd: number, syscall: string): Steps<void> {
+    const sync = this.#calls.startSync(fd, syscall);
+    yield sync.durationNs;
+    sync.complete();
+  }
+
+  *ftruncate(fd: unknown, length: unknown = 0): Steps<void> {
+    const [descriptor, size] = [toFd(fd), toSize(length)];
+    yield* step(() => this.#calls.truncate(descriptor, size));
+  }
+
+  *truncate(file: unknown, length: unknown = 0): Steps<void> {
+    const size = toSize(length);
+    yield* this.#withFile(file, { flags: O_RDWR }, (fd) => this.ftruncate(fd, size));
+  }
+
+  *readFile(file: unknown, options?: unknown): Steps<string | Buffer> {
+    const { encoding, flag, signal } = toOptions(options);
+    const content = yield* this.#withFile(file, { flags: toFlags(flag, 'r'), signal }, (fd) =>
+      step(() => this.#calls.readRest(fd)),
+    );
+    throwIfAborted(signal);
+    return encoding ? content.toString(encoding as BufferEncoding) : content;
+  }
+
+  *writeFile(file: unknown, data: unknown, options?: unknown, defaultFlag = 'w'): Steps<void> {
+    const { encoding, flag, mode, flush, signal } = toOptions(options);
+    const bytes = toBytes(data, encoding);
+    const open = { flags: toFlags(flag, defaultFlag), mode: toMode(mode, FILE_MODE), signal };
+    const self = this;
+    yield* this.#withFile(file, open, function* (fd) {
+      yield* self.#writeAll(fd, bytes, signal);
+      if (flush === true) yield* self.fsync(fd);
+    });
+  }
+
+  appendFile(file: unknown, data: unknown, options?: unknown): Steps<void> {
+    return this.writeFile(file, data, options, 'a');
+  }
+
+  /** Not atomic: as in libuv, the destination is opened, truncated and then written. */
+  *copyFile(source: unknown, destination: unknown, mode?: unknown): Steps<void> {
+    const [from, to] = [toPath(source, 'src'), toPath(destination, 'dest')];
+    const exclusive = (toInteger(mode ?? 0, 'mode', 0, 7) & COPYFILE_EXCL) !== 0 ? O_EXCL : 0;
+    const calls = this.#calls;
+    const self = this;
+    try {
+      yield* this.#withFile(from, { flags: O_RDONLY }, function* (input) {
+        const stats = calls.stat(input);
+        const content = calls.readRest(input);
+        yield* self.#withFile(to, { flags: O_WRONLY | O_CREAT | exclusive }, function* (output) {
+          if (calls.stat(output).ino === stats.ino) return;
+          if (calls.stat(output).size > 0) calls.truncate(output, 0);
+          calls.setAttributes('fchmod', output, { mode: stats.mode & 0o7777 });
+          yield* self.#writeAll(output, content);
+        });
+      });
+    } catch (error) {
+      const isSystemError = (error as { syscall?: string }).syscall !== undefined;
+      throw isSystemError ? systemError(codeOf(error) as ErrorCode, 'copyfile', from, to) : error;
+    }
+  }
+
+  /** `file` is a path, which is opened and closed, or a descriptor, which stays open. */
+  *#withFile<T>(
+    file: unknown,
+    { flags, mode = FILE_MODE, signal }: { flags: number; mode?: number; signal?: AbortSignal | undefined },
+    use: (fd: number) => Steps<T>,
+  ): Steps<T> {
+    const target = typeof file === 'number' ? toFd(file) : toPath(file);
+    yield;
+    throwIfAborted(signal);
+    if (typeof target === 'number') return yield* use(target);
+    const fd = this.#calls.open(target, flags, mode);
+    try {
+      return yield* use(fd);
+    } finally {
+      yield* this.close(fd);
+    }
+  }
+}
+
+function toSize(length: unknown): number {
+  return Math.max(0, toInteger(length, 'len', Number.MIN_SAFE_INTEGER));
+}

@@ -1,0 +1,75 @@
+/** The simulated `node:fs` and `node:fs/promises`, and the initial content of a data directory. */
+import fs from 'node:fs';
+import realPromises from 'node:fs/promises';
+import { posix } from 'node:path';
+import { BadInputError } from '../../../core/errors.ts';
+import { Directory } from '../../sim/directory.ts';
+import { Inode } from '../../sim/inode.ts';
+import type { Machine } from '../../sim/process.ts';
+import type { BuiltinFactory, NodeHost } from '../host.ts';
+import { callbackApi } from './callback-api.ts';
+import { Dir } from './dir.ts';
+import { createOperations } from './operations.ts';
+import { promiseApi } from './promise-api.ts';
+import { streamApi } from './streams.ts';
+
+export { dataDirectory, TMP_DIRECTORY } from './file-tree.ts';
+
+export const FS_MODULES: Record<string, BuiltinFactory> = {
+  fs: createFs,
+  'fs/promises': (host) => host.builtin<typeof fs>('fs').promises,
+};
+
+function createFs(host: NodeHost): object {
+  const operations = createOperations(host);
+  const { constants, Stats, Dirent } = fs;
+  const { F_OK, R_OK, W_OK, X_OK } = constants;
+  const promises = { ...rejecting(host, 'fs.promises', realPromises), ...promiseApi(operations), constants };
+  const module = { ...rejecting(host, 'fs', fs), ...callbackApi(operations) };
+  const values = { constants, F_OK, R_OK, W_OK, X_OK, Stats, Dirent, Dir, promises };
+  return Object.assign(module, streamApi(module), values);
+}
+
+/** A stand-in for each function of the real module, so that whatever is not simulated is rejected by name. */
+function rejecting(host: NodeHost, prefix: string, real: object): Record<string, unknown> {
+  const functions = Object.entries(Object.getOwnPropertyDescriptors(real)).filter(
+    ([, { value, get, enumerable }]) => enumerable && (typeof value === 'function' || get !== undefined),
+  );
+  return Object.fromEntries(
+    functions.map(([name]) => [
+      name,
+      // Some are constructors, which an arrow function cannot stand in for.
+      function rejected() {
+        host.unsupported(`${prefix}.${name}`);
+      },
+    ]),
+  );
+}
+
+/**
+ * Durably writes a server's `files` into a new or wiped data directory, and returns true. Otherwise does
+ * nothing.
+ */
+export function seedDataDirectory(machine: Machine, files: Readonly<Record<string, string>> = {}): boolean {
+  const storage = machine.storage!;
+  if (storage.isInitialized) return false;
+  for (const [path, text] of Object.entries(files)) {
+    const names = posix.join('.', path).split('/');
+    let directory = storage.root;
+    for (const [i, name] of names.entries()) {
+      const isLast = i === names.length - 1;
+      const entry = directory.entries.get(name) ?? (isLast ? new Inode() : new Directory());
+      if (['', '.', '..'].includes(name) || isLast !== entry instanceof Inode)
+        throw new BadInputError(
+          'bad-option',
+          `"${path}" in the files of node ${machine.id} is not a file in its data directory`,
+        );
+      storage.link({ directory, name }, entry);
+      if (entry instanceof Inode) entry.write(0, Buffer.from(text));
+      else directory = entry as Directory;
+    }
+  }
+  storage.keepAll();
+  storage.isInitialized = true;
+  return true;
+}

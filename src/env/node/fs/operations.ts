@@ -1,0 +1,48 @@
+/** All file operations of one program, by the names that they have in `node:fs`. */
+import type { NodeHost } from '../host.ts';
+import { toPath } from './arguments.ts';
+import { copyTree } from './copy-tree.ts';
+import { DescriptorCalls } from './descriptor-calls.ts';
+import { Dir } from './dir.ts';
+import { FileOperations } from './file-operations.ts';
+import { Kernel } from './kernel.ts';
+import { metadataOperations } from './metadata-operations.ts';
+import { NameOperations } from './name-operations.ts';
+import { PathCalls } from './path-calls.ts';
+import { type Operation, StepRunner } from './steps.ts';
+
+const ON_FILES = [
+  ...['open', 'close', 'read', 'readv', 'write', 'writev', 'fsync', 'fdatasync', 'ftruncate', 'truncate'],
+  ...['readFile', 'writeFile', 'appendFile', 'copyFile'],
+] as const;
+const ON_NAMES = [
+  ...['rename', 'link', 'symlink', 'unlink', 'readlink', 'realpath'],
+  ...['mkdtemp', 'mkdir', 'readdir', 'rmdir', 'rm'],
+] as const;
+
+export interface Operations {
+  readonly host: NodeHost;
+  readonly runner: StepRunner;
+  readonly byName: Readonly<Record<string, Operation>>;
+  readonly realpathNative: Operation;
+}
+
+export function createOperations(host: NodeHost): Operations {
+  const kernel = new Kernel(host);
+  const runner = new StepRunner(host);
+  const paths = new PathCalls(kernel);
+  const descriptors = new DescriptorCalls(kernel);
+  const files = new FileOperations(descriptors);
+  const names = new NameOperations(paths, () => host.cwd());
+  const metadata = metadataOperations(paths, descriptors, () => host.wallMs());
+  const byName: Record<string, Operation> = {
+    ...metadata,
+    cp: copyTree({ files, names, metadata, unsupported: (api) => host.unsupported(api) }),
+    *opendir(path, options) {
+      return new Dir(runner, toPath(path), yield* names.dirents(path, options, 'opendir'));
+    },
+  };
+  for (const name of ON_FILES) byName[name] = (files[name] as Operation).bind(files);
+  for (const name of ON_NAMES) byName[name] = (names[name] as Operation).bind(names);
+  return { host, runner, byName, realpathNative: (path, options) => names.realpathNative(path, options) };
+}
