@@ -3,7 +3,7 @@
  * thousand operations to a million, and what would the search have cost? Ten clients on one correct object.
  */
 import { search } from '../checkers/linearizable/engine.ts';
-import { judgeFast } from '../checkers/linearizable/fast/index.ts';
+import { checkFast } from '../checkers/linearizable/fast/index.ts';
 import { linearizable } from '../checkers/linearizable/index.ts';
 import { callsByKey, type KeyCalls } from '../checkers/linearizable/parts.ts';
 import { problemOf } from '../checkers/linearizable/problem.ts';
@@ -181,7 +181,7 @@ function row(make: (operations: number) => Subject, operations: number): Row {
   for (let i = 0; i < REPEATS; i++) {
     procedureMs.push(
       timedMs(() => {
-        if (judgeFast(semantics, calls)?.legal !== true) throw new Error(`${subject.model} is not judged`);
+        if (checkFast(semantics, calls)?.legal !== true) throw new Error(`${subject.model} is not judged`);
         addedMb = Math.max(addedMb, usedMb() - beforeMb);
       }),
     );

@@ -1,26 +1,26 @@
 import { expect, it } from 'vitest';
 import { answered } from './answered.ts';
-import { contextOf, faultOf, historyOf, type Told } from './testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from './testing/history.ts';
 
-/** So many writes, of which the first time out, and many reads that do not. */
+/** Writes, of which the first few time out, and many reads that succeed. */
 function writes(count: number, silent: number) {
-  const op = (f: string, i: number): Told => ({ process: i, f, fromMs: i, toMs: i + 1 });
+  const op = (f: string, i: number): OpSpec => ({ process: i, f, fromMs: i, toMs: i + 1 });
   return historyOf([
     ...Array.from(
       { length: count },
-      (_, i): Told => ({ ...op('write', i), ...(i < silent && { outcome: 'info', error: 'timeout' }) }),
+      (_, i): OpSpec => ({ ...op('write', i), ...(i < silent && { outcome: 'info', error: 'timeout' }) }),
     ),
     ...Array.from({ length: 100 }, (_, i) => op('read', count + i)),
   ]);
 }
 
-it('finds a function that often times out, however well the others do', () => {
+it('finds a function that often times out, even if the others succeed', () => {
   expect(answered().check(writes(20, 6), contextOf()).anomalies).toMatchObject([
     { type: 'unanswered', message: 'without any fault, write timed out in 6 of 20 operations' },
   ]);
 });
 
-it('lets a few time out, and any under faults', () => {
+it('allows a few timeouts, and any number under faults', () => {
   expect(answered().check(writes(20, 5), contextOf()).valid).toBe(true);
   expect(answered().check(writes(4, 4), contextOf()).valid).toBe(true);
   expect(answered().check(writes(20, 20), contextOf({ faults: [faultOf(1, 2)] })).valid).toBe(true);

@@ -63,5 +63,5 @@ function check(history: History, { faults }: CheckContext): CheckResult {
     findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
   }
   if (findings.count === 0) return passed('few or no operations timed out');
-  return findings.result({ checker: NAME, judged: 'a run without faults', stats: {} });
+  return findings.result({ checker: NAME, scope: 'a run without faults', stats: {} });
 }

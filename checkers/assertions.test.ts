@@ -84,7 +84,7 @@ describe('assertions', () => {
     expect(check(...others).summary).toBe('no assertion was reported');
   });
 
-  it('meets an assertion over several runs if any one of them meets it', () => {
+  it('satisfies an assertion across runs if any run satisfies it', () => {
     const runs = [check(line('Sometimes', false)), check(line('Sometimes'), line('Sometimes', true))];
     expect(mergeAssertions(runs.flatMap((run) => run.assertions!))).toEqual([
       { kind: 'sometimes', message: 'm', status: 'passed', trueCount: 1, falseCount: 1, nodes: ['n1', 'n2'] },

@@ -15,7 +15,7 @@ import {
   mergeAssertions,
   parseAssertionLine,
 } from '../src/index.ts';
-import { shown, unknownResult } from './shared/findings.ts';
+import { formatValue, unknownResult } from './shared/findings.ts';
 import { onlyOptions } from './shared/options.ts';
 import { counted } from './shared/wording.ts';
 
@@ -93,7 +93,7 @@ function compare(a: string, b: string): number {
 function malformedSummary(all: readonly Reported<MalformedAssertion>[]): string {
   const { line, malformed, text } = all[0]!;
   const more = all.length === 1 ? '' : ` (and ${all.length - 1} more)`;
-  return `${line.node} wrote a malformed assertion line at ${seconds(line)}${more}: ${malformed}: ${shown(text)}`;
+  return `${line.node} wrote a malformed assertion line at ${seconds(line)}${more}: ${malformed}: ${formatValue(text)}`;
 }
 
 function firstViolations(events: readonly Reported<AssertionEvent>[]): Reported<AssertionEvent>[] {

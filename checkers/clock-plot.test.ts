@@ -21,7 +21,7 @@ function check(ops: readonly NewOp[], faults: readonly FaultRecord[] = [fault(20
 }
 
 describe('clock-plot', () => {
-  it('gives the offsets of each node over time', () => {
+  it('plots the offset of each node over time', () => {
     const result = check([
       ...measurement(100, {
         nodes: ['n1'],
@@ -47,7 +47,7 @@ describe('clock-plot', () => {
     });
   });
 
-  it('finds a clock that was not set right again', () => {
+  it('finds a clock that was not reset', () => {
     const ops = [
       ...measurement(150, { offsetsMs: { n1: 9000 } }),
       ...measurement(300, { offsetsMs: { n1: -3000, n2: 1 } }),
@@ -65,7 +65,7 @@ describe('clock-plot', () => {
     expect(check(ops, [fault(200)], 3000).valid).toBe(true);
   });
 
-  it('keeps the lowest and the highest of many', () => {
+  it('keeps the minimum and maximum when downsampling', () => {
     const ops = Array.from({ length: 5000 }, (_, i) =>
       measurement(i, { offsetsMs: { n1: i === 2345 ? 777 : i % 3 } }),
     );
@@ -75,7 +75,7 @@ describe('clock-plot', () => {
     expect(points.map(({ offsetMs }) => offsetMs)).toContain(777);
   });
 
-  it('knows nothing without measurements, or with a fault that is still on', () => {
+  it('is unknown without measurements, or while a fault is active', () => {
     expect(check([]).summary).toBe('no clock offsets were measured');
     expect(check(measurement(100, { offsetsMs: { n1: 'x' } })).valid).toBe('unknown');
     expect(check(measurement(100, { offsetsMs: { n1: 9000 } })).summary).toMatch(/none after the last heal$/);

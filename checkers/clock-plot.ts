@@ -48,9 +48,9 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['toleranceMs']);
-    const otherwise = TOLERANCE_MS;
+    const fallback = TOLERANCE_MS;
     return clockPlot({
-      toleranceMs: positiveOption({ checker: NAME, name: 'toleranceMs', options, otherwise }),
+      toleranceMs: positiveOption({ checker: NAME, name: 'toleranceMs', options, fallback }),
     });
   },
 };
@@ -84,17 +84,17 @@ function check(history: History, { faults }: CheckContext, toleranceMs: number):
       detail: { node, offsetMs: last.offsetMs, timeMs: last.timeMs, healMs, toleranceMs },
     }));
   }
-  const judged = `${counted(count, 'measurement')} of ${counted(byNode.size, 'clock')}, at most ${largestMs} ms off`;
+  const scope = `${counted(count, 'measurement')} of ${counted(byNode.size, 'clock')}, at most ${largestMs} ms off`;
   const series = [...byNode].map(([node, points]) => ({ node, points: thinned(points) }));
   const stats = { measurements: count, largestMs, healMs, series };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  if (healMs === null) return { ...unknownResult(NAME, `${judged}; a fault was never healed`), stats };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (healMs === null) return { ...unknownResult(NAME, `${scope}; a fault was never healed`), stats };
   const isMeasured = [...byNode.values()].some((points) => points.at(-1)!.timeMs >= healMs);
-  if (!isMeasured) return { ...unknownResult(NAME, `${judged}; none after the last heal`), stats };
+  if (!isMeasured) return { ...unknownResult(NAME, `${scope}; none after the last heal`), stats };
   return {
     checker: NAME,
     valid: true,
-    summary: `${judged}; reset after the last heal`,
+    summary: `${scope}; reset after the last heal`,
     anomalies: [],
     stats,
   };

@@ -17,9 +17,9 @@ import {
   NONE,
   TYPE,
 } from '../src/index.ts';
-import { Findings, malformed, shown, unknownResult } from './shared/findings.ts';
+import { describeOp } from './shared/describe-op.ts';
+import { Findings, formatValue, malformed, unknownResult } from './shared/findings.ts';
 import { onlyOptions, positiveOption } from './shared/options.ts';
-import { toldOp } from './shared/told-op.ts';
 import { counted } from './shared/wording.ts';
 
 const NAME = 'estimates';
@@ -50,8 +50,8 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['countRatio', 'distinctRatio']);
-    const ratio = (name: string, otherwise: number) =>
-      positiveOption({ checker: NAME, name, options, otherwise });
+    const ratio = (name: string, fallback: number) =>
+      positiveOption({ checker: NAME, name, options, fallback });
     return estimates({
       countRatio: ratio('countRatio', COUNT_RATIO),
       distinctRatio: ratio('distinctRatio', DISTINCT_RATIO),
@@ -80,19 +80,19 @@ class Sums {
 }
 
 /** What had definitely been counted at the estimate's invocation. */
-interface Asked {
+interface RequestArgs {
   readonly least: number;
 }
 
 class Scan {
   readonly findings = new Findings();
-  judged = 0;
-  trouble: string | undefined;
+  scope = 0;
+  inputError: string | undefined;
   readonly #history: History;
   readonly #bounds: Required<EstimatesOptions>;
   readonly #certain = new Sums();
   readonly #possible = new Sums();
-  readonly #asked = new Map<number, Asked>();
+  readonly #asked = new Map<number, RequestArgs>();
 
   constructor(history: History, bounds: Required<EstimatesOptions>) {
     this.#history = history;
@@ -107,7 +107,11 @@ class Scan {
       if (history.outcomeOf(index) !== 'fail') this.#possible.add(key, amount);
     } else if (f === 'distinct') this.#asked.set(index, { least: this.#certain.keys });
     else if (f === 'estimate' && key !== undefined) this.#asked.set(index, { least: this.#certain.of(key) });
-    else this.trouble ??= malformed({ index, f }, `has an invalid value: ${shown(history.valueAt(index))}`);
+    else
+      this.inputError ??= malformed(
+        { index, f },
+        `has an invalid value: ${formatValue(history.valueAt(index))}`,
+      );
   }
 
   onOk(index: number, completion: number): void {
@@ -120,30 +124,30 @@ class Scan {
     const value = history.valueAt(completion);
     const asked = this.#asked.get(index);
     if (typeof value !== 'number' || asked === undefined) {
-      this.trouble ??= malformed(
+      this.inputError ??= malformed(
         { index, f: history.fAt(index) },
-        `returned ${shown(value)}, which is not a number`,
+        `returned ${formatValue(value)}, which is not a number`,
       );
       return;
     }
-    this.judged++;
+    this.scope++;
     const { least, most } = history.fAt(index) === 'distinct' ? this.#keys(asked) : this.#count(key, asked);
     if (value >= least && value <= most) return;
     const isLow = value < least;
     this.findings.add(isLow ? 'too-low' : 'too-high', () => ({
       message:
-        `${toldOp(history, index)} returned ${value}, and ${isLow ? 'at least' : 'at most'} ` +
+        `${describeOp(history, index)} returned ${value}, and ${isLow ? 'at least' : 'at most'} ` +
         `${Math.round(isLow ? least : most)} was expected`,
       ops: [index],
       detail: { value, least, most },
     }));
   }
 
-  #count(key: string, { least }: Asked): { least: number; most: number } {
+  #count(key: string, { least }: RequestArgs): { least: number; most: number } {
     return { least, most: this.#possible.of(key) + this.#bounds.countRatio * this.#possible.total };
   }
 
-  #keys({ least }: Asked): { least: number; most: number } {
+  #keys({ least }: RequestArgs): { least: number; most: number } {
     const { distinctRatio } = this.#bounds;
     return {
       least: least * (1 - distinctRatio) - DISTINCT_MIN,
@@ -166,15 +170,15 @@ function fieldsOf(value: unknown): { key?: string; amount?: number } {
 function check(history: History, options: EstimatesOptions): CheckResult {
   const scan = new Scan(history, { countRatio: COUNT_RATIO, distinctRatio: DISTINCT_RATIO, ...options });
   const { type, process, pair } = history.columns();
-  for (let i = 0; i < history.length && scan.trouble === undefined; i++) {
+  for (let i = 0; i < history.length && scan.inputError === undefined; i++) {
     if (process[i] === NEMESIS_PROCESS) continue;
     if (type[i] === TYPE.invoke) scan.onInvoke(i);
     else if (type[i] === TYPE.ok && pair[i] !== NONE) scan.onOk(pair[i]!, i);
   }
-  if (scan.trouble !== undefined) return unknownResult(NAME, scan.trouble);
-  const judged = counted(scan.judged, 'estimate');
-  const stats = { estimates: scan.judged };
-  if (scan.findings.count > 0) return scan.findings.result({ checker: NAME, judged, stats });
-  if (scan.judged === 0) return unknownResult(NAME, 'no estimate was returned, so there is nothing to check');
-  return { checker: NAME, valid: true, summary: `${judged} within their bounds`, anomalies: [], stats };
+  if (scan.inputError !== undefined) return unknownResult(NAME, scan.inputError);
+  const scope = counted(scan.scope, 'estimate');
+  const stats = { estimates: scan.scope };
+  if (scan.findings.count > 0) return scan.findings.result({ checker: NAME, scope, stats });
+  if (scan.scope === 0) return unknownResult(NAME, 'no estimate was returned, so there is nothing to check');
+  return { checker: NAME, valid: true, summary: `${scope} within their bounds`, anomalies: [], stats };
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { goodput } from './goodput.ts';
-import { contextOf, faultOf, historyOf, type Told } from './testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from './testing/history.ts';
 
-type Given = Partial<Told> & {
+type Given = Partial<OpSpec> & {
   readonly priority?: number;
   readonly alone?: boolean;
   readonly served?: number;
@@ -10,31 +10,31 @@ type Given = Partial<Told> & {
 
 /** Queries one after another, each a millisecond long. */
 function check(queries: readonly Given[], context = contextOf()) {
-  const told = queries.map(({ priority = 0, alone, served, ...more }, i): Told => {
-    const gave = served === undefined ? {} : { gave: { life: 1, served } };
+  const specs = queries.map(({ priority = 0, alone, served, ...more }, i): OpSpec => {
+    const output = served === undefined ? {} : { output: { life: 1, served } };
     const value = { priority, patienceMs: 100, ...(alone === undefined ? {} : { alone }) };
-    return { process: i, f: 'query', value, ...gave, fromMs: 2 * i, toMs: 2 * i + 1, ...more };
+    return { process: i, f: 'query', value, ...output, fromMs: 2 * i, toMs: 2 * i + 1, ...more };
   });
-  return goodput().check(historyOf(told), context);
+  return goodput().check(historyOf(specs), context);
 }
 
 const SHED: Given = { outcome: 'fail', error: 'unavailable' };
 
 describe('goodput', () => {
-  it('is good where the work is for those who wait, with a plot', () => {
+  it('is valid when work serves waiting clients, and plots it', () => {
     const result = check([{ served: 1 }, { served: 2 }, { ...SHED, priority: 2 }]);
     expect(result.valid, result.summary).toBe(true);
     expect(result.stats).toMatchObject({ done: 2, answered: 2, shed: 1 });
     expect(result.plots![0]!.lines.map(({ name }) => name)).toContain('answered in time');
   });
 
-  it('is bad where most of the work was for nobody: work-in-vain', () => {
+  it('work-in-vain: is invalid when most work is wasted', () => {
     const result = check([{ served: 1 }, { served: 200 }]);
     expect(result.anomalies).toMatchObject([{ type: 'work-in-vain', ops: [0, 2] }]);
     expect(result.summary).toContain('198 of them after the client had timed out: 99 %');
   });
 
-  it('excuses what a partition has held up, and not what a slow disk has', () => {
+  it('tolerates work delayed by a partition, but not by a slow disk', () => {
     const gone = Array.from({ length: 198 }, (): Given => ({ outcome: 'info' }));
     const under = (nemesis: string) =>
       check(
@@ -45,7 +45,7 @@ describe('goodput', () => {
     expect(under('disk-slow').valid).toBe(false);
   });
 
-  it('finds urgent-turned-away, where others were let in', () => {
+  it('finds urgent-turned-away when other requests were admitted', () => {
     const urgent = Array.from({ length: 120 }, () => SHED);
     const others = Array.from({ length: 120 }, (_, i) => ({ priority: 2, served: i + 1 }));
     const result = check([...urgent, ...others]);
@@ -53,12 +53,12 @@ describe('goodput', () => {
     expect(check([...others, { ...SHED, priority: 2 }]).valid).toBe(true);
   });
 
-  it('finds turned-away-without-need, where nobody else asked', () => {
+  it('finds turned-away-without-need when there was no other load', () => {
     const result = check([{ served: 1 }, { ...SHED, alone: true }]);
     expect(result.anomalies).toMatchObject([{ type: 'turned-away-without-need', ops: [2] }]);
   });
 
-  it('knows nothing of other operations', () => {
+  it('is unknown for other operations', () => {
     expect(check([{ f: 'read' }]).valid).toBe('unknown');
     expect(check([SHED]).valid).toBe('unknown');
   });

@@ -21,18 +21,18 @@ import {
   type Plot,
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './shared/client-ops.ts';
-import { disturbs, spanOf } from './shared/disturbed.ts';
-import { malformed, shown, unknownResult } from './shared/findings.ts';
+import { describeOp } from './shared/describe-op.ts';
+import { overlapsFault, spanOf } from './shared/fault-overlap.ts';
+import { formatValue, malformed, unknownResult } from './shared/findings.ts';
 import { onlyOptions, positiveOption } from './shared/options.ts';
 import { PerSecond } from './shared/per-second.ts';
-import { toldOp } from './shared/told-op.ts';
 import { counted } from './shared/wording.ts';
 
 const NAME = 'goodput';
 const QUERY = 'query';
-const VAIN_RATIO = 0.1;
+const WASTED_RATIO = 0.1;
 /** Fewer wasted requests than this prove nothing. */
-const VAIN_MIN = 100;
+const WASTED_MIN = 100;
 const SHED_MIN = 100;
 /** Nemeses that delay or drop messages. */
 const HOLDING_UP: readonly string[] = ['pause', 'partition', 'packet'];
@@ -46,7 +46,7 @@ export interface GoodputOptions {
 }
 
 export function goodput(options: GoodputOptions = {}): Checker {
-  const { vainRatio = VAIN_RATIO } = options;
+  const { vainRatio = WASTED_RATIO } = options;
   return {
     name: NAME,
     ...configurable(goodput, options),
@@ -65,7 +65,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['vainRatio']);
     return goodput({
-      vainRatio: positiveOption({ checker: NAME, name: 'vainRatio', options, otherwise: VAIN_RATIO }),
+      vainRatio: positiveOption({ checker: NAME, name: 'vainRatio', options, fallback: WASTED_RATIO }),
     });
   },
   suggest: (history) => {
@@ -112,21 +112,22 @@ class Tally {
     const of = { index, f: history.fAt(index) };
     if (of.f !== QUERY) return malformed(of, `is not a ${QUERY}`);
     const { priority } = fieldsOf(history.valueAt(index));
-    if (priority === undefined) return malformed(of, `has no priority: ${shown(history.valueAt(index))}`);
+    if (priority === undefined)
+      return malformed(of, `has no priority: ${formatValue(history.valueAt(index))}`);
     const known = this.classes.get(priority) ?? { asked: 0, shed: 0 };
     this.classes.set(priority, known);
     known.asked++;
     this.#rates.asked.add(history.timeNsAt(index), 1);
     if (outcome === 'fail') known.shed++;
     if (outcome === 'fail' && isAlone(history.valueAt(index))) this.needless.push(index);
-    return outcome === 'ok' ? this.#addAnswer(of, completion) : undefined;
+    return outcome === 'ok' ? this.#addResponse(of, completion) : undefined;
   }
 
-  #addAnswer(of: { index: number; f: string }, completion: number): string | undefined {
+  #addResponse(of: { index: number; f: string }, completion: number): string | undefined {
     const value = this.#history.valueAt(completion);
     const { life, served } = fieldsOf(value);
     if (life === undefined || served === undefined)
-      return malformed(of, `returned ${shown(value)}, not {life, served}`);
+      return malformed(of, `returned ${formatValue(value)}, not {life, served}`);
     const before = this.served.get(life) ?? 0;
     const timeNs = this.#history.timeNsAt(completion);
     this.served.set(life, Math.max(before, served));
@@ -168,18 +169,18 @@ function fieldsOf(value: unknown): Readonly<Record<'priority' | 'life' | 'served
 
 function check(history: History, { faults }: CheckContext, vainRatio: number): CheckResult {
   const tally = new Tally(history);
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   const holding = faults.filter(({ nemesis }) => HOLDING_UP.includes(nemesis));
   eachClientOp(history, (op) => {
-    trouble ??= tally.add(op.index, op.completion, op.outcome);
-    if (op.outcome === 'info' && holding.some((fault) => disturbs(fault, spanOf(history, op), 0)))
+    inputError ??= tally.add(op.index, op.completion, op.outcome);
+    if (op.outcome === 'info' && holding.some((fault) => overlapsFault(fault, spanOf(history, op), 0)))
       tally.heldUp++;
   });
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (tally.answered === 0) return unknownResult(NAME, 'no query was answered, so there is nothing to check');
   const { done, answered } = tally;
   const anomalies = [
-    ...workInVain(tally, vainRatio),
+    ...wastedWork(tally, vainRatio),
     ...turnedAway(history, tally),
     ...urgentTurnedAway(tally),
   ];
@@ -197,19 +198,19 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
   return { checker: NAME, valid: anomalies.length === 0, summary, anomalies, stats, plots: [tally.plot()] };
 }
 
-function workInVain({ done, answered, heldUp, widest }: Tally, vainRatio: number): Anomaly[] {
-  const vain = done - answered - heldUp;
-  if (vain < VAIN_MIN || vain <= vainRatio * done) return [];
+function wastedWork({ done, answered, heldUp, widest }: Tally, vainRatio: number): Anomaly[] {
+  const wasted = done - answered - heldUp;
+  if (wasted < WASTED_MIN || wasted <= vainRatio * done) return [];
   const message =
-    `the system executed ${done} queries, ${vain} of them after the client had timed out: ` +
-    `${Math.round((100 * vain) / done)} % of its work was wasted`;
+    `the system executed ${done} queries, ${wasted} of them after the client had timed out: ` +
+    `${Math.round((100 * wasted) / done)} % of its work was wasted`;
   return [{ type: 'work-in-vain', message, ops: widest.ops, detail: { done, answered } }];
 }
 
 function turnedAway(history: History, { needless }: Tally): Anomaly[] {
   if (needless.length === 0) return [];
   const message =
-    `${toldOp(history, needless[0]!)} was shed although there was no other load` +
+    `${describeOp(history, needless[0]!)} was shed although there was no other load` +
     `${needless.length === 1 ? '' : `, and ${counted(needless.length - 1, 'other')} like it`}`;
   return [{ type: 'turned-away-without-need', message, ops: needless.slice(0, OPS_SHOWN_MAX) }];
 }

@@ -19,7 +19,7 @@ describe('log-file-pattern', () => {
     expect(check([line('n1', 1, 'there is no need to panicked')]).valid).toBe(true);
   });
 
-  it('knows by itself what systems write when they break', () => {
+  it('matches common crash messages by default', () => {
     const texts = [
       'panic: runtime error: index out of range',
       'FATAL: could not open the log',
@@ -39,7 +39,7 @@ describe('log-file-pattern', () => {
     expect(result.summary).toBe('2 lines of the logs: 1 log-pattern');
   });
 
-  it('looks for the pattern that it is given, and passes over what shall be ignored', () => {
+  it('uses the configured pattern and ignore pattern', () => {
     const logs = [line('n1', 1, 'slow sync: 300 ms'), line('n2', 2, 'slow sync: 900 ms'), QUIET];
     const result = check(logs, { pattern: 'slow sync', ignore: '300' });
     expect(result.stats).toMatchObject({ lines: 3, matchesByNode: { n2: 1 } });
@@ -53,7 +53,7 @@ describe('log-file-pattern', () => {
     expect(result.stats).toMatchObject({ anomalies: { 'log-pattern': 50 } });
   });
 
-  it('shows of a long line what matched, and searches it up to a bound', () => {
+  it('quotes the match from a long line, and bounds the search', () => {
     const result = check([line('n1', 1, `${'x'.repeat(5000)} panic ${'y'.repeat(5000)}`)]);
     expect(result.anomalies[0]!.message).toMatch(/^n1 logged at 0\.001 s: … x+ panic y+ …$/);
     expect(result.anomalies[0]!.message.length).toBeLessThan(400);
@@ -62,7 +62,7 @@ describe('log-file-pattern', () => {
     expect(far.summary).toBe('1 line of the logs (1 long line searched in part): none matches');
   });
 
-  it('knows nothing where there are no logs', () => {
+  it('is unknown when there are no logs', () => {
     expect(check(undefined)).toMatchObject({
       valid: 'unknown',
       summary: 'this history has no node logs',
@@ -70,7 +70,7 @@ describe('log-file-pattern', () => {
     expect(check([])).toMatchObject({ valid: 'unknown', summary: 'the nodes logged nothing' });
   });
 
-  it('asks for the logs, and refuses patterns that are none', () => {
+  it('requires the logs, and rejects invalid patterns', () => {
     expect(logFilePattern().readsLogs).toBe(true);
     expect(() => plugin.create({ pattern: '(' })).toThrow(BadInputError);
     expect(() => plugin.create({ pattern: '(' })).toThrow(

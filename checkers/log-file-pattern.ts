@@ -62,21 +62,21 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['pattern', 'ignore']);
-    const pattern = textOption({ checker: NAME, name: 'pattern', options, otherwise: PATTERN });
-    const ignore = textOption({ checker: NAME, name: 'ignore', options, otherwise: '' });
+    const pattern = textOption({ checker: NAME, name: 'pattern', options, fallback: PATTERN });
+    const ignore = textOption({ checker: NAME, name: 'ignore', options, fallback: '' });
     return logFilePattern({ pattern, ...(ignore === '' ? {} : { ignore }) });
   },
 };
 export default plugin;
 
 function compiled(option: string, source: string): RegExp {
-  const trouble = (why: string) =>
+  const inputError = (why: string) =>
     new BadInputError('bad-argument', `option "${option}" of checker ${NAME} is ${why}`);
-  if (source === '') throw trouble('empty, and would match every line');
+  if (source === '') throw inputError('empty, and would match every line');
   try {
     return new RegExp(source, 'i');
   } catch (error) {
-    throw trouble(`not a regular expression: ${error instanceof Error ? error.message : String(error)}`);
+    throw inputError(`not a regular expression: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 
@@ -95,10 +95,10 @@ function check({ logs }: CheckContext, { wanted, ignored }: Patterns): CheckResu
     findings.add('log-pattern', () => anomalyOf(line, match));
   }
   const cut = cutCount === 0 ? '' : ` (${counted(cutCount, 'long line')} searched in part)`;
-  const judged = `${counted(logs.length, 'line')} of the logs${cut}`;
+  const scope = `${counted(logs.length, 'line')} of the logs${cut}`;
   const stats = { lines: logs.length, pattern: wanted.source, matchesByNode: byNode, linesCut: cutCount };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  return { checker: NAME, valid: true, summary: `${judged}: none matches`, anomalies: [], stats };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  return { checker: NAME, valid: true, summary: `${scope}: none matches`, anomalies: [], stats };
 }
 
 function anomalyOf({ node, timeNs, text }: LogLine, match: RegExpExecArray) {

@@ -71,7 +71,7 @@ function check(history: History): CheckResult {
     if (f === 'observe') certain.version = Math.max(certain.version, ...completeIn(value));
     if (f !== 'scan') continue;
     if (!isScan(value)) return unknownResult(NAME, malformed({ index, f }, 'did not return {version, rows}'));
-    for (const [anomaly, what] of wrongsOf(value, open.get(index)!, tried))
+    for (const [anomaly, what] of violationsOf(value, open.get(index)!, tried))
       findings.add(anomaly, () => ({
         message: `operation ${index}, a reader of version ${value.version}, ${what}`,
         ops: [index],
@@ -81,10 +81,10 @@ function check(history: History): CheckResult {
     scans++;
   }
   const stats = { scans, versions: versions.size };
-  const judged = `${counted(scans, 'scan')} of ${counted(versions.size, 'version')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(scans, 'scan')} of ${counted(versions.size, 'version')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (![...versions].some((version) => version > 0)) return unknownResult(NAME, 'no migrated table was read');
-  return { checker: NAME, valid: true, summary: `${judged}: all rows are complete`, anomalies: [], stats };
+  return { checker: NAME, valid: true, summary: `${scope}: all rows are complete`, anomalies: [], stats };
 }
 
 function completeIn(observation: unknown): number[] {
@@ -93,7 +93,7 @@ function completeIn(observation: unknown): number[] {
   );
 }
 
-function* wrongsOf(
+function* violationsOf(
   scan: Scan,
   before: Certain,
   tried: ReadonlyMap<unknown, number>,

@@ -33,7 +33,7 @@ describe('stats', () => {
     });
   });
 
-  it('does not know about functions that never succeeded', () => {
+  it('is unknown when a function never succeeded', () => {
     const result = check([
       [1, 'read 1', 0, 10],
       [2, 'write 1', 0, 10, 'fail'],
@@ -45,7 +45,7 @@ describe('stats', () => {
     expect(result.stats).toMatchObject({ byF: { cas: { info: 2, latencyMs: null } } });
   });
 
-  it('does not know about an empty history', () => {
+  it('is unknown for an empty history', () => {
     expect(check([])).toMatchObject({ valid: 'unknown', summary: 'the history has no client operations' });
   });
 });

@@ -79,7 +79,7 @@ function perSecond(count: number, durationMs: number): number | null {
   return durationMs > 0 ? Math.round((count * 1e6) / durationMs) / 1e3 : null;
 }
 
-function figures(tallies: readonly Tally[], durationMs: number) {
+function metrics(tallies: readonly Tally[], durationMs: number) {
   const { count, ok, fail, info } = summed(tallies);
   const latenciesNs = tallies.flatMap((tally) => tally.latenciesNs);
   return {
@@ -98,9 +98,9 @@ function check(history: History): CheckResult {
   const tallies = tallyByF(history);
   const durationMs =
     history.length > 0 ? msOf(history.timeNsAt(history.length - 1) - history.timeNsAt(0)) : 0;
-  const all = figures([...tallies.values()], durationMs);
+  const all = metrics([...tallies.values()], durationMs);
   const byF = Object.fromEntries(
-    [...tallies].map(([f, tally]) => [f, { ...figures([tally], durationMs), errors: tally.errors }]),
+    [...tallies].map(([f, tally]) => [f, { ...metrics([tally], durationMs), errors: tally.errors }]),
   );
   const never = [...tallies].filter(([, tally]) => tally.ok === 0).map(([f]) => f);
   return {
@@ -112,7 +112,7 @@ function check(history: History): CheckResult {
   };
 }
 
-function summaryOf(all: ReturnType<typeof figures>, never: readonly string[]): string {
+function summaryOf(all: ReturnType<typeof metrics>, never: readonly string[]): string {
   if (all.count === 0) return 'the history has no client operations';
   if (never.length > 0)
     return `${listed(never)} never succeeded, so what ${never.length === 1 ? 'it promises' : 'they promise'} was not tested`;

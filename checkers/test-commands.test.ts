@@ -6,16 +6,16 @@ const command = (name: string, more = {}) => ({ service: 's', command: name, ...
 const run = (name: string, exitCode: number | null, output?: string[]) => ({
   f: 'run',
   value: command(name),
-  gave: command(name, { exitCode, output }),
+  output: command(name, { exitCode, output }),
   outcome: exitCode === null ? ('info' as const) : ('ok' as const),
 });
 const first = (exitCode: number | null) => ({
   f: 'setup',
-  gave: { commands: [], first: command('first_a', { exitCode }) },
+  output: { commands: [], first: command('first_a', { exitCode }) },
 });
 const finals = (names: string[], skipped: string[] = []) => ({
   f: 'list-final',
-  gave: { commands: names.map((name) => command(name)), skipped: skipped.map((name) => command(name)) },
+  output: { commands: names.map((name) => command(name)), skipped: skipped.map((name) => command(name)) },
 });
 
 function check(ops: readonly { f: string }[], logs: string[] = []) {

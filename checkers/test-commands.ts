@@ -57,8 +57,8 @@ function check(history: History, { logs = [] }: CheckContext): CheckResult {
     }));
   }
   const killed = executions.filter(({ exitCode }) => exitCode === null).length;
-  const judged = `${counted(executions.length, 'execution')}${killed === 0 ? '' : `, ${killed} killed`}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(executions.length, 'execution')}${killed === 0 ? '' : `, ${killed} killed`}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const hasAssertions = logs.some(({ text }) => {
     const parsed = parseAssertionLine(text);
     return parsed !== undefined && 'hit' in parsed && parsed.hit;
@@ -66,7 +66,7 @@ function check(history: History, { logs = [] }: CheckContext): CheckResult {
   const gap = gapOf({ executions, listed, skipped }, hasAssertions);
   if (gap !== undefined) return { ...unknownResult(NAME, gap), stats };
   const note = skipped.length === 0 ? '' : `; ${counted(skipped.length, 'finally_ command')} skipped`;
-  return { checker: NAME, valid: true, summary: `${judged}: none failed${note}`, anomalies: [], stats };
+  return { checker: NAME, valid: true, summary: `${scope}: none failed${note}`, anomalies: [], stats };
 }
 
 interface Commands {

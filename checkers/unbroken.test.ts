@@ -11,7 +11,7 @@ function check(list: readonly Line[], faults: readonly string[] = []) {
 const DURING: Line = [1, 'write 1', 1500, 1600, 'fail'];
 
 describe('unbroken', () => {
-  it('excuses what met another fault, its aftermath, or the start', () => {
+  it('tolerates failures at startup, and during or just after another fault', () => {
     const result = check([
       [2, 'read 1', 10, 20, 'info'],
       DURING,
@@ -22,7 +22,7 @@ describe('unbroken', () => {
     expect(result.stats).toEqual({ judged: 1, excused: 3 });
   });
 
-  it('excuses nothing under a fault that must be borne', () => {
+  it('tolerates no failure under a fault that the system must survive', () => {
     const result = check([[1, 'read 1', 1200, 1210], DURING], ['partition']);
     expect(result.valid).toBe(false);
     expect(result.anomalies).toHaveLength(1);
@@ -30,7 +30,7 @@ describe('unbroken', () => {
     expect(result.anomalies[0]!.message).toMatch(/failed.* met no faults other than partition$/);
   });
 
-  it('takes a missing answer for none', () => {
+  it('treats a missing response as a failure', () => {
     const result = check([[1, 'read 1', 500, 600, 'info']]);
     expect(result.anomalies[0]!.message).toContain('got no response');
   });

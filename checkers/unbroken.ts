@@ -13,10 +13,10 @@ import {
   NONE,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './shared/client-ops.ts';
-import { disturbs, spanOf } from './shared/disturbed.ts';
+import { describeOp } from './shared/describe-op.ts';
+import { overlapsFault, spanOf } from './shared/fault-overlap.ts';
 import { Findings, unknownResult } from './shared/findings.ts';
 import { namesOption, onlyOptions, positiveOption } from './shared/options.ts';
-import { toldOp } from './shared/told-op.ts';
 import { counted, listed } from './shared/wording.ts';
 
 const NAME = 'unbroken';
@@ -46,46 +46,46 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['faults', 'graceMs']);
     return unbroken({
-      faults: namesOption({ checker: NAME, name: 'faults', options, otherwise: [] }),
-      graceMs: positiveOption({ checker: NAME, name: 'graceMs', options, otherwise: GRACE_MS }),
+      faults: namesOption({ checker: NAME, name: 'faults', options, fallback: [] }),
+      graceMs: positiveOption({ checker: NAME, name: 'graceMs', options, fallback: GRACE_MS }),
     });
   },
 };
 export default plugin;
 
 function check(history: History, { faults }: CheckContext, options: UnbrokenOptions): CheckResult {
-  const { faults: borne = [], graceMs = GRACE_MS } = options;
-  const others = faults.filter(({ nemesis }) => !borne.includes(nemesis));
+  const { faults: tolerated = [], graceMs = GRACE_MS } = options;
+  const others = faults.filter(({ nemesis }) => !tolerated.includes(nemesis));
   const findings = new Findings();
   const stats = { judged: 0, excused: 0 };
   let hasSucceeded = false;
   eachClientOp(history, (op) => {
     hasSucceeded ||= op.outcome === 'ok';
     const span = spanOf(history, op);
-    if (span.fromMs < graceMs || others.some((fault) => disturbs(fault, span, graceMs))) stats.excused++;
+    if (span.fromMs < graceMs || others.some((fault) => overlapsFault(fault, span, graceMs))) stats.excused++;
     else {
       stats.judged++;
-      if (op.outcome !== 'ok') findings.add('interrupted', () => explain(history, { ...op }, borne));
+      if (op.outcome !== 'ok') findings.add('interrupted', () => explain(history, { ...op }, tolerated));
     }
   });
-  const judged = counted(stats.judged, 'operation');
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = counted(stats.judged, 'operation');
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (!hasSucceeded) return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
-  const summary = `${judged} met no faults ${beside(borne)}, and all succeeded`;
+  const summary = `${scope} met no faults ${beside(tolerated)}, and all succeeded`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 
-function beside(borne: readonly string[]): string {
-  return borne.length === 0 ? 'at all' : `other than ${listed(borne)}`;
+function beside(tolerated: readonly string[]): string {
+  return tolerated.length === 0 ? 'at all' : `other than ${listed(tolerated)}`;
 }
 
-function explain(history: History, op: ClientOp, borne: readonly string[]) {
+function explain(history: History, op: ClientOp, tolerated: readonly string[]) {
   const error = op.completion === NONE ? undefined : history.errorAt(op.completion);
   const how = op.outcome === 'fail' ? 'failed' : 'got no response';
   return {
     message:
-      `${toldOp(history, op.index)} ${how}${error === undefined ? '' : ` (${error})`}, ` +
-      `and met no faults ${beside(borne)}`,
+      `${describeOp(history, op.index)} ${how}${error === undefined ? '' : ` (${error})`}, ` +
+      `and met no faults ${beside(tolerated)}`,
     ops: [op.index],
   };
 }

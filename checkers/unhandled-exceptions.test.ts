@@ -1,27 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError } from '../src/index.ts';
-import { contextOf, historyOf, type Told } from './testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from './testing/history.ts';
 import plugin, { unhandledExceptions } from './unhandled-exceptions.ts';
 
-function op(process: number, error?: string, outcome: Told['outcome'] = 'info'): Told {
+function op(process: number, error?: string, outcome: OpSpec['outcome'] = 'info'): OpSpec {
   const ended = error === undefined ? {} : { error, outcome };
   return { process, f: 'write', value: process, fromMs: process, toMs: process + 0.5, ...ended };
 }
 
-function check(told: readonly Told[], strict = false) {
-  return unhandledExceptions({ strict }).check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[], strict = false) {
+  return unhandledExceptions({ strict }).check(historyOf(specs), contextOf());
 }
 
 describe('unhandled-exceptions', () => {
-  it('knows the errors that are classified', () => {
+  it('accepts classified errors', () => {
     const result = check([op(0), op(1, 'timeout'), op(2, 'unavailable', 'fail')], true);
     expect(result).toMatchObject({ valid: true, anomalies: [] });
     expect(result.summary).toBe('3 operations: every error is a known one');
   });
 
-  it('tells what clients threw and what nobody knows, the most frequent first', () => {
-    const told = [op(0), op(1, 'ECONNRESET'), op(2, 'client-error'), op(3, 'ECONNRESET'), op(4, 'toString')];
-    const result = check(told);
+  it('lists client exceptions and unclassified errors, most frequent first', () => {
+    const specs = [op(0), op(1, 'ECONNRESET'), op(2, 'client-error'), op(3, 'ECONNRESET'), op(4, 'toString')];
+    const result = check(specs);
     expect(result).toMatchObject({
       valid: true,
       anomalies: [],
@@ -32,7 +32,7 @@ describe('unhandled-exceptions', () => {
     );
   });
 
-  it('is strict where it is asked to be', () => {
+  it('is strict if configured to be', () => {
     const result = check([op(0), op(1, 'ECONNRESET'), op(2, 'client-error'), op(3, 'ECONNRESET')], true);
     expect(result.valid).toBe(false);
     expect(result.anomalies.map(({ type, message, ops }) => [type, message, ops])).toEqual([
@@ -52,7 +52,7 @@ describe('unhandled-exceptions', () => {
     );
   });
 
-  it('calls nothing valid in which nothing succeeded', () => {
+  it('is not valid when nothing succeeded', () => {
     expect(check([op(1, 'timeout')]).valid).toBe('unknown');
     expect(check([]).summary).toBe('the history has no client operations');
     expect(() => plugin.create({ strict: 'yes' })).toThrow(BadInputError);

@@ -50,7 +50,7 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['strict']);
-    const strict = booleanOption({ checker: NAME, name: 'strict', options, otherwise: false });
+    const strict = booleanOption({ checker: NAME, name: 'strict', options, fallback: false });
     return unhandledExceptions({ strict });
   },
 };

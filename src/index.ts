@@ -113,7 +113,7 @@ export * from './env/wire/reader.ts';
 export * from './env/wire/utf8.ts';
 export * from './env/wire/value-codec.ts';
 export * from './env/wire/writer.ts';
-export { FIGURES } from './views/metrics.ts';
+export { FIGURES, METRICS } from './views/metrics.ts';
 export * from './views/report.ts';
 export * from './views/run-summary.ts';
 export * from './views/site.ts';

@@ -171,16 +171,16 @@ describe.runIf(hasBrowser())('in a browser', () => {
   });
 
   it('the same works from disk', async () => {
-    const folder = path.join(home, 'site');
-    await exportSite({ site: new Site({ index, nemeses, isStatic: true }), folder, render: pages.render });
-    const page = await open(pathToFileURL(path.join(folder, 'index.html')).href);
+    const directory = path.join(home, 'site');
+    await exportSite({ site: new Site({ index, nemeses, isStatic: true }), directory, render: pages.render });
+    const page = await open(pathToFileURL(path.join(directory, 'index.html')).href);
     await page.getByRole('combobox', { name: 'verdict' }).selectOption('valid');
     await page.waitForURL(/verdict=valid/);
     expect(await page.locator('.runs tbody tr').count()).toBe(6);
     await page.getByRole('link', { name: 'started (UTC)' }).click();
     await page.waitForURL(/sort=/);
     expect(await page.locator('.runs tbody tr').first().textContent()).toContain('2026-11-01');
-    await page.goto(pathToFileURL(path.join(folder, 'index.html')).href);
+    await page.goto(pathToFileURL(path.join(directory, 'index.html')).href);
     await page.getByRole('link', { name: 'This run' }).click();
     await page.getByRole('link', { name: 'Compare with the previous run' }).click();
     expect(await page.locator('.sides .badge').allTextContents()).toEqual(['✓ Valid', '✗ INVALID']);

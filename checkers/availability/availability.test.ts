@@ -194,7 +194,7 @@ describe('while no fault is active', () => {
     expect(check([...reads(0, 500), ...reads(500, 600, 'info')], []).valid).toBe(true);
   });
 
-  it('an outage is not reported if the history has faults that the checker was not told about', () => {
+  it('an outage is not reported if the history has faults without fault records', () => {
     const history = History.of(historyOf(lines([...reads(0, 500), ...reads(500, 2000, 'info')])));
     for (const type of ['invoke', 'info'] as const)
       history.append({ type, process: 'nemesis', f: 'stop', value: null, timeNs: 2e9 });

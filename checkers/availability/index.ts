@@ -52,7 +52,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return availability({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, otherwise: DEFAULT_BOUND_MS }),
+      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: DEFAULT_BOUND_MS }),
     });
   },
 };

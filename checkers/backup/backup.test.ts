@@ -1,26 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import { backup } from './index.ts';
 import fuzz from './testing/backup.fuzz.ts';
 
-type Step = Pick<Told, 'f' | 'value' | 'gave' | 'outcome'> & { readonly process?: number };
+type Step = Pick<OpSpec, 'f' | 'value' | 'output' | 'outcome'> & { readonly process?: number };
 type Item = readonly [revision: number, key: number, value: number];
 
-const write = (gave: number, ...value: [key: number, value: number][]): Step => ({
+const write = (output: number, ...value: [key: number, value: number][]): Step => ({
   f: 'write',
   value,
-  gave,
+  output,
 });
 const state = (f: 'backup' | 'restore', revision: number, ...items: Item[]): Step => ({
   f,
-  gave: { revision, items },
+  output: { revision, items },
 });
 
-/** One after another, by one process unless told otherwise. */
+/** Sequential operations, by one process by default. */
 function check(steps: readonly Step[]) {
-  const told = steps.map((step, i): Told => ({ process: 0, ...step, fromMs: 10 * i, toMs: 10 * i + 5 }));
-  return backup().check(historyOf(told), contextOf());
+  const specs = steps.map((step, i): OpSpec => ({ process: 0, ...step, fromMs: 10 * i, toMs: 10 * i + 5 }));
+  return backup().check(historyOf(specs), contextOf());
 }
 
 const WRITES = [write(1, [0, 10]), write(2, [0, 11], [1, 12])];
@@ -30,7 +30,7 @@ const ITEMS: Item[] = [
 ];
 
 describe('backup', () => {
-  it('passes backups of one state each, and systems that are restored from them', () => {
+  it('accepts consistent backups, and systems restored from them', () => {
     const steps = [
       ...WRITES,
       state('backup', 2, ...ITEMS),
@@ -64,34 +64,36 @@ describe('backup', () => {
       'shows nothing in key 1',
     ],
     ['wrong-restore', [{ ...state('restore', 0), process: 1 }], [4], 'has no backup'],
-  ])('finds %s', (type, steps, ops, says) => {
+  ])('finds %s', (type, steps, ops, text) => {
     const { valid, anomalies } = check([...WRITES, ...steps]);
     expect(valid).toBe(false);
     const found = anomalies.find((anomaly) => anomaly.type === type);
     expect(found).toMatchObject({ ops });
-    expect(found!.message).toContain(says);
+    expect(found!.message).toContain(text);
   });
 
-  it('lets what nobody knows the outcome of happen after a restore, and nothing else', () => {
+  it('lets only indeterminate operations take effect after a restore', () => {
     const late: Step = { ...write(3, [0, 20]), outcome: 'info', process: 1 };
-    const judge = (...items: Item[]) =>
+    const checkOps = (...items: Item[]) =>
       check([...WRITES, late, state('backup', 2, ...ITEMS), state('restore', 3, ...items)]).valid;
-    expect(judge([3, 0, 20], ITEMS[1]!)).toBe(true);
-    expect(judge([3, 0, 21], ITEMS[1]!)).toBe(false);
-    expect(judge(ITEMS[0]!)).toBe(false);
+    expect(checkOps([3, 0, 20], ITEMS[1]!)).toBe(true);
+    expect(checkOps([3, 0, 21], ITEMS[1]!)).toBe(false);
+    expect(checkOps(ITEMS[0]!)).toBe(false);
   });
 
-  it('judges no restore during which another one may have taken effect', () => {
-    const two = [ITEMS[0]!, ITEMS[1]!].map((item, process): Told[] => [
+  it('skips a restore that may overlap another restore', () => {
+    const two = [ITEMS[0]!, ITEMS[1]!].map((item, process): OpSpec[] => [
       { process, fromMs: 30 + process, toMs: 40, ...state('backup', 2, ...ITEMS) },
       { process, fromMs: 50 + process, toMs: 60, ...state('restore', 2, item) },
     ]);
-    const writes = WRITES.map((step, i): Told => ({ process: 2, ...step, fromMs: 10 * i, toMs: 10 * i + 5 }));
-    const told = [...writes, ...two.flat()].toSorted((a, b) => a.fromMs - b.fromMs);
-    expect(backup().check(historyOf(told), contextOf()).valid).toBe(true);
+    const writes = WRITES.map(
+      (step, i): OpSpec => ({ process: 2, ...step, fromMs: 10 * i, toMs: 10 * i + 5 }),
+    );
+    const specs = [...writes, ...two.flat()].toSorted((a, b) => a.fromMs - b.fromMs);
+    expect(backup().check(historyOf(specs), contextOf()).valid).toBe(true);
   });
 
-  it('knows nothing where no backup was taken', () => {
+  it('is unknown when no backup was taken', () => {
     expect(check(WRITES)).toMatchObject({ valid: 'unknown' });
   });
 

@@ -9,13 +9,13 @@
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { KnownChanges } from '../revisions/known-changes.ts';
 import { operationsOf } from '../revisions/operations.ts';
-import { judgeRealTime } from '../revisions/real-time.ts';
-import { judgeState } from '../revisions/states.ts';
+import { checkRealTime } from '../revisions/real-time.ts';
+import { checkState } from '../revisions/states.ts';
 import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { judgeRestores } from './restores.ts';
+import { checkRestores } from './restores.ts';
 
 const NAME = 'backup';
 
@@ -46,12 +46,12 @@ function check(history: History, { realtime }: CheckContext): CheckResult {
   const operations = operationsOf(history);
   if (typeof operations === 'string') return unknownResult(NAME, operations);
   const changes = new KnownChanges(history, new Findings());
-  const trouble = changes.learn(operations);
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+  const inputError = changes.learn(operations);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   const { states, restores } = operations;
-  for (const state of states) judgeState(state, changes);
-  if (realtime !== false) judgeRealTime(operations, changes);
-  judgeRestores(history, operations, changes);
+  for (const state of states) checkState(state, changes);
+  if (realtime !== false) checkRealTime(operations, changes);
+  checkRestores(history, operations, changes);
   return conclusion(changes, { changes: changes.size, backups: states.length, restores: restores.length });
 }
 
@@ -59,14 +59,14 @@ type Stats = Readonly<Record<'changes' | 'backups' | 'restores', number>>;
 
 function conclusion({ findings }: KnownChanges, stats: Stats): CheckResult {
   const { changes, backups, restores } = stats;
-  const judged = `${counted(backups, 'backup')} of ${counted(changes, 'change')}, ${counted(restores, 'restore')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(backups, 'backup')} of ${counted(changes, 'change')}, ${counted(restores, 'restore')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (backups === 0 || changes === 0)
-    return { ...unknownResult(NAME, `${judged}: there is nothing to check`), stats };
+    return { ...unknownResult(NAME, `${scope}: there is nothing to check`), stats };
   return {
     checker: NAME,
     valid: true,
-    summary: `${judged}: all are complete and consistent`,
+    summary: `${scope}: all are complete and consistent`,
     anomalies: [],
     stats,
   };

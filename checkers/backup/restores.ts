@@ -9,16 +9,16 @@ import type { Change, Operations, State } from '../revisions/operations.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
 
 /** Finds `wrong-restore`. */
-export function judgeRestores(history: History, operations: Operations, changes: KnownChanges): void {
+export function checkRestores(history: History, operations: Operations, changes: KnownChanges): void {
   const processOf = ({ index }: State) => history.processAt(index);
   const latest = new Map(operations.states.map((backup) => [processOf(backup), backup]));
   for (const restored of aloneAmong(history, operations.restores)) {
     const backup = latest.get(processOf(restored));
-    const trouble = backup === undefined ? 'has no backup' : differenceOf(backup, restored, changes);
-    if (trouble === undefined) continue;
+    const mismatch = backup === undefined ? 'has no backup' : differenceOf(backup, restored, changes);
+    if (mismatch === undefined) continue;
     const { findings, explain } = changes;
     const other = (backup ?? restored).index;
-    findings.add('wrong-restore', () => explain.evidence(restored, trouble, other));
+    findings.add('wrong-restore', () => explain.evidence(restored, mismatch, other));
   }
 }
 
@@ -54,10 +54,10 @@ function differenceOf(backup: State, restored: State, { updates, keys }: KnownCh
     const late =
       after === undefined ? updates.uncertainDelete(key, restored) : updates.madeBy(after, restored);
     if (isSame || (late !== undefined && late.revision === undefined)) continue;
-    const [told, was] = [after, before].map((item) =>
+    const [described, was] = [after, before].map((item) =>
       item === undefined ? 'nothing' : JSON.stringify(item[2]),
     );
-    return `shows ${told} in key ${key}, where its backup, operation ${backup.index}, had ${was}`;
+    return `shows ${described} in key ${key}, where its backup, operation ${backup.index}, had ${was}`;
   }
   return undefined;
 }

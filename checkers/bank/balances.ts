@@ -1,6 +1,6 @@
 /** Parses the balances that reads return: an object from account to balance, or a list indexed by account. */
 import type { Key } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
+import { formatValue } from '../shared/findings.ts';
 
 /** Null if the read names the account but has no balance for it. */
 export type Balances = ReadonlyMap<string, number | null>;
@@ -8,12 +8,12 @@ export type Balances = ReadonlyMap<string, number | null>;
 /** Returns an error message for a malformed value. */
 export function balancesOf(value: unknown): Balances | string {
   if (typeof value !== 'object' || value === null) {
-    return `returned ${shown(value)}, not a map from account to balance`;
+    return `returned ${formatValue(value)}, not a map from account to balance`;
   }
   const balances = new Map<string, number | null>();
   for (const [account, balance] of Object.entries(value)) {
     if (balance !== null && !(typeof balance === 'number' && Number.isFinite(balance))) {
-      return `returned ${shown(balance)} as the balance of account ${account}, which is not a number`;
+      return `returned ${formatValue(balance)} as the balance of account ${account}, which is not a number`;
     }
     balances.set(account, balance);
   }

@@ -1,29 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type BankOptions, bank } from './index.ts';
 import fuzz from './testing/bank.fuzz.ts';
 
-function check(told: readonly Told[], options: BankOptions = {}): CheckResult {
-  return bank(options).check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[], options: BankOptions = {}): CheckResult {
+  return bank(options).check(historyOf(specs), contextOf());
 }
 
 let clock = 0;
 
-function read(gave: unknown, more: Partial<Told> = {}): Told {
+function read(output: unknown, more: Partial<OpSpec> = {}): OpSpec {
   clock += 10;
-  return { process: clock, f: 'read', gave, fromMs: clock, toMs: clock + 5, ...more };
+  return { process: clock, f: 'read', output, fromMs: clock, toMs: clock + 5, ...more };
 }
 
-function transfer(value: unknown, more: Partial<Told> = {}): Told {
+function transfer(value: unknown, more: Partial<OpSpec> = {}): OpSpec {
   clock += 10;
   return { process: clock, f: 'transfer', value, fromMs: clock, toMs: clock + 5, ...more };
 }
 
 describe('bank', () => {
-  it('is right where every read has the total', () => {
-    const told = [
+  it('is valid when every read has the total', () => {
+    const specs = [
       read({ a: 10, b: 20 }),
       transfer({ from: 'a', to: 'b', amount: 5 }),
       transfer({ from: 'a', to: 'b', amount: 50 }, { outcome: 'fail', error: 'precondition-failed' }),
@@ -31,7 +31,7 @@ describe('bank', () => {
       read({ a: 0, b: 0 }, { outcome: 'info' }),
       read({ a: 0, b: 0 }, { outcome: 'fail' }),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result.valid).toBe(true);
     expect(result.summary).toBe(
       '2 reads of 2 accounts with a total of 30, which the first read shows: the total is the same in all of them',
@@ -45,14 +45,14 @@ describe('bank', () => {
     });
   });
 
-  it('is wrong where a read sees half a transfer, and names the transfer', () => {
-    const told: Told[] = [
-      { process: 0, f: 'read', gave: [10, 20], fromMs: 0, toMs: 1 },
+  it('is invalid when a read sees half a transfer, and names the transfer', () => {
+    const specs: OpSpec[] = [
+      { process: 0, f: 'read', output: [10, 20], fromMs: 0, toMs: 1 },
       { process: 1, f: 'transfer', value: { from: 0, to: 1, amount: 4 }, fromMs: 2, toMs: 9 },
       { process: 2, f: 'transfer', value: { from: 0, to: 1, amount: 7 }, fromMs: 2, toMs: 9 },
-      { process: 0, f: 'read', gave: [6, 20], fromMs: 3, toMs: 5 },
+      { process: 0, f: 'read', output: [6, 20], fromMs: 3, toMs: 5 },
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result.valid).toBe(false);
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
@@ -66,65 +66,67 @@ describe('bank', () => {
     expect(result.summary).toMatch(/: 1 wrong-total$/);
   });
 
-  it('takes the total that it is given', () => {
+  it('uses the configured total', () => {
     const result = check([read([10, 20])], { total: 31 });
     expect(result.anomalies[0]).toMatchObject({ type: 'wrong-total', ops: [0] });
     expect(check([read([10, 20])], { total: 30 }).valid).toBe(true);
     expect(check([read([0.1, 0.2])], { total: 0.3 }).valid).toBe(true);
   });
 
-  it('is wrong where an account is overdrawn, unless it may be', () => {
-    const told = [read({ a: -1, b: 31 })];
-    const result = check(told, { total: 30 });
+  it('is invalid when an account is overdrawn, unless that is allowed', () => {
+    const specs = [read({ a: -1, b: 31 })];
+    const result = check(specs, { total: 30 });
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]).toMatchObject({ type: 'negative-balance', ops: [0] });
     expect(result.anomalies[0]!.message).toMatch(/shows negative balances: account a is at -1$/);
-    expect(check(told, { total: 30, negativeBalances: true }).valid).toBe(true);
+    expect(check(specs, { total: 30, negativeBalances: true }).valid).toBe(true);
   });
 
-  it('is wrong where an account is missing, or one too many', () => {
-    const told = [
+  it('is invalid when an account is missing or unexpected', () => {
+    const specs = [
       read({ a: 10, b: 20 }),
       read({ a: 30 }),
       read({ a: 10, b: null }),
       read({ a: 10, b: 20, z: 0 }),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result.anomalies.map((anomaly) => [anomaly.type, anomaly.ops])).toEqual([
       ['missing-account', [0, 2]],
       ['missing-account', [0, 4]],
       ['unexpected-account', [0, 6]],
     ]);
-    expect(check(told.slice(0, 1), { accounts: ['a', 'b', 'c'] }).anomalies[0]!.type).toBe('missing-account');
+    expect(check(specs.slice(0, 1), { accounts: ['a', 'b', 'c'] }).anomalies[0]!.type).toBe(
+      'missing-account',
+    );
   });
 
-  it('lets transfers open accounts where none are given', () => {
-    const told: Told[] = [
-      { process: 0, f: 'read', gave: { a: 30 }, fromMs: 0, toMs: 1 },
-      { process: 1, f: 'read', gave: { a: 10, b: 20 }, fromMs: 2, toMs: 9 },
+  it('lets transfers create accounts when none are configured', () => {
+    const specs: OpSpec[] = [
+      { process: 0, f: 'read', output: { a: 30 }, fromMs: 0, toMs: 1 },
+      { process: 1, f: 'read', output: { a: 10, b: 20 }, fromMs: 2, toMs: 9 },
       { process: 2, f: 'transfer', value: { from: 'a', to: 'b', amount: 20 }, fromMs: 3 },
     ];
-    expect(check(told).valid).toBe(true);
-    expect(check(told, { accounts: ['a'] }).anomalies[0]!.type).toBe('unexpected-account');
+    expect(check(specs).valid).toBe(true);
+    expect(check(specs, { accounts: ['a'] }).anomalies[0]!.type).toBe('unexpected-account');
   });
 
-  it('judges the banks of different keys apart', () => {
-    const told = [read([1, 2], { key: 'x' }), read([3, 4], { key: 'y' })];
-    expect(check(told).valid).toBe(true);
-    const result = check([...told, read([5, 6], { key: 'y' })]);
+  it('checks the banks of different keys independently', () => {
+    const specs = [read([1, 2], { key: 'x' }), read([3, 4], { key: 'y' })];
+    expect(check(specs).valid).toBe(true);
+    const result = check([...specs, read([5, 6], { key: 'y' })]);
     expect(result.anomalies[0]).toMatchObject({ type: 'wrong-total', key: 'y', ops: [2, 4] });
     expect(result.anomalies[0]!.message).toMatch(/^key y: process/);
   });
 
   it('explains eight of each type, and counts the others', () => {
-    const told = [read([1, 2]), ...Array.from({ length: 20 }, () => read([2, 2]))];
-    const result = check(told);
+    const specs = [read([1, 2]), ...Array.from({ length: 20 }, () => read([2, 2]))];
+    const result = check(specs);
     expect(result.anomalies).toHaveLength(8);
     expect(result.stats!.anomalies).toEqual({ 'wrong-total': 20 });
     expect(result.summary).toMatch(/: 20 wrong-total$/);
   });
 
-  it('knows nothing of values that it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([read(7)])).toMatchObject({
       valid: 'unknown',
       summary: 'operation 0, a read, returned 7, not a map from account to balance',
@@ -140,12 +142,12 @@ describe('bank', () => {
 
   it('agrees with a recount', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself for banks only', () => {
+  it('is suggested for banks only', () => {
     expect(plugin.suggest!(historyOf([read([1, 2]), transfer({ from: 0, to: 1, amount: 1 })]))).toEqual({});
     expect(plugin.suggest!(historyOf([read([1, 2])]))).toBeUndefined();
   });
 
-  it('refuses options that make no sense', () => {
+  it('rejects invalid options', () => {
     expect(() => plugin.create({ total: 'x' })).toThrow(BadInputError);
     expect(() => plugin.create({ accounts: 7 })).toThrow(BadInputError);
     expect(plugin.create({ accounts: 'a,b', total: -3, negativeBalances: true }).name).toBe('bank');

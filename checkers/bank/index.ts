@@ -16,7 +16,7 @@ import {
 import { clientFs, eachClientOp } from '../shared/client-ops.ts';
 import { unknownResult } from '../shared/findings.ts';
 import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../shared/options.ts';
-import { type BankOptions, ReadJudge } from './read-judge.ts';
+import { type BankOptions, ReadChecker } from './read-checker.ts';
 
 const NAME = 'bank';
 
@@ -39,11 +39,11 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['total', 'accounts', 'negativeBalances']);
     const total = optionalNumberOption({ checker: NAME, name: 'total', options });
-    const accounts = namesOption({ checker: NAME, name: 'accounts', options, otherwise: [] });
+    const accounts = namesOption({ checker: NAME, name: 'accounts', options, fallback: [] });
     return bank({
       ...(total === undefined ? {} : { total }),
       ...(accounts.length === 0 ? {} : { accounts }),
-      negativeBalances: booleanOption({ checker: NAME, name: 'negativeBalances', options, otherwise: false }),
+      negativeBalances: booleanOption({ checker: NAME, name: 'negativeBalances', options, fallback: false }),
     });
   },
   suggest(history) {
@@ -54,18 +54,18 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, options: BankOptions): CheckResult {
-  const judge = new ReadJudge(history, options);
-  let trouble: string | undefined;
+  const checker = new ReadChecker(history, options);
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
-    trouble ??= judge.prepare(op);
+    inputError ??= checker.prepare(op);
   });
   eachClientOp(history, (op) => {
-    trouble ??= judge.judge(op);
+    inputError ??= checker.check(op);
   });
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
-  if (judge.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
-  const { findings, stats } = judge;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged: judge.words(), stats });
-  const summary = `${judge.words()}: the total is the same in all of them`;
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
+  if (checker.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
+  const { findings, stats } = checker;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope: checker.summary(), stats });
+  const summary = `${checker.summary()}: the total is the same in all of them`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

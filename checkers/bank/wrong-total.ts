@@ -34,7 +34,7 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
       ...(given ? [] : [first]),
       `Operation ${index} shows ${[...balances.values()].join(' + ')} = ${sumOf(balances)}.`,
       'A transfer debits one account and credits another, so it cannot change the sum.',
-      ...suspects.map((transfer) => suspicion(history, transfer)),
+      ...suspects.map((transfer) => partialTransferHint(history, transfer)),
     ],
     ops: given ? [index] : [bank.first, index],
     ...(bank.key === undefined ? {} : { key: bank.key }),
@@ -44,7 +44,7 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
   };
 }
 
-function suspicion(history: History, transfer: number): string {
+function partialTransferHint(history: History, transfer: number): string {
   const { from, to, amount } = transferOf(history.valueAt(transfer))!;
   return (
     `Operation ${transfer}, a transfer of ${amount} from account ${from} to ${to}, was concurrent with ` +

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { causalReverse } from './index.ts';
 import fuzz from './testing/causal-reverse.fuzz.ts';
 
 type Span = readonly [fromMs: number, toMs: number];
 
-const write = (value: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => ({
+const write = (value: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => ({
   process: Number(value),
   f: 'write',
   value,
@@ -16,21 +16,21 @@ const write = (value: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): 
   ...more,
 });
 
-const read = (gave: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => ({
+const read = (output: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => ({
   process: 100 + fromMs,
   f: 'read',
-  gave,
+  output,
   fromMs,
   toMs,
   ...more,
 });
 
-function check(told: readonly Told[], context: Partial<CheckContext> = {}): CheckResult {
-  return causalReverse().check(historyOf(told), contextOf(context));
+function check(specs: readonly OpSpec[], context: Partial<CheckContext> = {}): CheckResult {
+  return causalReverse().check(historyOf(specs), contextOf(context));
 }
 
 describe('causal-reverse', () => {
-  it('is found where a read shows a write without one that had completed before it', () => {
+  it('is found when a read contains a write but not one that completed before it', () => {
     const result = check([write(1, [0, 10]), write(2, [20, 40]), read([2], [30, 50])]);
     expect(result.valid).toBe(false);
     expect(result.summary).toBe('1 read of 2 writes: 1 causal-reverse');
@@ -49,7 +49,7 @@ describe('causal-reverse', () => {
     ]);
   });
 
-  it('is none where the writes overlap, or the first is not known to have happened', () => {
+  it('is absent when the writes overlap, or the first is indeterminate', () => {
     const seesSecond = read([2], [60, 70]);
     expect(check([write(1, [0, 25]), write(2, [20, 40]), seesSecond]).valid).toBe(true);
     expect(check([write(1, [0, 10], { outcome: 'info' }), write(2, [20, 40]), seesSecond]).valid).toBe(true);
@@ -59,40 +59,40 @@ describe('causal-reverse', () => {
     ).toBe(true);
   });
 
-  it('is found where the second is not known to have happened, but was seen', () => {
+  it('is found when the second write is indeterminate but was observed', () => {
     const result = check([write(1, [0, 10]), write(2, [20, 40], { outcome: 'info' }), read([2], [60, 70])]);
     expect(result.valid).toBe(false);
   });
 
-  it('names the first missing write, and the next seen one', () => {
-    const told = [1, 2, 3, 4, 5].map((value) => write(value, [value * 10, value * 10 + 5]));
-    const result = check([...told, read([1, 4, 5], [90, 91])]);
+  it('names the first missing write and the next observed one', () => {
+    const specs = [1, 2, 3, 4, 5].map((value) => write(value, [value * 10, value * 10 + 5]));
+    const result = check([...specs, read([1, 4, 5], [90, 91])]);
     expect(result.anomalies.map(({ ops, detail }) => [ops, detail])).toEqual([
       [[2, 6, 10], { missing: 2, seen: 4 }],
     ]);
   });
 
-  it('goes by the order of each process where there is no other', () => {
-    const told = [write(1, [0, 10]), write(2, [20, 40]), read([2], [30, 50])];
-    expect(check(told, { realtime: false }).valid).toBe(true);
-    const same = told.map((op) => (op.f === 'write' ? { ...op, process: 7 } : op));
+  it('uses process order when there is no real-time order', () => {
+    const specs = [write(1, [0, 10]), write(2, [20, 40]), read([2], [30, 50])];
+    expect(check(specs, { realtime: false }).valid).toBe(true);
+    const same = specs.map((op) => (op.f === 'write' ? { ...op, process: 7 } : op));
     const result = check(same, { realtime: false });
     expect(result.anomalies[0]).toMatchObject({ rulesOut: ['strong-session-serializable'] });
     expect(result.anomalies[0]!.message).toMatch(/although process 7 wrote 1 before it wrote 2$/);
   });
 
-  it('judges keys apart', () => {
-    const told = [
+  it('checks keys independently', () => {
+    const specs = [
       write(1, [0, 10], { key: 'a' }),
       write(2, [20, 40], { key: 'b' }),
       read([2], [50, 60], { key: 'b' }),
     ];
-    expect(check(told).valid).toBe(true);
-    const wrong = told.map((op) => ({ ...op, key: 'b' }));
+    expect(check(specs).valid).toBe(true);
+    const wrong = specs.map((op) => ({ ...op, key: 'b' }));
     expect(check(wrong).anomalies[0]!.message).toMatch(/^key b: process 150's read/);
   });
 
-  it('finds values that nobody had written', () => {
+  it('finds values that were never written', () => {
     const result = check([
       write(1, [0, 10], { outcome: 'fail' }),
       read([1, 9, 5], [20, 30]),
@@ -107,7 +107,7 @@ describe('causal-reverse', () => {
     ]);
   });
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     const right = read([], [0, 1]);
     expect(check([write(1, [0, 10]), write(1, [20, 30], { process: 5 }), right]).summary).toMatch(
       /^operations \d and \d write the same/,
@@ -120,20 +120,20 @@ describe('causal-reverse', () => {
     expect(check([write(1, [0, 10])]).valid).toBe('unknown');
   });
 
-  it('agrees with every pair of writes', () => expectAgreement(fuzz, { runs: 300 }));
+  it('agrees with a check of every pair of writes', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('takes reads of twenty thousand writes', () => {
-    const told = Array.from({ length: 20_000 }, (_, i) => write(i, [i, i + 1], { process: i }));
-    const all = told.map((op) => op.value);
-    const reads = [all, all.toSpliced(10_000, 1)].map((gave, i) =>
-      read(gave, [30_000 + i, 30_010], { process: 20_000 + i }),
+  it('handles reads of twenty thousand writes', () => {
+    const specs = Array.from({ length: 20_000 }, (_, i) => write(i, [i, i + 1], { process: i }));
+    const all = specs.map((op) => op.value);
+    const reads = [all, all.toSpliced(10_000, 1)].map((output, i) =>
+      read(output, [30_000 + i, 30_010], { process: 20_000 + i }),
     );
-    expect(check([...told, ...reads]).anomalies.map((anomaly) => anomaly.detail)).toEqual([
+    expect(check([...specs, ...reads]).anomalies.map((anomaly) => anomaly.detail)).toEqual([
       { missing: 10_000, seen: 10_002 },
     ]);
   });
 
-  it('suggests itself where reads of writes give lists', () => {
+  it('is suggested when reads return lists of written values', () => {
     expect(plugin.suggest!(historyOf([write(1, [0, 1]), read([1], [2, 3])]))).toEqual({});
     expect(plugin.suggest!(historyOf([write(1, [0, 1]), read(1, [2, 3])]))).toBeUndefined();
     expect(() => plugin.create({ realtime: false })).toThrow(BadInputError);

@@ -12,7 +12,7 @@ import { clientFs, eachClientOp } from '../shared/client-ops.ts';
 import { unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { ReadJudge } from './read-judge.ts';
+import { ReadChecker } from './read-checker.ts';
 
 const NAME = 'causal-reverse';
 
@@ -54,21 +54,21 @@ function readsGiveLists(history: History): boolean {
 }
 
 function check(history: History, { realtime = true }: CheckContext): CheckResult {
-  const judge = new ReadJudge(history, realtime);
-  let trouble: string | undefined;
+  const checker = new ReadChecker(history, realtime);
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
-    trouble ??= judge.prepare(op);
+    inputError ??= checker.prepare(op);
   });
-  judge.begin();
+  checker.begin();
   eachClientOp(history, (op) => {
-    trouble ??= judge.judge(op);
+    inputError ??= checker.check(op);
   });
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
-  if (judge.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
-  const judged = `${counted(judge.reads, 'read')} of ${counted(judge.writes, 'write')}`;
-  const { findings } = judge;
-  const stats = { reads: judge.reads, writes: judge.writes, shown: judge.shown };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const summary = `${judged}: none shows a write without those before it`;
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
+  if (checker.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
+  const scope = `${counted(checker.reads, 'read')} of ${counted(checker.writes, 'write')}`;
+  const { findings } = checker;
+  const stats = { reads: checker.reads, writes: checker.writes, shown: checker.shown };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const summary = `${scope}: none shows a write without those before it`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

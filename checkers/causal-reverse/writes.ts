@@ -70,11 +70,11 @@ export class KeyWrites {
     }
     for (const [order, last] of latest) {
       const due = countBelow(order.completions, last.index);
-      let shown = 0;
+      let observed = 0;
       for (const write of seen) {
-        if (write.order === order && write.completion !== NONE && write.completion < last.index) shown++;
+        if (write.order === order && write.completion !== NONE && write.completion < last.index) observed++;
       }
-      if (shown < due) return this.#reversal(order, due, seen);
+      if (observed < due) return this.#reversal(order, due, seen);
     }
     return undefined;
   }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf } from '../testing/history.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
-import { faultsFoundBy } from '../weak-isolation/testing/fault-stories.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
+import { faultsFoundBy } from '../weak-isolation/testing/fault-examples.ts';
 import { disagreementOn } from '../weak-isolation/testing/level-fuzzer.ts';
 import plugin, { type CausalLevel, causal } from './index.ts';
 import convergence from './testing/causal.fuzz.ts';
@@ -12,7 +12,7 @@ import memory from './testing/causal-cm.fuzz.ts';
 const LEVELS: readonly CausalLevel[] = ['cc', 'ccv', 'cm'];
 
 const check = (lines: readonly TxnLine[], level?: CausalLevel) =>
-  causal(level === undefined ? {} : { level }).check(story(lines), contextOf());
+  causal(level === undefined ? {} : { level }).check(txnHistory(lines), contextOf());
 
 const verdicts = (lines: readonly TxnLine[]) => LEVELS.map((level) => check(lines, level).valid);
 
@@ -48,7 +48,7 @@ const NOT_EVEN_WEAK: readonly TxnLine[] = [
 ];
 
 describe('causal', () => {
-  it('lets sessions see each other late, but nothing without what came before it', () => {
+  it('allows stale reads, but no write without its causal past', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [0, 'w y 1', 20, 30],
@@ -64,14 +64,14 @@ describe('causal', () => {
     });
   });
 
-  it('tells its levels apart', () => {
+  it('distinguishes its levels', () => {
     expect(verdicts(MEMORY_ONLY)).toEqual([true, false, true]);
     expect(verdicts(CONVERGENCE_ONLY)).toEqual([true, true, false]);
     expect(verdicts(WEAK_ONLY)).toEqual([true, false, false]);
     expect(verdicts(NOT_EVEN_WEAK)).toEqual([false, false, false]);
   });
 
-  it.each(LEVELS)('finds reads that are wrong by themselves, level %s', (level) => {
+  it.each(LEVELS)('finds individually invalid reads at level %s', (level) => {
     expect(faultsFoundBy(causal({ level }))).toEqual([
       'thin-air-read',
       'aborted-read',
@@ -82,7 +82,7 @@ describe('causal', () => {
     ]);
   });
 
-  it('finds a read of what the past has written over: causal-violation', () => {
+  it('causal-violation: finds a read of a value overwritten in its causal past', () => {
     for (const level of LEVELS) {
       const { anomalies } = check(NOT_EVEN_WEAK, level);
       expect(anomalies).toHaveLength(1);
@@ -109,7 +109,7 @@ describe('causal', () => {
     }
   });
 
-  it('finds a read of the initial state after a write in the past', () => {
+  it('finds a read of the initial state with a write in its causal past', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [0, 'w y 1', 20, 30],
@@ -140,7 +140,7 @@ describe('causal', () => {
     ]);
   });
 
-  it('finds a session that cannot explain what it has read: happens-before-cycle', () => {
+  it('happens-before-cycle: finds a session whose reads have no legal order', () => {
     expect(check(WEAK_ONLY, 'cm').anomalies).toMatchObject([
       {
         type: 'happens-before-cycle',
@@ -176,8 +176,8 @@ describe('causal', () => {
     ]);
   });
 
-  it('shows a contradiction in its witness alone, even where that has a shorter one too', () => {
-    const history = story([
+  it('reports a witness that is contradictory by itself, even if it contains a shorter cycle', () => {
+    const history = txnHistory([
       [1, 'r y 1', 0, 10],
       [2, 'w y 1', 20, 30],
       [0, 'r y 4, r y 1', 40, 50],
@@ -194,7 +194,7 @@ describe('causal', () => {
     expect(disagreementOn(history, { level: 'cm', checker })).toBeUndefined();
   });
 
-  it('finds what comes before itself: causality-cycle', () => {
+  it('causality-cycle: finds a transaction in its own causal past', () => {
     const { anomalies } = check([
       [0, 'r y 1', 0, 10],
       [0, 'w x 1', 20, 30],
@@ -204,7 +204,7 @@ describe('causal', () => {
     expect(anomalies).toMatchObject([{ type: 'causality-cycle', ops: [0, 1, 4, 5] }]);
   });
 
-  it('gives a component of thousands a short cycle', () => {
+  it('finds a short cycle in a component of thousands', () => {
     const lines: TxnLine[] = Array.from({ length: 2000 }, (_, i) => [
       i % 2,
       `r x${(i + 1999) % 2000} 1, w x${i} 1`,
@@ -230,20 +230,20 @@ describe('causal', () => {
     }
   });
 
-  it('says so where its steps do not suffice', () => {
-    const short = causal({ level: 'cm' }).check(story(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
+  it('is unknown when the step budget runs out', () => {
+    const short = causal({ level: 'cm' }).check(txnHistory(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
     expect([true, 'unknown']).toContain(short.valid);
-    const weakly = causal({ level: 'cc' }).check(story(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
+    const weakly = causal({ level: 'cc' }).check(txnHistory(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
     expect(weakly).toMatchObject({
       valid: 'unknown',
       summary: 'the search reached its limit of 0 steps',
     });
   });
 
-  it('takes its level by name, and suggests itself where only sessions have an order', () => {
+  it('accepts its level by name, and is suggested when there is only session order', () => {
     expect(() => plugin.create({ level: 'strong' })).toThrow(/causal/);
-    expect(plugin.create({ level: 'cm' }).check(story(MEMORY_ONLY), contextOf()).valid).toBe(true);
-    const history = story([[0, 'w x 1, r y null', 0, 10]]);
+    expect(plugin.create({ level: 'cm' }).check(txnHistory(MEMORY_ONLY), contextOf()).valid).toBe(true);
+    const history = txnHistory([[0, 'w x 1, r y null', 0, 10]]);
     expect(plugin.suggest!(history, { realtime: false })).toEqual({});
     expect(plugin.suggest!(history)).toBeUndefined();
   });

@@ -38,7 +38,7 @@ export class Explanation {
   readonly #label: Int32Array;
   /** The labels implied by causality alone. */
   readonly #causal: Int32Array;
-  readonly #place: Int32Array;
+  readonly #position: Int32Array;
   readonly #state: Uint8Array;
   /** By write: the writer group that its transaction belongs to for that key. */
   readonly #groupOf: Int32Array;
@@ -53,22 +53,22 @@ export class Explanation {
     this.#by = by;
     this.#label = new Int32Array(count).fill(NEVER);
     this.#causal = new Int32Array(count).fill(NEVER);
-    this.#place = new Int32Array(count).fill(NONE);
+    this.#position = new Int32Array(count).fill(NONE);
     this.#state = new Uint8Array(count);
   }
 
   /** Undefined if some order explains the session's reads. */
   saturate({ session, edges, budget }: SaturateInput): Saturated | 'out of steps' | undefined {
     const forced = new Forced();
-    session.forEach((txn, place) => {
-      this.#place[txn] = place;
+    session.forEach((txn, position) => {
+      this.#position[txn] = position;
     });
     const reached = this.#past(session, forced)!;
     this.#setLabels(reached, forced, this.#causal);
     for (const edge of edges) forced.add(edge, 0);
     const result = this.#rounds(session, forced, budget);
     for (const txn of reached) this.#causal[txn] = NEVER;
-    for (const txn of session) this.#place[txn] = NONE;
+    for (const txn of session) this.#position[txn] = NONE;
     return result;
   }
 
@@ -135,7 +135,7 @@ export class Explanation {
   #setLabels(past: readonly number[], forced: Forced, label: Int32Array): void {
     for (let i = past.length - 1; i >= 0; i--) {
       const txn = past[i]!;
-      const bound = this.#place[txn] === NONE ? label[txn]! : this.#place[txn]!;
+      const bound = this.#position[txn] === NONE ? label[txn]! : this.#position[txn]!;
       for (const before of this.#before(txn, forced)) {
         if (label[before]! > bound) label[before] = bound;
       }
@@ -156,15 +156,15 @@ export class Explanation {
   #demand(session: Int32Array, forced: Forced, round: number): CommitEdge | undefined {
     const { seen } = this.#recorded;
     const { groupsAt } = this.#by;
-    for (const [place, reader] of session.entries()) {
+    for (const [position, reader] of session.entries()) {
       for (let read = seen.readsAt[reader]!; read < seen.readsAt[reader + 1]!; read++) {
         const key = seen.readKeys[read]!;
         const after = seen.from[read]!;
         for (let group = groupsAt[key]!; group < groupsAt[key + 1]!; group++) {
           if (this.#isLowered[group] === 0) continue;
-          const before = this.#last(group, place);
+          const before = this.#last(group, position);
           // Skip edges already implied by causality.
-          if (before === NONE || before === after || this.#causal[before]! <= place) continue;
+          if (before === NONE || before === after || this.#causal[before]! <= position) continue;
           const edge = { before, after, reader, read };
           if (after < 0) return edge;
           forced.add(edge, round);
@@ -175,14 +175,14 @@ export class Explanation {
   }
 
   /** The last writer of the group with a label of at most `place`. */
-  #last(group: number, place: number): number {
+  #last(group: number, position: number): number {
     const { writers, writersAt } = this.#by;
     const label = this.#label;
     let low = writersAt[group]!;
     let high = writersAt[group + 1]!;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (label[writers[middle]!]! <= place) low = middle + 1;
+      if (label[writers[middle]!]! <= position) low = middle + 1;
       else high = middle;
     }
     return low === writersAt[group] ? NONE : writers[low - 1]!;

@@ -23,14 +23,14 @@ import {
   type History,
 } from '../../src/index.ts';
 import { choiceOption, onlyOptions } from '../shared/options.ts';
+import { type Analysis, analyze, CAUSALITY_CYCLE_DOC } from '../weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { CAUSALITY_CYCLE_DOC, type Judging, judged } from '../weak-isolation/judging.ts';
 import { READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { byCausality } from '../weak-isolation/sights.ts';
 import { looksLikeSessions } from '../weak-isolation/suggestion.ts';
-import { judgeMemory } from './memory.ts';
-import { judgeWeak } from './weak.ts';
+import { byCausality } from '../weak-isolation/visibility.ts';
+import { checkMemory } from './memory.ts';
+import { checkWeak } from './weak.ts';
 
 const NAME = 'causal';
 const LEVELS = ['cc', 'ccv', 'cm'] as const;
@@ -63,7 +63,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['level']);
     return causal({
-      level: choiceOption({ checker: NAME, name: 'level', options, otherwise: 'ccv', among: LEVELS }),
+      level: choiceOption({ checker: NAME, name: 'level', options, fallback: 'ccv', among: LEVELS }),
     });
   },
   suggest: (history, known: Pick<CheckContext, 'realtime'> = {}) =>
@@ -77,22 +77,22 @@ const PROMISES: Readonly<Record<CausalLevel, string>> = {
   cm: 'consistent with causal memory',
 };
 
-const JUDGES: Readonly<Record<CausalLevel, (judging: Judging, causal: CausalOrder) => void>> = {
-  cc: judgeWeak,
-  ccv: judgeConvergence,
-  cm: judgeMemory,
+const CHECKS: Readonly<Record<CausalLevel, (analysis: Analysis, causal: CausalOrder) => void>> = {
+  cc: checkWeak,
+  ccv: checkConvergence,
+  cm: checkMemory,
 };
 
 function check(history: History, context: CheckContext, level: CausalLevel): CheckResult {
-  return judged({ checker: NAME, promise: PROMISES[level], history, context, judge: JUDGES[level] });
+  return analyze({ checker: NAME, promise: PROMISES[level], history, context, check: CHECKS[level] });
 }
 
-function judgeConvergence(judging: Judging, causal: CausalOrder): void {
-  const order = causalCommitOrder(judging.recorded, { causal });
-  judging.stats.steps = order.steps;
-  judging.commitOrder({
+function checkConvergence(analysis: Analysis, causal: CausalOrder): void {
+  const order = causalCommitOrder(analysis.recorded, { causal });
+  analysis.stats.steps = order.steps;
+  analysis.commitOrder({
     order,
-    sightOf: byCausality(judging.recorded, causal),
+    visibilityOf: byCausality(analysis.recorded, causal),
     typeOf: (edges) =>
       edges.every(({ reader }) => reader === edges[0]!.reader) ? 'causal-violation' : 'conflict-cycle',
   });

@@ -5,54 +5,59 @@
  * WriteHBInitRead of Bouajjani et al., POPL 2017). A session whose reads add nothing to the causal order has
  * no violation.
  */
+
+import type { Analysis } from '../weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../weak-isolation/causal-order.ts';
 import type { CommitEdge } from '../weak-isolation/commit-order.ts';
 import type { Step } from '../weak-isolation/cycle-evidence.ts';
-import type { Judging } from '../weak-isolation/judging.ts';
+import type { ExplanationBuilder } from '../weak-isolation/explanation-builder.ts';
 import { okByProcess } from '../weak-isolation/read-atomic.ts';
-import { byCausality, shortestWay, sightAlong } from '../weak-isolation/sights.ts';
-import type { Tale } from '../weak-isolation/tale.ts';
+import { byCausality, shortestWay, visibilityAlong } from '../weak-isolation/visibility.ts';
 import { writersByKey } from '../weak-isolation/writers-by-key.ts';
 import { Explanation, type Saturated } from './explanation.ts';
 
 /** The search stops after this many violating sessions. */
 const WRONG_MAX = 8;
 
-export function judgeMemory(judging: Judging, causal: CausalOrder): void {
-  const { recorded, findings } = judging;
+export function checkMemory(analysis: Analysis, causal: CausalOrder): void {
+  const { recorded, findings } = analysis;
   const base = causalCommitOrder(recorded, { causal, ofEachReader: true, isWhole: true });
-  judging.stats.steps = base.steps;
-  judging.initialReads({
+  analysis.stats.steps = base.steps;
+  analysis.initialReads({
     order: base,
-    sightOf: byCausality(recorded, causal),
+    visibilityOf: byCausality(recorded, causal),
     typeOf: () => 'causal-violation',
   });
   const byProcess = edgesByProcess(
-    judging,
+    analysis,
     base.after.map((after, edge) => (after < 0 ? -1 : edge)),
     base.reader,
   );
   const explanation = new Explanation(recorded, writersByKey(recorded));
   const { at, list } = okByProcess(recorded);
-  const budget = { left: judging.stepsMax };
+  const budget = { left: analysis.stepsMax };
   let wrong = 0;
   for (const [process, edges] of byProcess) {
     if (findings.count > 0 && wrong === WRONG_MAX) return;
     const session = list.subarray(at[process]!, at[process + 1]!);
     const saturated = explanation.saturate({ session, edges: edges.map((edge) => base.at(edge)), budget });
     if (saturated === 'out of steps') {
-      judging.doubt = `the search reached its limit of ${judging.stepsMax} steps`;
+      analysis.unknownReason = `the search reached its limit of ${analysis.stepsMax} steps`;
       return;
     }
     if (saturated === undefined) continue;
     wrong++;
-    tell(judging, saturated);
+    report(analysis, saturated);
   }
 }
 
 /** Edges grouped by their reader's process; -1 marks one that is ignored. */
-function edgesByProcess({ recorded }: Judging, edges: Int32Array, reader: Int32Array): Map<number, number[]> {
+function edgesByProcess(
+  { recorded }: Analysis,
+  edges: Int32Array,
+  reader: Int32Array,
+): Map<number, number[]> {
   const byProcess = new Map<number, number[]>();
   for (const edge of edges) {
     if (edge < 0) continue;
@@ -64,23 +69,23 @@ function edgesByProcess({ recorded }: Judging, edges: Int32Array, reader: Int32A
   return byProcess;
 }
 
-function tell(judging: Judging, saturated: Saturated): void {
-  const { recorded } = judging;
+function report(analysis: Analysis, saturated: Saturated): void {
+  const { recorded } = analysis;
   const { order, initial } = saturated;
   const rounds = new Rounds(saturated);
   const search = {
     order,
-    sightOf: (edge: CommitEdge, tale: Tale) => {
+    visibilityOf: (edge: CommitEdge, builder: ExplanationBuilder) => {
       const ways = { recorded, into: (txn: number) => rounds.into(txn, rounds.of(edge)) };
-      return sightAlong(shortestWay(ways, { from: edge.before, to: edge.reader }), edge, tale);
+      return visibilityAlong(shortestWay(ways, { from: edge.before, to: edge.reader }), edge, builder);
     },
     typeOf: (edges: readonly CommitEdge[]) => {
       const isPlain = edges.every((edge) => edge.reader === edges[0]!.reader && rounds.of(edge) === 0);
       return isPlain ? 'causal-violation' : 'happens-before-cycle';
     },
   };
-  if (initial === undefined) judging.commitOrder(search);
-  else judging.initialRead(initial, search);
+  if (initial === undefined) analysis.commitOrder(search);
+  else analysis.initialRead(initial, search);
 }
 
 /** The round in which each edge was found. An edge depends only on edges from earlier rounds. */

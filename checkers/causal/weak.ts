@@ -9,24 +9,24 @@
 import { ANY_EDGE, componentOf, components } from '../transactions/components.ts';
 import { EdgeList } from '../transactions/dependency-graph.ts';
 import { EDGE } from '../transactions/edge-types.ts';
+import type { Analysis } from '../weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../weak-isolation/causal-order.ts';
+import { Pasts } from '../weak-isolation/causal-pasts.ts';
 import type { CommitOrder } from '../weak-isolation/commit-order.ts';
 import { dependenciesOf } from '../weak-isolation/dependencies.ts';
-import type { Judging } from '../weak-isolation/judging.ts';
-import { Pasts } from '../weak-isolation/pasts.ts';
-import { byCausality } from '../weak-isolation/sights.ts';
+import { byCausality } from '../weak-isolation/visibility.ts';
 
 const TYPE = 'causal-violation';
 
-export function judgeWeak(judging: Judging, causal: CausalOrder): void {
-  const { recorded, findings } = judging;
+export function checkWeak(analysis: Analysis, causal: CausalOrder): void {
+  const { recorded, findings } = analysis;
   const order = causalCommitOrder(recorded, { causal, ofEachReader: true });
-  judging.stats.steps = order.steps;
-  const sightOf = byCausality(recorded, causal);
-  const search = { order, sightOf, typeOf: () => TYPE };
+  analysis.stats.steps = order.steps;
+  const visibilityOf = byCausality(recorded, causal);
+  const search = { order, visibilityOf, typeOf: () => TYPE };
   if (order.length === 0) return;
-  judging.initialReads(search);
+  analysis.initialReads(search);
   const byReader = edgesByReader(order, componentOf(dependenciesOf(recorded, order), ANY_EDGE));
   const pasts = new Pasts(recorded, causal);
   const { before, reader: readers } = order;
@@ -35,13 +35,13 @@ export function judgeWeak(judging: Judging, causal: CausalOrder): void {
   let steps = 0;
   for (const [reader, edges] of byReader) {
     steps += edges.length * edges.length;
-    if (steps > judging.stepsMax) {
-      judging.doubt = `the search reached its limit of ${judging.stepsMax} steps`;
+    if (steps > analysis.stepsMax) {
+      analysis.unknownReason = `the search reached its limit of ${analysis.stepsMax} steps`;
       return;
     }
     if (!hasCycle(order, edges, pasts)) continue;
     const chosen = (edge: number) => readers[edge] === reader;
-    findings.add(TYPE, () => judging.shortestCycle({ ...search, chosen }));
+    findings.add(TYPE, () => analysis.shortestCycle({ ...search, chosen }));
   }
 }
 

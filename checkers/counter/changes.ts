@@ -1,7 +1,7 @@
 /** Parses counter updates and diagnoses values that cannot be interpreted. */
 import type { History } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);
@@ -19,20 +19,20 @@ export function changeOf(history: History, index: number): number | undefined {
 }
 
 /** Returns an error message if an operation may change the counter by an unknown amount. */
-export function troubleIn(history: History): string | undefined {
-  let trouble: string | undefined;
+export function inputErrorIn(history: History): string | undefined {
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (trouble !== undefined || outcome === 'fail') return;
+    if (inputError !== undefined || outcome === 'fail') return;
     const f = history.fAt(index);
     if (f === 'read') {
-      const gave = outcome === 'ok' ? history.valueAt(completion) : 0;
-      if (!isNumber(gave))
-        trouble = malformed({ index, f }, `returned ${shown(gave)}, which is not a number`);
+      const output = outcome === 'ok' ? history.valueAt(completion) : 0;
+      if (!isNumber(output))
+        inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
     } else if (changeOf(history, index) === undefined) {
       const isKnown = f === 'add' || f === 'increment' || f === 'decrement';
-      const takes = `takes ${shown(history.valueAt(index))}, which is not a number`;
-      trouble = malformed({ index, f }, isKnown ? takes : 'may change the counter by an unknown amount');
+      const takes = `takes ${formatValue(history.valueAt(index))}, which is not a number`;
+      inputError = malformed({ index, f }, isKnown ? takes : 'may change the counter by an unknown amount');
     }
   });
-  return trouble;
+  return inputError;
 }

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Line, lines, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type Line, lines, type OpSpec } from '../testing/history.ts';
 import plugin, { type CounterOptions, counter } from './index.ts';
 import fuzz from './testing/counter.fuzz.ts';
 
-function check(told: readonly Told[], options: CounterOptions = {}): CheckResult {
-  return counter(options).check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[], options: CounterOptions = {}): CheckResult {
+  return counter(options).check(historyOf(specs), contextOf());
 }
 
 const checkLines = (list: readonly Line[], options: CounterOptions = {}) => check(lines(list), options);
 
 describe('counter', () => {
-  it('is right where each read lies between what it had to see and what it can have seen', () => {
+  it('is valid when each read is within its bounds', () => {
     const result = checkLines([
       [0, 'add 2', 0, 5],
       [1, 'add 4', 10, 30],
@@ -33,7 +33,7 @@ describe('counter', () => {
     });
   });
 
-  it('is wrong where a read lacks an add that had succeeded before', () => {
+  it('is invalid when a read lacks an add that had succeeded before', () => {
     const result = checkLines([
       [0, 'add 2', 0, 5],
       [0, 'add 5', 6, 9],
@@ -57,7 +57,7 @@ describe('counter', () => {
     ]);
   });
 
-  it('is wrong where a read gives more than was ever added', () => {
+  it('is invalid when a read returns more than was ever added', () => {
     const result = checkLines([
       [0, 'add 2', 0, 5],
       [1, 'add 4', 10, 11, 'fail'],
@@ -79,34 +79,37 @@ describe('counter', () => {
     ]);
   });
 
-  it('is right where an add of which nobody knows the end shows at last, or never', () => {
-    const told = (read: string): Line[] => [
+  it('is valid whether an indeterminate add appears late or never', () => {
+    const specs = (read: string): Line[] => [
       [0, 'add 2', 0, 5],
       [1, 'add 4', 6, 8, 'info'],
       [2, 'read 2', 10, 12],
       [3, read, 20, 22],
     ];
-    expect(checkLines(told('read 2')).valid).toBe(true);
-    expect(checkLines(told('read 6')).valid).toBe(true);
-    expect(checkLines(told('read 7')).valid).toBe(false);
+    expect(checkLines(specs('read 2')).valid).toBe(true);
+    expect(checkLines(specs('read 6')).valid).toBe(true);
+    expect(checkLines(specs('read 7')).valid).toBe(false);
   });
 
-  it('has bounds on both sides where adds take away', () => {
-    const told = (read: string): Line[] => [
+  it('has lower and upper bounds with negative adds', () => {
+    const specs = (read: string): Line[] => [
       [0, 'add 10', 0, 5],
       [1, 'decrement 3', 10, 30],
       [2, 'add 2', 10, 30],
       [3, read, 15, 20],
     ];
-    for (const read of ['read 7', 'read 10', 'read 12']) expect(checkLines(told(read)).valid).toBe(true);
-    const low = checkLines(told('read 6')).anomalies[0]!;
+    for (const read of ['read 7', 'read 10', 'read 12']) expect(checkLines(specs(read)).valid).toBe(true);
+    const low = checkLines(specs('read 6')).anomalies[0]!;
     expect(low).toMatchObject({ type: 'read-too-low', ops: [0, 2, 4], detail: { low: 7, high: 12 } });
     expect(low.steps).toEqual([
       'When operation 4 began, at 0.01 s, acknowledged adds totaled 10: operation 0 (10).',
       'By the completion of operation 4, at 0.02 s, adds of negative amounts had begun and not failed, totaling -3: operation 2 (-3).',
       'So it must return at least 7, but it returned 6.',
     ]);
-    expect(checkLines(told('read 13')).anomalies[0]).toMatchObject({ type: 'read-too-high', ops: [0, 3, 4] });
+    expect(checkLines(specs('read 13')).anomalies[0]).toMatchObject({
+      type: 'read-too-high',
+      ops: [0, 3, 4],
+    });
     // What was taken away for certain counts against the most that can be there.
     const taken = checkLines([
       [0, 'add 4', 0, 5],
@@ -119,30 +122,30 @@ describe('counter', () => {
     );
   });
 
-  it('may be held to its final reads only', () => {
+  it('can check only the final reads', () => {
     const behind: Line[] = [
       [0, 'increment null', 0, 5],
       [1, 'read 0', 10, 12],
       [0, 'increment 2', 15, 20],
       [2, 'add 4', 15, 20, 'info'],
     ];
-    const told = (read: string): Line[] => [...behind, [1, read, 30, 32]];
-    expect(checkLines(told('read 3')).valid).toBe(false);
-    expect(checkLines(told('read 3'), { reads: 'final' })).toMatchObject({
+    const specs = (read: string): Line[] => [...behind, [1, read, 30, 32]];
+    expect(checkLines(specs('read 3')).valid).toBe(false);
+    expect(checkLines(specs('read 3'), { reads: 'final' })).toMatchObject({
       valid: true,
       stats: { reads: 1 },
     });
-    expect(checkLines(told('read 7'), { reads: 'final' }).valid).toBe(true);
-    expect(checkLines(told('read 2'), { reads: 'final' }).anomalies[0]!.type).toBe('read-too-low');
-    expect(checkLines(told('read 8'), { reads: 'final' }).anomalies[0]!.type).toBe('read-too-high');
+    expect(checkLines(specs('read 7'), { reads: 'final' }).valid).toBe(true);
+    expect(checkLines(specs('read 2'), { reads: 'final' }).anomalies[0]!.type).toBe('read-too-low');
+    expect(checkLines(specs('read 8'), { reads: 'final' }).anomalies[0]!.type).toBe('read-too-high');
     expect(checkLines(behind, { reads: 'final' })).toMatchObject({
       valid: 'unknown',
       summary: 'no successful read began after the last add, so there is nothing to check',
     });
   });
 
-  it('judges each key apart', () => {
-    const told = [
+  it('checks each key independently', () => {
+    const specs = [
       ...lines(
         [
           [0, 'add 1', 0, 5],
@@ -158,20 +161,20 @@ describe('counter', () => {
         'b',
       ),
     ];
-    const { anomalies } = check(told);
+    const { anomalies } = check(specs);
     expect(anomalies).toHaveLength(1);
     expect(anomalies[0]).toMatchObject({ key: 'b' });
     expect(anomalies[0]!.message).toMatch(/^key b: process 1's read/);
   });
 
-  it('allows for the rounding of fractions, and for none where numbers are whole', () => {
+  it('allows rounding error for fractions, but not for integers', () => {
     const tenths = Array.from({ length: 10 }, (_, i): Line => [0, 'add 0.1', 10 * i, 10 * i + 5]);
     expect(checkLines([...tenths, [0, 'read 1', 200, 205]]).valid).toBe(true);
     const large: Line[] = [[0, 'add 1000000000000', 0, 5]];
     expect(checkLines([...large, [0, 'read 1000000000001', 200, 205]]).valid).toBe(false);
   });
 
-  it('lists so many adds and counts the others', () => {
+  it('lists a limited number of adds and counts the rest', () => {
     const units = Array.from({ length: 300 }, (_, i): Line => [0, 'add 1', 10 * i, 10 * i + 5]);
     const { steps, ops, detail } = checkLines([...units, [0, 'read 250', 5000, 5005]]).anomalies[0]!;
     expect(ops).toHaveLength(101);
@@ -179,14 +182,14 @@ describe('counter', () => {
     expect(steps![0]).toMatch(/totaled 300, among them operations 0 \(1\), .* and 245 others\.$/);
   });
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     const read = lines([[0, 'read 1', 50, 55]]);
-    const op = (f: string, value: unknown, more: Partial<Told> = {}): Told[] => [
+    const op = (f: string, value: unknown, more: Partial<OpSpec> = {}): OpSpec[] => [
       ...read,
       { process: 1, f, value, fromMs: 0, toMs: 5, ...more },
     ];
     expect(check(op('add', 'x')).summary).toBe('operation 0, an add, takes "x", which is not a number');
-    expect(check(op('read', null, { gave: null })).summary).toBe(
+    expect(check(op('read', null, { output: null })).summary).toBe(
       'operation 0, a read, returned null, which is not a number',
     );
     expect(check(op('reset', null)).summary).toMatch(
@@ -200,9 +203,9 @@ describe('counter', () => {
     expect(counter().check(historyOf(read), contextOf({ realtime: false })).valid).toBe('unknown');
   });
 
-  it('agrees with all choices of doubtful adds', () => expectAgreement(fuzz, { runs: 300 }));
+  it('agrees with all subsets of the indeterminate adds', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself where numbers are added and read', () => {
+  it('is suggested when numbers are added and read', () => {
     const suggested = (list: readonly Line[]) => plugin.suggest!(historyOf(lines(list)));
     expect(
       suggested([
@@ -225,7 +228,7 @@ describe('counter', () => {
     ).toBeUndefined();
     const set = historyOf([
       ...lines([[0, 'add 1', 0, 5]]),
-      { process: 0, f: 'read', gave: [1], fromMs: 9, toMs: 10 },
+      { process: 0, f: 'read', output: [1], fromMs: 9, toMs: 10 },
     ]);
     expect(plugin.suggest!(set)).toBeUndefined();
     expect(() => plugin.create({ reads: 'last' })).toThrow(BadInputError);

@@ -5,7 +5,7 @@
  */
 import type { Anomaly, History } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
 import { counted, listed } from '../shared/wording.ts';
 import { changeOf } from './changes.ts';
 import type { Bounds } from './sums.ts';
@@ -39,7 +39,7 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const least = isLow ? 'the lower bound' : 'the upper bound';
   const deciding = [...needed, ...possible];
   return {
-    message: `${keyPrefix(key)}${toldOp(history, index)} returned ${read}, but ${least} is ${limit}`,
+    message: `${keyPrefix(key)}${describeOp(history, index)} returned ${read}, but ${least} is ${limit}`,
     steps: [
       ...stepsOf(wrong, { certain, needed, possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${read}.`,

@@ -24,11 +24,11 @@ import { clientFs } from '../shared/client-ops.ts';
 import { unknownResult } from '../shared/findings.ts';
 import { choiceOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { changeOf, troubleIn } from './changes.ts';
-import { ReadJudge, type ReadsJudged } from './read-judge.ts';
+import { changeOf, inputErrorIn } from './changes.ts';
+import { ReadChecker, type ReadScope } from './read-checker.ts';
 
 const NAME = 'counter';
-const READS: readonly ReadsJudged[] = ['every', 'final'];
+const READS: readonly ReadScope[] = ['every', 'final'];
 
 /** Selects the reads to check. */
 export interface CounterOptions {
@@ -36,7 +36,7 @@ export interface CounterOptions {
    * `every` (the default), or `final`: only reads invoked after all successful adds completed. A counter that
    * allows stale reads is valid if its final reads lie within the bounds.
    */
-  readonly reads?: ReadsJudged;
+  readonly reads?: ReadScope;
 }
 
 export function counter(options: CounterOptions = {}): Checker {
@@ -57,7 +57,7 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['reads']);
-    const reads = choiceOption({ checker: NAME, name: 'reads', options, otherwise: 'every', among: READS });
+    const reads = choiceOption({ checker: NAME, name: 'reads', options, fallback: 'every', among: READS });
     return counter({ reads });
   },
   suggest: (history) => (isOfCounters(history) ? {} : undefined),
@@ -85,32 +85,32 @@ function isOfCounters(history: History): boolean {
   return reads > 0;
 }
 
-function check(history: History, { realtime = true }: CheckContext, reads: ReadsJudged): CheckResult {
-  const trouble = troubleIn(history);
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+function check(history: History, { realtime = true }: CheckContext, reads: ReadScope): CheckResult {
+  const inputError = inputErrorIn(history);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (!realtime) {
     return unknownResult(NAME, 'the history has no real-time order, so reads have no bounds');
   }
-  const judge = new ReadJudge(history, reads);
+  const checker = new ReadChecker(history, reads);
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
     if (!history.isClient(i)) continue;
-    if (type[i] === TYPE.invoke) judge.begin(i);
-    else if (type[i] === TYPE.ok) judge.end(history.pairOf(i), i);
+    if (type[i] === TYPE.invoke) checker.begin(i);
+    else if (type[i] === TYPE.ok) checker.end(history.pairOf(i), i);
   }
-  return conclusion(judge, reads);
+  return conclusion(checker, reads);
 }
 
-function conclusion(judge: ReadJudge, judgedReads: ReadsJudged): CheckResult {
-  const { findings, stats } = judge;
+function conclusion(checker: ReadChecker, readScope: ReadScope): CheckResult {
+  const { findings, stats } = checker;
   const { reads, adds, counters, exactReads } = stats;
   if (reads === 0) {
-    const why = judgedReads === 'final' ? 'no successful read began after the last add' : 'no read succeeded';
+    const why = readScope === 'final' ? 'no successful read began after the last add' : 'no read succeeded';
     return { ...unknownResult(NAME, `${why}, so there is nothing to check`), stats };
   }
-  const judged = `${counted(reads, 'read')} of ${counted(counters, 'counter')} with ${counted(adds, 'add')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(reads, 'read')} of ${counted(counters, 'counter')} with ${counted(adds, 'add')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const exact = exactReads === reads ? 'all' : `${exactReads}`;
-  const summary = `${judged}: all within their bounds, ${exact} with exact bounds`;
+  const summary = `${scope}: all within their bounds, ${exact} with exact bounds`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

@@ -6,8 +6,8 @@
  * decide that.
  */
 import { type Key, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { keyPrefix } from '../shared/told-op.ts';
+import { keyPrefix } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import { listed, msOf } from '../shared/wording.ts';
 import type { Read } from './operations.ts';
 
@@ -65,7 +65,7 @@ export class Convergence {
     const silent = [...replicas].filter((replica) => !last.has(replica));
     if (silent.length > 0 && finals.some(({ replica }) => replica !== undefined)) {
       const who = silent.length === 1 ? 'replica' : 'replicas';
-      return `${keyPrefix(key)}${who} ${listed(silent.map(shown))} has no final read`;
+      return `${keyPrefix(key)}${who} ${listed(silent.map(formatValue))} has no final read`;
     }
     const classes = classesOf(last, textOf);
     return { classes, tookMs: classes.length === 1 ? this.#tookMs(finals, classes[0]!.value) : undefined };
@@ -95,11 +95,11 @@ function classesOf(
 }
 
 /** `"n1" and "n2" give [1], "n3" gives []`. */
-export function toldClasses(classes: readonly AgreementClass[]): string {
+export function describeClasses(classes: readonly AgreementClass[]): string {
   return classes
     .map(({ value, readers }) => {
       const give = readers.length === 1 ? 'gives' : 'give';
-      return `${listed(readers.map(shown))} ${give} ${shown(value)}`;
+      return `${listed(readers.map(formatValue))} ${give} ${formatValue(value)}`;
     })
     .join(', ');
 }

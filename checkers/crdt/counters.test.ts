@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { anomaliesOf, judged, lost, op } from './testing/story.ts';
+import { anomaliesOf, checkCrdt, lost, op } from './testing/script.ts';
 
 describe('a g-counter', () => {
-  it('is right where replicas count each increment once, sooner or later', () => {
-    const told = [
+  it('is valid when replicas eventually count each increment once', () => {
+    const specs = [
       op(1, 'increment', 2, 0),
       op(2, 'increment', null, 0),
       op(1, 'read', 2, 10),
@@ -11,7 +11,7 @@ describe('a g-counter', () => {
       op(1, 'read', 3, 20),
       op(2, 'read', 3, 20),
     ];
-    const result = judged(told, { type: 'g-counter' });
+    const result = checkCrdt(specs, { type: 'g-counter' });
     expect(result).toMatchObject({
       valid: true,
       stats: { updates: 2, reads: 4, replicas: 2, convergedMs: 10 },
@@ -21,8 +21,8 @@ describe('a g-counter', () => {
     );
   });
 
-  it('is wrong where a replica lost what it had acknowledged', () => {
-    const result = judged([op(1, 'increment', 2, 0), op(1, 'increment', 3, 10), op(1, 'read', 2, 20)]);
+  it('is invalid when a replica loses an acknowledged update', () => {
+    const result = checkCrdt([op(1, 'increment', 2, 0), op(1, 'increment', 3, 10), op(1, 'read', 2, 20)]);
     expect(result.valid).toBe(false);
     expect(result.anomalies).toMatchObject([
       {
@@ -40,13 +40,13 @@ describe('a g-counter', () => {
     ]);
   });
 
-  it('is wrong where it counts twice', () => {
+  it('is invalid when it counts twice', () => {
     expect(anomaliesOf([op(1, 'increment', 2, 0), op(2, 'read', 4, 10)])).toEqual([
       'counter-out-of-bounds: process 2\'s read, operation 2, at replica "n2", returned 4, but the upper bound is 2',
     ]);
   });
 
-  it('never shrinks, even where nobody knows what it counted', () => {
+  it('never decreases, even with indeterminate increments', () => {
     expect(anomaliesOf([lost(1, 'increment', 2, 0), op(2, 'read', 2, 10), op(2, 'read', 0, 20)])).toEqual([
       'non-monotonic-read: process 2\'s read, operation 4, at replica "n2", returned 0, after operation 2 at replica "n2" had returned 2',
     ]);
@@ -63,46 +63,49 @@ describe('a g-counter', () => {
 });
 
 describe('a pn-counter', () => {
-  it('is right where each replica counts what it has', () => {
-    const told = [
+  it('is valid when each replica counts the updates that it has', () => {
+    const specs = [
       op(1, 'increment', 5, 0),
       op(2, 'decrement', 2, 0),
       op(2, 'read', -2, 10),
       op(1, 'read', 3, 20),
       op(2, 'read', 3, 20),
     ];
-    expect(judged(told, { type: 'pn-counter' })).toMatchObject({ valid: true, stats: { convergedMs: 10 } });
+    expect(checkCrdt(specs, { type: 'pn-counter' })).toMatchObject({
+      valid: true,
+      stats: { convergedMs: 10 },
+    });
   });
 
-  it('is wrong where an increment is missing that no decrement makes up for', () => {
-    const told = [op(1, 'increment', 5, 0), op(2, 'decrement', 2, 5), op(1, 'read', 2, 20)];
-    expect(judged(told).anomalies[0]).toMatchObject({
+  it('is invalid when a missing increment is not offset by a decrement', () => {
+    const specs = [op(1, 'increment', 5, 0), op(2, 'decrement', 2, 5), op(1, 'read', 2, 20)];
+    expect(checkCrdt(specs).anomalies[0]).toMatchObject({
       type: 'counter-out-of-bounds',
       message: 'process 1\'s read, operation 4, at replica "n1", returned 2, but the lower bound is 3',
       ops: [0, 2, 4],
     });
-    expect(judged(told).anomalies[0]!.steps).toContain(
+    expect(checkCrdt(specs).anomalies[0]!.steps).toContain(
       'The decrements that had begun when it completed, and not failed, total 2: operation 2 (2).',
     );
-    expect(anomaliesOf([told[0]!, { ...told[1]!, outcome: 'fail' }, op(1, 'read', 3, 20)])).toHaveLength(1);
+    expect(anomaliesOf([specs[0]!, { ...specs[1]!, outcome: 'fail' }, op(1, 'read', 3, 20)])).toHaveLength(1);
   });
 
-  it('is wrong where a decrement is missing', () => {
+  it('is invalid when a decrement is missing', () => {
     expect(anomaliesOf([op(1, 'increment', 5, 0), op(1, 'decrement', 2, 5), op(1, 'read', 4, 20)])).toEqual([
       'counter-out-of-bounds: process 1\'s read, operation 4, at replica "n1", returned 4, but the upper bound is 3',
     ]);
   });
 
-  it('moves no further than updates can have come since', () => {
-    const told = (last: number) => [
+  it('changes by at most the updates possible since the previous read', () => {
+    const specs = (last: number) => [
       op(1, 'increment', 1, 0),
       lost(2, 'increment', 5, 0),
       lost(3, 'decrement', 2, 5),
       op(4, 'read', 6, 20),
       op(4, 'read', last, 30),
     ];
-    expect(anomaliesOf(told(4))).toEqual([]);
-    expect(judged(told(3)).anomalies).toMatchObject([
+    expect(anomaliesOf(specs(4))).toEqual([]);
+    expect(checkCrdt(specs(3)).anomalies).toMatchObject([
       {
         type: 'non-monotonic-read',
         message:
@@ -120,25 +123,25 @@ describe('a pn-counter', () => {
     ]);
   });
 
-  it('moves no further in other replicas either, once they have converged', () => {
-    const told = (ms: number) => [
+  it('applies the same bound across replicas after convergence', () => {
+    const specs = (ms: number) => [
       lost(1, 'decrement', 5, 0),
       lost(2, 'increment', 2, 5),
       op(3, 'read', -5, 20),
       op(4, 'read', 0, ms),
     ];
-    expect(anomaliesOf(told(30))).toEqual([]);
-    expect(anomaliesOf(told(130))).toEqual([
+    expect(anomaliesOf(specs(30))).toEqual([]);
+    expect(anomaliesOf(specs(130))).toEqual([
       'divergent: process 4\'s read, operation 6, at replica "n4", returned 0, after operation 4 at replica "n3" had returned -5, ' +
         'and increments that may have arrived since total 2',
     ]);
   });
 
-  it('is not judged where amounts or results are none', () => {
-    expect(judged([op(1, 'increment', 0.5, 0)]).summary).toBe(
+  it('is unknown when amounts or results are malformed', () => {
+    expect(checkCrdt([op(1, 'increment', 0.5, 0)]).summary).toBe(
       'operation 0, an increment, takes 0.5, which is neither null nor a non-negative integer',
     );
-    expect(judged([op(1, 'increment', 1, 0), op(1, 'read', 0.5, 10)]).summary).toBe(
+    expect(checkCrdt([op(1, 'increment', 1, 0), op(1, 'read', 0.5, 10)]).summary).toBe(
       'operation 2, a read, returned 0.5, which is not an integer',
     );
   });

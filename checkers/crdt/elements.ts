@@ -1,6 +1,6 @@
 /** Tracks what is known about each element of a set, and which reads must contain it. */
 import { ElementCodes } from '../shared/element-codes.ts';
-import type { ReplicaName } from '../shared/told-value.ts';
+import type { ReplicaName } from '../shared/replica-read.ts';
 import type { FailedUpdate, Read, Update } from './operations.ts';
 
 /** A remove that observed every add of its element so far. */
@@ -27,8 +27,8 @@ export class Element {
   readonly ownSettledAdds = new Map<ReplicaName, number>();
   settledAdds = 0;
   /** The first read on each replica that contained it, and the first overall once that is settled. */
-  readonly ownSight = new Map<ReplicaName, Read>();
-  settledSight: Read | undefined;
+  readonly ownObservation = new Map<ReplicaName, Read>();
+  settledObservation: Read | undefined;
   isSeen = false;
   /** Each replica's latest remove that observed all adds, and a settled one. */
   readonly ownCover = new Map<ReplicaName, Cover>();
@@ -41,7 +41,7 @@ export class Element {
   settledUpdates = 0;
   settledAt = 0;
   /** A read that contained it after all its updates had settled. */
-  shownBy: Read | undefined;
+  observedBy: Read | undefined;
   /** Number of the last examined read that contains it. */
   mark = 0;
 
@@ -101,8 +101,8 @@ export function reasonFor(element: Element, { replica, isLate }: Viewpoint): Rea
   }
   const addedAt = element.firstAdd?.begin ?? -1;
   if (addedAt <= element.removedUntil) return undefined;
-  const ownSight = replica === undefined ? undefined : element.ownSight.get(replica);
-  if (ownSight !== undefined) return { type: 'non-monotonic-read', known: ownSight, addedAt };
-  const sight = isLate ? element.settledSight : undefined;
-  return sight === undefined ? undefined : { type: 'divergent', known: sight, addedAt };
+  const ownObservation = replica === undefined ? undefined : element.ownObservation.get(replica);
+  if (ownObservation !== undefined) return { type: 'non-monotonic-read', known: ownObservation, addedAt };
+  const observation = isLate ? element.settledObservation : undefined;
+  return observation === undefined ? undefined : { type: 'divergent', known: observation, addedAt };
 }

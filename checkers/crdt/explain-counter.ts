@@ -5,10 +5,10 @@
 
 import { isSettled } from '../shared/facts.ts';
 import { counted, listed } from '../shared/wording.ts';
-import { amountOf } from './amounts.ts';
-import type { ObjectContext } from './object-judge.ts';
+import { capital } from './explainer.ts';
+import type { ObjectContext } from './object-checker.ts';
 import type { Read, Update } from './operations.ts';
-import { capital } from './tell.ts';
+import { amountOf } from './operations.ts';
 
 export interface OutOfBounds {
   readonly read: Read;
@@ -22,7 +22,7 @@ export interface OutOfBounds {
 const LISTED_MAX = 100;
 const NAMED_MAX = 6;
 
-export function explainOutOfBounds({ tell, settling }: ObjectContext, wrong: OutOfBounds) {
+export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong: OutOfBounds) {
   const { read, bound, isLow, updates } = wrong;
   const isAgainst = (update: Update) => amountOf(update)! < 0 === isLow;
   const may = updates.filter((update) => isAgainst(update) && amountOf(update) !== 0);
@@ -32,17 +32,17 @@ export function explainOutOfBounds({ tell, settling }: ObjectContext, wrong: Out
   const needed = asFewAsNeeded(must, sizeOf(may) + (isLow ? 1 : -1) * (read.value as number));
   const [ups, downs] = isLow ? ['increments', 'decrements'] : ['decrements', 'increments'];
   const least = isLow ? 'the lower bound' : 'the upper bound';
-  const name = capital(tell.operation(read));
+  const name = capital(explainer.operation(read));
   const last = needed.at(-1);
-  return tell.evidence({
+  return explainer.evidence({
     ops: [read, ...[...needed, ...may].slice(0, LISTED_MAX)],
-    says: `${tell.op(read)} returned ${read.value}, but ${least} is ${bound}`,
+    claim: `${explainer.op(read)} returned ${read.value}, but ${least} is ${bound}`,
     steps: [
       ...(last === undefined
         ? []
         : [
             `${name} had to see ${ups} totaling ${sizeOf(must)}, among them ${named(needed)}.`,
-            tell.mustHaveSeen(read, last),
+            explainer.mustHaveSeen(read, last),
           ]),
       may.length === 0
         ? `No ${downs} had begun when it completed, except failed ones.`
@@ -55,7 +55,7 @@ export function explainOutOfBounds({ tell, settling }: ObjectContext, wrong: Out
 
 /** The read is lower or higher than an earlier read allows. */
 export function explainContradiction(
-  { tell }: ObjectContext,
+  { explainer }: ObjectContext,
   wrong: OutOfBounds & { readonly before: Read },
 ) {
   const { read, before, bound, isLow, updates } = wrong;
@@ -66,16 +66,16 @@ export function explainContradiction(
     may.length === 0
       ? `No ${kind} had begun when it completed, except failed ones.`
       : `Of the ${kind} that had begun when it completed, and not failed (${named(may)}), ` +
-        `those that ${tell.operation(before)} need not have seen total ${least}.`;
+        `those that ${explainer.operation(before)} need not have seen total ${least}.`;
   const since = least === 0 ? '' : `, and ${kind} that may have arrived since total ${least}`;
   const sources = sourcesOf(wrong, sizeOf(may) - least);
-  return tell.evidence({
+  return explainer.evidence({
     ops: [before, read, ...[...sources, ...may].slice(0, LISTED_MAX)],
-    says: `${tell.op(read)} returned ${read.value}, after ${tell.operation(before)} had returned ${before.value}${since}`,
+    claim: `${explainer.op(read)} returned ${read.value}, after ${explainer.operation(before)} had returned ${before.value}${since}`,
     steps: [
-      `${capital(tell.operation(before))} returned ` +
+      `${capital(explainer.operation(before))} returned ` +
         `${before.value}${sources.length === 0 ? '' : `: ${named(sources)} may account for that`}.`,
-      tell.mustHaveSeen(read, before),
+      explainer.mustHaveSeen(read, before),
       between,
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${bound}, but it returned ${read.value}.`,
     ],

@@ -1,29 +1,29 @@
 /** Builds witnesses for set anomalies. */
-import { shown } from '../shared/findings.ts';
+import { formatValue } from '../shared/findings.ts';
 import type { Cover, Element } from './elements.ts';
-import type { ObjectContext } from './object-judge.ts';
+import { capital } from './explainer.ts';
+import type { ObjectContext } from './object-checker.ts';
 import { isUpdate, type Read, type Update } from './operations.ts';
-import { capital } from './tell.ts';
 
 /** A read lacks an element that it must have seen. */
 export function explainAbsent(
-  { tell }: ObjectContext,
+  { explainer }: ObjectContext,
   { read, element, known }: { readonly read: Read; readonly element: Element; readonly known: Update | Read },
 ) {
-  const value = shown(element.value);
+  const value = formatValue(element.value);
   const isAdd = isUpdate(known);
   const add = element.firstAdd!;
-  return tell.evidence({
+  return explainer.evidence({
     ops: isAdd ? [known, read] : [add, known, read],
-    says: `${tell.op(read)} lacks ${value}, which ${tell.operation(known)} had ${isAdd ? 'added' : 'shown'}`,
+    claim: `${explainer.op(read)} lacks ${value}, which ${explainer.operation(known)} had ${isAdd ? 'added' : 'shown'}`,
     steps: [
       isAdd
-        ? `${capital(tell.operation(known))} added ${value}, and was acknowledged.`
-        : `${capital(tell.operation(known))} showed ${value}, which operation ${add.begin} added.`,
+        ? `${capital(explainer.operation(known))} added ${value}, and was acknowledged.`
+        : `${capital(explainer.operation(known))} showed ${value}, which operation ${add.begin} added.`,
       element.firstRemoval === undefined
         ? `No removal of ${value} had begun when operation ${read.begin} completed.`
         : `All removals of ${value} that had begun when operation ${read.begin} completed had ended before it was added.`,
-      tell.mustHaveSeen(read, known),
+      explainer.mustHaveSeen(read, known),
     ],
     detail: { element: element.value },
   });
@@ -31,29 +31,29 @@ export function explainAbsent(
 
 /** A read contains an element whose removal it must have seen. */
 export function explainResurrected(
-  { tell }: ObjectContext,
+  { explainer }: ObjectContext,
   { read, element, cover }: { readonly read: Read; readonly element: Element; readonly cover: Cover },
 ) {
-  const value = shown(element.value);
+  const value = formatValue(element.value);
   const { removal } = cover;
-  return tell.evidence({
+  return explainer.evidence({
     ops: [...(element.firstAdd === undefined ? [] : [element.firstAdd]), removal, read],
-    says: `${tell.op(read)} shows ${value}, which ${tell.operation(removal)} had removed`,
+    claim: `${explainer.op(read)} shows ${value}, which ${explainer.operation(removal)} had removed`,
     steps: [
-      `${capital(tell.operation(removal))} removed ${value}: when it began, its replica must have had all adds of it.`,
-      tell.mustHaveSeen(read, removal),
+      `${capital(explainer.operation(removal))} removed ${value}: when it began, its replica must have had all adds of it.`,
+      explainer.mustHaveSeen(read, removal),
       `No new add of ${value} had begun when operation ${read.begin} completed, and it shows it.`,
     ],
     detail: { element: element.value, adds: cover.adds },
   });
 }
 
-export function explainUnwritten({ tell }: ObjectContext, read: Read, { value, failedAdd }: Element) {
-  return tell.evidence({
+export function explainUnwritten({ explainer }: ObjectContext, read: Read, { value, failedAdd }: Element) {
+  return explainer.evidence({
     ops: failedAdd === undefined ? [read] : [failedAdd, read],
-    says: `${tell.op(read)} shows ${shown(value)}, which had not been added`,
+    claim: `${explainer.op(read)} shows ${formatValue(value)}, which had not been added`,
     steps: [
-      `${capital(tell.operation(read))} shows ${shown(value)}.`,
+      `${capital(explainer.operation(read))} shows ${formatValue(value)}.`,
       failedAdd === undefined
         ? 'No add of it had begun when that completed.'
         : `Operation ${failedAdd.begin} tried to add it and failed, so it did not take effect; no other add had begun.`,
@@ -64,21 +64,21 @@ export function explainUnwritten({ tell }: ObjectContext, read: Read, { value, f
 
 /** Two reads differ although everything had settled before both. */
 export function explainDisagreement(
-  { tell }: ObjectContext,
+  { explainer }: ObjectContext,
   {
     element,
     showing,
     lacking,
   }: { readonly element: Element; readonly showing: Read; readonly lacking: Read },
 ) {
-  const value = shown(element.value);
-  return tell.evidence({
+  const value = formatValue(element.value);
+  return explainer.evidence({
     ops: [element.firstAdd!, element.firstRemoval!, showing, lacking],
-    says: `${tell.op(showing)} shows ${value}, and ${tell.operation(lacking)} does not`,
+    claim: `${explainer.op(showing)} shows ${value}, and ${explainer.operation(lacking)} does not`,
     steps: [
       `All adds and removals of ${value} were acknowledged early enough to have reached all replicas before both reads.`,
-      `${capital(tell.operation(showing))} shows ${value}.`,
-      `${capital(tell.operation(lacking))} does not: the replicas have not converged.`,
+      `${capital(explainer.operation(showing))} shows ${value}.`,
+      `${capital(explainer.operation(lacking))} does not: the replicas have not converged.`,
     ],
     detail: { element: element.value },
   });

@@ -19,9 +19,9 @@
  * - everything that any replica acknowledged or returned at least `convergenceMs` before the read was
  *   invoked, provided that the last fault also ended at least that long before.
  *
- * Each type has its own rules for violations of these bounds; see `counter-judge.ts`, `set-judge.ts` and
- * `register-judge.ts`. A history is valid if it has no violations and its replicas agree at the end. If they
- * disagree but might still converge, the verdict is unknown and the summary lists each replica's value.
+ * Each type has its own rules for violations of these bounds; see `counter-checker.ts`, `set-checker.ts` and
+ * `register-checker.ts`. A history is valid if it has no violations and its replicas agree at the end. If
+ * they disagree but might still converge, the verdict is unknown and the summary lists each replica's value.
  */
 import {
   type CheckContext,
@@ -74,11 +74,11 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['type', 'convergenceMs']);
-    const otherwise = CONVERGENCE_MS;
-    const convergenceMs = positiveOption({ checker: NAME, name: 'convergenceMs', options, otherwise });
+    const fallback = CONVERGENCE_MS;
+    const convergenceMs = positiveOption({ checker: NAME, name: 'convergenceMs', options, fallback });
     if (options.type === undefined) return crdt({ convergenceMs });
     const [first] = CRDT_TYPES;
-    const type = choiceOption({ checker: NAME, name: 'type', options, otherwise: first, among: CRDT_TYPES });
+    const type = choiceOption({ checker: NAME, name: 'type', options, fallback: first, among: CRDT_TYPES });
     return crdt({ type, convergenceMs });
   },
   suggest: (history, known) => (known?.realtime !== false && isOfReplicas(history) ? {} : undefined),
@@ -100,7 +100,7 @@ function check(
   const { convergenceMs = CONVERGENCE_MS } = options;
   const findings = new Findings();
   const sweep = new Sweep({ history, types, findings, faults, convergenceMs });
-  const trouble = sweep.run();
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+  const inputError = sweep.run();
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   return conclusion({ checker: NAME, sweep, findings });
 }

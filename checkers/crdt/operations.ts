@@ -1,5 +1,5 @@
 /** Operations on one object, as seen during the sweep over a history. */
-import type { ReplicaName } from '../shared/told-value.ts';
+import type { ReplicaName } from '../shared/replica-read.ts';
 
 interface Operation {
   /** Indices of the invocation and completion; the latter is infinity if the outcome is indeterminate. */
@@ -34,4 +34,11 @@ export interface FailedUpdate {
 
 export function isUpdate(operation: Update | Read): operation is Update {
   return 'f' in operation;
+}
+
+/** The signed amount; null counts as one. Undefined if the value is not a valid amount. */
+export function amountOf({ f, value }: Pick<Update, 'f' | 'value'>): number | undefined {
+  const amount = value === null || value === undefined ? 1 : value;
+  if (typeof amount !== 'number' || !Number.isSafeInteger(amount) || amount < 0) return undefined;
+  return f === 'decrement' ? -amount : amount;
 }

@@ -5,7 +5,7 @@
  */
 import { NONE } from '../../src/index.ts';
 import { Facts, type Settling } from '../shared/facts.ts';
-import type { ReplicaName } from '../shared/told-value.ts';
+import type { ReplicaName } from '../shared/replica-read.ts';
 import { isUpdate, type Read, type Update } from './operations.ts';
 import { type Known, RegisterReplica, type RegisterValue, type Replacement } from './register-values.ts';
 
@@ -59,7 +59,7 @@ export class RegisterKnowledge {
     const replica = this.replica(read);
     const known = { write: value.write!, by: read };
     if (replica !== undefined) {
-      replica.sight ??= known;
+      replica.observation ??= known;
       const isKnown = replica.current.has(value) || value.replaced.has(read.replica!);
       if (!isKnown) replica.current.set(value, known);
     }
@@ -111,7 +111,7 @@ export class RegisterKnowledge {
       if (value.firstReplaced === undefined) this.settled.current.set(value, what);
     }
     if (isUpdate(what.by)) this.#settleWrite(what.by);
-    else this.settled.sight ??= what;
+    else this.settled.observation ??= what;
   }
 
   #settleWrite(write: Update): void {

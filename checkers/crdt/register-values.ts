@@ -1,6 +1,6 @@
 /** Tracks a register's values: the write of each, and where it is known to have been replaced. */
 import { ElementCodes } from '../shared/element-codes.ts';
-import type { ReplicaName } from '../shared/told-value.ts';
+import type { ReplicaName } from '../shared/replica-read.ts';
 import type { FailedUpdate, Read, Update } from './operations.ts';
 
 /** A write that certainly took effect: it was acknowledged, or a read returned its value. */
@@ -63,5 +63,5 @@ export class RegisterReplica {
   lastWrite: Update | undefined;
   settledLastWrite: Update | undefined;
   /** A write known from a read's result. */
-  sight: Known | undefined;
+  observation: Known | undefined;
 }

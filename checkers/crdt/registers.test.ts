@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { anomaliesOf, judged, lost, op } from './testing/story.ts';
+import { anomaliesOf, checkCrdt, lost, op } from './testing/script.ts';
 
 describe('an lww-register', () => {
-  it('is right where all replicas prefer the same write in the end', () => {
-    const told = [
+  it('is valid when all replicas converge on the same write', () => {
+    const specs = [
       op(1, 'write', 1, 0),
       op(2, 'write', 2, 0),
       op(1, 'read', 1, 10),
@@ -11,41 +11,44 @@ describe('an lww-register', () => {
       op(1, 'read', 1, 20),
       op(2, 'read', 1, 20),
     ];
-    expect(judged(told, { type: 'lww-register' })).toMatchObject({ valid: true, stats: { convergedMs: 10 } });
+    expect(checkCrdt(specs, { type: 'lww-register' })).toMatchObject({
+      valid: true,
+      stats: { convergedMs: 10 },
+    });
   });
 
-  it('is wrong where it gives what nobody wrote', () => {
+  it('is invalid when it returns a value that was never written', () => {
     expect(anomaliesOf([op(1, 'write', 1, 0), op(2, 'read', 7, 10)])).toEqual([
       'unwritten-value: process 2\'s read, operation 2, at replica "n2", returned 7, which had not been written',
     ]);
     const failed = op(1, 'write', 7, 4, { outcome: 'fail' });
-    expect(judged([op(1, 'write', 1, 0), failed, op(2, 'read', 7, 10)]).anomalies[0]).toMatchObject({
+    expect(checkCrdt([op(1, 'write', 1, 0), failed, op(2, 'read', 7, 10)]).anomalies[0]).toMatchObject({
       ops: [2, 4],
     });
   });
 
-  it('is wrong where it gives nothing any more', () => {
+  it('is invalid when it becomes empty again', () => {
     expect(anomaliesOf([op(1, 'write', 1, 0), op(1, 'read', null, 10)])).toEqual([
       'lost-update: process 1\'s read, operation 2, at replica "n1", returned nothing, after operation 0 at replica "n1" had written 1',
     ]);
-    const told = (process: number, ms: number) => [
+    const specs = (process: number, ms: number) => [
       lost(1, 'write', 1, 0),
       op(2, 'read', 1, 10),
       op(process, 'read', null, ms),
     ];
-    expect(anomaliesOf(told(2, 20))).toEqual([
+    expect(anomaliesOf(specs(2, 20))).toEqual([
       'non-monotonic-read: process 2\'s read, operation 4, at replica "n2", returned nothing, ' +
         'after operation 2 at replica "n2" had returned 1',
     ]);
-    expect(anomaliesOf(told(3, 20))).toEqual([]);
-    expect(anomaliesOf(told(3, 120))).toEqual([
+    expect(anomaliesOf(specs(3, 20))).toEqual([]);
+    expect(anomaliesOf(specs(3, 120))).toEqual([
       'divergent: process 3\'s read, operation 4, at replica "n3", returned nothing, after operation 2 at replica "n2" had returned 1',
     ]);
   });
 
-  it('is wrong where a replica goes back', () => {
-    const told = [op(1, 'write', 1, 0), lost(2, 'write', 2, 0), op(1, 'read', 2, 10), op(1, 'read', 1, 20)];
-    expect(judged(told).anomalies).toMatchObject([
+  it('is invalid when a replica regresses', () => {
+    const specs = [op(1, 'write', 1, 0), lost(2, 'write', 2, 0), op(1, 'read', 2, 10), op(1, 'read', 1, 20)];
+    expect(checkCrdt(specs).anomalies).toMatchObject([
       {
         type: 'non-monotonic-read',
         message:
@@ -61,12 +64,12 @@ describe('an lww-register', () => {
       },
     ]);
     // What replica 2 gave first need not have been there already.
-    expect(anomaliesOf([...told.slice(0, 2), op(3, 'read', 2, 10), op(3, 'read', 1, 20)])).toEqual([]);
+    expect(anomaliesOf([...specs.slice(0, 2), op(3, 'read', 2, 10), op(3, 'read', 1, 20)])).toEqual([]);
   });
 
-  it('is wrong where replicas prefer different writes', () => {
-    const told = [op(1, 'write', 1, 0), op(2, 'write', 2, 0), op(1, 'read', 2, 110), op(2, 'read', 1, 110)];
-    expect(judged(told).anomalies).toMatchObject([
+  it('is invalid when replicas prefer different writes', () => {
+    const specs = [op(1, 'write', 1, 0), op(2, 'write', 2, 0), op(1, 'read', 2, 110), op(2, 'read', 1, 110)];
+    expect(checkCrdt(specs).anomalies).toMatchObject([
       {
         type: 'divergent',
         message:
@@ -85,27 +88,27 @@ describe('an lww-register', () => {
     ]);
   });
 
-  it('is not judged where a value names no write', () => {
-    const told = [
+  it('is unknown when a value does not identify one write', () => {
+    const specs = [
       op(1, 'write', 1, 0),
       op(2, 'write', 1, 10),
       op(1, 'write', 2, 10),
       op(1, 'read', 1, 20),
       op(2, 'read', 1, 20),
     ];
-    expect(judged(told)).toMatchObject({
+    expect(checkCrdt(specs)).toMatchObject({
       valid: 'unknown',
       summary: '1 value was written more than once, so reads are ambiguous',
     });
-    expect(judged([op(1, 'write', null, 0)], { type: 'lww-register' }).summary).toBe(
+    expect(checkCrdt([op(1, 'write', null, 0)], { type: 'lww-register' }).summary).toBe(
       'operation 0, a write, takes null, which is reserved for an empty register',
     );
   });
 });
 
 describe('an mv-register', () => {
-  it('is right where it gives all writes that none has replaced', () => {
-    const told = [
+  it('is valid when it returns every write that was not superseded', () => {
+    const specs = [
       op(1, 'write', 1, 0),
       op(2, 'write', 2, 0),
       op(1, 'read', [1], 10),
@@ -114,12 +117,15 @@ describe('an mv-register', () => {
       op(1, 'read', [3], 40),
       op(2, 'read', [3], 40),
     ];
-    expect(judged(told, { type: 'mv-register' })).toMatchObject({ valid: true, stats: { convergedMs: 0 } });
+    expect(checkCrdt(specs, { type: 'mv-register' })).toMatchObject({
+      valid: true,
+      stats: { convergedMs: 0 },
+    });
   });
 
-  it('is wrong where it gives what a write had replaced', () => {
-    const told = [op(1, 'write', 1, 0), op(1, 'write', 2, 5), op(1, 'read', [1, 2], 10)];
-    expect(judged(told).anomalies).toMatchObject([
+  it('is invalid when it returns a superseded value', () => {
+    const specs = [op(1, 'write', 1, 0), op(1, 'write', 2, 5), op(1, 'read', [1, 2], 10)];
+    expect(checkCrdt(specs).anomalies).toMatchObject([
       {
         type: 'resurrected',
         message:
@@ -136,25 +142,25 @@ describe('an mv-register', () => {
     expect(anomaliesOf([op(1, 'write', 1, 0), op(2, 'write', 2, 5), op(1, 'read', [1, 2], 10)])).toEqual([]);
   });
 
-  it('is wrong where it lost a write', () => {
-    const told = [op(1, 'write', 1, 0), op(2, 'write', 2, 5), op(1, 'read', [1], 120)];
-    expect(anomaliesOf(told)).toEqual([
+  it('is invalid when it lost a write', () => {
+    const specs = [op(1, 'write', 1, 0), op(2, 'write', 2, 5), op(1, 'read', [1], 120)];
+    expect(anomaliesOf(specs)).toEqual([
       'lost-update: process 1\'s read, operation 4, at replica "n1", returned [1], without ' +
         '2, which operation 2 at replica "n2" had written',
     ]);
-    expect(judged(told).anomalies[0]?.steps?.[0]).toBe(
+    expect(checkCrdt(specs).anomalies[0]?.steps?.[0]).toBe(
       'Operation 2 at replica "n2" wrote 2 when all other writes that may have taken effect had ended: none of them can ' +
         'have overwritten it.',
     );
-    expect(anomaliesOf([...told, lost(3, 'write', 3, 1)])).toEqual([]);
-    expect(anomaliesOf([told[0]!, op(1, 'read', [], 10)])).toEqual([
+    expect(anomaliesOf([...specs, lost(3, 'write', 3, 1)])).toEqual([]);
+    expect(anomaliesOf([specs[0]!, op(1, 'read', [], 10)])).toEqual([
       'lost-update: process 1\'s read, operation 2, at replica "n1", returned nothing, after operation 0 at replica "n1" had written 1',
     ]);
   });
 
-  it('is not judged where a read gives no list', () => {
-    const told = [op(1, 'write', 1, 0), op(1, 'read', 1, 10)];
-    expect(judged(told, { type: 'mv-register' }).summary).toBe(
+  it('is unknown when a read does not return a list', () => {
+    const specs = [op(1, 'write', 1, 0), op(1, 'read', 1, 10)];
+    expect(checkCrdt(specs, { type: 'mv-register' }).summary).toBe(
       'operation 2, a read, returned 1, which is not a list of values',
     );
   });

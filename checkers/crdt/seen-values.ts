@@ -3,8 +3,8 @@
  * two reads of an object with equal `seen` must return equal values.
  */
 import { canonicalText } from '../shared/canonical.ts';
-import { shown } from '../shared/findings.ts';
-import type { ObjectContext } from './object-judge.ts';
+import { formatValue } from '../shared/findings.ts';
+import type { ObjectContext } from './object-checker.ts';
 import type { Read } from './operations.ts';
 
 export class SeenValues {
@@ -29,13 +29,13 @@ export class SeenValues {
   }
 
   #explain(before: Read, read: Read) {
-    const { tell } = this.#context;
-    const other = `${tell.operation(before)} returned ${shown(before.value)}, which had seen the same updates`;
-    return tell.evidence({
+    const { explainer } = this.#context;
+    const other = `${explainer.operation(before)} returned ${formatValue(before.value)}, which had seen the same updates`;
+    return explainer.evidence({
       ops: [before, read],
-      says: `${tell.op(read)} returned ${shown(read.value)}, and ${other}`,
+      claim: `${explainer.op(read)} returned ${formatValue(read.value)}, and ${other}`,
       steps: [
-        `Both had seen ${shown(read.seen)}.`,
+        `Both had seen ${formatValue(read.seen)}.`,
         'Replicas that have seen the same updates, in any order, must have the same state.',
       ],
       detail: { seen: read.seen, values: [before.value, read.value] },

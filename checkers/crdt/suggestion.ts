@@ -4,7 +4,7 @@
  */
 import { type History, TYPE } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
-import { toldRead } from '../shared/told-value.ts';
+import { parseReplicaRead } from '../shared/replica-read.ts';
 import { UPDATE_FS } from './types.ts';
 
 const LOOKED_AT_MAX = 1000;
@@ -17,7 +17,7 @@ export function isOfReplicas(history: History): boolean {
   let reads = 0;
   for (let i = 0; i < end; i++) {
     if (type[i] !== TYPE.ok || !history.isClient(i) || history.fAt(i) !== 'read') continue;
-    if (toldRead(history.valueAt(i)).replica === undefined) return false;
+    if (parseReplicaRead(history.valueAt(i)).replica === undefined) return false;
     reads++;
   }
   return reads > 0;

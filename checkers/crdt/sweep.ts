@@ -3,22 +3,22 @@ import { type CheckContext, type History, type Key, TYPE } from '../../src/index
 import type { Settling } from '../shared/facts.ts';
 import { type Findings, malformed } from '../shared/findings.ts';
 import { type Healing, healingOf } from '../shared/healing.ts';
-import { type ReplicaName, toldRead, toldReplica } from '../shared/told-value.ts';
+import { parseReplica, parseReplicaRead, type ReplicaName } from '../shared/replica-read.ts';
 import { Convergence } from './convergence.ts';
-import { CounterJudge } from './counter-judge.ts';
-import type { ObjectContext, ObjectJudge } from './object-judge.ts';
+import { CounterChecker } from './counter-checker.ts';
+import { Explainer } from './explainer.ts';
+import type { ObjectChecker, ObjectContext } from './object-checker.ts';
 import { isUpdate, type Read, type Update } from './operations.ts';
-import { RegisterJudge } from './register-judge.ts';
+import { RegisterChecker } from './register-checker.ts';
 import { SeenValues } from './seen-values.ts';
-import { SetJudge } from './set-judge.ts';
-import { Teller } from './tell.ts';
+import { SetChecker } from './set-checker.ts';
 import { type CrdtType, UPDATE_FS } from './types.ts';
 
 const NS_PER_MS = 1e6;
 
 /** An object, with the state of its type-independent checks. */
-export interface JudgedObject {
-  readonly judge: ObjectJudge;
+export interface CheckedObject {
+  readonly check: ObjectChecker;
   readonly convergence: Convergence;
   readonly seen: SeenValues;
 }
@@ -32,7 +32,7 @@ export interface SweepOptions {
 }
 
 export class Sweep {
-  readonly objects = new Map<Key | undefined, JudgedObject>();
+  readonly objects = new Map<Key | undefined, CheckedObject>();
   /** All replicas that ever responded. */
   readonly replicas = new Set<ReplicaName>();
   readonly counts = { updates: 0, acknowledged: 0, reads: 0 };
@@ -58,8 +58,8 @@ export class Sweep {
       if (!isOurs[f[i]!] || !history.isClient(i) || !types.has(history.keyAt(i))) continue;
       if (type[i] !== TYPE.invoke) this.#end(i);
       else {
-        const trouble = this.#begin(i);
-        if (trouble !== undefined) return malformed({ index: i, f: history.fAt(i) }, trouble);
+        const inputError = this.#begin(i);
+        if (inputError !== undefined) return malformed({ index: i, f: history.fAt(i) }, inputError);
       }
     }
     return undefined;
@@ -72,16 +72,16 @@ export class Sweep {
     if (f === 'read' && outcome !== 'ok') return undefined;
     const object = this.#object(history.keyAt(index));
     if (outcome === 'fail') {
-      object.judge.failedUpdate({ begin: index, f, value: history.valueAt(index) });
+      object.check.failedUpdate({ begin: index, f, value: history.valueAt(index) });
       return undefined;
     }
     const operation = f === 'read' ? this.#readAt(index) : this.#updateAt(index, f);
     this.#open.set(operation.process, operation);
     if (operation.replica !== undefined) this.replicas.add(operation.replica);
-    if (!isUpdate(operation)) return object.judge.beginRead(operation);
+    if (!isUpdate(operation)) return object.check.beginRead(operation);
     this.counts.updates++;
     object.convergence.updated(index, operation.beginNs);
-    return object.judge.beginUpdate(operation);
+    return object.check.beginUpdate(operation);
   }
 
   #end(index: number): void {
@@ -90,10 +90,10 @@ export class Sweep {
     const operation = this.#open.get(process);
     if (operation === undefined) return;
     this.#open.delete(process);
-    const { judge, convergence, seen } = this.#object(history.keyAt(operation.begin));
+    const { check: checker, convergence, seen } = this.#object(history.keyAt(operation.begin));
     if (!isUpdate(operation)) {
       this.counts.reads++;
-      judge.endRead(operation);
+      checker.endRead(operation);
       convergence.read(operation);
       seen.read(operation);
       return;
@@ -101,7 +101,7 @@ export class Sweep {
     convergence.updated(index, history.timeNsAt(index));
     if (!operation.isOk) return;
     this.counts.acknowledged++;
-    judge.endUpdate(operation);
+    checker.endUpdate(operation);
   }
 
   #updateAt(begin: number, f: string): Update {
@@ -114,7 +114,7 @@ export class Sweep {
       beginNs: history.timeNsAt(begin),
       endNs: isOk ? history.timeNsAt(completion) : Number.POSITIVE_INFINITY,
       process: history.processAt(begin) as number,
-      replica: isOk ? toldReplica(history.valueAt(completion)) : undefined,
+      replica: isOk ? parseReplica(history.valueAt(completion)) : undefined,
       f,
       isOk,
       value: history.valueAt(begin) ?? null,
@@ -130,34 +130,34 @@ export class Sweep {
       beginNs: history.timeNsAt(begin),
       endNs: history.timeNsAt(end),
       process: history.processAt(begin) as number,
-      ...toldRead(history.valueAt(end)),
+      ...parseReplicaRead(history.valueAt(end)),
     };
   }
 
-  #object(key: Key | undefined): JudgedObject {
+  #object(key: Key | undefined): CheckedObject {
     let object = this.objects.get(key);
     if (object === undefined) {
       const { history, findings, types } = this.#options;
-      const context = { settling: this.#settling, findings, tell: new Teller(history, key) };
-      const judge = judgeOf(types.get(key)!, context);
-      const textOf = (value: unknown) => judge.textOf(value);
+      const context = { settling: this.#settling, findings, explainer: new Explainer(history, key) };
+      const checker = checkerOf(types.get(key)!, context);
+      const textOf = (value: unknown) => checker.textOf(value);
       const convergence = new Convergence({ key, healedNs: this.#healing.lastNs, textOf });
-      object = { judge, convergence, seen: new SeenValues(context, textOf) };
+      object = { check: checker, convergence, seen: new SeenValues(context, textOf) };
       this.objects.set(key, object);
     }
     return object;
   }
 }
 
-function judgeOf(type: CrdtType, context: ObjectContext): ObjectJudge {
+function checkerOf(type: CrdtType, context: ObjectContext): ObjectChecker {
   switch (type) {
     case 'g-counter':
     case 'pn-counter':
-      return new CounterJudge(context);
+      return new CounterChecker(context);
     case 'g-set':
     case 'or-set':
-      return new SetJudge(context);
+      return new SetChecker(context);
     default:
-      return new RegisterJudge(context, type === 'mv-register');
+      return new RegisterChecker(context, type === 'mv-register');
   }
 }

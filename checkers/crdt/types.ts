@@ -1,8 +1,8 @@
 /** The supported CRDTs, and inference of a key's type from its operations. */
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { keyPrefix } from '../shared/told-op.ts';
-import { toldRead } from '../shared/told-value.ts';
+import { keyPrefix } from '../shared/describe-op.ts';
+import { parseReplicaRead } from '../shared/replica-read.ts';
 
 export const CRDT_TYPES = [
   'g-counter',
@@ -62,7 +62,7 @@ function usesByKey(history: History): Map<Key | undefined, Use> {
     uses.set(key, use);
     if (f !== 'read') use.fs.add(f);
     else if (outcome === 'ok' && completion !== NONE && !use.hasPlainReads) {
-      use.hasPlainReads = !Array.isArray(toldRead(history.valueAt(completion)).value);
+      use.hasPlainReads = !Array.isArray(parseReplicaRead(history.valueAt(completion)).value);
     }
   });
   return uses;

@@ -1,5 +1,5 @@
 /** Parses the ledger entries that an operation returned. */
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 import { type EffectId, isEffectId } from './ledgers.ts';
 
 /** One effect, or several identical ones. */
@@ -20,13 +20,14 @@ export function eachEntry(
 ): string | undefined {
   const list = history.valueAt(history.pairOf(read));
   const op = { index: read, f: 'effects' };
-  if (!Array.isArray(list)) return malformed(op, `returned ${shown(list)}, which is not a list of effects`);
+  if (!Array.isArray(list))
+    return malformed(op, `returned ${formatValue(list)}, which is not a list of effects`);
   for (const item of list) {
     const entry = entryOf(item);
     if (entry === undefined) {
       return malformed(
         op,
-        `returned ${shown(item)}, which is neither an id, [id, count] nor {id, count, token}`,
+        `returned ${formatValue(item)}, which is neither an id, [id, count] nor {id, count, token}`,
       );
     }
     visit(entry);

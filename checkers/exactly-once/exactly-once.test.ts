@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { exactlyOnce } from './index.ts';
 import fuzz from './testing/exactly-once.fuzz.ts';
 
-function check(told: readonly Told[], context: Partial<CheckContext> = {}): CheckResult {
-  return exactlyOnce().check(historyOf(told), contextOf(context));
+function check(specs: readonly OpSpec[], context: Partial<CheckContext> = {}): CheckResult {
+  return exactlyOnce().check(historyOf(specs), contextOf(context));
 }
 
-const submit = (id: unknown, fromMs: number, more: Partial<Told> = {}): Told => ({
+const submit = (id: unknown, fromMs: number, more: Partial<OpSpec> = {}): OpSpec => ({
   process: 0,
   f: 'submit',
   value: id,
@@ -17,18 +17,18 @@ const submit = (id: unknown, fromMs: number, more: Partial<Told> = {}): Told => 
   toMs: fromMs + 5,
   ...more,
 });
-const effects = (gave: unknown, fromMs: number, more: Partial<Told> = {}): Told => ({
+const effects = (output: unknown, fromMs: number, more: Partial<OpSpec> = {}): OpSpec => ({
   process: 9,
   f: 'effects',
-  gave,
+  output,
   fromMs,
   toMs: fromMs + 5,
   ...more,
 });
 
 describe('exactly-once', () => {
-  it('is right where each acknowledged id took effect once, and the others at the most once', () => {
-    const told = [
+  it('is valid when each acknowledged id took effect once, and the others at most once', () => {
+    const specs = [
       submit('a', 0),
       submit('b', 10, { process: 1, outcome: 'info' }),
       submit('c', 10, { process: 2, outcome: 'info' }),
@@ -36,14 +36,14 @@ describe('exactly-once', () => {
       submit({ id: 'd', amount: 3 }, 20),
       effects(['a', ['b', 1], ['c', 0], { id: 'd', token: 4 }], 30),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result).toMatchObject({ valid: true, stats: { submitted: 4, acknowledged: 2, recovered: 1 } });
     expect(result.summary).toBe(
       '2 submissions acknowledged: each took effect once; of 2 more that may have taken effect, 1 did',
     );
   });
 
-  it('finds what was acknowledged and lost', () => {
+  it('finds acknowledged submissions that were lost', () => {
     const result = check([submit('a', 0), submit('b', 10), effects(['b'], 20)]);
     expect(result.valid).toBe(false);
     expect(result.anomalies).toHaveLength(1);
@@ -56,9 +56,9 @@ describe('exactly-once', () => {
     });
   });
 
-  it('finds what took effect twice, also where nobody knows of it', () => {
-    const told = [submit(1, 0), submit(2, 10, { outcome: 'info' }), effects([1, 2, [2, 1]], 20)];
-    expect(check(told).anomalies).toMatchObject([
+  it('finds duplicate effects, also of indeterminate submissions', () => {
+    const specs = [submit(1, 0), submit(2, 10, { outcome: 'info' }), effects([1, 2, [2, 1]], 20)];
+    expect(check(specs).anomalies).toMatchObject([
       {
         type: 'duplicated-effect',
         message: "process 9's effects, operation 4, shows 2 effects of 2",
@@ -71,9 +71,9 @@ describe('exactly-once', () => {
     });
   });
 
-  it('finds what failed and took effect all the same', () => {
-    const told = [submit(1, 0), submit(2, 10, { outcome: 'fail' }), effects([1, 2], 20)];
-    expect(check(told).anomalies).toMatchObject([
+  it('finds effects of failed submissions', () => {
+    const specs = [submit(1, 0), submit(2, 10, { outcome: 'fail' }), effects([1, 2], 20)];
+    expect(check(specs).anomalies).toMatchObject([
       {
         type: 'aborted-effect',
         message: "process 0's submit, operation 2, failed, and still took effect: operation 4 shows 2",
@@ -81,10 +81,10 @@ describe('exactly-once', () => {
       },
     ]);
     // Another attempt may have done it.
-    expect(check([...told, submit(2, 12, { process: 3, outcome: 'info' })]).valid).toBe(true);
+    expect(check([...specs, submit(2, 12, { process: 3, outcome: 'info' })]).valid).toBe(true);
   });
 
-  it('finds what nobody had submitted', () => {
+  it('finds effects that were never submitted', () => {
     expect(check([submit(1, 0), effects([1, 7], 20)]).anomalies).toMatchObject([
       {
         type: 'unexpected-effect',
@@ -97,10 +97,10 @@ describe('exactly-once', () => {
     expect(check(early, { realtime: false }).valid).toBe('unknown');
   });
 
-  it('finds effects of those whose lease was over', () => {
+  it('finds effects made under an expired lease', () => {
     const entry = (id: number, token: number, resource?: string) => ({ id, token, resource });
-    const told = (...entries: unknown[]) => [submit(1, 0), submit(2, 10), effects(entries, 20)];
-    expect(check(told(entry(1, 7, 'disk'), entry(2, 6, 'disk'))).anomalies).toMatchObject([
+    const specs = (...entries: unknown[]) => [submit(1, 0), submit(2, 10), effects(entries, 20)];
+    expect(check(specs(entry(1, 7, 'disk'), entry(2, 6, 'disk'))).anomalies).toMatchObject([
       {
         type: 'stale-effect',
         message:
@@ -109,20 +109,20 @@ describe('exactly-once', () => {
         ops: [0, 2, 4],
       },
     ]);
-    expect(check(told(entry(1, 7, 'disk'), entry(2, 7, 'disk'))).valid).toBe(true);
-    expect(check(told(entry(1, 7, 'disk'), entry(2, 6, 'tape'))).valid).toBe(true);
-    expect(check(told(entry(1, 7), entry(2, 6))).valid).toBe(true);
+    expect(check(specs(entry(1, 7, 'disk'), entry(2, 7, 'disk'))).valid).toBe(true);
+    expect(check(specs(entry(1, 7, 'disk'), entry(2, 6, 'tape'))).valid).toBe(true);
+    expect(check(specs(entry(1, 7), entry(2, 6))).valid).toBe(true);
   });
 
-  it('judges each key by itself', () => {
-    const told = [submit(1, 0, { key: 'x' }), effects([1], 20, { key: 'x' }), submit(1, 30, { key: 'y' })];
-    expect(check(told).summary).toBe('key y: no read of the effects succeeded');
-    const wrong = check([...told, effects([], 40, { key: 'y' })]);
+  it('checks each key independently', () => {
+    const specs = [submit(1, 0, { key: 'x' }), effects([1], 20, { key: 'x' }), submit(1, 30, { key: 'y' })];
+    expect(check(specs).summary).toBe('key y: no read of the effects succeeded');
+    const wrong = check([...specs, effects([], 40, { key: 'y' })]);
     expect(wrong.anomalies[0]).toMatchObject({ key: 'y' });
     expect(wrong.anomalies[0]!.message).toMatch(/^key y: /);
   });
 
-  it('knows nothing where the last ledger was read too early, or none was', () => {
+  it('is unknown when the last ledger read is too early or missing', () => {
     expect(check([submit(1, 0), effects([], 3)]).summary).toBe(
       'the last read of the effects, operation 1, began too early to determine the outcome of 1 submission',
     );
@@ -132,7 +132,7 @@ describe('exactly-once', () => {
     expect(check([submit(1, 0), effects([1], 20)], { realtime: false }).valid).toBe('unknown');
   });
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([submit(null, 0)]).summary).toBe(
       'operation 0, a submit, takes null, which is not an id: a string, a number, or an object with an id',
     );
@@ -144,7 +144,7 @@ describe('exactly-once', () => {
     }
   });
 
-  it('suggests itself for submissions and effects', () => {
+  it('is suggested for submissions and effects', () => {
     expect(plugin.suggest!(historyOf([submit(1, 0), effects([1], 10)]))).toEqual({});
     expect(plugin.suggest!(historyOf([submit(1, 0)]))).toBeUndefined();
     expect(() => plugin.create({ strict: true })).toThrow(BadInputError);

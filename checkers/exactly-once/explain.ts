@@ -1,14 +1,14 @@
 /** Builds witnesses: a submission, and the ledger that contradicts it. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import type { Entry } from './entries.ts';
 import type { EffectId, Ledger } from './ledgers.ts';
 
 export type Evidence = Omit<Anomaly, 'type'>;
 
 /** An effect that a ledger contains or lacks. */
-export interface Sight {
+export interface Observation {
   /** Invocation of the operation that read the ledger. */
   readonly read: number;
   readonly id: EffectId;
@@ -16,7 +16,7 @@ export interface Sight {
   readonly submit: number;
 }
 
-export interface StaleSight {
+export interface StaleObservation {
   readonly read: number;
   /** The entry with the higher token, and the one after it. */
   readonly before: Entry;
@@ -32,74 +32,74 @@ export class Explainer {
     this.#ledger = ledger;
   }
 
-  lost({ read, id, submit }: Sight): Evidence {
+  lost({ read, id, submit }: Observation): Evidence {
     const done = this.#history.pairOf(submit);
     const at = timesOf(this.#history, [done, read]);
     return this.#evidence(
       [submit, read],
-      `${toldOp(this.#history, submit)} was acknowledged, and the last read of the effects, operation ${read}, ` +
-        `lacks its id ${shown(id)}`,
+      `${describeOp(this.#history, submit)} was acknowledged, and the last read of the effects, operation ${read}, ` +
+        `lacks its id ${formatValue(id)}`,
       [
-        `Operation ${submit}, which submitted ${shown(id)}, succeeded at ${at(done)}.`,
-        `Operation ${read} read the effects from ${at(read)} on, and ${shown(id)} is not among them.`,
+        `Operation ${submit}, which submitted ${formatValue(id)}, succeeded at ${at(done)}.`,
+        `Operation ${read} read the effects from ${at(read)} on, and ${formatValue(id)} is not among them.`,
       ],
       { id, effects: 0 },
     );
   }
 
-  duplicated({ read, id, count, submit }: Sight & { readonly count: number }): Evidence {
+  duplicated({ read, id, count, submit }: Observation & { readonly count: number }): Evidence {
     const ops = submit === NONE ? [read] : [submit, read];
     return this.#evidence(
       ops,
-      `${toldOp(this.#history, read)} shows ${count} effects of ${shown(id)}`,
+      `${describeOp(this.#history, read)} shows ${count} effects of ${formatValue(id)}`,
       [
         submit === NONE
-          ? `No operation submitted ${shown(id)}.`
-          : `Operation ${submit} submitted ${shown(id)}; an id must take effect once, however often it is retried.`,
-        `Operation ${read} read the effects, and ${shown(id)} is among them ${count} times.`,
+          ? `No operation submitted ${formatValue(id)}.`
+          : `Operation ${submit} submitted ${formatValue(id)}; an id must take effect once, however often it is retried.`,
+        `Operation ${read} read the effects, and ${formatValue(id)} is among them ${count} times.`,
       ],
       { id, effects: count },
     );
   }
 
-  aborted({ read, id, submit }: Sight): Evidence {
+  aborted({ read, id, submit }: Observation): Evidence {
     return this.#evidence(
       [submit, read],
-      `${toldOp(this.#history, submit)} failed, and still took effect: operation ${read} shows ${shown(id)}`,
+      `${describeOp(this.#history, submit)} failed, and still took effect: operation ${read} shows ${formatValue(id)}`,
       [
-        `Operation ${submit} submitted ${shown(id)} and failed, so it did not take effect; no other attempt can have.`,
-        `Operation ${read} read the effects, and ${shown(id)} is among them.`,
+        `Operation ${submit} submitted ${formatValue(id)} and failed, so it did not take effect; no other attempt can have.`,
+        `Operation ${read} read the effects, and ${formatValue(id)} is among them.`,
       ],
       { id },
     );
   }
 
-  unexpected({ read, id, submit }: Sight): Evidence {
+  unexpected({ read, id, submit }: Observation): Evidence {
     const isLater = submit !== NONE;
     const at = timesOf(this.#history, [this.#history.pairOf(read), ...(isLater ? [submit] : [])]);
     return this.#evidence(
       isLater ? [read, submit] : [read],
-      `${toldOp(this.#history, read)} shows an effect of ${shown(id)}, which had not been submitted`,
+      `${describeOp(this.#history, read)} shows an effect of ${formatValue(id)}, which had not been submitted`,
       [
-        `Operation ${read} read the effects until ${at(this.#history.pairOf(read))}, and ${shown(id)} is among them.`,
+        `Operation ${read} read the effects until ${at(this.#history.pairOf(read))}, and ${formatValue(id)} is among them.`,
         isLater
           ? `It was submitted for the first time at ${at(submit)}, by operation ${submit}.`
-          : `No operation submitted ${shown(id)}.`,
+          : `No operation submitted ${formatValue(id)}.`,
       ],
       { id },
     );
   }
 
-  stale({ read, before, entry }: StaleSight): Evidence {
+  stale({ read, before, entry }: StaleObservation): Evidence {
     const resource = entry.resource ?? entry.id;
     const submits = [before, entry].flatMap(({ id }) => this.#submitOf(id));
     return this.#evidence(
       [...submits, read],
-      `${toldOp(this.#history, read)} shows that the effect of ${shown(entry.id)} was accepted with token ` +
-        `${entry.token}, after token ${before.token} had been accepted for ${shown(resource)}`,
+      `${describeOp(this.#history, read)} shows that the effect of ${formatValue(entry.id)} was accepted with token ` +
+        `${entry.token}, after token ${before.token} had been accepted for ${formatValue(resource)}`,
       [
-        `In the ledger that operation ${read} read, ${shown(before.id)} with token ${before.token} comes first.`,
-        `After it comes ${shown(entry.id)} with token ${entry.token}: its holder had lost ${shown(resource)} by then.`,
+        `In the ledger that operation ${read} read, ${formatValue(before.id)} with token ${before.token} comes first.`,
+        `After it comes ${formatValue(entry.id)} with token ${entry.token}: its holder had lost ${formatValue(resource)} by then.`,
       ],
       { resource, tokens: [before.token, entry.token] },
     );

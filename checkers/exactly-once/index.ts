@@ -15,11 +15,11 @@
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
+import { keyPrefix } from '../shared/describe-op.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { keyPrefix } from '../shared/told-op.ts';
 import { counted } from '../shared/wording.ts';
-import { LedgerJudge } from './ledger-judge.ts';
+import { LedgerChecker } from './ledger-checker.ts';
 import { type Ledger, ledgersOf } from './ledgers.ts';
 
 const NAME = 'exactly-once';
@@ -54,24 +54,24 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
   const ledgers = ledgersOf(history);
   if (typeof ledgers === 'string') return unknownResult(NAME, ledgers);
   const findings = new Findings();
-  const doubts: string[] = [];
+  const unknownReasons: string[] = [];
   const tally = { ledgers: ledgers.length, submitted: 0, acknowledged: 0, effects: 0, recovered: 0 };
   for (const ledger of ledgers) {
-    const judge = new LedgerJudge({ history, ledger, findings, realtime });
-    const trouble = judge.judgeReads();
-    if (trouble !== undefined) return unknownResult(NAME, trouble);
+    const checker = new LedgerChecker({ history, ledger, findings, realtime });
+    const inputError = checker.checkReads();
+    if (inputError !== undefined) return unknownResult(NAME, inputError);
     tally.submitted += ledger.ids.size;
-    tally.acknowledged += judge.acknowledged;
-    tally.effects += judge.effects;
-    tally.recovered += judge.recovered;
-    const doubt = doubtOf(ledger, judge.judgeLosses(), realtime);
-    if (doubt !== undefined) doubts.push(doubt);
+    tally.acknowledged += checker.acknowledged;
+    tally.effects += checker.effects;
+    tally.recovered += checker.recovered;
+    const unknownReason = unknownReasonOf(ledger, checker.checkLosses(), realtime);
+    if (unknownReason !== undefined) unknownReasons.push(unknownReason);
   }
-  return conclusion({ findings, doubts, tally });
+  return conclusion({ findings, unknownReasons, tally });
 }
 
 /** Why losses cannot be determined. `late`: submissions acknowledged after the last read was invoked. */
-function doubtOf({ key, reads }: Ledger, late: number, realtime: boolean): string | undefined {
+function unknownReasonOf({ key, reads }: Ledger, late: number, realtime: boolean): string | undefined {
   const where = keyPrefix(key);
   if (reads.length === 0) return `${where}no read of the effects succeeded`;
   if (!realtime) return `${where}without a real-time order there is no final read of the effects`;
@@ -82,28 +82,28 @@ function doubtOf({ key, reads }: Ledger, late: number, realtime: boolean): strin
 
 interface Conclusion {
   readonly findings: Findings;
-  readonly doubts: readonly string[];
+  readonly unknownReasons: readonly string[];
   readonly tally: Readonly<
     Record<'ledgers' | 'submitted' | 'acknowledged' | 'effects' | 'recovered', number>
   >;
 }
 
-function conclusion({ findings, doubts, tally }: Conclusion): CheckResult {
+function conclusion({ findings, unknownReasons, tally }: Conclusion): CheckResult {
   const stats = { ...tally };
   const { acknowledged, submitted, recovered, ledgers } = tally;
-  const judged = `${counted(acknowledged, 'submission')} acknowledged`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(acknowledged, 'submission')} acknowledged`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (acknowledged === 0) {
     return { ...unknownResult(NAME, 'no submission was acknowledged, so there is nothing to check'), stats };
   }
-  const [doubt] = doubts;
-  if (doubt !== undefined) {
-    const many = doubts.length > 1;
-    const more = many ? `, and so on for ${doubts.length} of ${counted(ledgers, 'ledger')}` : '';
-    return { ...unknownResult(NAME, `${doubt}${more}`), stats };
+  const [unknownReason] = unknownReasons;
+  if (unknownReason !== undefined) {
+    const many = unknownReasons.length > 1;
+    const more = many ? `, and so on for ${unknownReasons.length} of ${counted(ledgers, 'ledger')}` : '';
+    return { ...unknownResult(NAME, `${unknownReason}${more}`), stats };
   }
   const open = submitted - acknowledged;
   const also = open === 0 ? '' : `; of ${open} more that may have taken effect, ${recovered} did`;
-  const summary = `${judged}: each took effect once${also}`;
+  const summary = `${scope}: each took effect once${also}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

@@ -2,7 +2,7 @@
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 export type EffectId = string | number;
 
@@ -27,10 +27,10 @@ export function isEffectId(value: unknown): value is EffectId {
 /** Returns an error message if the history cannot be checked. Other operations are ignored. */
 export function ledgersOf(history: History): readonly Ledger[] | string {
   const byKey = new Map<Key | undefined, Ledger>();
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
-    if (trouble !== undefined || (f !== 'submit' && f !== 'effects')) return;
+    if (inputError !== undefined || (f !== 'submit' && f !== 'effects')) return;
     const ledger = ledgerOf(byKey, history.keyAt(index));
     if (f === 'effects') {
       if (outcome === 'ok') ledger.reads.push(index);
@@ -38,8 +38,8 @@ export function ledgersOf(history: History): readonly Ledger[] | string {
     }
     const id = idOf(history.valueAt(index));
     if (id === undefined) {
-      const value = shown(history.valueAt(index));
-      trouble = malformed(
+      const value = formatValue(history.valueAt(index));
+      inputError = malformed(
         { index, f },
         `takes ${value}, which is not an id: a string, a number, or an object with an id`,
       );
@@ -47,7 +47,7 @@ export function ledgersOf(history: History): readonly Ledger[] | string {
     }
     submit(history, ledger, { id, index, completion, outcome });
   });
-  return trouble ?? [...byKey.values()];
+  return inputError ?? [...byKey.values()];
 }
 
 function ledgerOf(byKey: Map<Key | undefined, Ledger>, key: Key | undefined): Ledger {

@@ -57,7 +57,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return fairShare({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, otherwise: BOUND_MS }),
+      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: BOUND_MS }),
     });
   },
   suggest(history) {
@@ -78,14 +78,14 @@ function check(history: History, { faults }: CheckContext, boundMs: number): Che
     if (lengthMs > boundMs) findings.add('unfair-share', () => explained(stretch, lengthMs));
   }
   const fairness = indicesOf(samples);
-  const judged = `${counted(samples.length, 'sample')} of ${counted(samples.at(-1)!.shares.length, 'tenant')}`;
+  const scope = `${counted(samples.length, 'sample')} of ${counted(samples.at(-1)!.shares.length, 'tenant')}`;
   const lowest = fairness.reduce((min, index) => Math.min(min, index), 1);
   const mean = fairness.reduce((sum, index) => sum + index, 0) / Math.max(1, fairness.length);
   const stats = { samples: samples.length, longestMs, windows: fairness.length, fairness: { mean, lowest } };
   const plots = [plotOf(samples)];
-  if (findings.count > 0) return { ...findings.result({ checker: NAME, judged, stats }), plots };
+  if (findings.count > 0) return { ...findings.result({ checker: NAME, scope, stats }), plots };
   const contended = fairness.length === 0 ? 'no contention' : `fairness index ${mean.toFixed(3)}`;
-  const summary = `${judged}: no tenant was below its share for more than ${Math.round(longestMs)} ms, ${contended}`;
+  const summary = `${scope}: no tenant was below its share for more than ${Math.round(longestMs)} ms, ${contended}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats, plots };
 }
 
@@ -102,8 +102,8 @@ function shortStretches(samples: readonly Sample[], faults: readonly FaultRecord
   let beforeMs = 0;
   for (const sample of samples) {
     const nowMs = sample.atNs / NS_PER_MS;
-    const isStruck = open.size > 0 && faults.some(({ atMs }) => atMs > beforeMs && atMs <= nowMs);
-    if (isStruck || nowMs - beforeMs > GAP_MS) open.clear();
+    const isFaulted = open.size > 0 && faults.some(({ atMs }) => atMs > beforeMs && atMs <= nowMs);
+    if (isFaulted || nowMs - beforeMs > GAP_MS) open.clear();
     beforeMs = nowMs;
     for (const { name } of sample.shares) {
       const stretch = open.get(name);
@@ -129,11 +129,11 @@ function richerThan(name: string, { shares }: Sample): Share | undefined {
 
 function explained({ name, first, last }: Stretch, lengthMs: number) {
   const richer = richerThan(name, last);
-  const told = (sample: Sample) =>
+  const describeSample = (sample: Sample) =>
     sample.shares.map((each) => `${each.name} ${percentOf(each.share)} %`).join(', ');
   return {
     message: `${name} was below its share for ${(lengthMs / 1000).toFixed(1)} s while ${richer!.name} exceeded its own`,
-    steps: [`At first: ${told(first)}.`, `In the end: ${told(last)}.`],
+    steps: [`At first: ${describeSample(first)}.`, `In the end: ${describeSample(last)}.`],
     ops: [...new Set([first.op, last.op])].sort((a, b) => a - b),
     detail: { tenant: name, lengthMs },
   };
@@ -147,12 +147,12 @@ function percentOf(share: number): number {
 function indicesOf(samples: readonly Sample[]): number[] {
   const windows = new Map<number, Map<string, number>>();
   for (const { atNs, shares } of samples) {
-    const wanting = shares.filter(({ next }) => next > 0);
-    if (wanting.length < 2) continue;
+    const backlogged = shares.filter(({ next }) => next > 0);
+    if (backlogged.length < 2) continue;
     const number = Math.floor(atNs / NS_PER_MS / WINDOW_MS);
     const sums = windows.get(number) ?? new Map<string, number>();
     windows.set(number, sums);
-    for (const { name, share, weight } of wanting) sums.set(name, (sums.get(name) ?? 0) + share / weight);
+    for (const { name, share, weight } of backlogged) sums.set(name, (sums.get(name) ?? 0) + share / weight);
   }
   return [...windows.values()].map((sums) => jainIndex([...sums.values()]));
 }

@@ -1,7 +1,7 @@
 /** Periodic samples of each tenant's share of a cluster. */
 import type { History } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** A tenant at one moment. */
 export interface Share {
@@ -23,16 +23,20 @@ export interface Sample {
 /** In completion order. Returns an error message if the history cannot be checked. */
 export function samplesOf(history: History): readonly Sample[] | string {
   const samples: Sample[] = [];
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
     if (f !== 'shares' || outcome !== 'ok') return;
     const shares = history.valueAt(completion);
     if (Array.isArray(shares) && shares.every(isShare))
       samples.push({ op: index, atNs: history.timeNsAt(completion), shares });
-    else trouble ??= malformed({ index, f }, `returned ${shown(shares)}, which is not a list of shares`);
+    else
+      inputError ??= malformed(
+        { index, f },
+        `returned ${formatValue(shares)}, which is not a list of shares`,
+      );
   });
-  return trouble ?? samples.sort((a, b) => a.atNs - b.atNs);
+  return inputError ?? samples.sort((a, b) => a.atNs - b.atNs);
 }
 
 function isShare(value: unknown): value is Share {

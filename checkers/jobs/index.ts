@@ -21,10 +21,10 @@ import { Findings, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { Fates } from './fates.ts';
-import { judgeLeases } from './leases.ts';
+import { checkLeases } from './leases.ts';
+import { OutcomeChecker } from './outcomes.ts';
 import { type Requests, requestsOf } from './requests.ts';
-import { judgeRunners } from './runners.ts';
+import { checkRunners } from './runners.ts';
 
 const NAME = 'jobs';
 const BOUND_MS = 10_000;
@@ -67,7 +67,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return jobs({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, otherwise: BOUND_MS }),
+      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: BOUND_MS }),
     });
   },
   suggest(history) {
@@ -92,7 +92,7 @@ function stillSinceNs(history: History, { reads }: Requests, healedNs: number, b
 /**
  * If a retry is rejected, the client would assume that its job does not exist and resubmit it under a new id.
  */
-function judgeRepeats(history: History, { submissions }: Requests, findings: Findings): void {
+function checkRepeats(history: History, { submissions }: Requests, findings: Findings): void {
   for (const [job, { ok, refused }] of submissions) {
     if (ok === NONE || refused < history.pairOf(ok)) continue;
     findings.add('refused-again', () => ({
@@ -104,7 +104,7 @@ function judgeRepeats(history: History, { submissions }: Requests, findings: Fin
 }
 
 /** A client that has drained a worker is about to shut it down. */
-function judgeDrains(history: History, { drains, submissions, last }: Requests, findings: Findings): void {
+function checkDrains(history: History, { drains, submissions, last }: Requests, findings: Findings): void {
   for (const { job, node } of last!.ledger.leases) {
     const drained = drains.get(node)?.ok ?? NONE;
     const submitted = submissions.get(job)?.any ?? NONE;
@@ -124,22 +124,22 @@ function check(history: History, { faults, logs = [] }: CheckContext, boundMs: n
   if (read === null) return unknownResult(NAME, 'no read of the ledger succeeded');
   const findings = new Findings();
   const endedByNs = stillSinceNs(history, requests, healingOf(history, faults).healedNs, boundMs * NS_PER_MS);
-  const fates = new Fates({ history, requests, read, findings, endedByNs });
-  fates.judge();
-  judgeRepeats(history, requests, findings);
-  judgeDrains(history, requests, findings);
-  judgeLeases({ requests, read, findings });
-  const acts = judgeRunners(logs, findings);
-  const { acknowledged, early } = fates;
+  const outcomes = new OutcomeChecker({ history, requests, read, findings, endedByNs });
+  outcomes.check();
+  checkRepeats(history, requests, findings);
+  checkDrains(history, requests, findings);
+  checkLeases({ requests, read, findings });
+  const acts = checkRunners(logs, findings);
+  const { acknowledged, early } = outcomes;
   const leases = read.ledger.leases.length;
-  const judged = `${counted(acknowledged, 'job')} acknowledged, ${counted(leases, 'lease')}`;
+  const scope = `${counted(acknowledged, 'job')} acknowledged, ${counted(leases, 'lease')}`;
   const stats = { acknowledged, leases, acts };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (acknowledged === 0) return { ...unknownResult(NAME, 'no job was acknowledged'), stats };
   if (early > 0) {
-    const doubt = `the last ledger was read too early to determine the outcome of ${counted(early, 'job')}`;
-    return { ...unknownResult(NAME, doubt), stats };
+    const unknownReason = `the last ledger was read too early to determine the outcome of ${counted(early, 'job')}`;
+    return { ...unknownResult(NAME, unknownReason), stats };
   }
-  const summary = `${judged}: each job ended correctly, on one worker at a time`;
+  const summary = `${scope}: each job ended correctly, on one worker at a time`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

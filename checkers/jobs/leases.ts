@@ -15,7 +15,7 @@ export interface LeasesInput {
 
 type Add = (type: string, job: string | undefined, message: string, steps?: readonly string[]) => void;
 
-export function judgeLeases({ requests, read, findings }: LeasesInput): void {
+export function checkLeases({ requests, read, findings }: LeasesInput): void {
   const add: Add = (type, job, message, steps = []) =>
     findings.add(type, () => {
       const submit = job === undefined ? undefined : requests.submissions.get(job)?.any;
@@ -30,7 +30,7 @@ export function judgeLeases({ requests, read, findings }: LeasesInput): void {
   accounts(read.ledger, add);
 }
 
-function told({ token, node, until, ending }: LeaseRow): string {
+function describeLease({ token, node, until, ending }: LeaseRow): string {
   const end = until === null ? 'has not ended' : `ended as ${ending} at ${until}`;
   return `Lease ${token} on worker ${node} ${end}.`;
 }
@@ -42,7 +42,10 @@ function overlaps(leases: readonly LeaseRow[], add: Add): void {
     const other = before.get(lease.job);
     before.set(lease.job, lease);
     if (other === undefined || (other.until !== null && other.until < lease.token)) continue;
-    add('two-leases', lease.job, `job ${lease.job} had two leases at a time`, [told(other), told(lease)]);
+    add('two-leases', lease.job, `job ${lease.job} had two leases at a time`, [
+      describeLease(other),
+      describeLease(lease),
+    ]);
   }
 }
 
@@ -57,7 +60,7 @@ function order(leases: readonly LeaseRow[], { submissions }: Requests, add: Add)
     const message = `job ${lease.job} started before its dependency ${early} had succeeded`;
     const since = doneAt.get(early);
     const other = since === undefined ? `${early} never succeeded.` : `${early} succeeded at ${since}.`;
-    add('dependency-ignored', lease.job, message, [told(lease), other]);
+    add('dependency-ignored', lease.job, message, [describeLease(lease), other]);
   }
 }
 
@@ -97,7 +100,10 @@ function priorities(leases: readonly LeaseRow[], { ledger, requests }: Known, ad
       const [passed] = ids;
       if (priority <= spec.priority || passed === undefined) continue;
       const message = `job ${spec.id} began before ${passed}, which has the same tenant and a higher priority`;
-      add('priority-ignored', spec.id, message, [told(lease), `${passed} had priority ${priority}.`]);
+      add('priority-ignored', spec.id, message, [
+        describeLease(lease),
+        `${passed} had priority ${priority}.`,
+      ]);
       ids.delete(passed);
       break;
     }
@@ -124,7 +130,7 @@ function quotas(leases: readonly LeaseRow[], known: ReadonlyMap<string, Quota>, 
     const over = (['cpu', 'memory', 'slots'] as const).find((part) => sum[part] > quota[part]);
     if (over === undefined) continue;
     const message = `tenant ${tenant} had ${sum[over]} of ${over}, above its quota of ${quota[over]}`;
-    add('over-quota', job, message, [told(lease)]);
+    add('over-quota', job, message, [describeLease(lease)]);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Client requests to a scheduler, by job, tenant and worker. */
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 import { areNumbers, areTexts, hasFields, type Ledger, latestOf, ledgerOf } from './ledger.ts';
 
 /** A job as it was submitted. */
@@ -61,37 +61,38 @@ export function requestsOf(history: History): Requests | string {
   const drains = new Map<number, Attempts>();
   let last: Requests['last'] = null;
   const reads: { op: number; latest: number }[] = [];
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
     const value = history.valueAt(index);
-    const refuse = (why: string) => {
-      trouble ??= malformed({ index, f }, why);
+    const reject = (why: string) => {
+      inputError ??= malformed({ index, f }, why);
     };
     if (f === 'submit') {
-      if (!isJobSpec(value)) return refuse(`takes ${shown(value)}, which is not a job`);
+      if (!isJobSpec(value)) return reject(`takes ${formatValue(value)}, which is not a job`);
       const submission = submissions.get(value.id) ?? { spec: value, refused: NONE, ...NO_ATTEMPTS };
       submissions.set(value.id, submission);
       count(submission, { history, index, outcome });
       const isRefused = outcome === 'fail' && history.errorAt(completion) === 'precondition-failed';
       if (isRefused && JSON.stringify(value) === JSON.stringify(submission.spec)) submission.refused = index;
     } else if (f === 'cancel') {
-      if (typeof value !== 'string') return refuse(`takes ${shown(value)}, which is not a job id`);
+      if (typeof value !== 'string') return reject(`takes ${formatValue(value)}, which is not a job id`);
       count(attemptsAt(cancels, value), { history, index, outcome });
     } else if (f === 'drain') {
-      if (typeof value !== 'number') return refuse(`takes ${shown(value)}, which is not a worker number`);
+      if (typeof value !== 'number')
+        return reject(`takes ${formatValue(value)}, which is not a worker number`);
       count(attemptsAt(drains, value), { history, index, outcome });
     } else if (f === 'tenant') {
-      if (!isQuota(value)) return refuse(`takes ${shown(value)}, which is not a tenant`);
+      if (!isQuota(value)) return reject(`takes ${formatValue(value)}, which is not a tenant`);
       quotas.set(value.name, value);
     } else if (f === 'ledger' && outcome === 'ok') {
       const ledger = ledgerOf(history.valueAt(completion));
-      if (ledger === undefined) return refuse('returned something other than a ledger');
+      if (ledger === undefined) return reject('returned something other than a ledger');
       last = { op: index, ledger };
       reads.push({ op: index, latest: latestOf(ledger) });
     }
   });
-  return trouble ?? { submissions, cancels, quotas, drains, last, reads };
+  return inputError ?? { submissions, cancels, quotas, drains, last, reads };
 }
 
 const NO_ATTEMPTS: Attempts = { ok: NONE, possible: NONE, any: NONE };

@@ -28,7 +28,7 @@ export function actOf(text: string): Act | undefined {
 }
 
 /** Returns the number of acts. */
-export function judgeRunners(logs: readonly LogLine[], findings: Findings): number {
+export function checkRunners(logs: readonly LogLine[], findings: Findings): number {
   const newest = new Map<string, Act & { readonly line: LogLine }>();
   let count = 0;
   for (const line of logs) {
@@ -40,7 +40,7 @@ export function judgeRunners(logs: readonly LogLine[], findings: Findings): numb
     else {
       findings.add('two-runners', () => ({
         message: `job ${act.job} continued on ${line.node} after ${other.line.node} had taken it over`,
-        steps: [told(other.line, other), told(line, act)],
+        steps: [describeAct(other.line, other), describeAct(line, act)],
         ops: [],
         atNs: line.timeNs,
         detail: { job: act.job },
@@ -50,6 +50,6 @@ export function judgeRunners(logs: readonly LogLine[], findings: Findings): numb
   return count;
 }
 
-function told({ node, timeNs }: LogLine, { token }: Act): string {
+function describeAct({ node, timeNs }: LogLine, { token }: Act): string {
   return `${node} worked on it with token ${token} at ${msOf(timeNs)} ms.`;
 }

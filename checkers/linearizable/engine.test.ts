@@ -16,22 +16,22 @@ const STEPS_MAX = 1_000_000;
 /** A property that met only one verdict would prove little. */
 const EACH_VERDICT_MIN = scaled(5, 50);
 
-interface Judged {
+interface Comparison {
   readonly engine: string;
-  readonly twin: boolean;
+  readonly reference: boolean;
 }
 
-function judge(model: Model, history: History, failObserves: boolean): Judged {
+function check(model: Model, history: History, failObserves: boolean): Comparison {
   const semantics = new Semantics(model);
   const parts = callsByKey(history, semantics, { failObserves });
   if ('unknownAt' in parts) throw new Error(`operation ${parts.unknownAt} is unknown`);
   const calls = parts[0]!.calls;
   const { outcome } = search(problemOf(semantics, calls), { stepsMax: STEPS_MAX });
-  const twin = isLinearizable(
+  const reference = isLinearizable(
     model,
     calls.map((call) => ({ ...call, op: semantics.opOf(call.cls) })),
   );
-  return { engine: outcome, twin };
+  return { engine: outcome, reference };
 }
 
 /** The same model without its shortcut, so that the search has to ask `step`. */
@@ -51,15 +51,15 @@ const VARIANTS = MODELS.flatMap((model) =>
   ]),
 );
 
-describe('the engine against its twin', () => {
+describe('the engine against the reference', () => {
   for (const [seed, { name, model, failObserves }] of VARIANTS.entries()) {
     it(`agrees on random histories of ${name}, legal and illegal ones`, () => {
       const seen = { legal: 0, illegal: 0 };
       fc.assert(
         fc.property(randomHistory({ model, opsMax: 10 }), (history) => {
-          const { engine, twin } = judge(model, history, failObserves);
-          expect(engine).toBe(twin ? 'legal' : 'illegal');
-          seen[twin ? 'legal' : 'illegal']++;
+          const { engine, reference } = check(model, history, failObserves);
+          expect(engine).toBe(reference ? 'legal' : 'illegal');
+          seen[reference ? 'legal' : 'illegal']++;
         }),
         { numRuns: cases(1500), seed },
       );
@@ -68,13 +68,13 @@ describe('the engine against its twin', () => {
     });
   }
 
-  it('agrees where nearly all operations overlap', () => {
+  it('agrees when nearly all operations overlap', () => {
     const seen = { legal: 0, illegal: 0 };
     fc.assert(
       fc.property(randomHistory({ model: casRegister, opsMax: 12, crowded: true }), (history) => {
-        const { engine, twin } = judge(casRegister, history, true);
-        expect(engine).toBe(twin ? 'legal' : 'illegal');
-        seen[twin ? 'legal' : 'illegal']++;
+        const { engine, reference } = check(casRegister, history, true);
+        expect(engine).toBe(reference ? 'legal' : 'illegal');
+        seen[reference ? 'legal' : 'illegal']++;
       }),
       { numRuns: cases(1500), seed: 21 },
     );
@@ -82,9 +82,9 @@ describe('the engine against its twin', () => {
     expect(seen.illegal).toBeGreaterThan(EACH_VERDICT_MIN);
   });
 
-  it('never condemns an honest atomic register', () => {
+  it('never rejects a correct atomic register', () => {
     fc.assert(
-      fc.property(randomHistory({ model: casRegister, opsMax: 40, honest: true }), (history) => {
+      fc.property(randomHistory({ model: casRegister, opsMax: 40, correct: true }), (history) => {
         const semantics = new Semantics(casRegister);
         const parts = callsByKey(history, semantics, { failObserves: true });
         if ('unknownAt' in parts) throw new Error('unknown operation');

@@ -104,13 +104,13 @@ class Search {
       if (this.#steps + this.#memo.scanned > stepsMax) return this.#result('unknown', 'steps');
       if (this.#memo.size > memoMax) return this.#result('unknown', 'memory');
       this.state = quotient.canon(this.state, this.at);
-      if (!this.#isHopeless() && !this.#memo.covers(this)) this.#open();
+      if (!this.#isDeadEnd() && !this.#memo.covers(this)) this.#open();
       if (!this.#choose()) return this.#result('illegal');
     }
   }
 
   /** A pruned order fails at the return of the read that it cannot explain, and counts as reaching it. */
-  #isHopeless(): boolean {
+  #isDeadEnd(): boolean {
     if (this.#options.trace) return false;
     const failsAt = this.#problem.quotient.failsAt(this.state, this.at);
     if (failsAt > this.#furthest) this.#furthest = failsAt;

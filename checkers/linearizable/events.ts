@@ -51,8 +51,8 @@ function byTable(calls: readonly Call[], span: { first: number; last: number; co
   }
   const events = new Int32Array(count);
   let end = 0;
-  for (let place = 0; place < table.length; place++) {
-    const code = table[place]!;
+  for (let position = 0; position < table.length; position++) {
+    const code = table[position]!;
     if (code !== 0) events[end++] = code > 0 ? code - 1 : code;
   }
   return events;

@@ -14,7 +14,7 @@ import type { Witness } from './witness.ts';
 
 const WHATEVER = 'Earlier operations may have left any state; the witness starts at';
 /** Steps name at most this many calls individually. */
-const TOLD_MAX = 12;
+const CALLS_LISTED_MAX = 12;
 /** Maximum length of a list in a report. */
 const LISTED_MAX = 100;
 
@@ -30,16 +30,16 @@ export interface ExplainInput {
 export function explain(input: ExplainInput): Anomaly {
   const { witness } = input;
   const { key, semantics, calls } = input.part;
-  const teller = new Teller(input);
+  const explainer = new Explainer(input);
   const shape = shapeOf({ semantics, calls, witness });
-  const sentence = teller.sentence(shape);
+  const sentence = explainer.sentence(shape);
   return {
     type: 'nonlinearizable',
     message: key === undefined ? sentence : `key ${key}: ${sentence}`,
-    steps: teller.steps(shape),
+    steps: explainer.steps(shape),
     ops: listedOps(witness),
     ...(key === undefined ? {} : { key }),
-    detail: teller.detail(shape),
+    detail: explainer.detail(shape),
   };
 }
 
@@ -49,7 +49,7 @@ function listedOps({ calls, last }: Witness): number[] {
   return [...others, last].map(({ call }) => call).sort((a, b) => a - b);
 }
 
-class Teller {
+class Explainer {
   readonly #input: ExplainInput;
   readonly #semantics: Semantics;
   readonly #witness: Witness;
@@ -64,7 +64,7 @@ class Teller {
     this.#clock = clockFor(indices.map((index) => history.timeNsAt(index)));
   }
 
-  #words(call: Call): Wording {
+  #wording(call: Call): Wording {
     return this.#semantics.model.describe(this.#semantics.opOf(call.cls));
   }
 
@@ -74,7 +74,7 @@ class Teller {
 
   /** `process 3's write of 4` */
   #whose(call: Call): string {
-    return `${this.#who(call)}'s ${this.#words(call).noun}`;
+    return `${this.#who(call)}'s ${this.#wording(call).noun}`;
   }
 
   #began(call: Call): string {
@@ -93,7 +93,7 @@ class Teller {
   /** What the last call did, with its time. */
   #claim(): string {
     const { last } = this.#witness;
-    return `${this.#who(last)} ${this.#words(last).did} at ${this.#ended(last)}`;
+    return `${this.#who(last)} ${this.#wording(last).did} at ${this.#ended(last)}`;
   }
 
   /** `process 12's read`, used with its invocation time. */
@@ -133,7 +133,7 @@ class Teller {
   }
 
   #noSetterAfter({ allSetters, unable, needs }: Returned): string {
-    const nouns = new Set(allSetters.map((setter) => this.#words(setter).noun));
+    const nouns = new Set(allSetters.map((setter) => this.#wording(setter).noun));
     const [noun] = nouns;
     if (nouns.size === 1 && unable.length === 0) return `no ${noun} came after it`;
     return `nothing could lead to ${this.#state(needs)} after it`;
@@ -197,7 +197,7 @@ class Teller {
 
   #contradiction(): string {
     const { calls, last } = this.#witness;
-    const others = calls.filter((call) => call !== last).slice(-TOLD_MAX);
+    const others = calls.filter((call) => call !== last).slice(-CALLS_LISTED_MAX);
     const before = this.#witness.since === undefined ? '' : ', whatever the initial state';
     if (others.length === 0) return `${this.#claim()}, which no linearization explains${before}`;
     const left = calls.length - 1 - others.length;
@@ -212,12 +212,12 @@ class Teller {
   steps(shape: Shape): string[] {
     const { calls, minimal, since } = this.#witness;
     const { history } = this.#input;
-    const told = calls.slice(-TOLD_MAX);
-    const steps = told.map(
+    const described = calls.slice(-CALLS_LISTED_MAX);
+    const steps = described.map(
       (call) => `${this.#whose(call)} began at ${this.#began(call)} and completed at ${this.#ended(call)}.`,
     );
-    if (told.length < calls.length) {
-      steps.unshift(`${counted(calls.length - told.length, 'earlier operation')} had completed before.`);
+    if (described.length < calls.length) {
+      steps.unshift(`${counted(calls.length - described.length, 'earlier operation')} had completed before.`);
     }
     if (since !== undefined) steps.unshift(`${WHATEVER} ${this.#clock(history.timeNsAt(since))}.`);
     steps.push(...this.#argument(shape), ...this.#furthest());
@@ -255,11 +255,11 @@ class Teller {
 
   /** Distinguishes a stale read, after which the newer value reappears, from a lost write. */
   #seenAgain(proof: Call): string[] {
-    const { fate, sighting } = this.#fateOf(proof);
+    const { fate, observation } = this.#outcomeOf(proof);
     if (fate === undefined) return [];
     const state = this.#state(this.#semantics.setsOf(proof.cls));
-    if (sighting === undefined) return [`${state} was never seen after that: it looks lost.`];
-    return [`${state} was seen later, by ${this.#whose(sighting)}: it was hidden, not lost.`];
+    if (observation === undefined) return [`${state} was never seen after that: it looks lost.`];
+    return [`${state} was seen later, by ${this.#whose(observation)}: it was hidden, not lost.`];
   }
 
   /**
@@ -267,7 +267,7 @@ class Teller {
    * continued from the old state, by changing it or by reading it last. Otherwise it may have been
    * overwritten.
    */
-  #fateOf(proof: Call): { readonly fate?: 'lost' | 'hidden'; readonly sighting?: Call } {
+  #outcomeOf(proof: Call): { readonly fate?: 'lost' | 'hidden'; readonly observation?: Call } {
     const { witness, part } = this.#input;
     const [state, old] = [this.#semantics.setsOf(proof.cls), this.#semantics.needsOf(witness.last.cls)];
     if (state === ILLEGAL) return {};
@@ -275,8 +275,8 @@ class Teller {
     const after = part.calls.filter(
       (call) => call.call > witness.last.ret && call.ret !== NEVER && needsOf(call) !== ILLEGAL,
     );
-    const sighting = after.find((call) => needsOf(call) === state);
-    if (sighting !== undefined) return { fate: 'hidden', sighting };
+    const observation = after.find((call) => needsOf(call) === state);
+    if (observation !== undefined) return { fate: 'hidden', observation };
     const isOld = (call: Call) => needsOf(call) === old;
     const last = after.at(-1);
     const wentOn = after.some((call) => isOld(call) && !this.#semantics.isPure(call.cls));
@@ -285,7 +285,7 @@ class Teller {
 
   #furthest(): string[] {
     const { order, state } = this.#witness;
-    const names = order.slice(-TOLD_MAX).map((call) => this.#whose(call));
+    const names = order.slice(-CALLS_LISTED_MAX).map((call) => this.#whose(call));
     const here = this.#state(state);
     const impossible = `${this.#whose(this.#witness.last)} is not possible`;
     if (this.#witness.since !== undefined && order.length === 0) {
@@ -303,13 +303,13 @@ class Teller {
     const { order, from, state, optional, minimal, last, calls, since } = this.#witness;
     const applied = new Set(order.map((call) => call.call));
     const open = [...calls, ...optional].filter((call) => !applied.has(call.call));
-    const next = open.slice(-TOLD_MAX).map((call) => ({ op: call.call, why: this.#whyNot(call) }));
+    const next = open.slice(-CALLS_LISTED_MAX).map((call) => ({ op: call.call, why: this.#whyNot(call) }));
     let reached = from;
     const linearized = order.map((call) => {
       reached = this.#semantics.step(reached, call.cls);
       return { op: call.call, says: this.#whose(call), state: this.#state(reached) };
     });
-    const fate = shape.kind === 'returned' ? this.#fateOf(shape.away.at(-1)!).fate : undefined;
+    const fate = shape.kind === 'returned' ? this.#outcomeOf(shape.away.at(-1)!).fate : undefined;
     return {
       model: this.#semantics.model.name,
       shape: shape.kind,

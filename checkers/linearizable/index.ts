@@ -17,8 +17,8 @@ import { modelByName } from '../models/by-name.ts';
 import type { Model } from '../models/model.ts';
 import { booleanOption, choiceOption, onlyOptions, textOption } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
+import { checkAll, type PartState, SEARCH, statesOf } from './check-parts.ts';
 import { explain } from './explain.ts';
-import { judgeAll, type PartState, SEARCH, statesOf } from './judge.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';
 import { Semantics } from './semantics.ts';
 import { suggestedModel } from './suggestion.ts';
@@ -50,7 +50,7 @@ export function linearizable(options: LinearizableOptions): Checker {
   const model = options.init === undefined ? named : startingAt(named, options.init);
   const partition = {
     failObserves: options.failObserves ?? false,
-    nilTellsNothing: options.nilReads === 'unknown',
+    nilIsUnknown: options.nilReads === 'unknown',
   };
   const { fast = true } = options;
   return {
@@ -78,11 +78,11 @@ const plugin: CheckerPlugin = {
     onlyOptions(NAME, options, ['model', 'failObserves', 'nilReads', 'init', 'fast']);
     const among = NIL_READS;
     return linearizable({
-      model: textOption({ checker: NAME, name: 'model', options, otherwise: 'cas-register' }),
-      failObserves: booleanOption({ checker: NAME, name: 'failObserves', options, otherwise: false }),
-      nilReads: choiceOption({ checker: NAME, name: 'nilReads', options, otherwise: 'initial', among }),
+      model: textOption({ checker: NAME, name: 'model', options, fallback: 'cas-register' }),
+      failObserves: booleanOption({ checker: NAME, name: 'failObserves', options, fallback: false }),
+      nilReads: choiceOption({ checker: NAME, name: 'nilReads', options, fallback: 'initial', among }),
       init: initOption(options.init),
-      fast: booleanOption({ checker: NAME, name: 'fast', options, otherwise: true }),
+      fast: booleanOption({ checker: NAME, name: 'fast', options, fallback: true }),
     });
   },
   suggest: suggestedModel,
@@ -116,7 +116,7 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
   if (!keys.some((key) => key.oks > 0))
     return unknown('no operation succeeded, so there is nothing to check');
   const parts = keys.flatMap((whole) => statesOf(whole, fast));
-  const steps = judgeAll(parts, { stepsMax: context.stepsMax, fast });
+  const steps = checkAll(parts, { stepsMax: context.stepsMax, fast });
   const failing = parts.filter(({ outcome }) => outcome === 'illegal');
   failing.sort((a, b) => a.last!.ret - b.last!.ret);
   let stepsLeft = context.stepsMax;
@@ -139,13 +139,13 @@ function unknownOperation(history: History, model: Model, index: number): string
   return `the model ${model.name} does not support operation ${index}: ${history.fAt(index)} of ${value}`;
 }
 
-interface Judged {
+interface Checked {
   readonly keys: readonly KeyCalls[];
   readonly parts: readonly PartState[];
   readonly steps: number;
 }
 
-function verdictOf({ keys, parts, steps }: Judged): Omit<CheckResult, 'anomalies'> {
+function verdictOf({ keys, parts, steps }: Checked): Omit<CheckResult, 'anomalies'> {
   const keysWith = (outcome: PartState['outcome']) =>
     new Set(parts.filter((part) => part.outcome === outcome).map(({ whole }) => whole)).size;
   const operations = keys.reduce((sum, key) => sum + key.operations, 0);

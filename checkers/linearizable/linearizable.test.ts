@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult } from '../../src/index.ts';
 import type { Model } from '../models/model.ts';
-import { contextOf, historyOf, type Line, lines, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type Line, lines, type OpSpec } from '../testing/history.ts';
 import plugin, { linearizable } from './index.ts';
 
 function check(list: readonly Line[], options: { model?: string; failObserves?: boolean } = {}): CheckResult {
@@ -19,7 +19,7 @@ function anomalyOf(list: readonly Line[], options: { model?: string; failObserve
   expect(anomaly.detail.minimal).toBe(true);
   const history = historyOf(lines(list));
   const ops = anomaly.ops.map((index) => `${history.processAt(index)} ${history.fAt(index)}`);
-  return { ...anomaly, told: ops };
+  return { ...anomaly, specs: ops };
 }
 
 describe('linearizable', () => {
@@ -49,7 +49,7 @@ describe('linearizable', () => {
     expect(result.summary).toBe('2 keys with 6 operations are linearizable');
   });
 
-  it('tells a stale read from the values, processes and times', () => {
+  it('explains a stale read with values, processes and times', () => {
     const anomaly = anomalyOf([
       [3, 'write 4', 0, 10],
       [5, 'read 4', 11, 12],
@@ -61,11 +61,11 @@ describe('linearizable', () => {
       "process 12 read 4 at 0.05 s, but process 7's write of 6 had completed at 0.03 s, " +
         "before process 12's read began, and no write of 4 came after it",
     );
-    expect(anomaly.told).toEqual(['3 write', '7 write', '12 read']);
+    expect(anomaly.specs).toEqual(['3 write', '7 write', '12 read']);
     expect(anomaly.steps).toContain("6 was seen later, by process 9's read of 6: it was hidden, not lost.");
   });
 
-  it('tells a lost write, after which only the first value is read', () => {
+  it('explains a lost write, after which only the first value is read', () => {
     const anomaly = anomalyOf([
       [1, 'write 5', 0, 10],
       [2, 'read null', 20, 30],
@@ -76,16 +76,16 @@ describe('linearizable', () => {
     );
     expect(anomaly.message).toContain('nothing could lead to null after it');
     expect(anomaly.steps).toContain('5 was never seen after that: it looks lost.');
-    expect(anomaly.told).toEqual(['1 write', '2 read']);
+    expect(anomaly.specs).toEqual(['1 write', '2 read']);
   });
 
-  it('tells a value that was never written, that failed, or that was written only later', () => {
+  it('explains a value that was never written, failed, or was written later', () => {
     const never = anomalyOf([
       [1, 'write 5', 0, 10],
       [2, 'read 9', 20, 30],
     ]);
     expect(never.message).toBe('process 2 read 9 at 0.03 s, but no operation ever set 9');
-    expect(never.told).toEqual(['2 read']);
+    expect(never.specs).toEqual(['2 read']);
     const failed = anomalyOf([
       [1, 'write 9', 0, 10, 'fail'],
       [2, 'read 9', 20, 30],
@@ -100,7 +100,7 @@ describe('linearizable', () => {
     expect(later.message).toContain("nothing had set 9 by then: process 1's write of 9 began only at 0.04 s");
   });
 
-  it('tells a cas that succeeded from a value that was not there', () => {
+  it('explains a cas that succeeded on a value that was not there', () => {
     const anomaly = anomalyOf([
       [1, 'write 1', 0, 10],
       [2, 'write 2', 20, 30],
@@ -113,7 +113,7 @@ describe('linearizable', () => {
     );
   });
 
-  it('tells two cas that overlap and use up the same value', () => {
+  it('explains two concurrent cas operations that consume the same value', () => {
     const anomaly = anomalyOf([
       [1, 'write 1', 0, 10],
       [2, 'cas 1 2', 20, 40],
@@ -124,10 +124,10 @@ describe('linearizable', () => {
         "but it was set at most 1 time: process 1's write of 1",
     );
     // The write is no part of the contradiction: even if it may come at any time, it comes once.
-    expect(anomaly.told).toEqual(['2 cas', '3 cas']);
+    expect(anomaly.specs).toEqual(['2 cas', '3 cas']);
   });
 
-  it('tells a write that took effect twice', () => {
+  it('explains a write that took effect twice', () => {
     const anomaly = anomalyOf([
       [1, 'write 6', 0, 200],
       [9, 'read 6', 10, 20],
@@ -140,10 +140,10 @@ describe('linearizable', () => {
         "began; 6 could be set only by process 1's write of 6, and that had happened already, " +
         "as process 9's read of 6 at 0.02 s shows",
     );
-    expect(anomaly.told).toEqual(['9 read', '7 write', '12 read']);
+    expect(anomaly.specs).toEqual(['9 read', '7 write', '12 read']);
   });
 
-  it('says why an open cas could not have brought the value back', () => {
+  it('explains why a pending cas cannot have restored the value', () => {
     const anomaly = anomalyOf([
       [1, 'write 1', 0, 10],
       [2, 'cas 8 1', 5, 15, 'info'],
@@ -156,7 +156,7 @@ describe('linearizable', () => {
     );
   });
 
-  it('counts how often a value came back', () => {
+  it('counts how often a value reappeared', () => {
     const anomaly = anomalyOf([
       [1, 'write 1', 0, 100],
       [2, 'write 2', 0, 100],
@@ -169,10 +169,10 @@ describe('linearizable', () => {
       [5, 'read 1', 18, 19],
     ]);
     expect(anomaly.message).toContain('it had been set 2 times already');
-    expect(anomaly.told).toHaveLength(5);
+    expect(anomaly.specs).toHaveLength(5);
   });
 
-  it('lists the operations where no simple argument fits', () => {
+  it('lists the operations when no simple argument applies', () => {
     // Both cas could bring back 1, but the second one finds no 5.
     const anomaly = anomalyOf([
       [1, 'write 5', 0, 5],
@@ -213,7 +213,7 @@ describe('linearizable', () => {
     ).toBe(true);
   });
 
-  it('takes a failed cas as an observation only where it is told to', () => {
+  it('treats a failed cas as an observation only if configured to', () => {
     const list: Line[] = [
       [1, 'write 1', 0, 10],
       [2, 'cas 1 5', 20, 30, 'fail'],
@@ -223,7 +223,7 @@ describe('linearizable', () => {
     expect(anomaly.message).toContain('process 2 was told that the value is not 1 at 0.03 s');
   });
 
-  it('judges locks', () => {
+  it('checks locks', () => {
     const list: Line[] = [
       [1, 'acquire', 0, 10],
       [1, 'release', 20, 30],
@@ -238,7 +238,7 @@ describe('linearizable', () => {
     );
   });
 
-  it('names the key, and the key that failed first comes first', () => {
+  it('names the key, and reports the earliest failing key first', () => {
     const stale: Line[] = [
       [1, 'write 1', 0, 10],
       [1, 'write 2', 20, 30],
@@ -253,7 +253,7 @@ describe('linearizable', () => {
     expect(result.anomalies[0]!.message).toMatch(/^key a: process 1 read 1/);
   });
 
-  it('does not know where nothing succeeded, where the steps run out, or where the model does not fit', () => {
+  it('is unknown when nothing succeeded, the steps run out, or the model does not apply', () => {
     const nothing = check([
       [1, 'write 1', 0, 10, 'info'],
       [2, 'read 1', 20],
@@ -272,26 +272,26 @@ describe('linearizable', () => {
     expect(result.summary).toMatch(
       /ran out of steps on 1 part, of which it explained \d+ % at least, of 1 key with 5 operations$/,
     );
-    const misfit = check([[1, 'cas 1', 0, 10]]);
-    expect(misfit.valid).toBe('unknown');
-    expect(misfit.summary).toBe('the model cas-register does not support operation 0: cas of [1]');
+    const mismatched = check([[1, 'cas 1', 0, 10]]);
+    expect(mismatched.valid).toBe('unknown');
+    expect(mismatched.summary).toBe('the model cas-register does not support operation 0: cas of [1]');
   });
 
-  it('is built by name and model, and refuses models that do not exist', () => {
+  it('is built by name and model, and rejects models that do not exist', () => {
     expect(plugin.create({ model: 'mutex' }).name).toBe('linearizable');
     expect(() => plugin.create({ model: 'regster' })).toThrow(
       /^unknown model "regster"; did you mean "register"\? \(there are: append-list, cas-register, /,
     );
   });
 
-  it('splits keys by what the operations touch, and blames only what touches the same', () => {
+  it('partitions keys by footprint, and blames only operations in the same part', () => {
     const put = (
       process: number,
       key: string,
       text: string,
       fromMs: number,
-      more: Partial<Told> = {},
-    ): Told => ({
+      more: Partial<OpSpec> = {},
+    ): OpSpec => ({
       process,
       f: 'put',
       value: [key, text],
@@ -299,11 +299,11 @@ describe('linearizable', () => {
       toMs: fromMs + 5,
       ...more,
     });
-    const get = (process: number, key: string, gave: string, fromMs: number): Told => ({
+    const get = (process: number, key: string, output: string, fromMs: number): OpSpec => ({
       process,
       f: 'get',
       value: key,
-      gave,
+      output,
       fromMs,
       toMs: fromMs + 5,
     });
@@ -320,7 +320,7 @@ describe('linearizable', () => {
     );
   });
 
-  it('takes nil reads as they are meant, and begins where it is told to', () => {
+  it('honours the options for nil reads and the initial state', () => {
     const list: readonly Line[] = [
       [1, 'write 1', 0, 10],
       [2, 'read null', 20, 30],
@@ -341,14 +341,14 @@ describe('linearizable', () => {
     expect(() => plugin.create({ nilReads: 'x' })).toThrow(/must be one of initial, unknown/);
   });
 
-  it('knows nothing where events have no order in time', () => {
+  it('is unknown without real-time order', () => {
     const history = historyOf(lines([[1, 'read null', 0, 10]]));
     expect(linearizable({ model: 'register' }).check(history, contextOf({ realtime: false })).valid).toBe(
       'unknown',
     );
   });
 
-  it("judges by a user's own model", () => {
+  it('checks against a custom model', () => {
     const light: Model = {
       name: 'light',
       summary: 'a light that is toggled, and gives how it is afterwards',
@@ -361,17 +361,17 @@ describe('linearizable', () => {
       describe: ({ output }) => ({ noun: `toggle to ${output}`, did: `toggled it to ${output}` }),
       describeState: String,
     };
-    const toggle = (process: number, gave: string, fromMs: number): Told => ({
+    const toggle = (process: number, output: string, fromMs: number): OpSpec => ({
       process,
       f: 'toggle',
-      gave,
+      output,
       fromMs,
       toMs: fromMs + 10,
     });
-    const judge = (...told: readonly Told[]) =>
-      linearizable({ model: light }).check(historyOf(told), contextOf());
-    expect(judge(toggle(1, 'off', 0), toggle(2, 'on', 5)).valid).toBe(true);
-    const wrong = judge(toggle(1, 'off', 0), toggle(2, 'on', 20));
+    const checkOps = (...specs: readonly OpSpec[]) =>
+      linearizable({ model: light }).check(historyOf(specs), contextOf());
+    expect(checkOps(toggle(1, 'off', 0), toggle(2, 'on', 5)).valid).toBe(true);
+    const wrong = checkOps(toggle(1, 'off', 0), toggle(2, 'on', 20));
     expect(wrong.anomalies[0]!.message).toBe(
       'process 1 toggled it to off at 0.01 s, which no linearization explains',
     );

@@ -40,7 +40,7 @@ function swapped([first = 0, second = 0, third = 0, fourth = 0]: readonly number
   );
 }
 
-it('covers exactly what is no better than something that failed', () => {
+it('prunes exactly the configurations dominated by a failed one', () => {
   const seen = { covered: 0, open: 0 };
   fc.assert(
     fc.property(fc.array(configs, { minLength: 4, maxLength: 16 }), configs, (failed, config) => {

@@ -88,11 +88,11 @@ export class Memo {
     arena[entry + AT] = at;
     arena[entry + STATE] = state;
     arena[entry + GROUPS] = usedGroups.length;
-    let place = entry + WORDS;
-    for (let i = 0; i < words.length; i++) arena[place++] = words[i]!;
+    let position = entry + WORDS;
+    for (let i = 0; i < words.length; i++) arena[position++] = words[i]!;
     for (const group of usedGroups) {
-      arena[place++] = group;
-      arena[place++] = used[group]!;
+      arena[position++] = group;
+      arena[position++] = used[group]!;
     }
     return entry;
   }
@@ -142,9 +142,9 @@ export class Memo {
     const used = this.#used;
     const start = worse + WORDS + this.#length;
     const end = start + 2 * arena[worse + GROUPS]!;
-    for (let place = start; place < end; place += 2) used[arena[place]!] = arena[place + 1]!;
+    for (let position = start; position < end; position += 2) used[arena[position]!] = arena[position + 1]!;
     const answer = this.#usedNoMore(better, used);
-    for (let place = start; place < end; place += 2) used[arena[place]!] = 0;
+    for (let position = start; position < end; position += 2) used[arena[position]!] = 0;
     return answer;
   }
 
@@ -155,9 +155,9 @@ export class Memo {
     const start = better + WORDS + this.#length;
     const end = start + 2 * arena[better + GROUPS]!;
     let isOwed = false;
-    for (let place = start; place < end; place += 2) {
-      const group = arena[place]!;
-      if (arena[place + 1]! <= used[group]!) continue;
+    for (let position = start; position < end; position += 2) {
+      const group = arena[position]!;
+      if (arena[position + 1]! <= used[group]!) continue;
       if (standIns[group] === group || standIns[group] === NO_GROUP) return false;
       isOwed = true;
     }
@@ -168,15 +168,15 @@ export class Memo {
     const arena = this.#arena;
     const { standIns } = this.#layout;
     const owed = this.#owed;
-    for (let place = start; place < end; place += 2) {
-      const group = arena[place]!;
+    for (let position = start; position < end; position += 2) {
+      const group = arena[position]!;
       const standIn = standIns[group]!;
-      if (standIn === group) owed[group]! += arena[place + 1]!;
-      else if (arena[place + 1]! > used[group]!) owed[standIn]! += arena[place + 1]! - used[group]!;
+      if (standIn === group) owed[group]! += arena[position + 1]!;
+      else if (arena[position + 1]! > used[group]!) owed[standIn]! += arena[position + 1]! - used[group]!;
     }
     let answer = true;
-    for (let place = start; place < end; place += 2) {
-      const standIn = standIns[arena[place]!]!;
+    for (let position = start; position < end; position += 2) {
+      const standIn = standIns[arena[position]!]!;
       if (standIn === NO_GROUP) continue;
       answer &&= owed[standIn]! <= used[standIn]!;
       owed[standIn] = 0;

@@ -36,13 +36,13 @@ export interface PartitionOptions {
   /** Treat informative failures as observations. */
   readonly failObserves: boolean;
   /** A null read carries no information, as in Knossos; otherwise it observed the initial state. */
-  readonly nilTellsNothing?: boolean;
+  readonly nilIsUnknown?: boolean;
 }
 
 export function callsByKey(
   history: History,
   semantics: Semantics,
-  { failObserves, nilTellsNothing = false }: PartitionOptions,
+  { failObserves, nilIsUnknown = false }: PartitionOptions,
 ): readonly KeyCalls[] | Unknown {
   const { model } = semantics;
   const { type, process, key: keyCodes } = history.columns();
@@ -60,7 +60,7 @@ export function callsByKey(
     if (call === undefined) return { unknownAt: i };
     part.operations++;
     if (op.outcome === 'ok') part.oks++;
-    if (nilTellsNothing && op.f === 'read' && op.outcome === 'ok' && (op.output ?? null) === null) continue;
+    if (nilIsUnknown && op.f === 'read' && op.outcome === 'ok' && (op.output ?? null) === null) continue;
     if (op.outcome !== 'fail' || (failObserves && model.observesFailure?.(op) === true))
       part.calls.push(call);
   }

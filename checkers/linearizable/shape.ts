@@ -64,8 +64,8 @@ export function shapeOf(input: ShapeInput): Shape {
   const { last } = witness;
   if (semantics.model.collection?.discipline === 'counter') return passed(input) ?? { kind: 'contradiction' };
   const needs = semantics.needsOf(last.cls);
-  const toldByEffects = calls.every(({ call, cls }) => call > last.ret || semantics.hasEffect(cls));
-  if (needs === ILLEGAL || !toldByEffects) return { kind: 'contradiction' };
+  const isCoveredByEffects = calls.every(({ call, cls }) => call > last.ret || semantics.hasEffect(cls));
+  if (needs === ILLEGAL || !isCoveredByEffects) return { kind: 'contradiction' };
   const setters = calls.filter(
     (call) => call.call !== last.call && call.call < last.ret && semantics.setsOf(call.cls) === needs,
   );
@@ -80,7 +80,7 @@ interface Goal extends ShapeInput {
 }
 
 /** The state right after the call. */
-function shown(semantics: Semantics, call: Call): number {
+function observedState(semantics: Semantics, call: Call): number {
   const sets = semantics.setsOf(call.cls);
   return sets === ILLEGAL ? semantics.needsOf(call.cls) : sets;
 }
@@ -96,18 +96,20 @@ function returned(goal: Goal): Returned | undefined {
   );
   // An argument that holds for any earlier state does not start from the initial state.
   if (needs !== semantics.init && witness.since === undefined) starts.push(undefined);
-  const stories = starts.map((start) => storyFrom(goal, start)).filter((story) => story !== undefined);
-  stories.sort((a, b) => a.back.length - b.back.length);
-  return stories[0];
+  const candidates = starts
+    .map((start) => candidateFrom(goal, start))
+    .filter((candidate) => candidate !== undefined);
+  candidates.sort((a, b) => a.back.length - b.back.length);
+  return candidates[0];
 }
 
 function isAway({ semantics, needs, witness }: Goal, call: Call): boolean {
-  const state = shown(semantics, call);
+  const state = observedState(semantics, call);
   return call.ret < witness.last.call && state !== ILLEGAL && state !== needs;
 }
 
 /** Alternates between calls that show v and calls that show another state, taking the first to complete. */
-function storyFrom(goal: Goal, start: Call | undefined): Returned | undefined {
+function candidateFrom(goal: Goal, start: Call | undefined): Returned | undefined {
   const { semantics, witness, needs, setters: allSetters } = goal;
   const byEnd = [...witness.calls].sort((a, b) => a.ret - b.ret);
   const away: Call[] = start ? [start] : [];
@@ -116,7 +118,7 @@ function storyFrom(goal: Goal, start: Call | undefined): Returned | undefined {
   let since = start ? start.ret : -1;
   for (const call of byEnd) {
     if (call.call <= since || call === witness.last) continue;
-    const showsBack = semantics.needsOf(call.cls) === needs || shown(semantics, call) === needs;
+    const showsBack = semantics.needsOf(call.cls) === needs || observedState(semantics, call) === needs;
     if (!isBack && showsBack) {
       back.push(call);
       since = call.ret;
@@ -132,7 +134,7 @@ function storyFrom(goal: Goal, start: Call | undefined): Returned | undefined {
   const open = opened(goal, start);
   const isOpen = new Set(open);
   const stillSet = allSetters.filter((setter) => isOpen.has(setter));
-  const first = start ? shown(semantics, start) : semantics.init;
+  const first = start ? observedState(semantics, start) : semantics.init;
   const setters = stillSet.filter((setter) => isAble(semantics, setter, { open, first }));
   if (away.length === 0 || back.length + 1 <= setters.length) return undefined;
   const unable = stillSet.filter((setter) => !setters.includes(setter));
@@ -148,12 +150,16 @@ function opened({ calls, witness }: Goal, start: Call | undefined): Call[] {
 }
 
 /** False if a call needs a state that is not initial and that no pending call can set. */
-function isAble(semantics: Semantics, call: Call, story: { open: readonly Call[]; first: number }): boolean {
+function isAble(
+  semantics: Semantics,
+  call: Call,
+  candidate: { open: readonly Call[]; first: number },
+): boolean {
   const needs = semantics.needsOf(call.cls);
-  if (needs === ILLEGAL || needs === story.first) return true;
-  const open = story.open.filter((other) => other !== call);
+  if (needs === ILLEGAL || needs === candidate.first) return true;
+  const open = candidate.open.filter((other) => other !== call);
   return open.some(
-    (other) => semantics.setsOf(other.cls) === needs && isAble(semantics, other, { ...story, open }),
+    (other) => semantics.setsOf(other.cls) === needs && isAble(semantics, other, { ...candidate, open }),
   );
 }
 

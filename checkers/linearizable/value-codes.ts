@@ -26,7 +26,7 @@ export class PairCodes {
     const code = this.#count++;
     if (code === this.#first.length) {
       this.#grow();
-      this.#place(code, first, second);
+      this.#position(code, first, second);
     } else this.#table[at] = code;
     this.#first[code] = first;
     this.#second[code] = second;
@@ -40,10 +40,10 @@ export class PairCodes {
     this.#first.set(first);
     this.#second.set(second);
     this.#table = new Int32Array(2 * this.#table.length).fill(-1);
-    for (let code = 0; code < first.length; code++) this.#place(code, first[code]!, second[code]!);
+    for (let code = 0; code < first.length; code++) this.#position(code, first[code]!, second[code]!);
   }
 
-  #place(code: number, first: number, second: number): void {
+  #position(code: number, first: number, second: number): void {
     const mask = this.#table.length - 1;
     let at = hashOf(first, second) & mask;
     while (this.#table[at]! >= 0) at = (at + 1) & mask;

@@ -5,25 +5,25 @@ import { linearizable } from './index.ts';
 import windowFuzzer from './testing/window.fuzz.ts';
 
 /** Three values over and over, each read once, and at last a read that is one write late. */
-function longStory(reads: number) {
+function longHistory(reads: number) {
   return Array.from({ length: reads }, (_, i) => [
     { process: 1, f: 'write', value: i % 3, fromMs: 10 * i, toMs: 10 * i + 4 },
     {
       process: 2,
       f: 'read',
-      gave: i < reads - 1 ? i % 3 : (i + 1) % 3,
+      output: i < reads - 1 ? i % 3 : (i + 1) % 3,
       fromMs: 10 * i + 5,
       toMs: 10 * i + 9,
     },
   ]).flat();
 }
 
-it('condemns exactly what no state before it can explain', () => {
+it('rejects exactly the windows that no earlier state can explain', () => {
   expectAgreement(windowFuzzer, { runs: 300 });
 });
 
-it('finds the few operations of a long history that matter, whatever was before', () => {
-  const result = linearizable({ model: 'register' }).check(historyOf(longStory(4000)), contextOf());
+it('finds the few relevant operations of a long history', () => {
+  const result = linearizable({ model: 'register' }).check(historyOf(longHistory(4000)), contextOf());
   expect(result.valid).toBe(false);
   const [anomaly] = result.anomalies;
   expect(anomaly!.message).toBe(
@@ -37,7 +37,7 @@ it('finds the few operations of a long history that matter, whatever was before'
   expect(anomaly!.ops).toEqual([15_988, 15_996, 15_998]);
 });
 
-it('spends little on a history that is wrong near its end', () => {
-  const { stats } = linearizable({ model: 'register' }).check(historyOf(longStory(4000)), contextOf());
+it('spends few steps on a history with a late anomaly', () => {
+  const { stats } = linearizable({ model: 'register' }).check(historyOf(longHistory(4000)), contextOf());
   expect(stats!.steps).toBeLessThan(50_000);
 });

@@ -15,7 +15,7 @@ import { ILLEGAL, type Semantics } from './semantics.ts';
 export const WINDOW_SIZES: readonly number[] = [8, 32, 128, 512, 2048];
 
 /** Calls that must be linearizable from one of the given states. */
-export interface Scene {
+export interface Window {
   readonly calls: readonly Call[];
   readonly states: readonly number[];
   /** History index of its start; defaults to that of the first call. */
@@ -31,7 +31,7 @@ export interface WindowOptions {
 }
 
 /** Undefined if the window would hold all calls, or if their effects do not distinguish states. */
-export function windowBefore(options: WindowOptions, size: number): Scene | undefined {
+export function windowBefore(options: WindowOptions, size: number): Window | undefined {
   const { semantics, calls, last } = options;
   const end = firstBegunAfter(calls, last.ret);
   if (end <= size) return undefined;
@@ -67,7 +67,7 @@ function statesOf(semantics: Semantics, calls: readonly Call[]): number[] {
   return [...states, DEAD];
 }
 
-export interface SceneResult extends SearchResult {
+export interface WindowResult extends SearchResult {
   /** The initial state of the longest valid linearization. */
   readonly from: number;
 }
@@ -77,8 +77,8 @@ export function searchFromAny(
   problem: Problem,
   states: readonly number[],
   options: SearchOptions,
-): SceneResult {
-  let best: SceneResult | undefined;
+): WindowResult {
+  let best: WindowResult | undefined;
   let steps = 0;
   for (const from of states) {
     const result = search(problem, { ...options, stepsMax: options.stepsMax - steps, init: from });
@@ -92,7 +92,7 @@ export function searchFromAny(
 
 export interface Refutation {
   /** The smallest illegal window found, and the return in it that cannot be linearized. */
-  readonly scene?: Scene;
+  readonly window?: Window;
   readonly last?: Call;
   readonly steps: number;
 }
@@ -105,13 +105,13 @@ export interface RefuteOptions extends WindowOptions {
 export function refute(options: RefuteOptions): Refutation {
   let steps = 0;
   for (const size of options.sizes) {
-    const scene = steps < options.stepsMax ? windowBefore(options, size) : undefined;
-    if (scene === undefined) break;
-    const problem = problemOf(options.semantics, scene.calls);
-    const result = searchFromAny(problem, scene.states, { stepsMax: options.stepsMax - steps });
+    const window = steps < options.stepsMax ? windowBefore(options, size) : undefined;
+    if (window === undefined) break;
+    const problem = problemOf(options.semantics, window.calls);
+    const result = searchFromAny(problem, window.states, { stepsMax: options.stepsMax - steps });
     steps += result.steps;
     if (result.outcome !== 'illegal') continue;
-    return { scene, last: problem.calls[~problem.events[result.furthest]!]!, steps };
+    return { window, last: problem.calls[~problem.events[result.furthest]!]!, steps };
   }
   return { steps };
 }

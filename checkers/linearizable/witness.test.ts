@@ -11,10 +11,10 @@ import { callsByKey } from './parts.ts';
 import { Semantics } from './semantics.ts';
 import { shapeOf } from './shape.ts';
 import fuzz from './testing/witness.fuzz.ts';
-import { checkWitness } from './testing/witness-twin.ts';
+import { checkWitness } from './testing/witness-reference.ts';
 import { prefixOf } from './witness.ts';
 
-const TOLD_BY_EFFECTS = ['cas-register', 'mutex', 'register'];
+const COVERED_BY_EFFECTS = ['cas-register', 'mutex', 'register'];
 
 describe('the witness', () => {
   for (const [seed, model] of MODELS.entries()) {
@@ -22,27 +22,27 @@ describe('the witness', () => {
       const shapes = new Map<string, number>();
       fc.assert(
         fc.property(randomHistory({ model, opsMax: 12 }), (history) => {
-          const { shape, trouble } = checkWitness(model, history);
-          expect(trouble).toBeUndefined();
+          const { shape, mismatch } = checkWitness(model, history);
+          expect(mismatch).toBeUndefined();
           if (shape) shapes.set(shape, (shapes.get(shape) ?? 0) + 1);
         }),
         { numRuns: cases(1000), seed },
       );
-      const told = [...shapes].filter(([shape]) => shape !== 'contradiction');
+      const specs = [...shapes].filter(([shape]) => shape !== 'contradiction');
       const witnesses = [...shapes.values()].reduce((sum, count) => sum + count, 0);
       expect(witnesses).toBeGreaterThan(cases(30));
       // Only effects tell what an argument by "needs" and "sets" rests on.
-      if (!TOLD_BY_EFFECTS.includes(model.name)) return;
-      expect(told.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(cases(30));
+      if (!COVERED_BY_EFFECTS.includes(model.name)) return;
+      expect(specs.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(cases(30));
     });
   }
 
-  it('is one too where a procedure has judged', () => expectAgreement(fuzz, { runs: 1000 }));
+  it('is also valid when a fast procedure decided', () => expectAgreement(fuzz, { runs: 1000 }));
 
   it('is found in a long history among thousands of operations', () => {
     const busy = Array.from({ length: 2000 }, (_, i) => [
       { process: 1, f: 'write', value: i, fromMs: 10 * i, toMs: 10 * i + 4 },
-      { process: 2, f: 'read', gave: i, fromMs: 10 * i + 5, toMs: 10 * i + 9 },
+      { process: 2, f: 'read', output: i, fromMs: 10 * i + 5, toMs: 10 * i + 9 },
     ]).flat();
     const stale = lines([[3, 'read 1500', 20_000, 20_010]]);
     const history = historyOf([...busy, ...stale]);
@@ -54,10 +54,10 @@ describe('the witness', () => {
 
 describe('shapes', () => {
   /** A shape is an argument of its own: it must never be found in a history that can be explained. */
-  it('never argue against a linearizable history', () => {
+  it('never refute a linearizable history', () => {
     for (const model of MODELS) {
       fc.assert(
-        fc.property(randomHistory({ model, opsMax: 9, honest: true }), (history) => {
+        fc.property(randomHistory({ model, opsMax: 9, correct: true }), (history) => {
           const semantics = new Semantics(model);
           const parts = callsByKey(history, semantics, { failObserves: true });
           if ('unknownAt' in parts) throw new Error('unknown operation');

@@ -7,10 +7,10 @@
  */
 import { type Call, isMandatory, optional } from './calls.ts';
 import { search } from './engine.ts';
-import { judgeFast } from './fast/index.ts';
+import { checkFast } from './fast/index.ts';
 import { problemOf } from './problem.ts';
 import type { Semantics } from './semantics.ts';
-import { refute, type Scene, searchFromAny, WINDOW_SIZES } from './window.ts';
+import { refute, searchFromAny, WINDOW_SIZES, type Window } from './window.ts';
 
 /** Parts with more calls than this are examined through windows. */
 const LONG = 4096;
@@ -61,9 +61,9 @@ export function prefixOf({
 
 export function witnessOf(options: WitnessOptions): Witness {
   const { semantics } = options;
-  const { scene, last, steps } = sceneOf(options);
+  const { window, last, steps } = windowOf(options);
   const stepsMax = options.stepsMax - steps;
-  const shrinking = new Shrinking(semantics, scene, { stepsMax, fast: options.fast ?? false });
+  const shrinking = new Shrinking(semantics, window, { stepsMax, fast: options.fast ?? false });
   const removable = (pure: boolean) => (call: Call) =>
     isMandatory(call) && call.call !== last.call && semantics.isPure(call.cls) === pure;
   if (!shrinking.takeCulprits()) {
@@ -71,7 +71,7 @@ export function witnessOf(options: WitnessOptions): Witness {
     shrinking.giveUp(removable(false), optional);
   }
   const problem = problemOf(semantics, shrinking.calls);
-  const { trace, from } = searchFromAny(problem, scene.states, { stepsMax: options.stepsMax, trace: true });
+  const { trace, from } = searchFromAny(problem, window.states, { stepsMax: options.stepsMax, trace: true });
   const order = trace?.applied.map((i) => problem.calls[i]!) ?? [];
   return {
     calls: shrinking.calls.filter(isMandatory),
@@ -81,22 +81,22 @@ export function witnessOf(options: WitnessOptions): Witness {
     order,
     from,
     state: order.reduce((state, { cls }) => semantics.step(state, cls), from),
-    ...(scene.since === undefined ? {} : { since: scene.since }),
+    ...(window.since === undefined ? {} : { since: window.since }),
     steps: steps + shrinking.steps,
   };
 }
 
 /** An illegal window if there is one, otherwise the whole prefix. */
-function sceneOf(options: WitnessOptions): { scene: Scene; last: Call; steps: number } {
+function windowOf(options: WitnessOptions): { window: Window; last: Call; steps: number } {
   const { semantics, calls, stepsMax, fast = false } = options;
   const sizes = options.windowSizes ?? (calls.length > LONG && !fast ? WINDOW_SIZES : []);
-  const { scene, last, steps } = refute({ semantics, calls, last: options.last, stepsMax, sizes });
-  if (scene !== undefined && last !== undefined) {
-    return { scene: { ...scene, calls: prefixOf({ semantics, calls: scene.calls, last }) }, last, steps };
+  const { window, last, steps } = refute({ semantics, calls, last: options.last, stepsMax, sizes });
+  if (window !== undefined && last !== undefined) {
+    return { window: { ...window, calls: prefixOf({ semantics, calls: window.calls, last }) }, last, steps };
   }
   const first = firstImpossible(options);
   const whole = prefixOf({ semantics, calls, last: first });
-  return { scene: { calls: whole, states: [semantics.init] }, last: first, steps };
+  return { window: { calls: whole, states: [semantics.init] }, last: first, steps };
 }
 
 /** Because of pruning, the search may name a later return than the first that cannot be linearized. */
@@ -120,7 +120,7 @@ class Shrinking {
 
   constructor(
     semantics: Semantics,
-    { calls, states, since }: Scene,
+    { calls, states, since }: Window,
     { stepsMax, fast }: { readonly stepsMax: number; readonly fast: boolean },
   ) {
     this.#semantics = semantics;
@@ -136,7 +136,7 @@ class Shrinking {
    * if, say, a hundred thousand increments are needed to show that a total is too small.
    */
   takeCulprits(): boolean {
-    const verdict = this.#fast ? judgeFast(this.#semantics, this.calls) : undefined;
+    const verdict = this.#fast ? checkFast(this.#semantics, this.calls) : undefined;
     if (!verdict?.isMinimal) return false;
     const culprits = new Set(verdict.culprits);
     this.calls = this.calls.flatMap((call, i) => {
@@ -173,7 +173,7 @@ class Shrinking {
       return false;
     }
     this.steps += calls.length;
-    const verdict = this.#fast ? judgeFast(this.#semantics, calls) : undefined;
+    const verdict = this.#fast ? checkFast(this.#semantics, calls) : undefined;
     if (verdict !== undefined) return !verdict.legal;
     const problem = problemOf(this.#semantics, calls);
     const { outcome, steps } = searchFromAny(problem, this.#states, { stepsMax });

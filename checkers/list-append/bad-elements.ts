@@ -4,10 +4,9 @@
  * scan.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/row-of.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { rowOf } from '../transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 
@@ -19,7 +18,7 @@ interface BadElement {
 
 export function findBadElements(search: Search): void {
   for (const micro of suspects(search.lists)) {
-    for (const bad of badElements(search.lists, micro)) tell(search, bad);
+    for (const bad of badElements(search.lists, micro)) report(search, bad);
   }
 }
 
@@ -56,14 +55,14 @@ function badElements({ table, appends }: Lists, micro: number): Iterable<BadElem
   return bad.values();
 }
 
-function tell({ history, lists, findings }: Search, { type, micro, word }: BadElement): void {
+function report({ history, lists, findings }: Search, { type, micro, word }: BadElement): void {
   const { table, appends } = lists;
   findings.add(type, () => {
     const key = table.key[micro]!;
     const slot = appends.slots.find(key, word);
     const writer = slot === NONE ? NONE : appends.writer[slot]!;
     const reader = rowOf(table, micro);
-    const { rows, names } = castOf(writer === NONE ? [reader] : [reader, writer]);
+    const { rows, names } = labelsOf(writer === NONE ? [reader] : [reader, writer]);
     const element = wordText(table, word);
     const isOnce = writer === NONE ? '' : `, though ${names[1]} appended it once`;
     const why: Readonly<Record<BadElement['type'], string>> = {

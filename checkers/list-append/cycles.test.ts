@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { TxnLine } from '../transactions/testing/story.ts';
-import { anomaly, check, types } from './testing/told.ts';
+import type { TxnLine } from '../transactions/testing/script.ts';
+import { anomaly, check, types } from './testing/harness.ts';
 
 describe('list-append, cycles', () => {
   const writeCycle: TxnLine[] = [
@@ -9,7 +9,7 @@ describe('list-append, cycles', () => {
     [2, 'r x [1 2], r y [2 1]', 20, 30],
   ];
 
-  it('G0, told so that a person can follow each step', () => {
+  it('G0, explained step by step', () => {
     expect(anomaly('G0', writeCycle)).toEqual({
       type: 'G0',
       message:
@@ -60,7 +60,7 @@ describe('list-append, cycles', () => {
     expect(found).toMatchObject({ ops: [0, 1], rulesOut: ['read-committed'] });
   });
 
-  it('G-single-item: a state that never was', () => {
+  it('G-single-item: read skew', () => {
     const found = anomaly('G-single-item', [
       [0, 'append x 1, append y 1', 0, 10],
       [1, 'r x [1], r y null', 0, 10],
@@ -100,7 +100,7 @@ describe('list-append, cycles', () => {
     expect(found.rulesOut).toEqual(['repeatable-read']);
   });
 
-  it('the order of each process', () => {
+  it('process order', () => {
     const byProcess: Readonly<Record<string, readonly TxnLine[]>> = {
       'G0-process': [
         [0, 'append x 1', 0, 10],
@@ -138,7 +138,7 @@ describe('list-append, cycles', () => {
     );
   });
 
-  it('real time, unless the history has none', () => {
+  it('real-time order, unless the history has none', () => {
     const byRealTime: Readonly<Record<string, readonly TxnLine[]>> = {
       'G0-realtime': [
         [0, 'append x 1', 0, 10],
@@ -180,7 +180,7 @@ describe('list-append, cycles', () => {
     expect(found.rulesOut).toEqual(['strong-snapshot-isolation']);
   });
 
-  it('of hundreds of transactions are told by their ends, and short ones first', () => {
+  it('of hundreds of transactions are abbreviated, and short ones come first', () => {
     const ring = Array.from({ length: 200 }, (_, i): TxnLine[] => [
       [i, `append k${i} 1, append k${(i + 1) % 200} 2`, 0, 10],
       [1000 + i, `r k${i} [1 2]`, 0, 10],
@@ -196,7 +196,7 @@ describe('list-append, cycles', () => {
     expect(check([...ring, ...pair]).anomalies.map(({ type }) => type)).toEqual(['G1c', 'G0']);
   });
 
-  it('with long lists are told by what matters of them', () => {
+  it('with long lists show only the relevant elements', () => {
     const elements = Array.from({ length: 30 }, (_, i) => i + 1);
     const appends = elements.map((each): TxnLine => [each, `append x ${each}`, each, each + 40]);
     const lines: TxnLine[] = [

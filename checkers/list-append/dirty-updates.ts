@@ -4,10 +4,9 @@
  * state.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/row-of.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { rowOf } from '../transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Search } from './read-anomalies.ts';
 
 interface Element {
@@ -36,19 +35,19 @@ export function findDirtyUpdates(search: Search): void {
       const element = { word: table.words[i]!, writer };
       if (table.outcome[writer] === TYPE.fail) failed = element;
       else if (table.outcome[writer] === TYPE.ok) {
-        if (failed !== undefined) tell(search, { micro, failed, over: element });
+        if (failed !== undefined) report(search, { micro, failed, over: element });
         failed = undefined;
       }
     }
   }
 }
 
-function tell({ history, lists, findings }: Search, { micro, failed, over }: DirtyUpdate): void {
+function report({ history, lists, findings }: Search, { micro, failed, over }: DirtyUpdate): void {
   const { table } = lists;
   const type = 'dirty-update';
   findings.add(type, () => {
     const key = table.key[micro]!;
-    const { rows, names } = castOf([failed.writer, over.writer, rowOf(table, micro)]);
+    const { rows, names } = labelsOf([failed.writer, over.writer, rowOf(table, micro)]);
     const message =
       `T1 failed, and yet T2 appended ${wordText(table, over.word)} to ${keyText(table, key)} on top of ` +
       `its ${wordText(table, failed.word)}: ${names[2]} read ${microValueText(table, micro)}`;

@@ -6,9 +6,9 @@ import { assert, NONE } from '../../src/index.ts';
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import type { Clause, DataClause, Names } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, microValueText } from '../transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
-import { elementText, Sights } from './sights.ts';
+import { elementText, Observations } from './observations.ts';
 
 /** A dependency, anchored at one micro-operation of the earlier transaction. */
 interface Claim {
@@ -46,11 +46,11 @@ function ww(claim: Claim): Clause | undefined {
   const appended = `${names.from} appended ${element} to ${keyText(table, table.key[micro]!)}`;
   const other = `${names.to} appended ${elementText(table, next)}`;
   if (isLate(lists, next)) {
-    const { text, row } = sightOf(claim, micro);
+    const { text, row } = observationOf(claim, micro);
     const why = `${appended} and ${other}, which no read observed, unlike ${element} (${text})`;
     return { text: why, ...aboutKey(claim), witnesses: [row] };
   }
-  const { text, row } = sightOf(claim, next);
+  const { text, row } = observationOf(claim, next);
   return { text: `${appended} and ${other} right after it (${text})`, ...aboutKey(claim), witnesses: [row] };
 }
 
@@ -62,7 +62,7 @@ function wr(claim: Claim): Clause | undefined {
   for (let read = table.first[step.to]!; read < table.first[step.to + 1]!; read++) {
     if (table.key[read] !== key || !shows(lists, read, micro)) continue;
     const appended = `${names.from} appended ${elementText(table, micro)} to ${keyText(table, key)}`;
-    const seen = new Sights(lists).excerpt(read, micro);
+    const seen = new Observations(lists).excerpt(read, micro);
     return { text: `${appended} and ${names.to} read ${seen}`, ...aboutKey(claim) };
   }
   return undefined;
@@ -84,7 +84,7 @@ function rw(claim: Claim): Clause | undefined {
       ...aboutKey(claim),
     };
   }
-  const { text, row } = sightOf(claim, next);
+  const { text, row } = observationOf(claim, next);
   return { text: `${read} and ${appended} next (${text})`, ...aboutKey(claim), witnesses: [row] };
 }
 
@@ -119,13 +119,13 @@ function shows({ table, appends, versions }: Lists, read: number, append: number
 }
 
 /** A read that contains the appended element at its position in the version order. */
-function sightOf(
+function observationOf(
   { lists, step, names }: Claim,
   append: number,
 ): { readonly text: string; readonly row: number } {
-  const sights = new Sights(lists);
-  const { micro, row } = sights.find(append, [step.to, step.from]);
+  const observations = new Observations(lists);
+  const { micro, row } = observations.find(append, [step.to, step.from]);
   const own = row === step.to ? names.to : row === step.from ? names.from : undefined;
   const reader = own ?? `operation ${lists.table.invoke[row]}`;
-  return { text: `${reader} read ${sights.excerpt(micro, append)}`, row };
+  return { text: `${reader} read ${observations.excerpt(micro, append)}`, row };
 }

@@ -8,7 +8,7 @@ import { type CheckContext, NONE, TYPE } from '../../src/index.ts';
 import { type DependencyGraph, GraphBuilder } from '../transactions/dependency-graph.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import { momentCount, OrderEdges, ordersOf } from '../transactions/orders.ts';
-import { rowOf } from '../transactions/row-of.ts';
+import { rowOf } from '../transactions/txn-table.ts';
 import { LateAppends } from './late-appends.ts';
 import type { Lists } from './lists.ts';
 

@@ -24,12 +24,11 @@ import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
 import { findCycles } from '../transactions/cycles.ts';
 import { dataEdgeCount } from '../transactions/dependency-graph.ts';
 import { cycleAnomaly } from '../transactions/evidence.ts';
-import { Findings, judge } from '../transactions/findings.ts';
+import { conclude, Findings } from '../transactions/findings.ts';
 import { modelsOption } from '../transactions/model-option.ts';
 import { readTxns } from '../transactions/txn-table.ts';
 import { findBadElements } from './bad-elements.ts';
 import { findDirtyUpdates } from './dirty-updates.ts';
-import { doubtsOf, type Graphed } from './doubts.ts';
 import { explainer } from './explain.ts';
 import { graphOf } from './graph.ts';
 import { type Lists, listsOf } from './lists.ts';
@@ -37,6 +36,7 @@ import { findLostUpdates } from './lost-updates.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findIncompatible, findIntermediate, type Search } from './read-anomalies.ts';
 import { looksLikeLists, shapeProblem } from './shape.ts';
+import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 
 const NAME = 'list-append';
 
@@ -93,11 +93,11 @@ function check(history: History, context: CheckContext, models: readonly string[
   findOwnReadAnomalies(search);
   findLostUpdates(search);
   const graphed = findCyclesOf(search, context);
-  return judge({
+  return conclude({
     checker: NAME,
     findings,
     models,
-    doubts: doubtsOf(lists, graphed),
+    unknownReasons: unknownReasonsOf(lists, graphed),
     txnCount: table.rowCount,
     stats: statsOf(lists, graphed),
   });

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { BadInputError, History } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
 import plugin, { listAppend } from './index.ts';
+import { check } from './testing/harness.ts';
 import fuzz from './testing/list-append.fuzz.ts';
-import { check } from './testing/told.ts';
 
 describe('list-append', () => {
-  it('finds serial transactions right', () => {
+  it('accepts serial transactions', () => {
     const result = check([
       [0, 'append x 1, r y null', 0, 10],
       [1, 'r x [1], append y 1', 20, 30],
@@ -23,7 +23,7 @@ describe('list-append', () => {
     });
   });
 
-  it('lets transactions of unknown outcome happen late, or never', () => {
+  it('lets indeterminate transactions commit late or never', () => {
     expect(
       check([
         [0, 'append x 1', 0, 10, 'info'],
@@ -35,7 +35,7 @@ describe('list-append', () => {
     ).toBe(true);
   });
 
-  it('knows nothing where nothing was tested', () => {
+  it('is unknown when nothing was tested', () => {
     expect(check([[0, 'append x 1', 0, 10]])).toMatchObject({
       valid: 'unknown',
       summary: 'no transaction read or appended to what another one had appended, so nothing was tested',
@@ -44,7 +44,7 @@ describe('list-append', () => {
     expect(check([[0, 'append x 1', 0, 10, 'info']]).valid).toBe('unknown');
   });
 
-  it('does not judge keys to which an element was appended twice', () => {
+  it('skips keys to which an element was appended twice', () => {
     const twice: TxnLine[] = [
       [0, 'append x 1', 0, 10],
       [1, 'append x 1', 0, 10],
@@ -77,7 +77,7 @@ describe('list-append and models', () => {
     [1, 'r y null, append x 1', 0, 10],
   ];
 
-  it('decides by the models that are asked for', () => {
+  it('decides by the requested models', () => {
     expect(check(skew, { consistencyModels: ['serializable'] }).valid).toBe(false);
     const allowed = check(skew, { consistencyModels: ['snapshot-isolation'] });
     expect(allowed).toMatchObject({ valid: true, anomalies: [] });
@@ -97,7 +97,7 @@ describe('list-append and models', () => {
     });
   });
 
-  it('takes models by any of their names, and refuses what is none', () => {
+  it('accepts aliases of models, and rejects unknown ones', () => {
     expect(check(skew, { consistencyModels: ['PL-3'] }).stats).toMatchObject({
       consistencyModels: ['serializable'],
     });
@@ -107,7 +107,7 @@ describe('list-append and models', () => {
 });
 
 describe('list-append and other histories', () => {
-  it('says what is wrong with values', () => {
+  it('explains malformed values', () => {
     const summary = (value: unknown) =>
       listAppend().check(historyOf([{ process: 0, f: 'txn', value, fromMs: 0, toMs: 1 }]), contextOf())
         .summary;
@@ -119,10 +119,10 @@ describe('list-append and other histories', () => {
     expect(listAppend().check(new History(), contextOf()).summary).toBe('the history has no transactions');
   });
 
-  it('reads elements of any kind', () => {
+  it('reads elements of any type', () => {
     const texts = historyOf([
       { process: 0, f: 'txn', value: [['append', 'x', 'a']], fromMs: 0, toMs: 10 },
-      { process: 1, f: 'txn', value: [['r', 'x', null]], gave: [['r', 'x', ['b']]], fromMs: 20, toMs: 30 },
+      { process: 1, f: 'txn', value: [['r', 'x', null]], output: [['r', 'x', ['b']]], fromMs: 20, toMs: 30 },
     ]);
     expect(
       listAppend()
@@ -131,13 +131,13 @@ describe('list-append and other histories', () => {
     ).toEqual(['T1 read ["b"] of key x, but "b" was never appended to it']);
   });
 
-  it('keeps independent keys apart', () => {
-    const at = (key: string, value: unknown, gave: unknown, fromMs: number) => ({
+  it('separates independent keys', () => {
+    const at = (key: string, value: unknown, output: unknown, fromMs: number) => ({
       process: fromMs,
       f: 'txn',
       key,
       value,
-      gave,
+      output,
       fromMs,
       toMs: fromMs + 5,
     });
@@ -154,12 +154,12 @@ describe('list-append and other histories', () => {
     ]);
   });
 
-  it('suggests itself for appends and reads of lists only', () => {
-    expect(plugin.suggest!(story([[0, 'append x 1, r x [1]', 0, 10]]))).toEqual({});
-    const lost = { process: 0, f: 'txn', value: [['append', 'x', 1]], gave: null, fromMs: 0, toMs: 9 };
+  it('is suggested for appends and reads of lists only', () => {
+    expect(plugin.suggest!(txnHistory([[0, 'append x 1, r x [1]', 0, 10]]))).toEqual({});
+    const lost = { process: 0, f: 'txn', value: [['append', 'x', 1]], output: null, fromMs: 0, toMs: 9 };
     expect(plugin.suggest!(historyOf([{ ...lost, outcome: 'info' }]))).toEqual({});
-    expect(plugin.suggest!(story([[0, 'r x [1]', 0, 10]]))).toBeUndefined();
-    expect(plugin.suggest!(story([[0, 'w x 1', 0, 10]]))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory([[0, 'r x [1]', 0, 10]]))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory([[0, 'w x 1', 0, 10]]))).toBeUndefined();
     expect(
       plugin.suggest!(historyOf([{ process: 0, f: 'append', value: 1, fromMs: 0, toMs: 1 }])),
     ).toBeUndefined();

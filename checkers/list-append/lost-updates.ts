@@ -6,8 +6,8 @@
  */
 import { NONE, TYPE } from '../../src/index.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/row-of.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { rowOf } from '../transactions/txn-table.ts';
+import { keyText, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 
@@ -18,12 +18,12 @@ interface Update {
 }
 
 /** Further transactions appear only in the anomaly's detail. */
-const TOLD_MAX = 8;
+const LISTED_MAX = 8;
 
 type Visit = (read: number, append: number) => void;
 
 export function findLostUpdates(search: Search): void {
-  for (const updates of collisions(search.lists)) tell(search, updates);
+  for (const updates of collisions(search.lists)) report(search, updates);
 }
 
 /** Groups of two or more updates of the same state. */
@@ -78,7 +78,7 @@ function eachUpdate({ table, appends }: Lists, visit: Visit): void {
   }
 }
 
-function tell({ history, lists, findings }: Search, updates: readonly Update[]): void {
+function report({ history, lists, findings }: Search, updates: readonly Update[]): void {
   const { table } = lists;
   const type = 'lost-update';
   findings.add(type, () => {
@@ -89,10 +89,10 @@ function tell({ history, lists, findings }: Search, updates: readonly Update[]):
       `T1 and T2 both read ${microValueText(table, one.read)} of ${keyText(table, key)} and then appended to ` +
       `it, T1 ${element(one)} and T2 ${element(other)}: whichever came second had not seen the other's`;
     const all = updates.map(({ read }) => table.invoke[rowOf(table, read)]!);
-    const more = all.slice(2, TOLD_MAX).join(', ');
+    const more = all.slice(2, LISTED_MAX).join(', ');
     const argument = [
       `${message}.`,
-      ...(more === '' ? [] : [`So did operations ${more}${all.length > TOLD_MAX ? ', …' : ''}.`]),
+      ...(more === '' ? [] : [`So did operations ${more}${all.length > LISTED_MAX ? ', …' : ''}.`]),
     ];
     const rows = [rowOf(table, one.read), rowOf(table, other.read)];
     return txnAnomaly({ history, table, type, rows, message, argument, key, detail: { ops: all } });

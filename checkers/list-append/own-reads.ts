@@ -2,14 +2,14 @@
  * Checks a transaction's reads against its own operations. *Internal*: a read must return the previously read
  * list, if any, and end with the transaction's own appends since (axiom INT of Cerone, Bernardi and Gotsman,
  * CONCUR 2015). *Future read*: it must not contain an element that the transaction appends later.
- * `suspicion.ts` selects the transactions to examine.
+ * `prefilter.ts` selects the transactions to examine.
  */
 import { NONE } from '../../src/index.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, listText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { keyText, listText, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
+import { Prefilter } from './prefilter.ts';
 import type { Search } from './read-anomalies.ts';
-import { Suspicion } from './suspicion.ts';
 
 /** What a transaction knows about a key: the whole list, or only a suffix. */
 interface Known {
@@ -18,10 +18,10 @@ interface Known {
 }
 
 export function findOwnReadAnomalies(search: Search): void {
-  const suspicion = new Suspicion(search.lists);
+  const prefilter = new Prefilter(search.lists);
   const { rowCount, comesBack } = search.lists.table;
   for (let row = 0; row < rowCount; row++) {
-    if (comesBack[row] === 0 || !suspicion.isSuspect(row)) continue;
+    if (comesBack[row] === 0 || !prefilter.isSuspect(row)) continue;
     findInternal(search, row);
     findFutureRead(search, row);
   }

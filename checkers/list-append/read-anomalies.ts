@@ -3,12 +3,11 @@
  * are reported by `bad-elements.ts`.
  */
 import { type History, NONE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
 import type { Findings } from '../transactions/findings.ts';
-import { rowOf } from '../transactions/row-of.ts';
 import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { rowOf } from '../transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Appends } from './appends.ts';
 import type { Lists } from './lists.ts';
 
@@ -22,14 +21,14 @@ export interface Search {
 export function findIncompatible({ history, lists, findings }: Search): void {
   const { table, versions } = lists;
   const type = 'incompatible-order';
-  const told = new Set<number>();
+  const reported = new Set<number>();
   for (const micro of versions.incompatible) {
     const key = table.key[micro]!;
-    if (told.has(key)) continue;
-    told.add(key);
+    if (reported.has(key)) continue;
+    reported.add(key);
     findings.add(type, () => {
       const other = versions.longest[key]!;
-      const { rows, names } = castOf([rowOf(table, micro), rowOf(table, other)]);
+      const { rows, names } = labelsOf([rowOf(table, micro), rowOf(table, other)]);
       const message =
         `${names[0]} read ${microValueText(table, micro)} of ${keyText(table, key)}, and ${names[1]} read ` +
         `${microValueText(table, other)}: neither list is a prefix of the other`;
@@ -48,10 +47,10 @@ export function findIntermediate(search: Search): void {
   if (!appends.isIntermediate.includes(1)) return;
   const { seen, strays } = versions;
   for (let micro = 0; micro < seen.length; micro++) {
-    if (seen[micro] !== NONE && isHalfDone(search.lists, micro)) tellIntermediate(search, micro);
+    if (seen[micro] !== NONE && isHalfDone(search.lists, micro)) reportIntermediate(search, micro);
   }
   for (const micro of [...strays.values()].flat()) {
-    if (isHalfDone(search.lists, micro)) tellIntermediate(search, micro);
+    if (isHalfDone(search.lists, micro)) reportIntermediate(search, micro);
   }
 }
 
@@ -66,7 +65,7 @@ function isHalfDone({ table, appends, versions }: Lists, micro: number): boolean
   return appends.writer[slot] !== rowOf(table, micro);
 }
 
-function tellIntermediate({ history, lists, findings }: Search, micro: number): void {
+function reportIntermediate({ history, lists, findings }: Search, micro: number): void {
   const { table, appends } = lists;
   const type = 'G1b';
   findings.add(type, () => {

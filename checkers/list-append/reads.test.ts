@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { TxnLine } from '../transactions/testing/story.ts';
-import { anomaly, types } from './testing/told.ts';
+import type { TxnLine } from '../transactions/testing/script.ts';
+import { anomaly, types } from './testing/harness.ts';
 
-describe('list-append, reads that cannot be', () => {
+describe('list-append, invalid reads', () => {
   it('G1a: elements of failed transactions', () => {
     const found = anomaly('G1a', [
       [0, 'append x 1', 0, 10, 'fail'],
@@ -22,7 +22,7 @@ describe('list-append, reads that cannot be', () => {
     });
   });
 
-  it('G1b: transactions half done', () => {
+  it('G1b: intermediate reads', () => {
     const lines: TxnLine[] = [
       [0, 'append x 1, append x 2', 0, 10],
       [1, 'r x [1]', 0, 10],
@@ -40,7 +40,7 @@ describe('list-append, reads that cannot be', () => {
     ).toEqual([]);
   });
 
-  it('garbage-read, duplicate-elements: what nobody appended, or twice', () => {
+  it('garbage-read, duplicate-elements: elements never appended, or read twice', () => {
     const append: TxnLine = [0, 'append x 1', 0, 10];
     const garbage = anomaly('garbage-read', [append, [1, 'r x [1 7]', 20, 30]]);
     expect(garbage.message).toBe('T1 read [1 7] of key x, but 7 was never appended to it');
@@ -53,7 +53,7 @@ describe('list-append, reads that cannot be', () => {
     expect(types([append, [1, 'r x [1 7 7]', 20, 30]])).toEqual(['garbage-read', 'duplicate-elements']);
   });
 
-  it('incompatible-order: lists of which neither is the beginning of the other', () => {
+  it('incompatible-order: neither list is a prefix of the other', () => {
     const found = anomaly('incompatible-order', [
       [0, 'append x 1', 0, 10],
       [1, 'append x 2', 0, 10],
@@ -66,7 +66,7 @@ describe('list-append, reads that cannot be', () => {
     expect(found).toMatchObject({ ops: [4, 5], key: 'x', rulesOut: ['read-committed'] });
   });
 
-  it('dirty-update: something on top of what failed', () => {
+  it('dirty-update: an append on top of a failed one', () => {
     const found = anomaly('dirty-update', [
       [0, 'append x 1', 0, 10, 'fail'],
       [1, 'append x 2', 0, 10],
@@ -76,7 +76,7 @@ describe('list-append, reads that cannot be', () => {
     expect(found).toMatchObject({ ops: [0, 1, 4], rulesOut: ['read-committed'] });
   });
 
-  it('internal: what contradicts the transaction itself', () => {
+  it('internal: a read that contradicts its own transaction', () => {
     const gone = anomaly('internal', [[0, 'append x 1, r x null', 0, 10]]);
     expect(gone.message).toBe(
       'T1 read null of key x, and its own earlier reads and appends require a list that ends with [1]',
@@ -89,7 +89,7 @@ describe('list-append, reads that cannot be', () => {
     expect(changed.message).toBe('T1 read [1 2] of key x, and its own earlier reads and appends require [2]');
   });
 
-  it('future-read: what the transaction appends only later', () => {
+  it('future-read: an element that the transaction appends later', () => {
     const found = anomaly('future-read', [[0, 'r x [1], append x 1', 0, 10]]);
     expect(found.message).toBe('T1 read 1 of key x before it appended 1 itself');
     expect(found).toMatchObject({ ops: [0], rulesOut: ['read-committed'] });

@@ -1,18 +1,19 @@
 /** Builds witnesses for list order anomalies. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import type { Before } from './precedence.ts';
 
 type Evidence = Omit<Anomaly, 'type'>;
 
 export function explainCycle(history: History, key: Key | undefined, steps: readonly Before[]): Evidence {
-  const told = steps.map(
-    ({ first, second, read }) => `${toldOp(history, read)} shows ${shown(first)} before ${shown(second)}`,
+  const described = steps.map(
+    ({ first, second, read }) =>
+      `${describeOp(history, read)} shows ${formatValue(first)} before ${formatValue(second)}`,
   );
   return {
-    message: `${keyPrefix(key)}${told.slice(0, 2).join(', and ')}${steps.length > 2 ? ', and so on' : ''}`,
-    steps: [...told.map((step) => `${step}.`), 'No order of the elements agrees with all of that.'],
+    message: `${keyPrefix(key)}${described.slice(0, 2).join(', and ')}${steps.length > 2 ? ', and so on' : ''}`,
+    steps: [...described.map((step) => `${step}.`), 'No order of the elements agrees with all of that.'],
     ops: inOrder(steps.map(({ read }) => read)),
     ...(key === undefined ? {} : { key }),
     detail: { elements: steps.map(({ first }) => first) },
@@ -25,7 +26,7 @@ export function explainTwice(
 ): Evidence {
   const key = history.keyAt(index);
   return {
-    message: `${keyPrefix(key)}${toldOp(history, index)} shows ${shown(element)} twice`,
+    message: `${keyPrefix(key)}${describeOp(history, index)} shows ${formatValue(element)} twice`,
     steps: ['An element has one position in a list.'],
     ops: [index],
     ...(key === undefined ? {} : { key }),

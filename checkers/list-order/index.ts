@@ -9,9 +9,9 @@
  */
 import type { Checker, CheckerPlugin, CheckResult, History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings, malformed, shown, unknownResult } from '../shared/findings.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { toldRead } from '../shared/told-value.ts';
+import { parseReplicaRead } from '../shared/replica-read.ts';
 import { counted } from '../shared/wording.ts';
 import { explainCycle, explainTwice } from './explain.ts';
 import { Precedence } from './precedence.ts';
@@ -40,12 +40,12 @@ function check(history: History): CheckResult {
   const lists = new Map<Key | undefined, Precedence>();
   const findings = new Findings();
   let reads = 0;
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (history.fAt(index) !== 'read' || outcome !== 'ok') return;
-    const { value } = toldRead(history.valueAt(completion));
+    const { value } = parseReplicaRead(history.valueAt(completion));
     if (!Array.isArray(value)) {
-      trouble ??= malformed({ index, f: 'read' }, `returned ${shown(value)}, which is not a list`);
+      inputError ??= malformed({ index, f: 'read' }, `returned ${formatValue(value)}, which is not a list`);
       return;
     }
     reads++;
@@ -56,20 +56,20 @@ function check(history: History): CheckResult {
     if (twice !== undefined)
       findings.add('shown-twice', () => explainTwice(history, { index, element: twice }));
   });
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   for (const [key, list] of lists) {
     const cycle = list.cycle();
     if (cycle !== undefined) findings.add('order-cycle', () => explainCycle(history, key, cycle));
   }
   const elements = [...lists.values()].reduce((sum, { size }) => sum + size, 0);
-  const judged = `${counted(reads, 'read')} of ${counted(elements, 'element')}`;
+  const scope = `${counted(reads, 'read')} of ${counted(elements, 'element')}`;
   const stats = { lists: lists.size, reads, elements };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   return {
     checker: NAME,
     valid: true,
-    summary: `${judged}: one order agrees with all`,
+    summary: `${scope}: one order agrees with all`,
     anomalies: [],
     stats,
   };

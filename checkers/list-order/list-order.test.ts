@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { History, type NewOp } from '../../src/index.ts';
 import plugin from './index.ts';
 
-function judged(reads: readonly (readonly unknown[])[]) {
+function checked(reads: readonly (readonly unknown[])[]) {
   const ops = reads.flatMap((value, process): NewOp[] => [
     { type: 'invoke', process, f: 'read', value: null, timeNs: process },
     { type: 'ok', process, f: 'read', value, timeNs: process },
@@ -26,7 +26,7 @@ function hasOrder(reads: readonly (readonly number[])[], size: number): boolean 
 
 describe('list-order', () => {
   it('passes reads of a list that grows and shrinks', () => {
-    const { valid, summary } = judged([[], [1, 2], [1, 3, 2], [3, 2, 4], [1, 4]]);
+    const { valid, summary } = checked([[], [1, 2], [1, 3, 2], [3, 2, 4], [1, 4]]);
     expect({ valid, summary }).toEqual({
       valid: true,
       summary: '5 reads of 4 elements: one order agrees with all',
@@ -34,7 +34,7 @@ describe('list-order', () => {
   });
 
   it('finds two reads with different orders', () => {
-    const { valid, anomalies } = judged([[1, 5, 2], [3], [2, 4, 1]]);
+    const { valid, anomalies } = checked([[1, 5, 2], [3], [2, 4, 1]]);
     expect(valid).toBe(false);
     expect(anomalies).toMatchObject([{ type: 'order-cycle', ops: [0, 4] }]);
     expect(anomalies[0]!.message).toBe(
@@ -42,8 +42,8 @@ describe('list-order', () => {
     );
   });
 
-  it('finds an order that goes round over several reads', () => {
-    const { anomalies } = judged([
+  it('finds a cyclic order across several reads', () => {
+    const { anomalies } = checked([
       ['a', 'b'],
       ['b', 'c'],
       ['c', 'a'],
@@ -52,8 +52,8 @@ describe('list-order', () => {
     expect(anomalies).toMatchObject([{ type: 'order-cycle', ops: [0, 2, 4] }]);
   });
 
-  it('finds an element that is there twice', () => {
-    expect(judged([[1, 2, 1]]).anomalies).toMatchObject([{ type: 'shown-twice' }, { type: 'order-cycle' }]);
+  it('finds a duplicate element', () => {
+    expect(checked([[1, 2, 1]]).anomalies).toMatchObject([{ type: 'shown-twice' }, { type: 'order-cycle' }]);
   });
 
   it('agrees with the definition', () => {
@@ -61,7 +61,7 @@ describe('list-order', () => {
     const read = fc.uniqueArray(fc.nat(size - 1), { maxLength: size });
     fc.assert(
       fc.property(fc.array(read, { minLength: 1, maxLength: 5 }), (reads) => {
-        expect(judged(reads).valid).toBe(hasOrder(reads, size));
+        expect(checked(reads).valid).toBe(hasOrder(reads, size));
       }),
       { numRuns: 2000 },
     );

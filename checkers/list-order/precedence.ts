@@ -19,7 +19,7 @@ export class Precedence {
   /** By element code: its immediate successors, each with the first read that shows the pair. */
   readonly #next: Map<number, number>[] = [];
   /** By code: the last read that contained it. */
-  readonly #shownBy: number[] = [];
+  readonly #observedBy: number[] = [];
 
   get size(): number {
     return this.#codes.size;
@@ -32,8 +32,8 @@ export class Precedence {
     for (const element of elements) {
       const code = this.#codes.code(element);
       if (code === this.#next.length) this.#next.push(new Map());
-      if (this.#shownBy[code] === read) twice ??= element;
-      this.#shownBy[code] = read;
+      if (this.#observedBy[code] === read) twice ??= element;
+      this.#observedBy[code] = read;
       if (before !== NONE && before !== code && !this.#next[before]!.has(code))
         this.#next[before]!.set(code, read);
       before = code;

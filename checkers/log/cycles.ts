@@ -13,21 +13,21 @@ import { readGraph } from './read-graph.ts';
 import type { Subject } from './subject.ts';
 
 /** Finds `G1c`, `G1c-process` and `G1c-realtime`. */
-export function judgeCycles(subject: Subject, options: { readonly stepsMax: number }): void {
+export function checkCycles(subject: Subject, options: { readonly stepsMax: number }): void {
   const { cycles } = findCycles(readGraph(subject), options);
   for (const cycle of cycles) subject.findings.add(cycle.kind, () => explain(subject, cycle));
 }
 
 function explain(subject: Subject, { steps }: Cycle) {
-  const { tell, table } = subject;
+  const { explainer, table } = subject;
   const edges = steps.map((step) => edgeOf(subject, step));
   const ops = steps.map(({ from }) => from);
   const indices = ops.map((op) => table.index.at(op));
   return {
-    ...tell.evidence({
+    ...explainer.evidence({
       ops,
       message: messageOf(subject, steps.find(({ type }) => type === EDGE.wr)!),
-      says: `operations ${[...indices, indices[0]].join(' -> ')} form a dependency cycle`,
+      claim: `operations ${[...indices, indices[0]].join(' -> ')} form a dependency cycle`,
       steps: edges.map(({ why }) => why),
       rulesOut: ['read-committed'],
       detail: { cycle: indices },
@@ -37,7 +37,7 @@ function explain(subject: Subject, { steps }: Cycle) {
 }
 
 function edgeOf(subject: Subject, step: CycleStep): AnomalyEdge {
-  const { table, tell } = subject;
+  const { table, explainer } = subject;
   const ends = { from: table.index.at(step.from), to: table.index.at(step.to), type: edgeName(step.type) };
   if (step.type !== EDGE.wr) {
     const also = step.type === EDGE.process ? ', in the same process' : '';
@@ -45,7 +45,7 @@ function edgeOf(subject: Subject, step: CycleStep): AnomalyEdge {
   }
   const row = rowOf(subject, step);
   const key = table.messages.keyNameOf(table.polls.message.at(row));
-  const why = `Operation ${ends.to} polled ${tell.at(table.polls, row)} of key ${key}, which operation ${ends.from} sent.`;
+  const why = `Operation ${ends.to} polled ${explainer.at(table.polls, row)} of key ${key}, which operation ${ends.from} sent.`;
   return { ...ends, why, key };
 }
 

@@ -30,26 +30,28 @@ function leftOutOf(
 
 export function explainPair(subject: Subject, pair: WrongPair) {
   const { rows, before, row } = pair;
-  const { table, tell, positions } = subject;
+  const { table, explainer, positions } = subject;
   const between = leftOutOf(subject, pair);
   const [first, second] = [before, row].map((each) => rows.message.at(each)) as [number, number];
   const [firstOp, secondOp] = [before, row].map((each) => rows.op.at(each)) as [number, number];
   const did = rows === table.polls ? 'polled' : 'sent';
-  const then = firstOp === secondOp ? '' : ` (${tell.operation(firstOp)})`;
-  const skips = between === undefined ? '' : `, and skipped ${tell.value(between.message)} between them`;
-  const wrong = `${tell.at(rows, row)} ${between === undefined ? 'after' : 'right after'} ${tell.at(rows, before)}${then}${skips}`;
+  const then = firstOp === secondOp ? '' : ` (${explainer.operation(firstOp)})`;
+  const skips = between === undefined ? '' : `, and skipped ${explainer.value(between.message)} between them`;
+  const wrong =
+    `${explainer.at(rows, row)} ${between === undefined ? 'after' : 'right after'} ` +
+    `${explainer.at(rows, before)}${then}${skips}`;
   const [from, to] = [before, row].map((each) => positions.ofRow(rows, each));
   const proofs = [before, row].flatMap((each) => proofOfRow(subject, rows, each));
-  const shownBy = (between?.proofs ?? []).map((op) => tell.operation(op)).join(' and ');
-  return tell.evidence({
+  const observedBy = (between?.proofs ?? []).map((op) => explainer.operation(op)).join(' and ');
+  return explainer.evidence({
     message: second,
     ops: [firstOp, secondOp, ...proofs, ...(between?.proofs ?? [])],
-    says: `${tell.op(secondOp)} ${did} ${wrong}`,
+    claim: `${explainer.op(secondOp)} ${did} ${wrong}`,
     steps: [
-      `In the log, ${tell.value(first)} is at position ${from}, and ${tell.value(second)} at position ${to}.`,
+      `In the log, ${explainer.value(first)} is at position ${from}, and ${explainer.value(second)} at position ${to}.`,
       ...(between === undefined
         ? []
-        : [`Between them is ${tell.value(between.message)}, as ${shownBy} shows.`]),
+        : [`Between them is ${explainer.value(between.message)}, as ${observedBy} shows.`]),
       rows === table.polls
         ? 'A consumer must continue with the message after the last one that it polled.'
         : 'The log must contain the messages of a producer in the order in which they were sent.',

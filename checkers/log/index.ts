@@ -22,23 +22,43 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { shown, unknownResult } from '../shared/findings.ts';
+import { formatValue, unknownResult } from '../shared/findings.ts';
 import { booleanOption, namesOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { ANOMALIES } from './anomalies.ts';
-import { judgeCycles } from './cycles.ts';
+import { checkCycles } from './cycles.ts';
+import { Explainer } from './explainer.ts';
 import { Finder } from './finder.ts';
 import { LogFindings } from './log-findings.ts';
-import { judgeLosses } from './losses.ts';
-import { judgeOffsets } from './offsets.ts';
-import { judgePollOrder } from './poll-order.ts';
+import { checkLosses } from './losses.ts';
+import { checkOffsets } from './offsets.ts';
+import { checkPollOrder } from './poll-order.ts';
 import { Positions } from './positions.ts';
 import { readLog } from './read-log.ts';
-import { judgeReads } from './reads.ts';
-import { judgeSendOrder } from './send-order.ts';
+import { checkReads } from './reads.ts';
+import { checkSendOrder } from './send-order.ts';
 import type { Subject } from './subject.ts';
 import { isOfLogs } from './suggestion.ts';
-import { Teller } from './tell.ts';
+
+/** The anomaly types that the checker reports, each with a one-line explanation. */
+const ANOMALIES: Readonly<Record<string, string>> = {
+  'inconsistent-offsets': 'Two messages have the same offset of a key.',
+  duplicate: 'A message that was sent once appears at two offsets.',
+  G1a: 'A poll shows a message whose send failed.',
+  'precommitted-read': 'A transaction polled a message that it had sent itself.',
+  'unwritten-message': 'A poll shows a message that had not been sent.',
+  'lost-write': 'A committed message was never polled, although later messages of its key were.',
+  unseen: 'A message was acknowledged, and a consumer that polled to the end never saw it.',
+  'poll-skip': 'A consumer skipped a message between two operations.',
+  'nonmonotonic-poll': 'A consumer moved backwards in the log between two operations.',
+  'int-poll-skip': 'A consumer skipped a message within an operation.',
+  'int-nonmonotonic-poll': 'A consumer moved backwards in the log within an operation.',
+  'nonmonotonic-send': 'A message precedes one that its producer had sent in an earlier operation.',
+  'int-nonmonotonic-send': 'A message precedes one that its producer had sent earlier in the same operation.',
+  'int-send-skip': 'Messages of other operations lie between two messages of one operation.',
+  G1c: 'A cycle of write-read dependencies: transactions polled messages from each other.',
+  'G1c-process': 'A cycle of write-read dependencies and process order.',
+  'G1c-realtime': 'A cycle of write-read dependencies and real-time order.',
+};
 
 const NAME = 'log';
 const NS_PER_MS = 1e6;
@@ -72,13 +92,13 @@ const plugin: CheckerPlugin = {
   anomalies: ANOMALIES,
   create(options) {
     onlyOptions(NAME, options, ['allow', 'pollsCommit']);
-    const pollsCommit = booleanOption({ checker: NAME, name: 'pollsCommit', options, otherwise: false });
+    const pollsCommit = booleanOption({ checker: NAME, name: 'pollsCommit', options, fallback: false });
     if (options.allow === undefined) return log({ pollsCommit });
-    const allow = namesOption({ checker: NAME, name: 'allow', options, otherwise: [] });
+    const allow = namesOption({ checker: NAME, name: 'allow', options, fallback: [] });
     const known = [...Object.keys(ANOMALIES), ALLOW_NOTHING];
-    const stranger = allow.find((name) => !known.includes(name));
-    if (stranger === undefined) return log({ allow, pollsCommit });
-    const takes = `takes names of its anomalies, or ${ALLOW_NOTHING}, not ${shown(stranger)}`;
+    const unknownName = allow.find((name) => !known.includes(name));
+    if (unknownName === undefined) return log({ allow, pollsCommit });
+    const takes = `takes names of its anomalies, or ${ALLOW_NOTHING}, not ${formatValue(unknownName)}`;
     throw new BadInputError('bad-argument', `option "allow" of checker ${NAME} ${takes}`);
   },
   suggest: (history) => (isOfLogs(history) ? {} : undefined),
@@ -101,16 +121,16 @@ function check(
     positions,
     findings,
     finder: new Finder(table, positions),
-    tell: new Teller(history, table),
+    explainer: new Explainer(history, table),
     realtime: context.realtime !== false,
     healedNs: healedNsOf(context),
   };
-  judgeOffsets(subject);
-  judgeReads(subject);
-  judgePollOrder(subject, { subscribersMayJump: allow === undefined, pollsCommit });
-  judgeSendOrder(subject);
-  const unsure = judgeLosses(subject);
-  judgeCycles(subject, context);
+  checkOffsets(subject);
+  checkReads(subject);
+  checkPollOrder(subject, { subscribersMayJump: allow === undefined, pollsCommit });
+  checkSendOrder(subject);
+  const unsure = checkLosses(subject);
+  checkCycles(subject, context);
   return conclusion(subject, unsure);
 }
 
@@ -140,8 +160,8 @@ function conclusion({ table, positions, findings }: Subject, unsure: number): Ch
     allowed: findings.allowedCounts(),
   };
   const sent = `${counted(acknowledged, 'message')} acknowledged in ${counted(messages.keys.length, 'key')}`;
-  const judged = `${sent}, ${polled} polled`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${sent}, ${polled} polled`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (polled === 0)
     return { ...unknownResult(NAME, 'no message was polled, so there is nothing to check'), stats };
   if (unsure > 0) {
@@ -151,7 +171,7 @@ function conclusion({ table, positions, findings }: Subject, unsure: number): Ch
   return {
     checker: NAME,
     valid: true,
-    summary: `${judged}: none lost, duplicated or out of order`,
+    summary: `${scope}: none lost, duplicated or out of order`,
     anomalies: [],
     stats,
   };

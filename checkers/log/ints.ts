@@ -27,7 +27,7 @@ export class Ints {
   }
 }
 
-export class WholeNumbers {
+export class IntegerList {
   #values = new Float64Array(64);
   length = 0;
 

@@ -1,7 +1,7 @@
 /** Collects findings. Allowed types are counted but do not affect the verdict. */
 import type { CheckResult } from '../../src/index.ts';
 import { Findings } from '../shared/findings.ts';
-import type { Evidence } from './tell.ts';
+import type { Evidence } from './explainer.ts';
 
 export class LogFindings {
   readonly #findings = new Findings();
@@ -30,7 +30,7 @@ export class LogFindings {
     return Object.fromEntries(this.#allowed);
   }
 
-  result(parts: { readonly checker: string; readonly judged: string; readonly stats: object }): CheckResult {
+  result(parts: { readonly checker: string; readonly scope: string; readonly stats: object }): CheckResult {
     return this.#findings.result(parts);
   }
 }

@@ -3,7 +3,7 @@
  * Operations are in completion order, with those that never completed at the end.
  */
 import { type Key, NONE } from '../../src/index.ts';
-import { Ints, WholeNumbers } from './ints.ts';
+import { IntegerList, Ints } from './ints.ts';
 import { Messages } from './messages.ts';
 import type { MicroOpVisitor } from './micro-ops.ts';
 
@@ -31,7 +31,7 @@ export class MessageRows {
   readonly op = new Ints();
   readonly message = new Ints();
   /** `NONE` if unknown. */
-  readonly offset = new WholeNumbers();
+  readonly offset = new IntegerList();
   /** By operation: its first row. */
   readonly #first = new Ints();
 

@@ -12,15 +12,15 @@ import {
   info,
   poll,
   type Step,
+  script,
   send,
-  story,
   subscribe,
-} from './testing/story.ts';
+} from './testing/script.ts';
 
 describe('log', () => {
-  it('is right where all that was sent is polled in order', () => {
+  it('is valid when every sent message is polled in order', () => {
     const result = check(
-      story(
+      script(
         send(0, [0, 'a'], [1, 'b']),
         info(send(1, [null, 'c'])),
         assign(2),
@@ -35,18 +35,18 @@ describe('log', () => {
     );
   });
 
-  it('takes a number and its text for the same key', () => {
-    const told = story(
-      { process: 0, f: 'send', value: [['send', 3, 'a']], gave: [['send', 3, [0, 'a']]] },
-      { process: 1, f: 'poll', value: [['poll']], gave: [['poll', { '3': [[0, 'a']] }]] },
+  it('treats a number and its string as the same key', () => {
+    const specs = script(
+      { process: 0, f: 'send', value: [['send', 3, 'a']], output: [['send', 3, [0, 'a']]] },
+      { process: 1, f: 'poll', value: [['poll']], output: [['poll', { '3': [[0, 'a']] }]] },
     );
-    expect(check(told)).toMatchObject({ valid: true, stats: { keys: 1 } });
+    expect(check(specs)).toMatchObject({ valid: true, stats: { keys: 1 } });
   });
 });
 
 describe('offsets', () => {
   it('inconsistent-offsets: an offset holds one message', () => {
-    const result = check(story(send(0, [0, 'a']), poll(1, [0, 'b'])));
+    const result = check(script(send(0, [0, 'a']), poll(1, [0, 'b'])));
     expect(found(result)[0]).toEqual({
       type: 'inconsistent-offsets',
       message: 'key k: process 1\'s poll, operation 2, has "b" at offset 0, where operation 0 has "a"',
@@ -54,8 +54,8 @@ describe('offsets', () => {
     });
   });
 
-  it('duplicate: a message stands at one offset', () => {
-    const result = check(story(send(0, [0, 'a']), poll(1, [0, 'a'], [3, 'a'])));
+  it('duplicate: a message has one offset', () => {
+    const result = check(script(send(0, [0, 'a']), poll(1, [0, 'a'], [3, 'a'])));
     expect(found(result)[0]).toEqual({
       type: 'duplicate',
       message: 'key k: "a" was sent once, but appears at offsets 0 and 3',
@@ -65,8 +65,8 @@ describe('offsets', () => {
 });
 
 describe('reads', () => {
-  it('G1a: what failed is never polled', () => {
-    const result = check(story(failed(send(0, [null, 'a'])), poll(1, [0, 'a'])));
+  it('G1a: a failed send is never polled', () => {
+    const result = check(script(failed(send(0, [null, 'a'])), poll(1, [0, 'a'])));
     expect(found(result)).toEqual([
       {
         type: 'G1a',
@@ -82,12 +82,12 @@ describe('reads', () => {
       process: 0,
       f: 'txn',
       value: [['send', 'k', 1], ['poll']],
-      gave: [
+      output: [
         ['send', 'k', [0, 1]],
         ['poll', { k: [[0, 1]] }],
       ],
     };
-    expect(found(check(story(own)))).toEqual([
+    expect(found(check(script(own)))).toEqual([
       {
         type: 'precommitted-read',
         message:
@@ -96,11 +96,11 @@ describe('reads', () => {
       },
     ]);
     // What is no transaction may.
-    expect(check(story({ ...own, f: 'send' })).valid).toBe(true);
+    expect(check(script({ ...own, f: 'send' })).valid).toBe(true);
   });
 
-  it('unwritten-message: what nobody sent by then is never polled', () => {
-    const result = check(story(poll(1, [0, 'a']), send(0, [0, 'a'])));
+  it('unwritten-message: a message is never polled before it is sent', () => {
+    const result = check(script(poll(1, [0, 'a']), send(0, [0, 'a'])));
     expect(found(result)).toEqual([
       {
         type: 'unwritten-message',
@@ -108,17 +108,17 @@ describe('reads', () => {
         ops: [0, 2],
       },
     ]);
-    expect(check(story(poll(1, [0, 'z']))).anomalies[0]).toMatchObject({
+    expect(check(script(poll(1, [0, 'z']))).anomalies[0]).toMatchObject({
       type: 'unwritten-message',
       ops: [0],
     });
-    expect(check(story(poll(1, [0, 'a']), send(0, [0, 'a'])), { realtime: false }).valid).toBe(true);
+    expect(check(script(poll(1, [0, 'a']), send(0, [0, 'a'])), { realtime: false }).valid).toBe(true);
   });
 });
 
 describe('losses', () => {
-  it('lost-write: what stands before a polled message is polled, too', () => {
-    const result = check(story(send(0, [0, 'a'], [1, 'b']), poll(1, [1, 'b'])));
+  it('lost-write: every message before a polled one is polled too', () => {
+    const result = check(script(send(0, [0, 'a'], [1, 'b']), poll(1, [1, 'b'])));
     expect(found(result)).toEqual([
       {
         type: 'lost-write',
@@ -135,10 +135,10 @@ describe('losses', () => {
     ]);
   });
 
-  it('does not know whether a poll that was not heard of had the message', () => {
-    const told = story(send(0, [0, 'a'], [1, 'b']), info(poll(1)), poll(2, [1, 'b']));
-    expect(check(told)).toMatchObject({ valid: 'unknown', stats: { unsure: 1 } });
-    const whole = story(send(0, [0, 'a'], [1, 'b'], [2, 'c']), info(poll(1)), poll(2, [0, 'a'], [2, 'c']));
+  it('is unknown if an indeterminate poll may have returned the message', () => {
+    const specs = script(send(0, [0, 'a'], [1, 'b']), info(poll(1)), poll(2, [1, 'b']));
+    expect(check(specs)).toMatchObject({ valid: 'unknown', stats: { unsure: 1 } });
+    const whole = script(send(0, [0, 'a'], [1, 'b'], [2, 'c']), info(poll(1)), poll(2, [0, 'a'], [2, 'c']));
     expect(
       check(whole)
         .anomalies.map(({ type }) => type)
@@ -146,23 +146,23 @@ describe('losses', () => {
     ).toEqual(['int-poll-skip', 'lost-write']);
   });
 
-  it('does not trust a consumer that is subscribed, as others of its group may have polled for it', () => {
-    const told = story(
+  it('makes no inference from a subscribed consumer, since its group may have polled the message', () => {
+    const specs = script(
       send(0, [0, 'a'], [1, 'b'], [2, 'c']),
       subscribe(2),
       poll(2, [0, 'a']),
       info(poll(1)),
       poll(2, [2, 'c']),
     );
-    expect(check(told)).toMatchObject({
+    expect(check(specs)).toMatchObject({
       valid: 'unknown',
       stats: { unsure: 1, allowed: { 'poll-skip': 1 } },
     });
   });
 
-  it('unseen: what was acknowledged is there when all was polled', () => {
-    const told = story(send(0, [0, 'a'], [1, 'b']), assign(1), poll(1, [0, 'a']), poll(1));
-    const result = check(told);
+  it('unseen: acknowledged messages are present after polling to the end', () => {
+    const specs = script(send(0, [0, 'a'], [1, 'b']), assign(1), poll(1, [0, 'a']), poll(1));
+    const result = check(specs);
     expect(found(result)).toEqual([
       {
         type: 'unseen',
@@ -177,14 +177,14 @@ describe('losses', () => {
       'No successful poll shows the message.',
     ]);
     // The fault is not over when the consumer polls, or never.
-    expect(check(told, { faults: [faultOf(0, 61)] }).valid).toBe('unknown');
-    expect(check(told, { faults: [faultOf(0, null)] }).valid).toBe('unknown');
-    expect(check(told, { faults: [faultOf(0, 50)] }).valid).toBe(false);
-    expect(check(told, { realtime: false }).valid).toBe('unknown');
+    expect(check(specs, { faults: [faultOf(0, 61)] }).valid).toBe('unknown');
+    expect(check(specs, { faults: [faultOf(0, null)] }).valid).toBe('unknown');
+    expect(check(specs, { faults: [faultOf(0, 50)] }).valid).toBe(false);
+    expect(check(specs, { realtime: false }).valid).toBe('unknown');
   });
 
-  it('knows nothing of what nobody polled to the end', () => {
-    const result = check(story(send(0, [0, 'a'], [1, 'b']), assign(1), poll(1, [0, 'a'])));
+  it('is unknown for keys that were not polled to the end', () => {
+    const result = check(script(send(0, [0, 'a'], [1, 'b']), assign(1), poll(1, [0, 'a'])));
     expect(result).toMatchObject({ valid: 'unknown', anomalies: [] });
     expect(result.summary).toBe(
       "1 of the committed messages were never polled, and no consumer's polls show whether they are lost",
@@ -192,36 +192,36 @@ describe('losses', () => {
   });
 });
 
-describe('what cannot be judged', () => {
-  it('is a history in which nothing was polled', () => {
-    expect(check(story(send(0, [0, 'a']))).summary).toBe(
+describe('is unknown for', () => {
+  it('a history in which nothing was polled', () => {
+    expect(check(script(send(0, [0, 'a']))).summary).toBe(
       'no message was polled, so there is nothing to check',
     );
-    expect(check(story(send(0, [0, 'a']), info(poll(1)))).valid).toBe('unknown');
+    expect(check(script(send(0, [0, 'a']), info(poll(1)))).valid).toBe('unknown');
   });
 
-  it('is a value that is sent twice to a key', () => {
-    expect(check(story(send(0, [0, 'a']), send(1, [1, 'a']))).summary).toBe(
+  it('a value that is sent twice to a key', () => {
+    expect(check(script(send(0, [0, 'a']), send(1, [1, 'a']))).summary).toBe(
       'operation 2 sends "a" to key k, which was sent there before, so the two cannot be distinguished',
     );
   });
 
-  it('is what has another shape', () => {
-    expect(check(story({ process: 0, f: 'poll', value: null, gave: 7 })).summary).toBe(
+  it('malformed operations', () => {
+    expect(check(script({ process: 0, f: 'poll', value: null, output: 7 })).summary).toBe(
       'operation 0, a poll, has the value 7, which is not a list of sends and polls',
     );
-    expect(check(story({ process: 0, f: 'send', value: [['r', 1, null]] })).summary).toBe(
+    expect(check(script({ process: 0, f: 'send', value: [['r', 1, null]] })).summary).toBe(
       'operation 0, a send, holds ["r",1,null], which is not a well-formed send, poll or rebalance',
     );
-    expect(check(story({ process: 0, f: 'assign', value: 7 })).summary).toBe(
+    expect(check(script({ process: 0, f: 'assign', value: 7 })).summary).toBe(
       'operation 0, an assign, takes 7, which is neither a list of keys nor {keys, seek}',
     );
     for (const pair of [[-1, 'a'], [0.5, 'a'], ['x', 'a'], [0], 7, [0, []]]) {
-      expect(check(story({ ...poll(0), gave: [['poll', { k: [pair] }]] })).valid).toBe('unknown');
+      expect(check(script({ ...poll(0), output: [['poll', { k: [pair] }]] })).valid).toBe('unknown');
     }
   });
 
-  it('is an option that makes no sense', () => {
+  it('an invalid option', () => {
     expect(() => plugin.create({ allow: ['no-such-anomaly'] })).toThrow(
       'option "allow" of checker log takes names of its anomalies, or none, not "no-such-anomaly"',
     );
@@ -231,8 +231,8 @@ describe('what cannot be judged', () => {
 });
 
 describe('suggestion', () => {
-  it('is for sends and polls', () => {
-    const suggests = (...steps: readonly Step[]) => plugin.suggest!(historyOf(story(...steps)));
+  it('is suggested for sends and polls', () => {
+    const suggests = (...steps: readonly Step[]) => plugin.suggest!(historyOf(script(...steps)));
     expect(suggests(assign(0), send(0, [0, 'a']), poll(1))).toEqual({});
     expect(suggests(assign(0))).toBeUndefined();
     expect(suggests({ process: 0, f: 'send', value: 'hello' })).toBeUndefined();

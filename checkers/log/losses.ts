@@ -13,7 +13,7 @@ import { type Drain, scansOf } from './scans.ts';
 import type { Subject } from './subject.ts';
 
 /** Returns the number of committed messages whose loss can be neither proved nor ruled out. */
-export function judgeLosses(subject: Subject): number {
+export function checkLosses(subject: Subject): number {
   const { table, positions, findings } = subject;
   const scans = scansOf(subject);
   let unsure = 0;
@@ -35,20 +35,20 @@ export function judgeLosses(subject: Subject): number {
 }
 
 function explainLost(subject: Subject, message: number, row: number) {
-  const { table, tell, finder, positions } = subject;
+  const { table, explainer, finder, positions } = subject;
   const { polls } = table;
   const reader = polls.op.at(row);
   const proofs = finder.proofOf(message, positions.last[message]!);
-  const shownBy = proofs.map((op) => tell.operation(op)).join(' and ');
-  return tell.evidence({
+  const observedBy = proofs.map((op) => explainer.operation(op)).join(' and ');
+  return explainer.evidence({
     message,
     ops: [...proofs, reader],
-    says:
-      `${tell.op(table.writerOf(message))} sent ${tell.value(message)}, which was never polled, although ` +
-      `${tell.operation(reader)} polled ${tell.at(polls, row)}, which follows it`,
+    claim:
+      `${explainer.op(table.writerOf(message))} sent ${explainer.value(message)}, which was never polled, although ` +
+      `${explainer.operation(reader)} polled ${explainer.at(polls, row)}, which follows it`,
     steps: [
-      `${tell.value(message)} was committed, and is at position ${positions.last[message]}, as ${shownBy} shows.`,
-      `Message ${tell.value(polls.message.at(row))} is at position ${positions.ofRow(polls, row)}, and was polled.`,
+      `${explainer.value(message)} was committed, and is at position ${positions.last[message]}, as ${observedBy} shows.`,
+      `Message ${explainer.value(polls.message.at(row))} is at position ${positions.ofRow(polls, row)}, and was polled.`,
       'Consumers poll in order, yet no successful poll shows this message.',
     ],
     detail: { value: table.messages.valueOf(message), position: positions.last[message] },
@@ -56,16 +56,17 @@ function explainLost(subject: Subject, message: number, row: number) {
 }
 
 function explainUnseen(subject: Subject, message: number, drain: Drain) {
-  const { table, tell } = subject;
+  const { table, explainer } = subject;
   const writer = table.writerOf(message);
-  const drained = tell.operation(drain.op);
-  return tell.evidence({
+  const drained = explainer.operation(drain.op);
+  return explainer.evidence({
     message,
     ops: [writer, drain.assignedBy, drain.op],
-    says: `${tell.op(writer)} sent ${tell.value(message)}, which was never polled, although ${drained} polled to the end`,
+    claim: `${explainer.op(writer)} sent ${explainer.value(message)}, which was never polled, although ${drained} polled to the end`,
     steps: [
-      `${tell.value(message)} was acknowledged to ${tell.operation(writer)}.`,
-      `After the last send, ${drained} polled, with the key assigned by ${tell.operation(drain.assignedBy)}, and received nothing more.`,
+      `${explainer.value(message)} was acknowledged to ${explainer.operation(writer)}.`,
+      `After the last send, ${drained} polled, with the key assigned by ` +
+        `${explainer.operation(drain.assignedBy)}, and received nothing more.`,
       'No successful poll shows the message.',
     ],
     detail: { value: table.messages.valueOf(message) },

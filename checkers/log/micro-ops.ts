@@ -7,7 +7,7 @@
  * An offset is an integer, or null if unknown. A value is anything but a list.
  */
 import { type Key, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
+import { formatValue } from '../shared/findings.ts';
 
 /** Receives the micro-operations in order. */
 export interface MicroOpVisitor {
@@ -20,10 +20,11 @@ export interface MicroOpVisitor {
 
 /** Returns an error message for a malformed micro-operation: `holds 7, which is not …`. */
 export function eachMicroOp(value: unknown, visitor: MicroOpVisitor): string | undefined {
-  if (!Array.isArray(value)) return `has the value ${shown(value)}, which is not a list of sends and polls`;
+  if (!Array.isArray(value))
+    return `has the value ${formatValue(value)}, which is not a list of sends and polls`;
   for (const micro of value) {
     const isRead = Array.isArray(micro) && readMicroOp(micro, visitor);
-    if (!isRead) return `holds ${shown(micro)}, which is not a well-formed send, poll or rebalance`;
+    if (!isRead) return `holds ${formatValue(micro)}, which is not a well-formed send, poll or rebalance`;
   }
   return undefined;
 }

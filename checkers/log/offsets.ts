@@ -3,17 +3,17 @@ import { NONE } from '../../src/index.ts';
 import type { MessageRows } from './log-table.ts';
 import type { Subject } from './subject.ts';
 
-interface Sighting {
+interface Observation {
   readonly rows: MessageRows;
   readonly row: number;
 }
 
 /** Finds `inconsistent-offsets` and `duplicate`. */
-export function judgeOffsets(subject: Subject): void {
+export function checkOffsets(subject: Subject): void {
   const { table, positions } = subject;
   /** (key code, position) pairs already reported. */
   const inconsistent = new Set<string>();
-  positions.eachSighting((rows, row) => {
+  positions.eachObservation((rows, row) => {
     const message = rows.message.at(row);
     const key = table.messages.keyOf.at(message);
     const rank = positions.ofRow(rows, row);
@@ -28,56 +28,58 @@ export function judgeOffsets(subject: Subject): void {
   }
 }
 
-function explainInconsistent(subject: Subject, sighting: Sighting, other: number) {
-  const { tell, positions, finder } = subject;
-  const { rows, row } = sighting;
+function explainInconsistent(subject: Subject, observation: Observation, other: number) {
+  const { explainer, positions, finder } = subject;
+  const { rows, row } = observation;
   const rank = positions.ofRow(rows, row);
-  const before = sightingOf(subject, other, rank)!;
+  const before = observationOf(subject, other, rank)!;
   const message = rows.message.at(row);
-  const ops = [before, sighting].map((each) => each.rows.op.at(each.row));
+  const ops = [before, observation].map((each) => each.rows.op.at(each.row));
   // Only a poll can prove that an indeterminate send took effect.
-  const proofs = [before, sighting].flatMap((each) =>
+  const proofs = [before, observation].flatMap((each) =>
     each.rows === subject.table.sends ? finder.proofOfCommit(each.rows.message.at(each.row)) : [],
   );
-  const [did, also] = [before, sighting].map((each) => deedOf(subject, each));
+  const [did, also] = [before, observation].map((each) => describeAction(subject, each));
   const offset = rows.offset.at(row);
-  return tell.evidence({
+  return explainer.evidence({
     message,
     ops: [...ops, ...proofs],
-    says: `${tell.op(ops[1]!)} has ${tell.value(message)} at offset ${offset}, where ${tell.operation(ops[0]!)} has ${tell.value(other)}`,
+    claim:
+      `${explainer.op(ops[1]!)} has ${explainer.value(message)} at offset ${offset}, where ` +
+      `${explainer.operation(ops[0]!)} has ${explainer.value(other)}`,
     steps: [`At offset ${offset}, ${did}.`, `At the same offset, ${also}.`],
     detail: { offset, values: [other, message].map((each) => subject.table.messages.valueOf(each)) },
   });
 }
 
 function explainDuplicate(subject: Subject, message: number) {
-  const { tell, positions, table } = subject;
+  const { explainer, positions, table } = subject;
   const key = table.messages.keyOf.at(message);
   const ranks = [positions.first[message]!, positions.last[message]!];
-  const sightings = ranks.map((rank) => sightingOf(subject, message, rank)!);
+  const observations = ranks.map((rank) => observationOf(subject, message, rank)!);
   const offsets = ranks.map((rank) => positions.logs[key]!.offsets[rank]!);
-  const proof = sightings.some(({ rows }) => rows === table.sends)
+  const proof = observations.some(({ rows }) => rows === table.sends)
     ? subject.finder.proofOfCommit(message)
     : [];
-  return tell.evidence({
+  return explainer.evidence({
     message,
-    ops: [...sightings.map(({ rows, row }) => rows.op.at(row)), ...proof],
-    says: `${tell.value(message)} was sent once, but appears at offsets ${offsets.join(' and ')}`,
-    steps: sightings.map((each, i) => `At offset ${offsets[i]}, ${deedOf(subject, each)}.`),
+    ops: [...observations.map(({ rows, row }) => rows.op.at(row)), ...proof],
+    claim: `${explainer.value(message)} was sent once, but appears at offsets ${offsets.join(' and ')}`,
+    steps: observations.map((each, i) => `At offset ${offsets[i]}, ${describeAction(subject, each)}.`),
     detail: { value: table.messages.valueOf(message), offsets },
   });
 }
 
 /** `operation 4 polled 7` */
-function deedOf({ table, tell }: Subject, { rows, row }: Sighting): string {
+function describeAction({ table, explainer }: Subject, { rows, row }: Observation): string {
   const did = rows === table.polls ? 'polled' : 'sent';
-  return `${tell.operation(rows.op.at(row))} ${did} ${tell.value(rows.message.at(row))}`;
+  return `${explainer.operation(rows.op.at(row))} ${did} ${explainer.value(rows.message.at(row))}`;
 }
 
 /** The first row that shows the message at this position. */
-function sightingOf({ positions }: Subject, message: number, rank: number): Sighting | undefined {
-  let found: Sighting | undefined;
-  positions.eachSighting((rows, row) => {
+function observationOf({ positions }: Subject, message: number, rank: number): Observation | undefined {
+  let found: Observation | undefined;
+  positions.eachObservation((rows, row) => {
     if (found !== undefined || rows.message.at(row) !== message || rows.offset.at(row) === NONE) return;
     if (positions.ofRow(rows, row) === rank) found = { rows, row };
   });

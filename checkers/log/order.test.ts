@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin from './index.ts';
-import { assign, check, found, info, poll, type Step, send, story, subscribe } from './testing/story.ts';
+import { assign, check, found, info, poll, type Step, script, send, subscribe } from './testing/script.ts';
 
 describe('the order of polls', () => {
   const sent = send(0, [0, 'a'], [1, 'b'], [2, 'c']);
   const all = poll(9, [0, 'a'], [1, 'b'], [2, 'c']);
 
-  it('poll-skip: from one operation to the next none is left out', () => {
-    const result = check(story(sent, all, poll(1, [0, 'a']), poll(1, [2, 'c'])));
+  it('poll-skip: no message is skipped between operations', () => {
+    const result = check(script(sent, all, poll(1, [0, 'a']), poll(1, [2, 'c'])));
     expect(found(result)).toEqual([
       {
         type: 'poll-skip',
@@ -20,8 +20,8 @@ describe('the order of polls', () => {
     ]);
   });
 
-  it('nonmonotonic-poll: none comes again', () => {
-    const result = check(story(sent, all, poll(1, [0, 'a'], [1, 'b']), poll(1, [1, 'b'], [2, 'c'])));
+  it('nonmonotonic-poll: no message is polled again', () => {
+    const result = check(script(sent, all, poll(1, [0, 'a'], [1, 'b']), poll(1, [1, 'b'], [2, 'c'])));
     expect(found(result)).toEqual([
       {
         type: 'nonmonotonic-poll',
@@ -32,8 +32,8 @@ describe('the order of polls', () => {
     ]);
   });
 
-  it('int-poll-skip, int-nonmonotonic-poll: nor within an operation', () => {
-    expect(found(check(story(sent, all, poll(1, [0, 'a'], [2, 'c']))))).toEqual([
+  it('int-poll-skip, int-nonmonotonic-poll: the same within an operation', () => {
+    expect(found(check(script(sent, all, poll(1, [0, 'a'], [2, 'c']))))).toEqual([
       {
         type: 'int-poll-skip',
         message:
@@ -41,16 +41,16 @@ describe('the order of polls', () => {
         ops: [0, 4],
       },
     ]);
-    expect(found(check(story(sent, all, poll(1, [1, 'b'], [0, 'a'], [1, 'b']))))[0]).toEqual({
+    expect(found(check(script(sent, all, poll(1, [1, 'b'], [0, 'a'], [1, 'b']))))[0]).toEqual({
       type: 'int-nonmonotonic-poll',
       message: 'key k: process 1\'s poll, operation 4, polled "a" at offset 0 after "b" at offset 1',
       ops: [4],
     });
   });
 
-  it('begins anew where the key was taken away, or read from its beginning again', () => {
+  it('resets when the key is revoked or the consumer seeks to the beginning', () => {
     const [back, again] = [poll(1, [0, 'a'], [1, 'b']), poll(1, [0, 'a'], [1, 'b'])];
-    const between = (...steps: readonly Step[]) => check(story(sent, all, back, ...steps, again)).valid;
+    const between = (...steps: readonly Step[]) => check(script(sent, all, back, ...steps, again)).valid;
     expect(between()).toBe(false);
     expect(between(assign(1))).toBe(false);
     expect(between(assign(1, ['other']))).toBe(true);
@@ -59,7 +59,7 @@ describe('the order of polls', () => {
       process: 1,
       f: 'poll',
       value: [['poll']],
-      gave: [
+      output: [
         ['rebalance', ['k']],
         ['poll', {}],
       ],
@@ -67,36 +67,40 @@ describe('the order of polls', () => {
     expect(between(rebalance)).toBe(true);
   });
 
-  it('lets consumers jump that are subscribed, unless told otherwise', () => {
-    const told = story(sent, all, subscribe(1), poll(1, [0, 'a']), poll(1, [2, 'c']), poll(1, [0, 'a']));
-    expect(check(told)).toMatchObject({
+  it('lets subscribed consumers jump, unless configured otherwise', () => {
+    const specs = script(sent, all, subscribe(1), poll(1, [0, 'a']), poll(1, [2, 'c']), poll(1, [0, 'a']));
+    expect(check(specs)).toMatchObject({
       valid: true,
       stats: { allowed: { 'poll-skip': 1, 'nonmonotonic-poll': 1 } },
     });
-    const strict = check(told, {}, { allow: ['none'] });
+    const strict = check(specs, {}, { allow: ['none'] });
     expect(Object.keys(strict.stats!.anomalies as object)).toEqual(['poll-skip', 'nonmonotonic-poll']);
   });
 
-  it('lets them only skip where each poll moves their group on', () => {
+  it('lets them only skip when each poll commits its offset', () => {
     const checker = plugin.create({ pollsCommit: true });
     const typesOf = (...steps: readonly Step[]) =>
-      checker.check(historyOf(story(sent, all, ...steps)), contextOf()).anomalies.map(({ type }) => type);
+      checker.check(historyOf(script(sent, all, ...steps)), contextOf()).anomalies.map(({ type }) => type);
     const [first, last] = [poll(1, [0, 'a']), poll(1, [2, 'c'])];
     expect(typesOf(subscribe(1), first, last)).toEqual([]);
     expect(typesOf(subscribe(1), first, first)).toEqual(['nonmonotonic-poll']);
     expect(typesOf(assign(1), first, subscribe(1), first)).toEqual([]);
   });
 
-  it('leaves out nothing where what stands between may not have been sent', () => {
-    const told = story(send(0, [0, 'a'], [2, 'c']), info(send(5, [null, 'b'])), poll(1, [0, 'a'], [2, 'c']));
-    expect(check(told).valid).toBe(true);
+  it('reports no skip if the messages in between may not have been sent', () => {
+    const specs = script(
+      send(0, [0, 'a'], [2, 'c']),
+      info(send(5, [null, 'b'])),
+      poll(1, [0, 'a'], [2, 'c']),
+    );
+    expect(check(specs).valid).toBe(true);
   });
 });
 
 describe('the order of sends', () => {
   it('nonmonotonic-send: later operations of a producer come later in the log', () => {
-    const told = story(send(0, [1, 'b']), send(0, [0, 'a']), poll(1, [0, 'a'], [1, 'b']));
-    expect(found(check(told))).toEqual([
+    const specs = script(send(0, [1, 'b']), send(0, [0, 'a']), poll(1, [0, 'a'], [1, 'b']));
+    expect(found(check(specs))).toEqual([
       {
         type: 'nonmonotonic-send',
         message:
@@ -106,9 +110,9 @@ describe('the order of sends', () => {
     ]);
   });
 
-  it('int-nonmonotonic-send: and so do later messages of one operation', () => {
-    const told = story(send(0, [1, 'b'], [0, 'a']), poll(1, [0, 'a'], [1, 'b']));
-    expect(found(check(told))).toEqual([
+  it('int-nonmonotonic-send: the same for messages of one operation', () => {
+    const specs = script(send(0, [1, 'b'], [0, 'a']), poll(1, [0, 'a'], [1, 'b']));
+    expect(found(check(specs))).toEqual([
       {
         type: 'int-nonmonotonic-send',
         message: 'key k: process 0\'s send, operation 0, sent "a" at offset 0 after "b" at offset 1',
@@ -117,10 +121,14 @@ describe('the order of sends', () => {
     ]);
   });
 
-  it('int-send-skip: others may come between, unless that is not allowed', () => {
-    const told = story(send(0, [0, 'a'], [2, 'c']), send(5, [1, 'b']), poll(1, [0, 'a'], [1, 'b'], [2, 'c']));
-    expect(check(told)).toMatchObject({ valid: true, stats: { allowed: { 'int-send-skip': 1 } } });
-    const strict = check(told, {}, { allow: ['none'] });
+  it('int-send-skip: other messages may interleave, unless that is disallowed', () => {
+    const specs = script(
+      send(0, [0, 'a'], [2, 'c']),
+      send(5, [1, 'b']),
+      poll(1, [0, 'a'], [1, 'b'], [2, 'c']),
+    );
+    expect(check(specs)).toMatchObject({ valid: true, stats: { allowed: { 'int-send-skip': 1 } } });
+    const strict = check(specs, {}, { allow: ['none'] });
     expect(found(strict)).toEqual([
       {
         type: 'int-send-skip',
@@ -133,22 +141,22 @@ describe('the order of sends', () => {
 });
 
 describe('cycles', () => {
-  const txn = (process: number, key: string, value: number, polled: object): Omit<Told, 'fromMs'> => ({
+  const txn = (process: number, key: string, value: number, polled: object): Omit<OpSpec, 'fromMs'> => ({
     process,
     f: 'txn',
     value: [['poll'], ['send', key, value]],
-    gave: [
+    output: [
       ['poll', polled],
       ['send', key, [0, value]],
     ],
   });
 
   it('G1c: two transactions do not poll what the other sends', () => {
-    const told = [
+    const specs = [
       { ...txn(0, 'x', 1, { y: [[0, 2]] }), fromMs: 0, toMs: 10 },
       { ...txn(1, 'y', 2, { x: [[0, 1]] }), fromMs: 5, toMs: 15 },
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(found(result)).toEqual([
       {
         type: 'G1c',
@@ -175,13 +183,13 @@ describe('cycles', () => {
   });
 
   const late = { ...txn(1, 'y', 2, {}), fromMs: 0, toMs: 50 };
-  const reader: Told = { ...poll(2), gave: [['poll', { y: [[0, 2]] }]], fromMs: 10, toMs: 20 };
+  const reader: OpSpec = { ...poll(2), output: [['poll', { y: [[0, 2]] }]], fromMs: 10, toMs: 20 };
 
-  it('G1c-process: nor what was sent after it by one that began later in a process', () => {
+  it('G1c-process: a cycle through process order', () => {
     const sender = { ...txn(2, 'x', 1, {}), fromMs: 30, toMs: 40 };
     const seen = {
       ...late,
-      gave: [
+      output: [
         ['poll', { x: [[0, 1]] }],
         ['send', 'y', [0, 2]],
       ],
@@ -200,11 +208,11 @@ describe('cycles', () => {
     );
   });
 
-  it('G1c-realtime: nor by one that began later in time', () => {
+  it('G1c-realtime: a cycle through real-time order', () => {
     const sender = { ...txn(3, 'x', 1, {}), fromMs: 30, toMs: 40 };
     const seen = {
       ...late,
-      gave: [
+      output: [
         ['poll', { x: [[0, 1]] }],
         ['send', 'y', [0, 2]],
       ],

@@ -26,7 +26,7 @@ export interface PollOrderOptions {
   readonly pollsCommit: boolean;
 }
 
-export function judgePollOrder(subject: Subject, options: PollOrderOptions): void {
+export function checkPollOrder(subject: Subject, options: PollOrderOptions): void {
   const { table, history } = subject;
   const consumers = new Map<number, Consumer>();
   for (let op = 0; op < table.count; op++) {
@@ -35,7 +35,7 @@ export function judgePollOrder(subject: Subject, options: PollOrderOptions): voi
     const consumer = consumers.get(process) ?? { isSubscribed: false, lastRow: new Map() };
     consumers.set(process, consumer);
     const assignment = table.assignments.get(op);
-    if (assignment === undefined) judgeOp({ subject, consumer, op, options });
+    if (assignment === undefined) checkOp({ subject, consumer, op, options });
     else reassign(consumer, assignment, options);
   }
 }
@@ -44,21 +44,21 @@ function reassign(consumer: Consumer, assignment: Assignment, { pollsCommit }: P
   const { keyCodes, isSubscription, isFromBeginning } = assignment;
   // A subscribed key may have been revoked and advanced by others; no group tracks an assigned key.
   const isSwitch = consumer.isSubscribed ? !isSubscription : isSubscription && pollsCommit;
-  const isAnew = isFromBeginning || isSwitch;
+  const isRestart = isFromBeginning || isSwitch;
   consumer.isSubscribed = isSubscription;
   for (const key of consumer.lastRow.keys()) {
-    if (isAnew || !keyCodes.has(key)) consumer.lastRow.delete(key);
+    if (isRestart || !keyCodes.has(key)) consumer.lastRow.delete(key);
   }
 }
 
-interface Judging {
+interface CheckState {
   readonly subject: Subject;
   readonly consumer: Consumer;
   readonly op: number;
   readonly options: PollOrderOptions;
 }
 
-function judgeOp({ subject, consumer, op, options }: Judging): void {
+function checkOp({ subject, consumer, op, options }: CheckState): void {
   const { polls, messages } = subject.table;
   const maySkip = consumer.isSubscribed && options.subscribersMayJump;
   const mayGoBack = maySkip && !options.pollsCommit;
@@ -68,7 +68,7 @@ function judgeOp({ subject, consumer, op, options }: Judging): void {
     while (rebalances.length > 0 && rebalances[0]!.row <= row) forget(consumer, rebalances.shift()!);
     const key = messages.keyOf.at(polls.message.at(row));
     const before = consumer.lastRow.get(key);
-    if (before !== undefined) judgePair({ subject, before, row, maySkip, mayGoBack });
+    if (before !== undefined) checkPair({ subject, before, row, maySkip, mayGoBack });
     consumer.lastRow.set(key, row);
   }
   for (const rebalance of rebalances) forget(consumer, rebalance);
@@ -86,7 +86,7 @@ interface Pair {
   readonly mayGoBack: boolean;
 }
 
-function judgePair({ subject, before, row, maySkip, mayGoBack }: Pair): void {
+function checkPair({ subject, before, row, maySkip, mayGoBack }: Pair): void {
   const { table, positions, findings } = subject;
   const { polls } = table;
   const from = positions.ofRow(polls, before);

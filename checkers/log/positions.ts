@@ -61,7 +61,7 @@ export class Positions {
   }
 
   /** Visits each row whose offset is known and counts as observed. */
-  eachSighting(visit: (rows: MessageRows, row: number) => void): void {
+  eachObservation(visit: (rows: MessageRows, row: number) => void): void {
     const { sends, polls } = this.#table;
     for (let row = 0; row < sends.count; row++) {
       if (sends.offset.at(row) !== NONE && this.isCommitted(sends.message.at(row))) visit(sends, row);
@@ -77,13 +77,13 @@ export class Positions {
     const counts = new Ints();
     for (const _ of messages.keys) counts.push(0);
     const keyOf = (rows: MessageRows, row: number) => messages.keyOf.at(rows.message.at(row));
-    this.eachSighting((rows, row) => {
+    this.eachObservation((rows, row) => {
       const key = keyOf(rows, row);
       counts.set(key, counts.at(key) + 1);
     });
     const offsets = messages.keys.map((_, key) => new Float64Array(counts.at(key)));
     counts.view().fill(0);
-    this.eachSighting((rows, row) => {
+    this.eachObservation((rows, row) => {
       const key = keyOf(rows, row);
       const at = counts.at(key);
       offsets[key]![at] = rows.offset.at(row);
@@ -98,7 +98,7 @@ export class Positions {
       return { offsets: list, message, committedBefore: new Int32Array(list.length + 1) };
     });
     this.#offsets = offsets;
-    this.eachSighting((rows, row) => {
+    this.eachObservation((rows, row) => {
       const message = rows.message.at(row);
       const key = this.#table.messages.keyOf.at(message);
       const rank = this.#rank(key, rows.offset.at(row));

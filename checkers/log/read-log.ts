@@ -1,7 +1,7 @@
 /** Builds the table from a history, ignoring operations that are not log operations. */
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 import { LogTable, type Outcome } from './log-table.ts';
 import { eachMicroOp, isKeyList } from './micro-ops.ts';
 
@@ -12,14 +12,14 @@ const ASSIGNING_FS: ReadonlySet<string> = new Set(['assign', 'subscribe']);
 export function readLog(history: History): LogTable | string {
   const table = new LogTable();
   for (const { index, outcome } of inOrderOfCompletion(history)) {
-    const trouble = readOp({ history, table, index, outcome });
-    if (trouble !== undefined) return malformed({ index, f: history.fAt(index) }, trouble);
+    const inputError = readOp({ history, table, index, outcome });
+    if (inputError !== undefined) return malformed({ index, f: history.fAt(index) }, inputError);
   }
   if (table.twice === NONE) return table;
   const { messages, sends, index } = table;
   const message = sends.message.at(table.twice);
   const op = index.at(sends.op.at(table.twice));
-  const value = shown(messages.valueOf(message));
+  const value = formatValue(messages.valueOf(message));
   const where = `to key ${messages.keyNameOf(message)}`;
   return `operation ${op} sends ${value} ${where}, which was sent there before, so the two cannot be distinguished`;
 }
@@ -52,14 +52,15 @@ function readOp({ history, table, index, outcome }: Reading): string | undefined
   table.beginOp({ index, outcome, isTxn: f === 'txn' });
   if (ASSIGNING_FS.has(f)) {
     const keys = isKeyList(asked) ? asked : (asked as { keys?: unknown } | null)?.keys;
-    if (!isKeyList(keys)) return `takes ${shown(asked)}, which is neither a list of keys nor {keys, seek}`;
+    if (!isKeyList(keys))
+      return `takes ${formatValue(asked)}, which is neither a list of keys nor {keys, seek}`;
     const { seek } = asked as { readonly seek?: unknown };
     const keyCodes = new Set(keys.map((key) => table.messages.keyCode(key)));
     table.assign({ keyCodes, isSubscription: f === 'subscribe', isFromBeginning: seek === 'beginning' });
     return undefined;
   }
   const completion = history.pairOf(index);
-  const gave = completion === NONE ? null : history.valueAt(completion);
+  const output = completion === NONE ? null : history.valueAt(completion);
   // Failed and indeterminate operations often complete with no value.
-  return eachMicroOp(outcome === 'ok' || Array.isArray(gave) ? gave : asked, table);
+  return eachMicroOp(outcome === 'ok' || Array.isArray(output) ? output : asked, table);
 }

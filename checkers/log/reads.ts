@@ -1,22 +1,22 @@
 /** Finds messages that a poll must never return: aborted, sent by its own transaction, or never sent. */
 import { NONE } from '../../src/index.ts';
+import type { Evidence } from './explainer.ts';
 import type { Subject } from './subject.ts';
-import type { Evidence } from './tell.ts';
 
 type Explain = (subject: Subject, row: number, writer: number) => Evidence;
 
 /** Finds `G1a`, `precommitted-read` and `unwritten-message`, each at most once per message. */
-export function judgeReads(subject: Subject): void {
+export function checkReads(subject: Subject): void {
   const { table, findings } = subject;
   const { polls } = table;
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (let row = 0; row < polls.count; row++) {
     const writer = table.writerOf(polls.message.at(row));
     const type = wrongRead(subject, row, writer);
     if (type === undefined) continue;
     const name = `${type} ${polls.message.at(row)}`;
-    if (told.has(name)) continue;
-    told.add(name);
+    if (reported.has(name)) continue;
+    reported.add(name);
     findings.add(type, () => EXPLAIN[type](subject, row, writer));
   }
 }
@@ -33,17 +33,17 @@ function wrongRead(subject: Subject, row: number, writer: number): keyof typeof 
 }
 
 function explainAborted(subject: Subject, row: number, writer: number): Evidence {
-  const { table, tell } = subject;
+  const { table, explainer } = subject;
   const { polls } = table;
   const message = polls.message.at(row);
   const reader = polls.op.at(row);
-  return tell.evidence({
+  return explainer.evidence({
     message,
     ops: [writer, reader],
-    says: `${tell.op(reader)} polled ${tell.value(message)}, whose send, ${tell.operation(writer)}, had failed`,
+    claim: `${explainer.op(reader)} polled ${explainer.value(message)}, whose send, ${explainer.operation(writer)}, had failed`,
     steps: [
-      `${capital(tell.operation(writer))} sent ${tell.value(message)} and failed, so it did not take effect.`,
-      `${capital(tell.operation(reader))} polled ${tell.at(polls, row)}.`,
+      `${capital(explainer.operation(writer))} sent ${explainer.value(message)} and failed, so it did not take effect.`,
+      `${capital(explainer.operation(reader))} polled ${explainer.at(polls, row)}.`,
     ],
     rulesOut: ['read-committed'],
     detail: { value: table.messages.valueOf(message) },
@@ -51,16 +51,16 @@ function explainAborted(subject: Subject, row: number, writer: number): Evidence
 }
 
 function explainPrecommitted(subject: Subject, row: number): Evidence {
-  const { table, tell } = subject;
+  const { table, explainer } = subject;
   const { polls } = table;
   const message = polls.message.at(row);
   const reader = polls.op.at(row);
-  return tell.evidence({
+  return explainer.evidence({
     message,
     ops: [reader],
-    says: `${tell.op(reader)} polled ${tell.value(message)}, which it had sent itself and not yet committed`,
+    claim: `${explainer.op(reader)} polled ${explainer.value(message)}, which it had sent itself and not yet committed`,
     steps: [
-      `${capital(tell.operation(reader))} sent ${tell.value(message)}, and polled ${tell.at(polls, row)} before its end.`,
+      `${capital(explainer.operation(reader))} sent ${explainer.value(message)}, and polled ${explainer.at(polls, row)} before its end.`,
       'Consumers see only what is committed, and a transaction commits at its end.',
     ],
     rulesOut: ['read-committed'],
@@ -69,16 +69,16 @@ function explainPrecommitted(subject: Subject, row: number): Evidence {
 }
 
 function explainUnwritten(subject: Subject, row: number, writer: number): Evidence {
-  const { table, tell } = subject;
+  const { table, explainer } = subject;
   const { polls } = table;
   const message = polls.message.at(row);
   const reader = polls.op.at(row);
-  return tell.evidence({
+  return explainer.evidence({
     message,
     ops: writer === NONE ? [reader] : [reader, writer],
-    says: `${tell.op(reader)} polled ${tell.value(message)}, which had not been sent`,
+    claim: `${explainer.op(reader)} polled ${explainer.value(message)}, which had not been sent`,
     steps: [
-      `${capital(tell.operation(reader))} polled ${tell.at(polls, row)}.`,
+      `${capital(explainer.operation(reader))} polled ${explainer.at(polls, row)}.`,
       writer === NONE
         ? 'No operation sent it.'
         : `The operation that sent it, ${table.index.at(writer)}, began only after that had completed.`,

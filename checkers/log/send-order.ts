@@ -7,7 +7,7 @@ import { NONE } from '../../src/index.ts';
 import { explainPair } from './explain-pair.ts';
 import type { Subject } from './subject.ts';
 
-export function judgeSendOrder(subject: Subject): void {
+export function checkSendOrder(subject: Subject): void {
   const { table, history, positions } = subject;
   const { sends, messages } = table;
   /** By process, then by key code: the last row with a known position. */
@@ -22,13 +22,13 @@ export function judgeSendOrder(subject: Subject): void {
       if (positions.ofRow(sends, row) === NONE) continue;
       const key = messages.keyOf.at(sends.message.at(row));
       const before = lastRow.get(key);
-      if (before !== undefined) judgePair(subject, { before, row });
+      if (before !== undefined) checkPair(subject, { before, row });
       lastRow.set(key, row);
     }
   }
 }
 
-function judgePair(
+function checkPair(
   subject: Subject,
   { before, row }: { readonly before: number; readonly row: number },
 ): void {

@@ -68,9 +68,9 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
 function resultOf(parsed: Parsed, findings: Findings, compared: number): CheckResult {
   const { groups, readCount, writeCount } = parsed;
   const stats = { reads: readCount, writes: writeCount, groups: groups.length, comparedGroups: compared };
-  const judged = `${counted(readCount, 'read')} of ${counted(groups.length, 'group')} of keys`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const summary = `${judged}: all agree on an order of the writes`;
+  const scope = `${counted(readCount, 'read')} of ${counted(groups.length, 'group')} of keys`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const summary = `${scope}: all agree on an order of the writes`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { longFork } from './index.ts';
 import fuzz from './testing/long-fork.fuzz.ts';
 
-type Outcome = Told['outcome'];
+type Outcome = OpSpec['outcome'];
 
-const write = (key: number | string, at: number, outcome: Outcome = 'ok'): Told => ({
+const write = (key: number | string, at: number, outcome: Outcome = 'ok'): OpSpec => ({
   process: at,
   f: 'txn',
   value: [['w', key, 1]],
@@ -22,22 +22,22 @@ const read = (
   seen: string,
   at: number,
   outcome: Outcome = 'ok',
-): Told => ({
+): OpSpec => ({
   process: at,
   f: 'txn',
   value: keys.map((key) => ['r', key, null]),
-  gave: keys.map((key, i) => ['r', key, seen[i] === '-' ? null : Number(seen[i])]),
+  output: keys.map((key, i) => ['r', key, seen[i] === '-' ? null : Number(seen[i])]),
   fromMs: at,
   toMs: at + 5,
   outcome,
 });
 
-function check(told: readonly Told[], context: Partial<CheckContext> = {}): CheckResult {
-  return longFork().check(historyOf(told), contextOf(context));
+function check(specs: readonly OpSpec[], context: Partial<CheckContext> = {}): CheckResult {
+  return longFork().check(historyOf(specs), contextOf(context));
 }
 
 describe('long-fork', () => {
-  it('is found where two reads saw two writes in different orders', () => {
+  it('is found when two reads observe two writes in different orders', () => {
     const result = check([
       write('x', 1),
       write('y', 2),
@@ -62,16 +62,16 @@ describe('long-fork', () => {
     ]);
   });
 
-  it('is none where reads saw more and more, whenever they did', () => {
+  it('is absent when the reads form a chain', () => {
     const keys = [1, 2, 3];
-    const told = [
+    const specs = [
       ...keys.map((key) => write(key, key, 'info')),
       read(keys, '111', 10),
       read(keys, '-1-', 20),
       read(keys, '11-', 30),
       read(keys, '---', 40),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result).toMatchObject({
       valid: true,
       stats: { reads: 4, writes: 3, groups: 1, comparedGroups: 1 },
@@ -81,34 +81,34 @@ describe('long-fork', () => {
 
   it('is found among many reads', () => {
     const keys = [1, 2, 3, 4];
-    const told = [
+    const specs = [
       ...keys.map((key) => write(key, key)),
       ...['----', '1---', '11--', '111-', '1-11', '1111'].map((seen, i) => read(keys, seen, 10 + i)),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result.anomalies.map((anomaly) => anomaly.detail)).toEqual([{ keys, saw: ['1110', '1011'] }]);
   });
 
-  it('counts reads that succeeded only, and compares those of one group', () => {
-    const told = [
+  it('uses only successful reads, and compares them within a group', () => {
+    const specs = [
       write(1, 1),
       write(2, 2),
       read([1, 2], '1-', 3),
       read([1, 2], '-1', 4, 'info'),
       read([1, 2, 3], '-1-', 5),
     ];
-    expect(check(told).valid).toBe(true);
+    expect(check(specs).valid).toBe(true);
     expect(check([write(1, 1), read([1, 2], '--', 2, 'fail')]).valid).toBe('unknown');
   });
 
-  it('keeps the groups of independent keys apart', () => {
-    const keyed = (told: Told, key: string): Told => ({ ...told, key });
-    const told = [write(1, 1), write(2, 2), read([1, 2], '1-', 3)].map((op) => keyed(op, 'a'));
+  it('separates the groups of independent keys', () => {
+    const keyed = (specs: OpSpec, key: string): OpSpec => ({ ...specs, key });
+    const specs = [write(1, 1), write(2, 2), read([1, 2], '1-', 3)].map((op) => keyed(op, 'a'));
     const other = [write(1, 11), write(2, 12), read([1, 2], '-1', 13)].map((op) => keyed(op, 'b'));
-    expect(check([...told, ...other]).valid).toBe(true);
+    expect(check([...specs, ...other]).valid).toBe(true);
   });
 
-  it('finds values that nobody had written', () => {
+  it('finds values that were never written', () => {
     const failed = check([write(1, 1, 'fail'), read([1, 2], '1-', 10)]);
     expect(failed.anomalies[0]).toMatchObject({ type: 'unwritten-value', ops: [0, 2] });
     expect(failed.anomalies[0]!.message).toMatch(/but the write of it, operation 0, had failed$/);
@@ -120,7 +120,7 @@ describe('long-fork', () => {
     expect(check([write(1, 1, 'fail'), write(1, 10), read([1, 2], '1-', 20)]).valid).toBe(true);
   });
 
-  it('knows nothing where a key is written twice, or a transaction does more', () => {
+  it('is unknown when a key is written twice, or a transaction has another shape', () => {
     expect(check([write(1, 1), write(1, 10), read([1, 2], '1-', 20)])).toMatchObject({
       valid: 'unknown',
       summary: 'key 1 is written twice, by operations 0 and 2: each key must be written once',
@@ -140,13 +140,13 @@ describe('long-fork', () => {
       ).toBe('unknown');
     }
     expect(check([read([1, 1], '--', 0)]).valid).toBe('unknown');
-    const shrunk = { ...read([1, 2], '--', 0), gave: [7] };
+    const shrunk = { ...read([1, 2], '--', 0), output: [7] };
     expect(check([shrunk]).summary).toMatch(/^operation 0, a txn, has \[7\], which is neither/);
   });
 
   it('agrees with all pairs of reads', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself for single writes and group reads only', () => {
+  it('is suggested for single writes and group reads only', () => {
     expect(plugin.suggest!(historyOf([write(1, 1), read([1, 2], '--', 2)]))).toEqual({});
     expect(plugin.suggest!(historyOf([write(1, 1), write(1, 2), read([1, 2], '--', 3)]))).toBeUndefined();
     expect(plugin.suggest!(historyOf([write(1, 1)]))).toBeUndefined();

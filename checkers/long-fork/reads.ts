@@ -4,7 +4,7 @@
  */
 import type { History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 type Micro = readonly [f: string, key: Key, value: unknown];
 
@@ -49,14 +49,14 @@ export interface Parsed {
 /** Returns an error message if the history cannot be checked. */
 export function parse(history: History, order: { readonly realtime: boolean }): Parsed | string {
   const parser = new Parser(history, order.realtime);
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, outcome }) => {
-    trouble ??= parser.takeWrite(index, outcome === 'fail');
+    inputError ??= parser.takeWrite(index, outcome === 'fail');
   });
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (outcome === 'ok') trouble ??= parser.takeRead(index, completion);
+    if (outcome === 'ok') inputError ??= parser.takeRead(index, completion);
   });
-  return trouble ?? parser.parsed();
+  return inputError ?? parser.parsed();
 }
 
 class Parser {
@@ -145,8 +145,8 @@ class Parser {
 
   #malformed(index: number, value: unknown): string {
     const f = this.#history.fAt(index);
-    const trouble = `has ${shown(value)}, which is neither one write [["w", key, value]] nor reads of different keys`;
-    return malformed({ index, f }, trouble);
+    const inputError = `has ${formatValue(value)}, which is neither one write [["w", key, value]] nor reads of different keys`;
+    return malformed({ index, f }, inputError);
   }
 }
 

@@ -1,6 +1,6 @@
 /** An append-only list, initially empty: `append` adds a value at the end, `read` returns the whole list. */
 import { canonicalText } from '../shared/canonical.ts';
-import { type Model, type ModelOp, type OpKind, type Role, shown } from './model.ts';
+import { formatValue, type Model, type ModelOp, type OpKind, type Role } from './model.ts';
 
 function kindOf(op: ModelOp): OpKind | undefined {
   if (op.f === 'append') return 'blind';
@@ -43,10 +43,10 @@ export const appendList: Model = {
   collection: { discipline: 'list', role: roleOf },
   describe(op) {
     if (op.f === 'append')
-      return { noun: `append of ${shown(op.value)}`, did: `appended ${shown(op.value)}` };
+      return { noun: `append of ${formatValue(op.value)}`, did: `appended ${formatValue(op.value)}` };
     if (op.outcome !== 'ok') return { noun: 'read', did: 'read' };
-    const list = shown(listOf(op.output));
+    const list = formatValue(listOf(op.output));
     return { noun: `read of ${list}`, did: `read ${list}` };
   },
-  describeState: shown,
+  describeState: formatValue,
 };

@@ -5,11 +5,11 @@
 import { sameValue } from '../shared/canonical.ts';
 import {
   type Effect,
+  formatValue,
   isRefusal,
   kindOfEffect,
   type Model,
   type ModelOp,
-  shown,
   stepByEffect,
 } from './model.ts';
 import { register } from './register.ts';
@@ -54,9 +54,9 @@ export const casRegister: Model = {
   describe(op) {
     const cas = casOf(op);
     if (!cas) return register.describe(op);
-    const change = `${shown(cas.old)} to ${shown(cas.new)}`;
+    const change = `${formatValue(cas.old)} to ${formatValue(cas.new)}`;
     if (op.outcome !== 'fail') return { noun: `cas from ${change}`, did: `changed ${change}` };
-    const old = shown(cas.old);
+    const old = formatValue(cas.old);
     return { noun: `failed cas from ${change}`, did: `was told that the value is not ${old}` };
   },
   describeState: register.describeState,

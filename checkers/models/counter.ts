@@ -2,7 +2,7 @@
  * A counter, initially 0: `add`, `increment` and `decrement` change the total, `read` returns it. If an
  * update returns the new total, as atomic counters do, that result is checked too.
  */
-import { type Model, type ModelOp, type OpKind, type Role, shown } from './model.ts';
+import { formatValue, type Model, type ModelOp, type OpKind, type Role } from './model.ts';
 
 /** An operation's delta, and the resulting total if it returned one. */
 interface Change {
@@ -21,8 +21,8 @@ function changeOf(op: ModelOp): Change | undefined {
   const by = amountOf(f, value);
   if (by === undefined) return undefined;
   // Without an argument, a returned number can only be the total.
-  const tells = f === 'add-and-get' || ((value ?? null) === null && isNumber(output));
-  if (!tells || outcome !== 'ok') return { by };
+  const returnsValue = f === 'add-and-get' || ((value ?? null) === null && isNumber(output));
+  if (!returnsValue || outcome !== 'ok') return { by };
   return isNumber(output) ? { by, total: output } : undefined;
 }
 
@@ -84,12 +84,13 @@ export const counter: Model = {
   collection: { discipline: 'counter', role: roleOf },
   describe(op) {
     const change = changeOf(op);
-    const told = change?.total === undefined ? '' : ` ${change.total}`;
-    if (op.f === 'read') return { noun: told === '' ? 'read' : `read of${told}`, did: `read${told}` };
-    const by = shown(Math.abs(change?.by ?? 0));
-    const that = told === '' ? '' : ` to${told}`;
+    const described = change?.total === undefined ? '' : ` ${change.total}`;
+    if (op.f === 'read')
+      return { noun: described === '' ? 'read' : `read of${described}`, did: `read${described}` };
+    const by = formatValue(Math.abs(change?.by ?? 0));
+    const that = described === '' ? '' : ` to${described}`;
     const did = (change?.by ?? 0) < 0 ? `took ${by} away` : `added ${by}`;
-    return { noun: `${op.f} of ${by}${that}`, did: told === '' ? did : `${did} and got${told}` };
+    return { noun: `${op.f} of ${by}${that}`, did: described === '' ? did : `${did} and got${described}` };
   },
-  describeState: shown,
+  describeState: formatValue,
 };

@@ -2,7 +2,7 @@
  * A lock whose every acquire returns a fencing token greater than all earlier tokens. The owner is the
  * process. The lock never expires, so a crashed process holds it forever.
  */
-import { isRefusal, type Model, type ModelOp, type OpKind, shown } from './model.ts';
+import { formatValue, isRefusal, type Model, type ModelOp, type OpKind } from './model.ts';
 
 interface Lock {
   /** Null if the lock is free. */
@@ -67,9 +67,9 @@ export const fencedMutex: Model = {
       return { noun: `failed ${f}`, did };
     }
     const token = f === 'acquire' ? output : value;
-    const of = isToken(token) ? ` of token ${shown(token)}` : '';
+    const of = isToken(token) ? ` of token ${formatValue(token)}` : '';
     const did = f === 'acquire' ? 'acquired the lock' : 'released the lock';
-    return { noun: `${f}${of}`, did: isToken(token) ? `${did} with token ${shown(token)}` : did };
+    return { noun: `${f}${of}`, did: isToken(token) ? `${did} with token ${formatValue(token)}` : did };
   },
   describeState(state) {
     const { owner, token } = state as Lock;

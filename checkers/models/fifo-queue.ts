@@ -3,9 +3,9 @@
  * failures count as observations, a dequeue that failed with `empty` (or `precondition-failed`) is equivalent
  * to null.
  */
-import { takingModel } from './taking.ts';
+import { collectionModel } from './collection.ts';
 
-export const fifoQueue = takingModel({
+export const fifoQueue = collectionModel({
   name: 'fifo-queue',
   summary: 'a FIFO queue; initially empty',
   discipline: 'oldest',

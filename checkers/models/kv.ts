@@ -4,7 +4,7 @@
  * history gives each operation its own key, the inner key is omitted: `put "x"`, `get null`.
  */
 import { sameValue } from '../shared/canonical.ts';
-import { type Effect, type Model, type ModelOp, type OpKind, shown, stepByEffect } from './model.ts';
+import { type Effect, formatValue, type Model, type ModelOp, type OpKind, stepByEffect } from './model.ts';
 
 type Entries = Readonly<Record<string, string>>;
 
@@ -128,7 +128,7 @@ function cellModel(name: string): Model {
     },
     effect: meaning,
     growthText: (state) => state as string,
-    describeState: shown,
+    describeState: formatValue,
   };
 }
 
@@ -144,14 +144,14 @@ function effectOfRange(name: string, range: Range): Effect | undefined {
 function describe(op: ModelOp) {
   const range = rangeOf(op);
   if (range) {
-    const span = `${shown(range.from)} to ${range.to === undefined ? 'the end' : shown(range.to)}`;
-    const gave = range.entries === undefined ? '' : ` as ${shown(range.entries)}`;
-    return { noun: `range from ${span}${gave}`, did: `read the range from ${span}${gave}` };
+    const span = `${formatValue(range.from)} to ${range.to === undefined ? 'the end' : formatValue(range.to)}`;
+    const output = range.entries === undefined ? '' : ` as ${formatValue(range.entries)}`;
+    return { noun: `range from ${span}${output}`, did: `read the range from ${span}${output}` };
   }
   const { f, key, text } = accessOf(op) ?? { f: 'get', key: CELL, text: undefined };
-  const at = key === CELL ? '' : ` at ${shown(key)}`;
+  const at = key === CELL ? '' : ` at ${formatValue(key)}`;
   if (f === 'delete') return { noun: `delete${at}`, did: `deleted what was there${at}` };
-  const what = text === undefined ? '' : ` ${shown(text)}`;
+  const what = text === undefined ? '' : ` ${formatValue(text)}`;
   const did = { get: 'got', put: 'put', append: 'appended' }[f];
   return { noun: `${f}${what === '' ? '' : ` of${what}`}${at}`, did: `${did}${what}${at}` };
 }
@@ -191,5 +191,5 @@ export const kv: Model = {
   },
   part: (names) => (names.length === 1 ? cellModel(names[0]!) : kv),
   describe,
-  describeState: shown,
+  describeState: formatValue,
 };

@@ -127,7 +127,7 @@ export function stepByEffect(state: unknown, effect: Effect): unknown {
 }
 
 /** Formats a value for messages. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   return JSON.stringify(value ?? null) ?? canonicalText(value);
 }
 

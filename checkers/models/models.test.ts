@@ -12,9 +12,9 @@ import { register } from './register.ts';
 const values = fc.constantFrom(null, 0, 1, 2, 'a', { x: 1 });
 const outcomes = fc.constantFrom('ok' as const, 'fail' as const, 'info' as const);
 
-/** What is asked of an object of the model, and an answer, which may be a lie or of no shape that it has. */
+/** An invocation and its result, which may be wrong or malformed. */
 function opsOf({ name }: Model): fc.Arbitrary<ModelOp> {
-  const { asked, lie } = OBJECTS[name]!;
+  const { asked, defect } = OBJECTS[name]!;
   return fc
     .record({
       asked,
@@ -25,7 +25,7 @@ function opsOf({ name }: Model): fc.Arbitrary<ModelOp> {
       process: fc.nat(1),
     })
     .map(({ asked, salt, odd, outcome, error, process }) => {
-      const output = odd ?? (lie ? lie(salt, asked) : asked.value);
+      const output = odd ?? (defect ? defect(salt, asked) : asked.value);
       return { ...asked, output: outcome === 'ok' ? output : undefined, outcome, error, process };
     });
 }
@@ -73,7 +73,7 @@ describe('every model', () => {
 });
 
 describe('models', () => {
-  it('register: reads give what was written, deeply', () => {
+  it('register: reads return the written value, compared deeply', () => {
     expect(register.step(null, ok('read', null, null))).toBe(null);
     expect(register.step({ a: 1, b: 2 }, ok('read', null, { b: 2, a: 1 }))).toEqual({ a: 1, b: 2 });
     expect(register.step(1, ok('read', null, '1'))).toBe(undefined);
@@ -93,7 +93,7 @@ describe('models', () => {
     expect(casRegister.observesFailure!({ ...refused, error: 'unavailable' })).toBe(false);
   });
 
-  it('mutex: held by one at a time', () => {
+  it('mutex: has one holder at a time', () => {
     expect(mutex.step('free', ok('acquire', null))).toBe('held');
     expect(mutex.step('held', ok('acquire', null))).toBe(undefined);
     expect(mutex.step('held', ok('release', null))).toBe('free');

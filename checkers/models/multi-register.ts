@@ -6,11 +6,11 @@
 import { canonicalText, sameValue } from '../shared/canonical.ts';
 import {
   type Effect,
+  formatValue,
   kindOfEffect,
   type Model,
   type ModelOp,
   type OpKind,
-  shown,
   stepByEffect,
 } from './model.ts';
 
@@ -149,16 +149,16 @@ function oneCell(name: string, start: Cells): Model {
       return meaning && stepByEffect(state, meaning);
     },
     effect,
-    describeState: shown,
+    describeState: formatValue,
   };
 }
 
 function describe(op: ModelOp) {
   const txn = txnOf(op);
-  const told = (cells: ReadonlyMap<string, unknown>) =>
-    [...cells].map(([key, value]) => `${key} = ${shown(value)}`).join(', ');
-  const reads = txn && txn.reads.size > 0 ? told(txn.reads) : '';
-  const writes = txn && txn.writes.size > 0 ? told(txn.writes) : '';
+  const described = (cells: ReadonlyMap<string, unknown>) =>
+    [...cells].map(([key, value]) => `${key} = ${formatValue(value)}`).join(', ');
+  const reads = txn && txn.reads.size > 0 ? described(txn.reads) : '';
+  const writes = txn && txn.writes.size > 0 ? described(txn.writes) : '';
   const nouns = [reads && `read of ${reads}`, writes && `write of ${writes}`].filter((part) => part !== '');
   const dids = [reads && `read ${reads}`, writes && `wrote ${writes}`].filter((part) => part !== '');
   return { noun: `${op.f}: ${nouns.join(' and ') || 'nothing'}`, did: dids.join(' and ') || 'did nothing' };
@@ -199,5 +199,5 @@ export const multiRegister: Model = {
   part: (names) => confined(names, {}),
   startingAt: fromCells,
   describe,
-  describeState: shown,
+  describeState: formatValue,
 };

@@ -2,9 +2,9 @@
  * A priority queue of numbers, initially empty: `dequeue` returns the smallest, as in Java, Python and Redis
  * (`ZPOPMIN`), or null if the queue is empty.
  */
-import { takingModel } from './taking.ts';
+import { collectionModel } from './collection.ts';
 
-export const priorityQueue = takingModel({
+export const priorityQueue = collectionModel({
   name: 'priority-queue',
   summary: 'a min-priority queue of numbers; initially empty',
   discipline: 'smallest',

@@ -1,5 +1,5 @@
 /** A read/write register, initially null. */
-import { type Effect, kindOfEffect, type Model, type ModelOp, shown, stepByEffect } from './model.ts';
+import { type Effect, formatValue, kindOfEffect, type Model, type ModelOp, stepByEffect } from './model.ts';
 
 function effectOf(op: ModelOp): Effect | undefined {
   if (op.f === 'write') return { sets: op.value ?? null };
@@ -26,13 +26,13 @@ export const register: Model = {
   },
   describe(op) {
     if (op.f === 'write') {
-      const value = shown(op.value);
+      const value = formatValue(op.value);
       return { noun: `write of ${value}`, did: `wrote ${value}` };
     }
-    const value = shown(op.output);
+    const value = formatValue(op.output);
     return op.outcome === 'ok'
       ? { noun: `read of ${value}`, did: `read ${value}` }
       : { noun: 'read', did: 'read' };
   },
-  describeState: shown,
+  describeState: formatValue,
 };

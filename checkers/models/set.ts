@@ -6,12 +6,12 @@
 import { canonicalText, sameValue } from '../shared/canonical.ts';
 import {
   type Effect,
+  formatValue,
   kindOfEffect,
   type Model,
   type ModelOp,
   type OpKind,
   type Role,
-  shown,
 } from './model.ts';
 
 type Members = readonly unknown[];
@@ -25,14 +25,14 @@ function isElement(value: unknown): boolean {
 /** The effect of a single-element operation on that element's membership. */
 function effectOf(op: ModelOp): Effect | undefined {
   if (!OF_ONE.includes(op.f) || !isElement(op.value)) return undefined;
-  const told = op.outcome === 'ok' && typeof op.output === 'boolean' ? op.output : undefined;
+  const returned = op.outcome === 'ok' && typeof op.output === 'boolean' ? op.output : undefined;
   if (op.f === 'contains') {
     if (op.outcome !== 'ok') return {};
-    return told === undefined ? undefined : { needs: told };
+    return returned === undefined ? undefined : { needs: returned };
   }
   const after = op.f === 'add';
-  if (told === undefined) return { sets: after };
-  return told ? { needs: !after, sets: after } : { needs: after };
+  if (returned === undefined) return { sets: after };
+  return returned ? { needs: !after, sets: after } : { needs: after };
 }
 
 function membersOf(output: unknown): Members | undefined {
@@ -79,19 +79,19 @@ function roleOf(op: ModelOp): Role | undefined {
 }
 
 function describe(op: ModelOp) {
-  const value = shown(op.value);
-  const told = op.outcome === 'ok' && typeof op.output === 'boolean' ? op.output : undefined;
+  const value = formatValue(op.value);
+  const returned = op.outcome === 'ok' && typeof op.output === 'boolean' ? op.output : undefined;
   if (op.f === 'read') {
-    const all = op.outcome === 'ok' ? shown(membersOf(op.output)) : '';
+    const all = op.outcome === 'ok' ? formatValue(membersOf(op.output)) : '';
     return { noun: all === '' ? 'read' : `read of ${all}`, did: all === '' ? 'read' : `read ${all}` };
   }
   if (op.f === 'contains') {
-    const word = told === undefined ? 'looked for' : told ? 'found' : 'did not find';
-    const noun = told === false ? `contains of ${value}, which said no,` : `contains of ${value}`;
+    const word = returned === undefined ? 'looked for' : returned ? 'found' : 'did not find';
+    const noun = returned === false ? `contains of ${value}, which said no,` : `contains of ${value}`;
     return { noun, did: `${word} ${value}` };
   }
   const done = op.f === 'add' ? 'added' : 'removed';
-  if (told !== false) return { noun: `${op.f} of ${value}`, did: `${done} ${value}` };
+  if (returned !== false) return { noun: `${op.f} of ${value}`, did: `${done} ${value}` };
   const found = op.f === 'add' ? 'there already' : 'not there';
   return { noun: `${op.f} of ${value}, which changed nothing,`, did: `was told that ${value} is ${found}` };
 }
@@ -156,5 +156,5 @@ export const set: Model = {
   part: (names) => (names.length === 1 ? memberModel(names[0]!) : set),
   collection: { discipline: 'set', role: roleOf },
   describe,
-  describeState: shown,
+  describeState: formatValue,
 };

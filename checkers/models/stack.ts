@@ -1,7 +1,7 @@
 /** A stack, initially empty: `pop` returns the newest value, or null if the stack is empty. */
-import { takingModel } from './taking.ts';
+import { collectionModel } from './collection.ts';
 
-export const stack = takingModel({
+export const stack = collectionModel({
   name: 'stack',
   summary: 'a LIFO stack; initially empty',
   discipline: 'newest',

@@ -24,17 +24,17 @@ import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { choiceOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
+import { Observations, type OrderScope } from './observations.ts';
 import { scan } from './scan.ts';
-import { type Order, Sightings } from './sightings.ts';
 import { Tables } from './tables.ts';
 
 const NAME = 'monotonic';
-const ORDERS: readonly Order[] = ['process', 'realtime'];
+const ORDERS: readonly OrderScope[] = ['process', 'realtime'];
 
 /** Selects the order in which counters must be monotonic. */
 export interface MonotonicOptions {
   /** `process` (the default): within each process. `realtime`: across all processes. */
-  readonly order?: Order;
+  readonly order?: OrderScope;
 }
 
 export function monotonic(options: MonotonicOptions = {}): Checker {
@@ -60,7 +60,7 @@ const plugin: CheckerPlugin = {
     onlyOptions(NAME, options, ['order']);
     const among = ORDERS;
     return monotonic({
-      order: choiceOption({ checker: NAME, name: 'order', options, otherwise: 'process', among }),
+      order: choiceOption({ checker: NAME, name: 'order', options, fallback: 'process', among }),
     });
   },
   suggest(history) {
@@ -70,36 +70,36 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime = true }: CheckContext, order: Order): CheckResult {
+function check(history: History, { realtime = true }: CheckContext, order: OrderScope): CheckResult {
   if (order === 'realtime' && !realtime) {
     return unknownResult(NAME, 'the history has no order across processes, which the option order requires');
   }
   const findings = new Findings();
-  const sightings = new Sightings({ history, findings, order });
+  const observations = new Observations({ history, findings, order });
   const tables = new Tables({ history, findings, realtime });
-  const trouble = scan(history, sightings, tables);
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
-  tables.judge();
+  const inputError = scan(history, observations, tables);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
+  tables.check();
   const stats = {
-    sightings: sightings.count,
-    keys: sightings.keys,
+    sightings: observations.count,
+    keys: observations.keys,
     tableReads: tables.reads,
     rows: tables.rows,
   };
-  if (sightings.count + tables.reads === 0) {
+  if (observations.count + tables.reads === 0) {
     return unknownResult(
       NAME,
       'no operation returned a number or a list of rows, so there is nothing to check',
     );
   }
-  const judged = judgedText(sightings, tables);
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  return { checker: NAME, valid: true, summary: `${judged}: nothing goes backwards`, anomalies: [], stats };
+  const scope = scopeText(observations, tables);
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  return { checker: NAME, valid: true, summary: `${scope}: nothing goes backwards`, anomalies: [], stats };
 }
 
-function judgedText(sightings: Sightings, tables: Tables): string {
-  const counters = `${counted(sightings.count, 'number')} of ${counted(sightings.keys, 'counter')}`;
+function scopeText(observations: Observations, tables: Tables): string {
+  const counters = `${counted(observations.count, 'number')} of ${counted(observations.keys, 'counter')}`;
   const rows = `${counted(tables.reads, 'read')} with ${counted(tables.rows, 'row')}`;
   if (tables.reads === 0) return counters;
-  return sightings.count === 0 ? rows : `${counters}, ${rows}`;
+  return observations.count === 0 ? rows : `${counters}, ${rows}`;
 }

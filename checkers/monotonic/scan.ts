@@ -1,27 +1,27 @@
 /** Scans a history event by event and dispatches its observations: counter values and rows. */
 import { type History, TYPE } from '../../src/index.ts';
-import { malformed, shown } from '../shared/findings.ts';
-import type { Sightings } from './sightings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
+import type { Observations } from './observations.ts';
 import type { Tables } from './tables.ts';
 
 /** Returns an error message if the history cannot be checked. */
-export function scan(history: History, sightings: Sightings, tables: Tables): string | undefined {
+export function scan(history: History, observations: Observations, tables: Tables): string | undefined {
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
     if (!history.isClient(i)) continue;
-    const trouble =
+    const inputError =
       type[i] === TYPE.invoke
-        ? begin(history, i, sightings)
-        : end({ history, completion: i, sightings, tables });
-    if (trouble !== undefined) return trouble;
+        ? begin(history, i, observations)
+        : end({ history, completion: i, observations, tables });
+    if (inputError !== undefined) return inputError;
   }
   return undefined;
 }
 
-function begin(history: History, index: number, sightings: Sightings): string | undefined {
+function begin(history: History, index: number, observations: Observations): string | undefined {
   const f = history.fAt(index);
   if (f === 'read' || f === 'add') {
-    if (f === 'read') sightings.begin(index);
+    if (f === 'read') observations.begin(index);
     return undefined;
   }
   if (f !== 'inc') {
@@ -30,20 +30,23 @@ function begin(history: History, index: number, sightings: Sightings): string | 
   }
   const amount = history.valueAt(index);
   if (amount !== null && !(typeof amount === 'number' && amount > 0)) {
-    return malformed({ index, f }, `takes ${shown(amount)}, which is neither null nor a positive number`);
+    return malformed(
+      { index, f },
+      `takes ${formatValue(amount)}, which is neither null nor a positive number`,
+    );
   }
-  sightings.begin(index);
+  observations.begin(index);
   return undefined;
 }
 
 interface End {
   readonly history: History;
   readonly completion: number;
-  readonly sightings: Sightings;
+  readonly observations: Observations;
   readonly tables: Tables;
 }
 
-function end({ history, completion, sightings, tables }: End): string | undefined {
+function end({ history, completion, observations, tables }: End): string | undefined {
   const index = history.pairOf(completion);
   const f = history.fAt(index);
   const isOk = history.typeAt(completion) === 'ok';
@@ -53,14 +56,17 @@ function end({ history, completion, sightings, tables }: End): string | undefine
   if (f === 'inc') {
     // If the invocation had an amount, the completion may just echo it.
     const isNumber = typeof value === 'number' && history.valueAt(index) === null;
-    if (isNumber) sightings.end({ index, completion, number: value, isOwn: true });
+    if (isNumber) observations.end({ index, completion, number: value, isOwn: true });
     return undefined;
   }
   if (f !== 'read') return undefined;
   if (Array.isArray(value)) return tables.read({ index, list: value });
   if (typeof value !== 'number' || !Number.isFinite(value)) {
-    return malformed({ index, f }, `returned ${shown(value)}, which is neither a number nor a list of rows`);
+    return malformed(
+      { index, f },
+      `returned ${formatValue(value)}, which is neither a number nor a list of rows`,
+    );
   }
-  sightings.end({ index, completion, number: value, isOwn: false });
+  observations.end({ index, completion, number: value, isOwn: false });
   return undefined;
 }

@@ -1,7 +1,6 @@
 /** Checks rows with values and timestamps: each read on its own, and the last read against all adds. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { type Findings, malformed, shown } from '../shared/findings.ts';
-import { compareStamps, isStamp, type Stamp } from './stamps.ts';
+import { type Findings, formatValue, malformed } from '../shared/findings.ts';
 
 interface Row {
   readonly value: number;
@@ -42,7 +41,7 @@ export class Tables {
   added(index: number, value: unknown): string | undefined {
     const row = rowOf(value);
     if (row === undefined)
-      return malformed({ index, f: 'add' }, `returned ${shown(value)}, not {value, timestamp}`);
+      return malformed({ index, f: 'add' }, `returned ${formatValue(value)}, not {value, timestamp}`);
     this.#tableOf(index).adds.set(row.value, index);
     return undefined;
   }
@@ -56,21 +55,21 @@ export class Tables {
       if (row === undefined) {
         return malformed(
           { index, f: 'read' },
-          `returned the row ${shown(item)}, which is not {value, timestamp}`,
+          `returned the row ${formatValue(item)}, which is not {value, timestamp}`,
         );
       }
       rows.push(row);
     }
     this.reads++;
     const table = this.#tableOf(index);
-    this.#judgeOrder(index, rows);
-    this.#judgeDuplicates(index, rows);
+    this.#checkOrder(index, rows);
+    this.#checkDuplicates(index, rows);
     if (table.last === undefined || table.last.index < index) table.last = { index, rows };
     return undefined;
   }
 
   /** Final check, for lost rows. */
-  judge(): void {
+  check(): void {
     for (const { adds, last } of this.#tables.values()) {
       if (last === undefined) continue;
       this.rows += last.rows.length;
@@ -104,7 +103,7 @@ export class Tables {
   /**
    * Compares each row with the largest value at an earlier timestamp. Reports at most one finding per read.
    */
-  #judgeOrder(read: number, rows: readonly Row[]): void {
+  #checkOrder(read: number, rows: readonly Row[]): void {
     const sorted = [...rows].sort((a, b) => compareStamps(a.timestamp, b.timestamp));
     let largest: Row | undefined;
     let candidate: Row | undefined;
@@ -120,13 +119,13 @@ export class Tables {
   }
 
   #inverted(read: number, earlier: Row, later: Row): void {
-    const says =
+    const text =
       `shows value ${earlier.value} with timestamp ${earlier.timestamp}, and the smaller value ${later.value} with ` +
       `the later timestamp ${later.timestamp}`;
-    this.#add('timestamp-inversion', { read, adds: this.#addsOf(read, [earlier.value, later.value]) }, says);
+    this.#add('timestamp-inversion', { read, adds: this.#addsOf(read, [earlier.value, later.value]) }, text);
   }
 
-  #judgeDuplicates(read: number, rows: readonly Row[]): void {
+  #checkDuplicates(read: number, rows: readonly Row[]): void {
     const seen = new Set<number>();
     for (const { value } of rows) {
       if (seen.has(value)) {
@@ -146,14 +145,14 @@ export class Tables {
     return values.flatMap((value) => adds.get(value) ?? []);
   }
 
-  #add(type: string, { read, adds }: { read: number; adds: readonly number[] }, says: string): void {
+  #add(type: string, { read, adds }: { read: number; adds: readonly number[] }, text: string): void {
     const { history, findings } = this.#input;
     const key = history.keyAt(read);
     const where = key === undefined ? '' : `key ${key}: `;
     findings.add(
       type,
       (): Omit<Anomaly, 'type'> => ({
-        message: `${where}process ${history.processAt(read)}'s read, operation ${read}, ${says}`,
+        message: `${where}process ${history.processAt(read)}'s read, operation ${read}, ${text}`,
         ops: [...adds, read].sort((a, b) => a - b),
         ...(key === undefined ? {} : { key }),
       }),
@@ -170,4 +169,31 @@ function rowOf(item: unknown): Row | undefined {
   return typeof value === 'number' && Number.isFinite(value) && isStamp(timestamp)
     ? { value, timestamp }
     : undefined;
+}
+
+/** Timestamps are numbers, or digit strings with an optional fraction for greater precision. */
+export type Stamp = number | string;
+
+const DIGITS = /^\d+(\.\d+)?$/;
+
+export function isStamp(value: unknown): value is Stamp {
+  return (
+    (typeof value === 'number' && Number.isFinite(value)) || (typeof value === 'string' && DIGITS.test(value))
+  );
+}
+
+/** Negative if `a` is earlier, positive if it is later. */
+export function compareStamps(a: Stamp, b: Stamp): number {
+  if (typeof a === 'number' || typeof b === 'number') return Number(a) - Number(b);
+  const [wholeA, fractionA] = partsOf(a);
+  const [wholeB, fractionB] = partsOf(b);
+  if (wholeA !== wholeB) return wholeA < wholeB ? -1 : 1;
+  if (fractionA === fractionB) return 0;
+  return fractionA < fractionB ? -1 : 1;
+}
+
+/** Without trailing zeros, fractions compare lexicographically. */
+function partsOf(stamp: string): [bigint, string] {
+  const [whole, fraction = ''] = stamp.split('.');
+  return [BigInt(whole!), fraction.replace(/0+$/, '')];
 }

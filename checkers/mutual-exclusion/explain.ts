@@ -1,44 +1,44 @@
 /** Explains a mutual exclusion violation: which processes held the lock, and over what minimum intervals. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { inOrder, keyPrefix, timesOf } from '../shared/told-op.ts';
+import { inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
 import { listed } from '../shared/wording.ts';
 import type { Hold } from './holds.ts';
 
 /** Maximum processes named in the message. */
 const NAMED_MAX = 4;
 
-export interface Crowd {
+export interface Overlap {
   readonly history: History;
   /** In start order; the last hold exceeds the limit. */
-  readonly crowd: readonly Hold[];
+  readonly overlap: readonly Hold[];
   readonly permits: number;
 }
 
-export function explainCrowd({ history, crowd, permits }: Crowd): Omit<Anomaly, 'type'> {
-  const last = crowd.at(-1)!;
+export function explainOverlap({ history, overlap, permits }: Overlap): Omit<Anomaly, 'type'> {
+  const last = overlap.at(-1)!;
   const key = history.keyAt(last.acquire);
   const at = timesOf(
     history,
-    crowd.flatMap(({ from, release }) => (release === NONE ? [from] : [from, release])),
+    overlap.flatMap(({ from, release }) => (release === NONE ? [from] : [from, release])),
   );
-  const steps = crowd.map((hold) => {
+  const steps = overlap.map((hold) => {
     const who = `process ${history.processAt(hold.acquire)}`;
     const got = `${who} had acquired it by ${at(hold.from)} (operation ${hold.acquire})`;
     if (hold.release === NONE) return `${got} and still held it at ${at(last.from)}.`;
     return `${got} and asked to release it only at ${at(hold.release)} (operation ${hold.release}).`;
   });
   const holders = holdersOf(
-    crowd.map(({ acquire }) => history.processAt(acquire) as number),
+    overlap.map(({ acquire }) => history.processAt(acquire) as number),
     at(last.from),
   );
   const allowed = permits === 1 ? 'one' : String(permits);
   return {
     message: `${keyPrefix(key)}${holders}, and only ${allowed} can hold it at a time`,
-    steps: [...steps, `So at ${at(last.from)} it was held ${timesWord(crowd.length)}.`],
-    ops: inOrder(crowd.map(({ acquire }) => acquire)),
+    steps: [...steps, `So at ${at(last.from)} it was held ${timesText(overlap.length)}.`],
+    ops: inOrder(overlap.map(({ acquire }) => acquire)),
     ...(key === undefined ? {} : { key }),
     rulesOut: ['linearizable'],
-    detail: { holders: crowd.length, permits },
+    detail: { holders: overlap.length, permits },
   };
 }
 
@@ -47,15 +47,15 @@ function holdersOf(processes: readonly number[], time: string): string {
   const counts = new Map<number, number>();
   for (const process of processes) counts.set(process, (counts.get(process) ?? 0) + 1);
   if (counts.size === 1)
-    return `process ${processes[0]} held the lock ${timesWord(processes.length)} at ${time}`;
+    return `process ${processes[0]} held the lock ${timesText(processes.length)} at ${time}`;
   const named = [...counts].map(([process, count]) =>
-    count === 1 ? `process ${process}` : `process ${process} (${timesWord(count)})`,
+    count === 1 ? `process ${process}` : `process ${process} (${timesText(count)})`,
   );
   const more = named.length - NAMED_MAX;
   const names = more > 0 ? [...named.slice(0, NAMED_MAX), `${more} more`] : named;
   return `${listed(names)} ${processes.length === 2 ? 'both' : 'all'} held the lock at ${time}`;
 }
 
-function timesWord(count: number): string {
+function timesText(count: number): string {
   return count === 2 ? 'twice' : `${count} times`;
 }

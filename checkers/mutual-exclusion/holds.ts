@@ -101,7 +101,7 @@ export class Holds {
     if (hold === undefined) return;
     if (history.outcomeOf(release) === 'fail') {
       const isUnread = REFUSED_UNREAD.includes(history.errorAt(history.pairOf(release)) ?? '');
-      if (!isUnread) this.#doubt(hold, release);
+      if (!isUnread) this.#markUncertain(hold, release);
       return;
     }
     if (hold.depth > 1) hold.depth--;
@@ -112,7 +112,7 @@ export class Holds {
   }
 
   /** A release failed, perhaps because the process did not hold the lock at all. */
-  #doubt(hold: OpenHold, release: number): void {
+  #markUncertain(hold: OpenHold, release: number): void {
     this.#end(hold, release, release);
     // If it did hold a reentrant lock, it will re-enter this hold and get the same token.
     if (this.#options.reentrant) hold.depth = 0;
@@ -154,4 +154,33 @@ export class Holds {
     }
     return low;
   }
+}
+
+/**
+ * For each hold that starts while all permits are taken, yields permits + 1 overlapping holds, including it,
+ * in start order. The input must be in start order too. Only the `permits` longest-lasting active holds are
+ * retained: if a later hold exceeds the limit with any others, it also does so with these.
+ */
+export function* overlaps(holds: Iterable<Hold>, permits: number): Generator<readonly Hold[]> {
+  /** Sorted by end, ascending. */
+  const active: Hold[] = [];
+  for (const hold of holds) {
+    active.splice(0, countUntil(active, hold.from));
+    active.splice(countUntil(active, hold.until), 0, hold);
+    if (active.length <= permits) continue;
+    yield [...active].sort((a, b) => a.from - b.from);
+    active.shift();
+  }
+}
+
+/** How many of the holds have ended by `until`. */
+function countUntil(active: readonly Hold[], until: number): number {
+  let low = 0;
+  let high = active.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (active[middle]!.until <= until) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

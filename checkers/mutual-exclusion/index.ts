@@ -22,11 +22,10 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
-import { booleanOption, onlyOptions, optionalPositiveOption, wholeOption } from '../shared/options.ts';
+import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
 import { counted, listed } from '../shared/wording.ts';
-import { crowds } from './crowds.ts';
-import { explainCrowd } from './explain.ts';
-import { Holds } from './holds.ts';
+import { explainOverlap } from './explain.ts';
+import { Holds, overlaps } from './holds.ts';
 import { givesTokens, scan } from './scan.ts';
 import { Tokens } from './tokens.ts';
 
@@ -63,8 +62,8 @@ const plugin: CheckerPlugin = {
     onlyOptions(NAME, options, ['permits', 'reentrant', 'leaseMs']);
     const leaseMs = optionalPositiveOption({ checker: NAME, name: 'leaseMs', options });
     return mutualExclusion({
-      permits: wholeOption({ checker: NAME, name: 'permits', options, otherwise: 1 }),
-      reentrant: booleanOption({ checker: NAME, name: 'reentrant', options, otherwise: false }),
+      permits: integerOption({ checker: NAME, name: 'permits', options, fallback: 1 }),
+      reentrant: booleanOption({ checker: NAME, name: 'reentrant', options, fallback: false }),
       ...(leaseMs === undefined ? {} : { leaseMs }),
     });
   },
@@ -93,8 +92,8 @@ function check(
   // Overlap of holds can be checked only if events have a real-time order.
   for (const list of realtime ? byKey.values() : []) {
     holdCount += list.length;
-    for (const crowd of crowds(list, permits)) {
-      findings.add('too-many-holders', () => explainCrowd({ history, crowd, permits }));
+    for (const overlap of overlaps(list, permits)) {
+      findings.add('too-many-holders', () => explainOverlap({ history, overlap, permits }));
     }
   }
   const stats = {
@@ -126,15 +125,15 @@ function conclusion(
     return { ...unknownResult(NAME, whyNothing(acquires, realtime)), stats };
   const ofLocks = `${counted(acquires, 'acquire')} of ${counted(locks, 'lock')}`;
   const ofEffects = counted(effects, 'fenced effect');
-  const judged = listed([...(acquires > 0 ? [ofLocks] : []), ...(effects > 0 ? [ofEffects] : [])]);
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = listed([...(acquires > 0 ? [ofLocks] : []), ...(effects > 0 ? [ofEffects] : [])]);
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const most = permits === 1 ? 'one holder' : `${permits} holders`;
   const claims = [
     ...(holds > 0 ? [`no evidence of more than ${most}`] : []),
     ...(tokens > 0 ? ['tokens only grow'] : []),
     ...(effects > 0 ? ['no token is accepted after a larger one'] : []),
   ];
-  return { checker: NAME, valid: true, summary: `${judged}: ${listed(claims)}`, anomalies: [], stats };
+  return { checker: NAME, valid: true, summary: `${scope}: ${listed(claims)}`, anomalies: [], stats };
 }
 
 function whyNothing(acquires: number, realtime: boolean): string {

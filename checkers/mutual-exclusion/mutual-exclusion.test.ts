@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type MutualExclusionOptions, mutualExclusion } from './index.ts';
 import fuzz from './testing/mutual-exclusion.fuzz.ts';
 
 function check(
-  told: readonly Told[],
+  specs: readonly OpSpec[],
   options: MutualExclusionOptions = {},
   context: Partial<CheckContext> = {},
 ) {
-  return mutualExclusion(options).check(historyOf(told), contextOf(context));
+  return mutualExclusion(options).check(historyOf(specs), contextOf(context));
 }
 
 /** An operation of five milliseconds. */
-const op = (process: number, f: string, fromMs: number, more: Partial<Told> = {}): Told => ({
+const op = (process: number, f: string, fromMs: number, more: Partial<OpSpec> = {}): OpSpec => ({
   process,
   f,
   value: null,
@@ -22,17 +22,17 @@ const op = (process: number, f: string, fromMs: number, more: Partial<Told> = {}
   toMs: fromMs + 5,
   ...more,
 });
-const acquire = (process: number, fromMs: number, gave: unknown = null, more: Partial<Told> = {}) =>
-  op(process, 'acquire', fromMs, { gave, ...more });
-const release = (process: number, fromMs: number, more: Partial<Told> = {}) =>
+const acquire = (process: number, fromMs: number, output: unknown = null, more: Partial<OpSpec> = {}) =>
+  op(process, 'acquire', fromMs, { output, ...more });
+const release = (process: number, fromMs: number, more: Partial<OpSpec> = {}) =>
   op(process, 'release', fromMs, more);
-const effect = (process: number, fromMs: number, token: number, more: Partial<Told> = {}) =>
+const effect = (process: number, fromMs: number, token: number, more: Partial<OpSpec> = {}) =>
   op(process, 'effect', fromMs, { value: { token, data: 'x' }, ...more });
-const lost = (told: Told): Told => ({ ...told, outcome: 'info' });
-const failed = (told: Told, error: string): Told => ({ ...told, outcome: 'fail', error });
+const lost = (specs: OpSpec): OpSpec => ({ ...specs, outcome: 'info' });
+const failed = (specs: OpSpec, error: string): OpSpec => ({ ...specs, outcome: 'fail', error });
 
 describe('a lock', () => {
-  it('is right where one holder follows the other, even where they may have overlapped', () => {
+  it('is valid when holders can be ordered, even if they may have overlapped', () => {
     const result = check([
       acquire(0, 0),
       release(0, 10),
@@ -44,7 +44,7 @@ describe('a lock', () => {
     expect(result.summary).toBe('2 acquires of 1 lock: no evidence of more than one holder');
   });
 
-  it('is wrong where two certainly hold it at once', () => {
+  it('is invalid when two certainly hold it at once', () => {
     const result = check([acquire(0, 0), acquire(1, 10), release(0, 20), release(1, 30)]);
     expect(result.summary).toBe('2 acquires of 1 lock: 1 too-many-holders');
     expect(result.anomalies).toEqual([
@@ -63,13 +63,13 @@ describe('a lock', () => {
     ]);
   });
 
-  it('is wrong where one process holds it twice', () => {
+  it('is invalid when one process holds it twice', () => {
     expect(check([acquire(0, 0), acquire(0, 10)]).anomalies[0]!.message).toBe(
       'process 0 held the lock twice at 0.015 s, and only one can hold it at a time',
     );
   });
 
-  it('is doubtful where its holder has crashed, and where nobody knows whether it was acquired', () => {
+  it('is uncertain after its holder crashes, or after an indeterminate acquire', () => {
     const next = acquire(1, 20);
     expect(check([acquire(0, 0), next]).valid).toBe(false);
     expect(check([lost(acquire(0, 0)), next]).valid).toBe(true);
@@ -79,33 +79,33 @@ describe('a lock', () => {
     expect(check([acquire(0, 0), next, lost(effect(0, 30, 1))]).valid).toBe(false);
   });
 
-  it('is held on where a release was refused unread, and perhaps not where it failed otherwise', () => {
-    const told = (error: string) => [acquire(0, 0), failed(release(0, 10), error), acquire(1, 20)];
-    expect(check(told('unavailable')).valid).toBe(false);
-    expect(check(told('precondition-failed')).valid).toBe(true);
-    expect(check(told('')).valid).toBe(true);
+  it('stays held after a release that was rejected unprocessed, and is uncertain after other failures', () => {
+    const specs = (error: string) => [acquire(0, 0), failed(release(0, 10), error), acquire(1, 20)];
+    expect(check(specs('unavailable')).valid).toBe(false);
+    expect(check(specs('precondition-failed')).valid).toBe(true);
+    expect(check(specs('')).valid).toBe(true);
   });
 
-  it('has owners: a release by anybody else ends nothing, unless it names the token', () => {
-    const told = (value: unknown) => [acquire(0, 0, 7), release(1, 10, { value }), acquire(2, 20, 8)];
-    expect(check(told(null)).valid).toBe(false);
-    expect(check(told(6)).valid).toBe(false);
-    expect(check(told(7)).valid).toBe(true);
-    expect(check(told({ token: 7 })).valid).toBe(true);
+  it('has owners: a release by another process ends nothing, unless it names the token', () => {
+    const specs = (value: unknown) => [acquire(0, 0, 7), release(1, 10, { value }), acquire(2, 20, 8)];
+    expect(check(specs(null)).valid).toBe(false);
+    expect(check(specs(6)).valid).toBe(false);
+    expect(check(specs(7)).valid).toBe(true);
+    expect(check(specs({ token: 7 })).valid).toBe(true);
   });
 
-  it('is judged by key', () => {
-    const told = [acquire(0, 0, null, { key: 'a' }), acquire(1, 10, null, { key: 'b' })];
-    expect(check(told)).toMatchObject({ valid: true, stats: { locks: 2 } });
-    const wrong = check([...told, acquire(2, 20, null, { key: 'b' })]);
+  it('is checked by key', () => {
+    const specs = [acquire(0, 0, null, { key: 'a' }), acquire(1, 10, null, { key: 'b' })];
+    expect(check(specs)).toMatchObject({ valid: true, stats: { locks: 2 } });
+    const wrong = check([...specs, acquire(2, 20, null, { key: 'b' })]);
     expect(wrong.anomalies).toMatchObject([{ key: 'b', ops: [2, 4] }]);
     expect(wrong.anomalies[0]!.message).toMatch(/^key b: process 1 and process 2 both held/);
   });
 
-  it('ends by itself where it has a lease', () => {
-    const told = [acquire(0, 0), acquire(1, 20)];
-    expect(check(told, { leaseMs: 25 }).valid).toBe(true);
-    const wrong = check(told, { leaseMs: 26 });
+  it('expires when it has a lease', () => {
+    const specs = [acquire(0, 0), acquire(1, 20)];
+    expect(check(specs, { leaseMs: 25 }).valid).toBe(true);
+    const wrong = check(specs, { leaseMs: 26 });
     expect(wrong.anomalies[0]!.steps![0]).toBe(
       'process 0 had acquired it by 0.01 s (operation 0) and still held it at 0.03 s.',
     );
@@ -118,11 +118,11 @@ describe('a lock', () => {
 
 describe('a semaphore', () => {
   it('has as many holders as permits', () => {
-    const told = [acquire(0, 0), acquire(1, 10), acquire(0, 20)];
-    expect(check(told, { permits: 3 }).summary).toBe(
+    const specs = [acquire(0, 0), acquire(1, 10), acquire(0, 20)];
+    expect(check(specs, { permits: 3 }).summary).toBe(
       '3 acquires of 1 lock: no evidence of more than 3 holders',
     );
-    const result = check(told, { permits: 2 });
+    const result = check(specs, { permits: 2 });
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]!.message).toBe(
       'process 0 (twice) and process 1 all held the lock at 0.025 s, and only 2 can hold it at a time',
@@ -130,15 +130,15 @@ describe('a semaphore', () => {
   });
 
   it('names a few of many holders', () => {
-    const told = [0, 1, 2, 3, 4, 5].map((process) => acquire(process, 10 * process));
-    expect(check(told, { permits: 5 }).anomalies[0]!.message).toMatch(
+    const specs = [0, 1, 2, 3, 4, 5].map((process) => acquire(process, 10 * process));
+    expect(check(specs, { permits: 5 }).anomalies[0]!.message).toMatch(
       /^process 0, process 1, process 2, process 3 and 2 more all held the lock at/,
     );
   });
 
-  it('takes those for a witness that held it longest', () => {
-    const told = [acquire(0, 0), acquire(1, 10), acquire(2, 20), release(0, 30), acquire(3, 40)];
-    const { anomalies } = check(told, { permits: 2 });
+  it('picks the longest holders for the witness', () => {
+    const specs = [acquire(0, 0), acquire(1, 10), acquire(2, 20), release(0, 30), acquire(3, 40)];
+    const { anomalies } = check(specs, { permits: 2 });
     expect(anomalies.map(({ ops }) => ops)).toEqual([
       [0, 2, 4],
       [2, 4, 8],
@@ -156,9 +156,9 @@ describe('a reentrant lock', () => {
     expect(early.anomalies).toMatchObject([{ type: 'too-many-holders', ops: [0, 6] }]);
   });
 
-  it('gives its holder the same token again, and nobody else', () => {
-    const types = (told: readonly Told[], reentrant: boolean) =>
-      check(told, { reentrant }).anomalies.map(({ type }) => type);
+  it('returns the same token to its holder, and to no other process', () => {
+    const types = (specs: readonly OpSpec[], reentrant: boolean) =>
+      check(specs, { reentrant }).anomalies.map(({ type }) => type);
     expect(types(twice, true)).toEqual([]);
     expect(types(twice, false)).toEqual(['duplicate-token', 'too-many-holders']);
     const ended = [...twice, release(0, 30)];
@@ -167,15 +167,15 @@ describe('a reentrant lock', () => {
   });
 
   it('may still be held after a release that failed', () => {
-    const told = [acquire(0, 0, 5), failed(release(0, 10), 'precondition-failed'), acquire(0, 20, 5)];
-    expect(check(told, { reentrant: true }).valid).toBe(true);
-    const next = [...told, acquire(1, 30, 6)];
+    const specs = [acquire(0, 0, 5), failed(release(0, 10), 'precondition-failed'), acquire(0, 20, 5)];
+    expect(check(specs, { reentrant: true }).valid).toBe(true);
+    const next = [...specs, acquire(1, 30, 6)];
     expect(check(next, { reentrant: true }).anomalies).toMatchObject([{ ops: [4, 6] }]);
   });
 
-  it('is acquired anew after its lease', () => {
-    const told = [acquire(0, 0, 5), acquire(0, 100, 6), acquire(1, 110, 7)];
-    expect(check(told, { reentrant: true, leaseMs: 20 }).anomalies).toMatchObject([{ ops: [2, 4] }]);
+  it('is reacquired after its lease expires', () => {
+    const specs = [acquire(0, 0, 5), acquire(0, 100, 6), acquire(1, 110, 7)];
+    expect(check(specs, { reentrant: true, leaseMs: 20 }).anomalies).toMatchObject([{ ops: [2, 4] }]);
     // It may have entered again shortly before the lease was over.
     const soon = [acquire(0, 0, 5), acquire(0, 22, 5), acquire(1, 30, 7)];
     expect(check(soon, { reentrant: true, leaseMs: 20 }).valid).toBe(true);
@@ -183,7 +183,7 @@ describe('a reentrant lock', () => {
 });
 
 describe('fencing tokens', () => {
-  it('are right where they grow and the resource keeps to them', () => {
+  it('are valid when they increase and the resource enforces them', () => {
     const result = check([
       acquire(0, 0, 1),
       effect(0, 10, 1),
@@ -200,7 +200,7 @@ describe('fencing tokens', () => {
     );
   });
 
-  it('are wrong where two holds got the same one', () => {
+  it('are invalid when two holds share one', () => {
     const result = check([acquire(0, 0, 3), release(0, 10), acquire(1, 20, 3)]);
     expect(result.anomalies).toEqual([
       {
@@ -216,9 +216,9 @@ describe('fencing tokens', () => {
     expect(check(keys).valid).toBe(true);
   });
 
-  it('are wrong where one is smaller than one before, if only by real time', () => {
-    const told = [acquire(0, 0, 3), release(0, 10), acquire(1, 20, 2)];
-    const result = check(told);
+  it('are invalid when one is smaller than an earlier one in real time', () => {
+    const specs = [acquire(0, 0, 3), release(0, 10), acquire(1, 20, 2)];
+    const result = check(specs);
     expect(result.anomalies).toEqual([
       {
         type: 'token-not-increasing',
@@ -233,17 +233,17 @@ describe('fencing tokens', () => {
         detail: { tokens: [3, 2] },
       },
     ]);
-    expect(check(told, {}, { realtime: false }).valid).toBe(true);
-    expect(check([told[0]!, told[1]!, acquire(0, 20, 2)], {}, { realtime: false }).valid).toBe(false);
+    expect(check(specs, {}, { realtime: false }).valid).toBe(true);
+    expect(check([specs[0]!, specs[1]!, acquire(0, 20, 2)], {}, { realtime: false }).valid).toBe(false);
     // Beside each other they may have been granted in either order.
     expect(
       check([acquire(0, 0, 3, { toMs: 30 }), acquire(1, 20, 2, { toMs: 25 }), release(1, 27)]).valid,
     ).toBe(true);
   });
 
-  it('are wrong where the resource accepts an old one', () => {
-    const told = [acquire(0, 0, 1), acquire(1, 60, 2), effect(1, 70, 2), effect(0, 80, 1)];
-    const result = check(told, { leaseMs: 50 });
+  it('are invalid when the resource accepts a stale one', () => {
+    const specs = [acquire(0, 0, 1), acquire(1, 60, 2), effect(1, 70, 2), effect(0, 80, 1)];
+    const result = check(specs, { leaseMs: 50 });
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({ type: 'stale-token-accepted', ops: [4, 6] });
     expect(result.anomalies[0]!.message).toBe(
@@ -261,7 +261,7 @@ describe('fencing tokens', () => {
 describe('mutual-exclusion', () => {
   it('agrees with a replay at every event', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([acquire(0, 0, 'yes')]).summary).toBe(
       'operation 0, an acquire, returned "yes", which is neither null nor a token (a number, or {token})',
     );
@@ -283,8 +283,8 @@ describe('mutual-exclusion', () => {
     expect(check([acquire(0, 0, { ms: 1 }, { value: { ms: 1 } })]).valid).toBe(true);
   });
 
-  it('suggests itself where acquires give tokens', () => {
-    const suggested = (told: readonly Told[]) => plugin.suggest!(historyOf(told));
+  it('is suggested when acquires return tokens', () => {
+    const suggested = (specs: readonly OpSpec[]) => plugin.suggest!(historyOf(specs));
     expect(suggested([acquire(0, 0, 1), release(0, 10)])).toEqual({});
     expect(suggested([acquire(0, 0), release(0, 10)])).toBeUndefined();
     expect(suggested([acquire(0, 0, 1), op(0, 'read', 10)])).toBeUndefined();

@@ -1,8 +1,9 @@
 /** Scans a history event by event, updating the hold and token trackers. */
 import { type History, TYPE } from '../../src/index.ts';
+import { sameValue } from '../shared/canonical.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 import type { Holds } from './holds.ts';
 import type { Tokens } from './tokens.ts';
-import { acquiredToken, namedToken } from './values.ts';
 
 const EFFECTS: readonly string[] = ['effect', 'write'];
 
@@ -61,4 +62,30 @@ export function givesTokens(history: History): boolean {
     return typeof acquiredToken(history, history.pairOf(i)) === 'number';
   }
   return false;
+}
+
+/** Extracts fencing tokens from operation values. */
+function numberOf(value: unknown): number | null {
+  return typeof value === 'number' && Number.isFinite(value) ? value : null;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The token that an acquire returned, or null. Returns an error message for a malformed value. */
+function acquiredToken(history: History, acquire: number): number | null | string {
+  const value = history.valueAt(history.pairOf(acquire)) ?? null;
+  if (value === null) return null;
+  // A completion without a value of its own repeats the invocation's.
+  if (sameValue(value, history.valueAt(acquire))) return null;
+  const token = isRecord(value) ? (value.token ?? null) : value;
+  if (token === null) return null;
+  const inputError = `returned ${formatValue(value)}, which is neither null nor a token (a number, or {token})`;
+  return numberOf(token) ?? malformed({ index: acquire, f: 'acquire' }, inputError);
+}
+
+/** The token that a release or an effect names, or null. */
+function namedToken(value: unknown): number | null {
+  return numberOf(isRecord(value) ? value.token : value);
 }

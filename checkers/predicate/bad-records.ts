@@ -4,10 +4,9 @@
  * its record, so two successful deletes saw and changed the same state (lost update).
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/row-of.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { rowOf } from '../transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
 import { lifeOf, type Search } from './predicates.ts';
 
 type BadType = 'G1a' | 'G1b' | 'duplicate-elements' | 'garbage-read';
@@ -19,8 +18,8 @@ interface Bad {
 }
 
 export function findBadRecords(search: Search): void {
-  const { sights } = search.predicates;
-  for (const micro of sights.suspects) for (const bad of badInRead(search, micro)) tell(search, bad);
+  const { observations } = search.predicates;
+  for (const micro of observations.suspects) for (const bad of badInRead(search, micro)) report(search, bad);
   findBadDeletes(search);
   findIntermediate(search);
   findLostUpdates(search);
@@ -63,38 +62,41 @@ function findBadDeletes(search: Search): void {
       if (table.f[micro] !== codes.remove || records.ambiguous.has(table.key[micro]!)) continue;
       const word = table.words[table.at[micro]!]!;
       const type = wrongWith(search, table.key[micro]!, word);
-      if (type !== undefined) tell(search, { type, micro, word });
+      if (type !== undefined) report(search, { type, micro, word });
     }
   }
 }
 
 function findIntermediate(search: Search): void {
-  const { table, codes, records, sights } = search.predicates;
+  const { table, codes, records, observations } = search.predicates;
   if (!records.hasDeletes) return;
   for (let micro = 0; micro < table.f.length; micro++) {
     const slot = records.slotOf[micro]!;
     if (slot === NONE || records.insertAt[slot] !== micro || lifeOf(search.predicates, slot) !== 'passing')
       continue;
     const word = table.words[table.at[micro]!]!;
-    const readers = sights.readers.subarray(sights.readersStart[slot]!, sights.readersStart[slot + 1]!);
+    const readers = observations.readers.subarray(
+      observations.readersStart[slot]!,
+      observations.readersStart[slot + 1]!,
+    );
     for (const txn of new Set(readers)) {
       if (txn === records.inserter[slot]) continue;
       for (let read = table.first[txn]!; read < table.first[txn + 1]!; read++) {
         const isOf = table.f[read] === codes.read && table.key[read] === table.key[micro];
         const words = table.words.subarray(table.at[read]!, table.at[read]! + table.length[read]!);
-        if (isOf && words.includes(word)) tell(search, { type: 'G1b', micro: read, word });
+        if (isOf && words.includes(word)) report(search, { type: 'G1b', micro: read, word });
       }
     }
   }
 }
 
-function tell({ history, predicates, findings }: Search, { type, micro, word }: Bad): void {
+function report({ history, predicates, findings }: Search, { type, micro, word }: Bad): void {
   findings.add(type, () => {
     const { table, codes, records } = predicates;
     const key = table.key[micro]!;
     const slot = records.slots.find(key, word);
     const writer = slot === NONE ? NONE : records.inserter[slot]!;
-    const { rows, names } = castOf(writer === NONE ? [rowOf(table, micro)] : [rowOf(table, micro), writer]);
+    const { rows, names } = labelsOf(writer === NONE ? [rowOf(table, micro)] : [rowOf(table, micro), writer]);
     const record = wordText(table, word);
     const why: Readonly<Record<BadType, string>> = {
       G1a: `but ${record} was inserted by ${names[1]}, which failed`,

@@ -20,29 +20,29 @@ import { findCycles } from '../transactions/cycles.ts';
 import { type DependencyGraph, dataEdgeCount } from '../transactions/dependency-graph.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import { cycleAnomaly } from '../transactions/evidence.ts';
-import { partialCountOf } from './asked-orders.ts';
-import { type Conclusions, conclusionsOf, type REASONS } from './conclusions.ts';
-import type { Graphed } from './doubts.ts';
 import { Explainer } from './explain.ts';
 import { graphOf, LAYERS, type Layer } from './graph.ts';
+import { conclusionsOf, type Inferences, type REASONS } from './inferences.ts';
 import type { Search } from './predicates.ts';
+import { partialCountOf } from './requested-orders.ts';
+import type { Graphed } from './unknown-reasons.ts';
 
 export function findCyclesOf(search: Search, context: CheckContext, models: readonly string[]): Graphed {
   const { predicates } = search;
-  const conclusions = conclusionsOf(predicates, context);
-  const layers = layersOf(conclusions, predicates.records.hasDeletes);
+  const inferences = conclusionsOf(predicates, context);
+  const layers = layersOf(inferences, predicates.records.hasDeletes);
   const last = layers.at(-1)!;
-  const graphOfLayer = (layer: Layer) => graphOf(predicates, { ...context, layer, conclusions });
+  const graphOfLayer = (layer: Layer) => graphOf(predicates, { ...context, layer, inferences });
   // The last layer's graph subsumes the others: if it is acyclic, they all are.
   const graph = graphOfLayer(last);
   const all = findCycles(graph, context);
   let { partialCount } = all;
   if (all.componentCount > 0) {
-    const teller = new Teller(search, conclusions, layers);
+    const reporter = new CycleReporter(search, inferences, layers);
     for (const layer of layers) {
       const found = layer === last ? all : findCycles(graphOfLayer(layer), context);
       partialCount = Math.max(partialCount, found.partialCount);
-      for (const cycle of found.cycles) teller.tell(cycle, layer);
+      for (const cycle of found.cycles) reporter.report(cycle, layer);
     }
   }
   const { stepsMax } = context;
@@ -55,9 +55,9 @@ function sizesOf(graph: DependencyGraph) {
 }
 
 /** The layers that differ from their predecessor. */
-function layersOf(conclusions: Conclusions, hasDeletes: boolean): readonly [Layer, ...Layer[]] {
+function layersOf(inferences: Inferences, hasDeletes: boolean): readonly [Layer, ...Layer[]] {
   const reasons = new Set<string>();
-  for (const all of conclusions.values()) for (const { reason } of all) reasons.add(reason);
+  for (const all of inferences.values()) for (const { reason } of all) reasons.add(reason);
   const has = (reason: (typeof REASONS)[number]) => reasons.has(reason);
   const layers = LAYERS.filter(
     (layer) => (layer === 'item' && hasDeletes) || layer === 'predicate' || has(layer as 'together'),
@@ -65,27 +65,27 @@ function layersOf(conclusions: Conclusions, hasDeletes: boolean): readonly [Laye
   return layers as [Layer, ...Layer[]];
 }
 
-class Teller {
+class CycleReporter {
   readonly #search: Search;
   readonly #explainer: Explainer;
   readonly #first: Layer;
   /** By transaction: the types of the cycles through it, and every type that they imply. */
-  readonly #told = new Map<number, Set<string>>();
+  readonly #reported = new Map<number, Set<string>>();
 
-  constructor(search: Search, conclusions: Conclusions, layers: readonly [Layer, ...Layer[]]) {
+  constructor(search: Search, inferences: Inferences, layers: readonly [Layer, ...Layer[]]) {
     this.#search = search;
-    this.#explainer = new Explainer(search.predicates, conclusions);
+    this.#explainer = new Explainer(search.predicates, inferences);
     this.#first = layers[0];
   }
 
-  tell(cycle: Cycle, layer: Layer): void {
+  report(cycle: Cycle, layer: Layer): void {
     const { history, predicates, findings } = this.#search;
     const own = this.#explainer.layerOf(cycle.steps);
     if (own !== layer && layer !== this.#first) return;
     const type = nameOf(cycle, own);
-    if (cycle.steps.some(({ from }) => this.#told.get(from)?.has(type))) return;
+    if (cycle.steps.some(({ from }) => this.#reported.get(from)?.has(type))) return;
     for (const { from } of cycle.steps) {
-      this.#told.set(from, impliedBy([...(this.#told.get(from) ?? []), type]));
+      this.#reported.set(from, impliedBy([...(this.#reported.get(from) ?? []), type]));
     }
     const { table } = predicates;
     const explainer = this.#explainer;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { TxnLine } from '../transactions/testing/story.ts';
-import { anomaly, check, types } from './testing/told.ts';
+import type { TxnLine } from '../transactions/testing/script.ts';
+import { anomaly, check, types } from './testing/harness.ts';
 
-type Stories = Readonly<Record<string, readonly TxnLine[]>>;
+type Examples = Readonly<Record<string, readonly TxnLine[]>>;
 
 describe('predicate, cycles', () => {
   const writeSkew: TxnLine[] = [
@@ -10,7 +10,7 @@ describe('predicate, cycles', () => {
     [1, 'rp x [], i x 2', 0, 10],
   ];
 
-  it('G2, told so that a person can follow each step', () => {
+  it('G2, explained step by step', () => {
     expect(anomaly('G2', writeSkew)).toEqual({
       type: 'G2',
       message:
@@ -50,7 +50,7 @@ describe('predicate, cycles', () => {
     });
   });
 
-  it('G2 is what snapshot isolation and repeatable read allow', () => {
+  it('G2 is allowed by snapshot isolation and repeatable read', () => {
     for (const model of ['snapshot-isolation', 'repeatable-read']) {
       expect(check(writeSkew, { consistencyModels: [model] })).toMatchObject({
         valid: true,
@@ -92,7 +92,7 @@ describe('predicate, cycles', () => {
     expect(check(half, { consistencyModels: ['snapshot-isolation'] }).valid).toBe(false);
   });
 
-  it('G-single-item: it is no phantom that a row was read whose delete was seen', () => {
+  it('G-single-item: reading a row whose delete was observed is not a phantom', () => {
     const old: TxnLine[] = [
       [0, 'i x 1', 0, 5],
       [1, 'd x 1, i y 2', 10, 20],
@@ -105,8 +105,8 @@ describe('predicate, cycles', () => {
     expect(found.rulesOut).toEqual(['consistent-view', 'repeatable-read']);
   });
 
-  it('anti-dependencies that are not neighbours, of items and of predicates', () => {
-    const stories: Stories = {
+  it('non-adjacent item and predicate anti-dependencies', () => {
+    const examples: Examples = {
       'G-nonadjacent': [
         [0, 'rp x [], rp w [1]', 0, 10],
         [1, 'i x 1, i y 1', 0, 10],
@@ -126,14 +126,14 @@ describe('predicate, cycles', () => {
         [1, 'rp y [9], d x 9', 10, 20],
       ],
     };
-    for (const [type, lines] of Object.entries(stories)) expect(types(lines), type).toEqual([type]);
+    for (const [type, lines] of Object.entries(examples)) expect(types(lines), type).toEqual([type]);
     const weak = { consistencyModels: ['repeatable-read'] };
-    expect(check(stories['G-nonadjacent']!, weak).valid).toBe(true);
-    expect(check(stories['G-nonadjacent-item']!, weak).valid).toBe(false);
-    expect(check(stories['G2-item']!, weak).valid).toBe(false);
+    expect(check(examples['G-nonadjacent']!, weak).valid).toBe(true);
+    expect(check(examples['G-nonadjacent-item']!, weak).valid).toBe(false);
+    expect(check(examples['G2-item']!, weak).valid).toBe(false);
   });
 
-  it('an item anti-dependency does not make a predicate one an anomaly of items', () => {
+  it('an item anti-dependency does not turn a predicate anomaly into an item anomaly', () => {
     const both: TxnLine[] = [
       [9, 'i x 9', 0, 5],
       [0, 'rp x [9], i y 1', 10, 20],
@@ -143,7 +143,7 @@ describe('predicate, cycles', () => {
     expect(check(both, { consistencyModels: ['repeatable-read'] }).valid).toBe(true);
   });
 
-  it('of both kinds at once each is told', () => {
+  it('reports item and predicate cycles separately', () => {
     const lines: TxnLine[] = [
       [9, 'i x 9, i y 9', 0, 5],
       [0, 'rp x [9], d y 9, rp z [], i z 1', 10, 20],
@@ -153,8 +153,8 @@ describe('predicate, cycles', () => {
     expect(anomaly('G2-item', lines).message).toContain('read [9] of key x and T');
   });
 
-  it('the order of each process', () => {
-    const byProcess: Stories = {
+  it('process order', () => {
+    const byProcess: Examples = {
       'G0-process': [
         [0, 'd x 1', 0, 10],
         [0, 'i x 1', 20, 30],
@@ -204,8 +204,8 @@ describe('predicate, cycles', () => {
     }
   });
 
-  it('real time, unless the history has none', () => {
-    const byRealTime: Stories = {
+  it('real-time order, unless the history has none', () => {
+    const byRealTime: Examples = {
       'G0-realtime': [
         [0, 'd x 1', 0, 10],
         [1, 'i x 1', 20, 30],
@@ -261,8 +261,8 @@ describe('predicate, cycles', () => {
   });
 });
 
-describe('predicate, rows that are absent though they may have been deleted', () => {
-  it('tell nothing where both is possible', () => {
+describe('predicate, absent rows that may have been deleted', () => {
+  it('imply nothing when both orders are possible', () => {
     const lines: TxnLine[] = [
       [0, 'i x 1', 0, 30],
       [1, 'd x 1', 0, 30],
@@ -271,7 +271,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     expect(check(lines).valid).toBe(true);
   });
 
-  it('came after the delete where the reader saw another row of the inserter', () => {
+  it('follow the delete when the reader saw another row of the inserter', () => {
     const found = anomaly('G-single', [
       [0, 'i x 1, i x 2', 0, 5],
       [1, 'd x 1, d x 2', 10, 20],
@@ -284,7 +284,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     expect(found.ops).toEqual([0, 2, 3]);
   });
 
-  it('prove no more than read skew where the reader may have been too early as well', () => {
+  it('prove only read skew when the reader may also have preceded the insert', () => {
     const lines: TxnLine[] = [
       [0, 'i x 1, i y 1', 5, 10],
       [1, 'rp x [], rp y [1], i z 1', 0, 15],
@@ -294,7 +294,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     expect(check(lines, { consistencyModels: ['read-committed'] }).valid).toBe(true);
   });
 
-  it('came before the insert where the reader saw another row that was deleted with it', () => {
+  it('precede the insert when the reader saw another row that was deleted with them', () => {
     const found = anomaly('G-single', [
       [0, 'i x 1', 0, 5],
       [3, 'i x 2, i y 1', 0, 5],
@@ -314,7 +314,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     );
   });
 
-  it('came before the insert where the reader deleted it itself', () => {
+  it('precede the insert when the reader deleted the row itself', () => {
     const found = anomaly('G-single', [
       [0, 'i x 1', 0, 10],
       [1, 'rp x [], d x 1', 0, 10],
@@ -325,7 +325,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     );
   });
 
-  it('were lost where the delete began only after the read had ended', () => {
+  it('are lost when the delete was invoked after the read completed', () => {
     const lines: TxnLine[] = [
       [0, 'i x 1', 0, 10],
       [1, 'rp x []', 20, 30],
@@ -339,7 +339,7 @@ describe('predicate, rows that are absent though they may have been deleted', ()
     expect(check(lines, { consistencyModels: ['serializable'] }).valid).toBe(true);
   });
 
-  it('came back where one read is known to have been after the delete', () => {
+  it('reappeared when one read is known to follow the delete', () => {
     const lines: TxnLine[] = [
       [0, 'i x 1', 0, 10],
       [1, 'd x 1', 15, 60],

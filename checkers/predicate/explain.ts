@@ -6,9 +6,9 @@ import { assert, NONE, TYPE } from '../../src/index.ts';
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import type { Clause, Names } from '../transactions/evidence.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
-import { type Conclusion, type Conclusions, REASONS, shownBy } from './conclusions.ts';
+import { keyText, microValueText, wordText } from '../transactions/txn-text.ts';
 import { LAYERS, type Layer } from './graph.ts';
+import { type Inference, type Inferences, observedBy, REASONS } from './inferences.ts';
 import { lifeOf, type Predicates } from './predicates.ts';
 
 /** A dependency on one record. */
@@ -18,16 +18,16 @@ export interface Support {
   readonly slot: number;
   /** The read that contains or lacks the record; `NONE` if no read is needed. */
   readonly read: number;
-  readonly conclusion?: Conclusion;
+  readonly conclusion?: Inference;
 }
 
 export class Explainer {
   readonly #predicates: Predicates;
-  readonly #conclusions: Conclusions;
+  readonly #inferences: Inferences;
 
-  constructor(predicates: Predicates, conclusions: Conclusions) {
+  constructor(predicates: Predicates, inferences: Inferences) {
     this.#predicates = predicates;
-    this.#conclusions = conclusions;
+    this.#inferences = inferences;
   }
 
   /** The first layer that contains all the steps. */
@@ -40,8 +40,8 @@ export class Explainer {
   supportOf(step: CycleStep): Support {
     const support =
       (step.type === EDGE.ww && this.#overwrite(step)) ||
-      (step.type === EDGE.wr && this.#sight(step)) ||
-      (step.type === EDGE.rw && (this.#overwrittenSight(step) ?? this.#absence(step))) ||
+      (step.type === EDGE.wr && this.#observation(step)) ||
+      (step.type === EDGE.rw && (this.#overwrittenObservation(step) ?? this.#absence(step))) ||
       this.#concluded(step);
     assert(support !== undefined, `nothing shows that row ${step.from} precedes row ${step.to}`);
     return support;
@@ -54,10 +54,10 @@ export class Explainer {
   }
 
   /** T1 inserted what T2 saw. */
-  #sight({ from, to }: CycleStep): Support | undefined {
+  #observation({ from, to }: CycleStep): Support | undefined {
     const inserts = new Set(this.#inserts(from));
     for (const read of this.#reads(to)) {
-      for (const slot of shownBy(this.#predicates, read)) {
+      for (const slot of observedBy(this.#predicates, read)) {
         if (inserts.has(slot)) return { layer: 'item', slot, read };
       }
     }
@@ -65,10 +65,10 @@ export class Explainer {
   }
 
   /** T1 saw what T2 deleted. */
-  #overwrittenSight({ from, to }: CycleStep): Support | undefined {
+  #overwrittenObservation({ from, to }: CycleStep): Support | undefined {
     const { records } = this.#predicates;
     for (const read of this.#reads(from)) {
-      for (const slot of shownBy(this.#predicates, read)) {
+      for (const slot of observedBy(this.#predicates, read)) {
         if (records.deleter[slot] === to && lifeOf(this.#predicates, slot) === 'deletable') {
           return { layer: 'item', slot, read };
         }
@@ -82,23 +82,21 @@ export class Explainer {
     const { table, records } = this.#predicates;
     const lasting = this.#inserts(to).filter((slot) => lifeOf(this.#predicates, slot) === 'lasting');
     for (const read of this.#reads(from)) {
-      const shown = new Set(shownBy(this.#predicates, read));
+      const observed = new Set(observedBy(this.#predicates, read));
       const isOf = (slot: number) => table.key[records.insertAt[slot]!] === table.key[read];
-      const slot = lasting.find((each) => isOf(each) && !shown.has(each));
+      const slot = lasting.find((each) => isOf(each) && !observed.has(each));
       if (slot !== undefined) return { layer: 'predicate', slot, read };
     }
     return undefined;
   }
 
   #concluded({ from, to, type }: CycleStep): Support | undefined {
-    const fitting = (this.#conclusions.get(from) ?? []).filter(
-      (each) => each.to === to && each.type === type,
-    );
-    const depth = (each: Conclusion) => REASONS.indexOf(each.reason);
-    const conclusion = fitting.sort((a, b) => depth(a) - depth(b))[0];
-    if (conclusion === undefined) return undefined;
-    const layer = LAYERS[depth(conclusion) + 1]!;
-    return { layer, slot: conclusion.slot, read: conclusion.micro, conclusion };
+    const fitting = (this.#inferences.get(from) ?? []).filter((each) => each.to === to && each.type === type);
+    const depth = (each: Inference) => REASONS.indexOf(each.reason);
+    const inference = fitting.sort((a, b) => depth(a) - depth(b))[0];
+    if (inference === undefined) return undefined;
+    const layer = LAYERS[depth(inference) + 1]!;
+    return { layer, slot: inference.slot, read: inference.micro, conclusion: inference };
   }
 
   /** Slots of the transaction's inserts that count. */
@@ -126,13 +124,13 @@ export class Explainer {
   clause(step: CycleStep, names: Names): Clause {
     const { table, records } = this.#predicates;
     const support = this.supportOf(step);
-    const { slot, read, conclusion } = support;
+    const { slot, read, conclusion: inference } = support;
     const key = table.key[records.insertAt[slot]!]!;
     const record = this.#recordText(slot);
     const did = { inserted: `inserted ${record} into ${keyText(table, key)}`, deleted: `deleted ${record}` };
     const saw = read === NONE ? '' : `read ${microValueText(table, read)}`;
     const about = { key: table.keyAt(key).key };
-    if (conclusion !== undefined) return { ...about, ...this.#conclusionClause(conclusion, names) };
+    if (inference !== undefined) return { ...about, ...this.#conclusionClause(inference, names) };
     if (step.type === EDGE.ww)
       return { ...about, text: `${names.from} ${did.inserted} and ${names.to} ${did.deleted}` };
     if (step.type === EDGE.wr)
@@ -141,9 +139,9 @@ export class Explainer {
     return { ...about, text: `${names.from} ${saw} of ${keyText(table, key)} and ${names.to} ${change}` };
   }
 
-  #conclusionClause(conclusion: Conclusion, names: Names): Pick<Clause, 'text' | 'witnesses'> {
+  #conclusionClause(inference: Inference, names: Names): Pick<Clause, 'text' | 'witnesses'> {
     const { table, records } = this.#predicates;
-    const { slot, micro, type, reason, other } = conclusion;
+    const { slot, micro, type, reason, other } = inference;
     const record = this.#recordText(slot);
     const key = keyText(table, table.key[micro]!);
     const isBefore = type === EDGE.rw;

@@ -7,13 +7,13 @@
  *   lacks it;
  * - rw from a read that contains a record to its deleter: an *item* anti-dependency;
  * - rw from a read that lacks a not yet deleted record to its inserter: a *predicate* anti-dependency. See
- *   `lines.ts` for records that are never deleted, and `conclusions.ts` for deletable ones.
+ *   `lines.ts` for records that are never deleted, and `inferences.ts` for deletable ones.
  */
 import { type CheckContext, NONE, TYPE } from '../../src/index.ts';
 import { type DependencyGraph, GraphBuilder } from '../transactions/dependency-graph.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import { momentCount, OrderEdges, ordersOf } from '../transactions/orders.ts';
-import { type Conclusions, REASONS } from './conclusions.ts';
+import { type Inferences, REASONS } from './inferences.ts';
 import { Lines } from './lines.ts';
 import { lifeOf, type Predicates } from './predicates.ts';
 
@@ -29,7 +29,7 @@ export type Layer = (typeof LAYERS)[number];
 
 export interface GraphInput extends Pick<CheckContext, 'realtime'> {
   readonly layer: Layer;
-  readonly conclusions: Conclusions;
+  readonly inferences: Inferences;
 }
 
 export function graphOf(predicates: Predicates, input: GraphInput): DependencyGraph {
@@ -38,7 +38,8 @@ export function graphOf(predicates: Predicates, input: GraphInput): DependencyGr
   const lines = input.layer === 'item' ? undefined : new Lines(predicates);
   const firstMoment = table.rowCount + (lines?.relayCount ?? 0);
   const nodeCount = firstMoment + momentCount(orders);
-  const edgesGuess = 2 * table.f.length + ORDER_EDGES * table.rowCount + predicates.sights.readers.length;
+  const edgesGuess =
+    2 * table.f.length + ORDER_EDGES * table.rowCount + predicates.observations.readers.length;
   const graph = new GraphBuilder({ nodeCount, edgesGuess });
   const orderEdges = new OrderEdges(orders, firstMoment);
   const recordEdges = new RecordEdges(predicates, { lines, graph, input });
@@ -63,7 +64,7 @@ class RecordEdges {
   readonly #predicates: Predicates;
   readonly #lines: Lines | undefined;
   readonly #graph: GraphBuilder;
-  readonly #conclusions: Conclusions;
+  readonly #inferences: Inferences;
   /** How many inference rules apply; `own` is an ordinary anti-dependency. */
   readonly #depth: number;
   /** By key: positions of the records that the transaction inserted, and that transaction. */
@@ -76,7 +77,7 @@ class RecordEdges {
     this.#predicates = predicates;
     this.#lines = lines;
     this.#graph = graph;
-    this.#conclusions = input.conclusions;
+    this.#inferences = input.inferences;
     this.#depth = LAYERS.indexOf(input.layer);
     this.#ownFrom = new Int32Array(keyCount);
     this.#ownTo = new Int32Array(keyCount);
@@ -92,7 +93,7 @@ class RecordEdges {
         if (isOk && !records.ambiguous.has(table.key[micro]!)) this.#ofRead(txn, micro);
       } else if (table.f[micro] === codes.insert) this.#ofInsert(micro);
     }
-    for (const { to, type, reason } of this.#conclusions.get(txn) ?? []) {
+    for (const { to, type, reason } of this.#inferences.get(txn) ?? []) {
       if (REASONS.indexOf(reason) < this.#depth) this.#graph.edge(to, type);
     }
   }
@@ -101,24 +102,24 @@ class RecordEdges {
     const { table, codes, records } = this.#predicates;
     for (let micro = table.first[txn]!; micro < table.first[txn + 1]!; micro++) {
       const slot = records.slotOf[micro]!;
-      const place = slot === NONE || this.#lines === undefined ? NONE : this.#lines.place[slot]!;
-      if (place === NONE || table.f[micro] !== codes.insert) continue;
+      const position = slot === NONE || this.#lines === undefined ? NONE : this.#lines.place[slot]!;
+      if (position === NONE || table.f[micro] !== codes.insert) continue;
       const key = table.key[micro]!;
       const isFirst = this.#ownOf[key] !== txn;
       this.#ownOf[key] = txn;
-      this.#ownFrom[key] = isFirst ? place : Math.min(this.#ownFrom[key]!, place);
-      this.#ownTo[key] = isFirst ? place + 1 : Math.max(this.#ownTo[key]!, place + 1);
+      this.#ownFrom[key] = isFirst ? position : Math.min(this.#ownFrom[key]!, position);
+      this.#ownTo[key] = isFirst ? position + 1 : Math.max(this.#ownTo[key]!, position + 1);
     }
   }
 
   #ofInsert(micro: number): void {
-    const { records, sights } = this.#predicates;
+    const { records, observations } = this.#predicates;
     const slot = records.slotOf[micro]!;
     if (slot === NONE || records.insertAt[slot] !== micro) return;
     // A record deleted by its own inserter was never a version visible to others.
     if (lifeOf(this.#predicates, slot) === 'passing') return;
-    for (let i = sights.readersStart[slot]!; i < sights.readersStart[slot + 1]!; i++) {
-      this.#graph.edge(sights.readers[i]!, EDGE.wr);
+    for (let i = observations.readersStart[slot]!; i < observations.readersStart[slot + 1]!; i++) {
+      this.#graph.edge(observations.readers[i]!, EDGE.wr);
     }
     if (records.deleter[slot]! >= 0) this.#graph.edge(records.deleter[slot]!, EDGE.ww);
   }

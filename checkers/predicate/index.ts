@@ -14,7 +14,7 @@
  * 2021), do not cover predicates.
  *
  * Without deletes the check is complete: a history is serializable iff it has no anomaly. An absent deletable
- * row may be either not yet inserted or already deleted. `conclusions.ts` describes when that can be decided;
+ * row may be either not yet inserted or already deleted. `inferences.ts` describes when that can be decided;
  * elsewhere anomalies may go undetected.
  *
  * The cost is near linear in the history. Anti-dependencies on missing rows, of which there are reads × rows,
@@ -31,17 +31,29 @@ import {
 import { unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
 import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
-import { Findings, judge } from '../transactions/findings.ts';
+import { conclude, Findings } from '../transactions/findings.ts';
 import { modelsOption } from '../transactions/model-option.ts';
 import { readTxns, type TxnTable } from '../transactions/txn-table.ts';
 import { findBadRecords } from './bad-records.ts';
-import { PREDICATE_CYCLE_DOCS } from './cycle-docs.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
-import { doubtsOf, type Graphed } from './doubts.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findPairs, type Pairs } from './pairs.ts';
 import { type Predicates, predicatesOf } from './predicates.ts';
 import { looksLikePredicates, shapeProblem } from './shape.ts';
+import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
+
+/** A one-line description of each cycle type that involves a predicate, like `CYCLE_DOCS`. */
+const PREDICATE_CYCLE_DOCS: Readonly<Record<string, string>> = {
+  'G-single': 'A phantom: a cycle with one anti-dependency, on a row that a predicate read lacks.',
+  'G-nonadjacent': 'A cycle with several predicate anti-dependencies, no two of them adjacent.',
+  G2: 'A cycle with adjacent predicate anti-dependencies: two transactions each found no row and inserted one.',
+  'G-single-process': 'A cycle with one predicate anti-dependency that involves process order.',
+  'G-nonadjacent-process': 'A G-nonadjacent cycle that involves process order.',
+  'G2-process': 'A G2 cycle of predicates that involves process order.',
+  'G-single-realtime': 'A stale read by predicate: it lacks a row that had been inserted before it began.',
+  'G-nonadjacent-realtime': 'A G-nonadjacent cycle that involves real-time order.',
+  'G2-realtime': 'A G2 cycle of predicates that involves real-time order.',
+};
 
 const NAME = 'predicate';
 
@@ -97,11 +109,11 @@ function check(history: History, context: CheckContext, models: readonly string[
   findBadRecords(search);
   findOwnReadAnomalies(search);
   const graphed = findCyclesOf(search, context, models);
-  return judge({
+  return conclude({
     checker: NAME,
     findings,
     models,
-    doubts: doubtsOf(predicates, graphed, pairs),
+    unknownReasons: unknownReasonsOf(predicates, graphed, pairs),
     txnCount: table.rowCount + pairs.inserts,
     stats: statsOf(table, predicates, graphed, pairs),
   });

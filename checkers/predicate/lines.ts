@@ -37,7 +37,7 @@ export class Lines {
     this.start = new Int32Array(table.keyCount + 1);
     this.place = new Int32Array(records.slots.count).fill(NONE);
     const lasting: number[] = [];
-    for (const txn of inOrderOfSight(predicates)) {
+    for (const txn of inOrderOfObservation(predicates)) {
       for (let micro = table.first[txn]!; micro < table.first[txn + 1]!; micro++) {
         const slot = records.slotOf[micro]!;
         if (slot === NONE || records.insertAt[slot] !== micro || lifeOf(predicates, slot) !== 'lasting')
@@ -51,9 +51,9 @@ export class Lines {
     const next = this.start.slice();
     for (const micro of lasting) {
       const slot = records.slotOf[micro]!;
-      const place = next[table.key[micro]!]!++;
-      this.place[slot] = place;
-      this.inserterAt[place] = records.inserter[slot]!;
+      const position = next[table.key[micro]!]!++;
+      this.place[slot] = position;
+      this.inserterAt[position] = records.inserter[slot]!;
     }
   }
 
@@ -68,9 +68,9 @@ export class Lines {
     const from = this.start[key]!;
     const taken = this.#takenBy(micro, own);
     let next = from;
-    for (const place of taken) {
-      this.#gap(graph, { from, low: next - from, high: place - from, firstRelay });
-      next = Math.max(next, place + 1);
+    for (const position of taken) {
+      this.#gap(graph, { from, low: next - from, high: position - from, firstRelay });
+      next = Math.max(next, position + 1);
     }
     this.#gap(graph, { from, low: next - from, high: this.start[key + 1]! - from, firstRelay });
   }
@@ -84,15 +84,15 @@ export class Lines {
     const taken = this.#taken;
     let count = 0;
     let isSorted = true;
-    const take = (place: number) => {
-      if (count > 0 && taken[count - 1]! > place) isSorted = false;
-      taken[count++] = place;
+    const take = (position: number) => {
+      if (count > 0 && taken[count - 1]! > position) isSorted = false;
+      taken[count++] = position;
     };
     for (let i = table.at[micro]!; i < table.at[micro]! + length; i++) {
       const slot = records.slots.find(table.key[micro]!, table.words[i]!);
       if (slot !== NONE && this.place[slot] !== NONE) take(this.place[slot]!);
     }
-    for (let place = own.from; place < own.to; place++) take(place);
+    for (let position = own.from; position < own.to; position++) take(position);
     const all = taken.subarray(0, count);
     return isSorted ? all : sorted(all);
   }
@@ -151,8 +151,8 @@ interface Section {
 }
 
 /** Counting sort of the transactions by when their writes were first observed. */
-function inOrderOfSight({ sights }: Predicates): Int32Array {
-  const { firstSeen, never } = sights;
+function inOrderOfObservation({ observations }: Predicates): Int32Array {
+  const { firstSeen, never } = observations;
   const next = new Int32Array(never + 2);
   for (const at of firstSeen) next[at + 1]!++;
   for (let at = 0; at < never; at++) next[at + 1]! += next[at]!;
@@ -164,13 +164,13 @@ function inOrderOfSight({ sights }: Predicates): Int32Array {
 }
 
 /** Sorts in place; reads are usually nearly sorted. */
-function sorted(places: Int32Array): Int32Array {
-  if (places.length > SORTED_BY_HAND_MAX) return places.sort();
-  for (let i = 1; i < places.length; i++) {
-    const place = places[i]!;
+function sorted(positions: Int32Array): Int32Array {
+  if (positions.length > SORTED_BY_HAND_MAX) return positions.sort();
+  for (let i = 1; i < positions.length; i++) {
+    const position = positions[i]!;
     let j = i;
-    for (; j > 0 && places[j - 1]! > place; j--) places[j] = places[j - 1]!;
-    places[j] = place;
+    for (; j > 0 && positions[j - 1]! > position; j--) positions[j] = positions[j - 1]!;
+    positions[j] = position;
   }
-  return places;
+  return positions;
 }

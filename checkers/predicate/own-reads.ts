@@ -5,14 +5,13 @@
  * of Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995).
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-words.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
 import type { Predicates, Search } from './predicates.ts';
 
 type OwnType = 'internal' | 'future-read' | 'phantom';
 
-interface Trouble {
+interface Violation {
   readonly type: OwnType;
   readonly word: number;
   readonly micro: number;
@@ -23,11 +22,11 @@ interface Trouble {
 
 export function findOwnReadAnomalies(search: Search): void {
   for (const txn of txnsWithRepeatedKeys(search.predicates)) {
-    const told = new Set<OwnType>();
-    for (const trouble of new OwnReads(search.predicates, txn).troubles()) {
-      if (told.has(trouble.type)) continue;
-      told.add(trouble.type);
-      tell(search, txn, trouble);
+    const reported = new Set<OwnType>();
+    for (const violation of new OwnReads(search.predicates, txn).violations()) {
+      if (reported.has(violation.type)) continue;
+      reported.add(violation.type);
+      report(search, txn, violation);
     }
   }
 }
@@ -59,7 +58,7 @@ class OwnReads {
     this.#txn = txn;
   }
 
-  *troubles(): Generator<Trouble> {
+  *violations(): Generator<Violation> {
     const { table, codes, records } = this.#predicates;
     for (let micro = table.first[this.#txn]!; micro < table.first[this.#txn + 1]!; micro++) {
       const key = table.key[micro]!;
@@ -76,14 +75,14 @@ class OwnReads {
     changes.set(key, words.add(table.words[table.at[micro]!]!));
   }
 
-  *#ofRead(micro: number): Generator<Trouble> {
+  *#ofRead(micro: number): Generator<Violation> {
     const { table } = this.#predicates;
     const key = table.key[micro]!;
-    const shown = new Set(table.words.subarray(table.at[micro]!, table.at[micro]! + table.length[micro]!));
+    const observed = new Set(table.words.subarray(table.at[micro]!, table.at[micro]! + table.length[micro]!));
     const inserted = this.#inserted.get(key) ?? new Set();
     const deleted = this.#deleted.get(key) ?? new Set();
     for (const word of inserted) {
-      if (shown.has(word) || deleted.has(word)) continue;
+      if (observed.has(word) || deleted.has(word)) continue;
       yield {
         type: 'internal',
         micro,
@@ -92,10 +91,10 @@ class OwnReads {
       };
     }
     for (const word of deleted) {
-      if (!shown.has(word)) continue;
+      if (!observed.has(word)) continue;
       yield { type: 'internal', micro, word, what: `with ${this.#text(word)}, which it had deleted before` };
     }
-    for (const word of shown) {
+    for (const word of observed) {
       if (!this.#insertsLater(key, word, micro)) continue;
       yield {
         type: 'future-read',
@@ -104,11 +103,11 @@ class OwnReads {
         what: `with ${this.#text(word)}, which it inserted only later`,
       };
     }
-    yield* this.#phantoms(micro, shown);
-    this.#lastRead.set(key, shown);
+    yield* this.#phantoms(micro, observed);
+    this.#lastRead.set(key, observed);
   }
 
-  *#phantoms(micro: number, shown: ReadonlySet<number>): Generator<Trouble> {
+  *#phantoms(micro: number, observed: ReadonlySet<number>): Generator<Violation> {
     const { table, records } = this.#predicates;
     const key = table.key[micro]!;
     const before = this.#lastRead.get(key);
@@ -120,13 +119,13 @@ class OwnReads {
       );
     };
     const known = (txn: number | undefined) => (txn === undefined || txn < 0 ? {} : { other: txn });
-    for (const word of shown) {
+    for (const word of observed) {
       if (before.has(word) || isOwn(word)) continue;
       const what = `with ${this.#text(word)}, and without it before`;
       yield { type: 'phantom', micro, word, what, ...known(records.inserter[records.slots.find(key, word)]) };
     }
     for (const word of before) {
-      if (shown.has(word) || isOwn(word)) continue;
+      if (observed.has(word) || isOwn(word)) continue;
       const slot = records.slots.find(key, word);
       const by = records.deleter[slot] ?? NONE;
       const what = `without ${this.#text(word)}, and with it before`;
@@ -150,12 +149,12 @@ class OwnReads {
   }
 }
 
-function tell({ history, predicates, findings }: Search, txn: number, trouble: Trouble): void {
-  const { type, micro, what, word, other } = trouble;
+function report({ history, predicates, findings }: Search, txn: number, violation: Violation): void {
+  const { type, micro, what, word, other } = violation;
   findings.add(type, () => {
     const { table, records } = predicates;
     const key = table.key[micro]!;
-    const { rows, names } = castOf(other === undefined ? [txn] : [txn, other]);
+    const { rows, names } = labelsOf(other === undefined ? [txn] : [txn, other]);
     const message = `T1 read ${microValueText(table, micro)} of ${keyText(table, key)} ${what}`;
     const slot = records.slots.find(key, word);
     const did = records.inserter[slot] === other ? 'inserted' : 'deleted';

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { predicate } from './index.ts';
 
 type Ids = readonly [a: number | null, b: number | null];
 
-function insert(process: number, key: number, ids: Ids, outcome?: Told['outcome']): Told {
+function insert(process: number, key: number, ids: Ids, outcome?: OpSpec['outcome']): OpSpec {
   const ends = outcome === undefined ? {} : { toMs: 10, outcome };
   return { process, f: 'insert', value: [key, ids], fromMs: 0, ...ends };
 }
 
-function check(told: readonly Told[], consistencyModels = ['strict-serializable']) {
-  return predicate({ consistencyModels }).check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[], consistencyModels = ['strict-serializable']) {
+  return predicate({ consistencyModels }).check(historyOf(specs), contextOf());
 }
 
 describe("predicate, Jepsen's test of G2", () => {
@@ -52,16 +52,16 @@ describe("predicate, Jepsen's test of G2", () => {
     expect(check(both, ['snapshot-isolation']).valid).toBe(true);
   });
 
-  it('the key may be the one of the operation, as of independent keys', () => {
+  it('accepts the key of the operation, as with independent keys', () => {
     const keyed = both.map(({ value, ...rest }) => ({ ...rest, value: (value as unknown[])[1], key: 'k' }));
     expect(check(keyed).anomalies[0]).toMatchObject({ type: 'G2', key: 'k' });
   });
 
-  it('one of a pair, or one and perhaps the other, are right', () => {
+  it('accepts one insert of a pair, or one and an indeterminate other', () => {
     const losers = ['fail', 'info', undefined] as const;
     for (const outcome of losers) {
-      const told = [insert(0, 1, [5, null], 'ok'), insert(1, 1, [null, 6], outcome)];
-      expect(check(told)).toMatchObject({
+      const specs = [insert(0, 1, [5, null], 'ok'), insert(1, 1, [null, 6], outcome)];
+      expect(check(specs)).toMatchObject({
         valid: true,
         summary: '2 transactions show nothing that strict-serializable rules out',
       });
@@ -71,11 +71,11 @@ describe("predicate, Jepsen's test of G2", () => {
     ).toBe(true);
   });
 
-  function losersOf(...keys: readonly number[]): Told[] {
+  function losersOf(...keys: readonly number[]): OpSpec[] {
     return keys.map((key) => insert(10 + key, key, [null, 90 + key], 'fail'));
   }
 
-  it('nothing is known where nobody competed, or nobody succeeded', () => {
+  it('is unknown when no inserts competed or succeeded', () => {
     const alone = check([insert(0, 1, [5, null], 'ok'), insert(1, 2, [null, 6], 'ok')]);
     expect(alone).toMatchObject({
       valid: 'unknown',
@@ -84,11 +84,11 @@ describe("predicate, Jepsen's test of G2", () => {
     expect(check([insert(0, 1, [5, null], 'info'), insert(1, 1, [null, 6], 'fail')]).valid).toBe('unknown');
   });
 
-  it('names the operation whose value is no pair', () => {
+  it('names the operation whose value is not a pair', () => {
     const odd: readonly unknown[] = [[1, [5, 6]], [1, [null, null]], [1, 5], 7, [1, [5]], [[1], [5, null]]];
     for (const value of odd) {
-      const told: Told[] = [...both, { process: 3, f: 'insert', value, fromMs: 20, toMs: 30 }];
-      const { valid, summary } = check(told);
+      const specs: OpSpec[] = [...both, { process: 3, f: 'insert', value, fromMs: 20, toMs: 30 }];
+      const { valid, summary } = check(specs);
       expect(valid, JSON.stringify(value)).toBe('unknown');
       expect(summary).toContain('operation 4');
     }

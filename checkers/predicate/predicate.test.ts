@@ -3,17 +3,17 @@ import { BadInputError, KeyedRandom } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
 import { dependencies } from '../transactions/testing/dependencies.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
 import { readTxns } from '../transactions/txn-table.ts';
 import { graphOf } from './graph.ts';
 import plugin, { predicate } from './index.ts';
 import { predicatesOf } from './predicates.ts';
+import { anomaly, check, types } from './testing/harness.ts';
 import { Naive } from './testing/naive.ts';
 import fuzz from './testing/predicate.fuzz.ts';
-import { anomaly, check, types } from './testing/told.ts';
 
 describe('predicate', () => {
-  it('finds serial transactions right', () => {
+  it('accepts serial transactions', () => {
     const result = check([
       [0, 'rp x [], i x 1, rp x [1]', 0, 10],
       [1, 'rp x [1], i x 2, i y 1', 20, 30],
@@ -28,7 +28,7 @@ describe('predicate', () => {
     });
   });
 
-  it('lets transactions of unknown outcome happen late, or never', () => {
+  it('lets indeterminate transactions commit late or never', () => {
     expect(
       check([
         [0, 'i x 1', 0, 10, 'info'],
@@ -41,7 +41,7 @@ describe('predicate', () => {
     ).toBe(true);
   });
 
-  it('knows nothing where nothing was tested', () => {
+  it('is unknown when nothing was tested', () => {
     expect(check([[0, 'i x 1', 0, 10]])).toMatchObject({
       valid: 'unknown',
       summary: 'no transaction saw or missed what another one had inserted, so nothing was tested',
@@ -50,7 +50,7 @@ describe('predicate', () => {
     expect(check([[0, 'i x 1', 0, 10, 'info']]).valid).toBe('unknown');
   });
 
-  it('does not judge keys into which a row was inserted twice', () => {
+  it('skips keys into which a row was inserted twice', () => {
     const twice: TxnLine[] = [
       [0, 'i x 1', 0, 10],
       [1, 'i x 1', 0, 10],
@@ -92,12 +92,12 @@ describe('predicate', () => {
     ).toBe('operation 2 deletes 1 from key x twice');
   });
 
-  it('takes rows of any kind', () => {
+  it('accepts rows of any type', () => {
     const txn = (process: number, value: unknown, fromMs: number) => ({
       process,
       f: 'txn',
       value: (value as unknown[][]).map(([f, key, row]) => [f, key, f === 'rp' ? null : row]),
-      gave: value,
+      output: value,
       fromMs,
       toMs: fromMs + 5,
     });
@@ -117,35 +117,35 @@ describe('predicate', () => {
     expect(found!.message).toContain('T2 read ["ann"] of key x and T1 inserted {"id":2}, which is not in it');
   });
 
-  it('refuses options that make no sense', () => {
+  it('rejects invalid options', () => {
     for (const consistencyModels of ['serializable', [], ['mine']]) {
       expect(() => plugin.create({ consistencyModels })).toThrow(BadInputError);
     }
   });
 
   it('is suggested for transactions with predicate reads, and for no others', () => {
-    const suggested = (lines: readonly TxnLine[]) => plugin.suggest!(story(lines));
+    const suggested = (lines: readonly TxnLine[]) => plugin.suggest!(txnHistory(lines));
     expect(suggested([[0, 'i x 1, rp x [1]', 0, 10]])).toEqual({});
     expect(suggested([[0, 'i x 1', 0, 10]])).toBeUndefined();
     expect(suggested([[0, 'append x 1, r x [1]', 0, 10]])).toBeUndefined();
     expect(suggested([[0, 'w x 1, r x 1', 0, 10]])).toBeUndefined();
   });
 
-  it('has each pair of a read and a missing row, however long the line is', () => {
+  it('has an edge for each read and missing row, however long the chain', () => {
     const random = new KeyedRandom(3, 'lines').at(1);
     const rows = Array.from({ length: 77 }, (_, i) => i + 1);
     const inserts = rows.map((row): TxnLine => [row, `i x ${row}`, row, row + 100]);
     const reads = Array.from({ length: 30 }, (_, i): TxnLine => {
-      const shown = rows.filter((row) => row !== 80 - i && random.chance((i % 4) / 3));
+      const observed = rows.filter((row) => row !== 80 - i && random.chance((i % 4) / 3));
       const own = `i x ${100 + 2 * i}, i x ${101 + 2 * i}`;
-      return [100 + i, `rp x [${shown.join(' ')}], ${own}`, 10 * i, 10 * i + 300];
+      return [100 + i, `rp x [${observed.join(' ')}], ${own}`, 10 * i, 10 * i + 300];
     });
-    const history = story([...inserts, ...reads]);
+    const history = txnHistory([...inserts, ...reads]);
     const table = readTxns(history);
     if ('problem' in table) throw new Error(table.problem);
     const predicates = predicatesOf(table);
     if ('problem' in predicates) throw new Error(predicates.problem);
-    const graph = graphOf(predicates, { layer: 'predicate', conclusions: new Map() });
+    const graph = graphOf(predicates, { layer: 'predicate', inferences: new Map() });
     const op = (row: number) => table.invoke[row]!;
     const mine = new Set([...dependencies(graph)].map(([a, b, type]) => `${op(a)} ${op(b)} ${type}`));
     const theirs = new Set(new Naive(history).edges('predicate').map((edge) => edge.join(' ')));
@@ -153,12 +153,12 @@ describe('predicate', () => {
     expect(graph.targets.length).toBeLessThan(theirs.size / 2);
   });
 
-  it('agrees with its twin, with all serial orders, and with stores of known isolation', () => {
+  it('agrees with the reference, with all serial orders, and with stores of known isolation', () => {
     expectAgreement(fuzz, { runs: 300 });
   }, 30_000);
 });
 
-describe('predicate, what single transactions show', () => {
+describe('predicate, anomalies within one transaction', () => {
   const inserted: TxnLine[] = [
     [0, 'i x 1', 0, 5],
     [1, 'i x 2', 0, 5, 'fail'],

@@ -2,15 +2,15 @@
 import { type History, NONE, TYPE } from '../../src/index.ts';
 import type { Findings } from '../transactions/findings.ts';
 import type { TxnTable } from '../transactions/txn-table.ts';
-import { type Records, recordsOf, type Untold } from './records.ts';
+import { type Observations, observationsOf } from './observations.ts';
+import { type Records, recordsOf, type Unsupported } from './records.ts';
 import { type Codes, codesOf } from './shape.ts';
-import { type Sights, sightsOf } from './sights.ts';
 
 export interface Predicates {
   readonly table: TxnTable;
   readonly codes: Codes;
   readonly records: Records;
-  readonly sights: Sights;
+  readonly observations: Observations;
 }
 
 export interface Search {
@@ -19,11 +19,11 @@ export interface Search {
   readonly findings: Findings;
 }
 
-export function predicatesOf(table: TxnTable): Predicates | Untold {
+export function predicatesOf(table: TxnTable): Predicates | Unsupported {
   const codes = codesOf(table);
   const records = recordsOf(table, codes);
   if ('problem' in records) return records;
-  return { table, codes, records, sights: sightsOf(table, codes, records) };
+  return { table, codes, records, observations: observationsOf(table, codes, records) };
 }
 
 /** A record's lifecycle, as visible to transactions other than its inserter. */

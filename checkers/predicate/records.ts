@@ -9,7 +9,7 @@
  */
 import { LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
 import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, wordText } from '../transactions/txn-words.ts';
+import { keyText, wordText } from '../transactions/txn-text.ts';
 import { ValueSlots } from '../transactions/value-slots.ts';
 import type { Codes } from './shape.ts';
 
@@ -45,11 +45,11 @@ export interface Records {
 }
 
 /** A message explaining why the records cannot be indexed. */
-export interface Untold {
+export interface Unsupported {
   readonly problem: string;
 }
 
-export function recordsOf(table: TxnTable, codes: Codes): Records | Untold {
+export function recordsOf(table: TxnTable, codes: Codes): Records | Unsupported {
   const slots = ValueSlots.of(table, codes.insert);
   const inserts = new Inserts(table, codes, slots);
   const deletes = new Deletes(table, codes, inserts);
@@ -132,9 +132,9 @@ class Deletes {
   #take(txn: number, micro: number): void {
     const { outcome, key, at, words } = this.#table;
     const slot = this.#inserts.slotOf[micro]!;
-    if (this.deleter[slot] === txn) this.#refuse(txn, micro, 'twice');
+    if (this.deleter[slot] === txn) this.#reject(txn, micro, 'twice');
     const isTooEarly = this.#inserts.inserter[slot] === txn && this.#inserts.insertAt[slot]! > micro;
-    if (isTooEarly) this.#refuse(txn, micro, 'before it inserts it');
+    if (isTooEarly) this.#reject(txn, micro, 'before it inserts it');
     if (outcome[txn] === TYPE.fail) return;
     this.count++;
     const other = this.deleter[slot]!;
@@ -155,7 +155,7 @@ class Deletes {
     this.deleteAt[slot] = micro;
   }
 
-  #refuse(txn: number, micro: number, how: string): void {
+  #reject(txn: number, micro: number, how: string): void {
     const table = this.#table;
     const record = wordText(table, table.words[table.at[micro]!]!);
     const key = keyText(table, table.key[micro]!);

@@ -5,7 +5,7 @@
 import { type History, LENGTH_INT, TYPE } from '../../src/index.ts';
 import { PREDICATE_READ } from '../transactions/txn-shape.ts';
 import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, microValueText } from '../transactions/txn-text.ts';
 
 export const INSERT = 'i';
 export const DELETE = 'd';

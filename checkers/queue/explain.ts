@@ -1,23 +1,23 @@
 /** Explains a FIFO violation: which value was enqueued first, and which was dequeued first. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
-import type { Overtaking } from './overtakings.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
+import type { Overtaking } from './reorderings.ts';
 
 export function explainOvertaking(history: History, overtaking: Overtaking): Omit<Anomaly, 'type'> {
   const { part, overtaken, overtaker } = overtaking;
   const { values } = part.elements;
-  const first = shown(values[overtaken.code]);
-  const second = shown(values[overtaker.code]);
+  const first = formatValue(values[overtaken.code]);
+  const second = formatValue(values[overtaker.code]);
   const done = history.pairOf(overtaken.enqueue);
   const took = history.pairOf(overtaker.take);
   const indices = [done, overtaker.enqueue, took, ...(overtaken.take === NONE ? [] : [overtaken.take])];
   const at = timesOf(history, indices);
   const putFirst = `operation ${overtaken.enqueue} had enqueued ${first} at ${at(done)}`;
   const putSecond = `operation ${overtaker.enqueue} began to enqueue ${second} at ${at(overtaker.enqueue)}`;
-  const gave = `${toldOp(history, overtaker.take)} returned ${second} ${whatOfFirst(overtaking, first)}`;
+  const output = `${describeOp(history, overtaker.take)} returned ${second} ${whatOfFirst(overtaking, first)}`;
   return {
-    message: `${keyPrefix(part.key)}${gave}, but ${putFirst}, before ${putSecond}`,
+    message: `${keyPrefix(part.key)}${output}, but ${putFirst}, before ${putSecond}`,
     steps: [
       `The enqueue of ${first}, operation ${overtaken.enqueue}, completed at ${at(done)}.`,
       `The enqueue of ${second}, operation ${overtaker.enqueue}, began at ${at(overtaker.enqueue)}: ${first} was ahead of it.`,
@@ -37,20 +37,20 @@ function whatOfFirst({ overtaken, overtaker }: Overtaking, first: string): strin
   return `before operation ${overtaken.take}, which returned ${first}, began`;
 }
 
-interface Words {
+interface QueueTerms {
   readonly first: string;
   readonly second: string;
   readonly at: (index: number) => string;
   readonly took: number;
 }
 
-function lastStep({ overtaken, overtaker }: Overtaking, { first, second, at, took }: Words): string {
+function lastStep({ overtaken, overtaker }: Overtaking, { first, second, at, took }: QueueTerms): string {
   if (overtaken.take === overtaker.take) {
     return `Operation ${overtaker.take} lists ${second} before ${first}, and so took it first.`;
   }
-  const gave = `Operation ${overtaker.take} returned ${second} at ${at(took)}`;
+  const output = `Operation ${overtaker.take} returned ${second} at ${at(took)}`;
   if (overtaken.take === NONE) {
-    return `${gave}; no operation returned ${first}, and none is indeterminate.`;
+    return `${output}; no operation returned ${first}, and none is indeterminate.`;
   }
-  return `${gave}; operation ${overtaken.take}, which returned ${first}, began at ${at(overtaken.take)}.`;
+  return `${output}; operation ${overtaken.take}, which returned ${first}, began at ${at(overtaken.take)}.`;
 }

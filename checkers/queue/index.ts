@@ -15,14 +15,14 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
+import { findWrongTakes } from '../queues/invalid-dequeues.ts';
 import { hasWorked, queuesOf } from '../queues/queue-part.ts';
 import { isOfQueues } from '../queues/suggestion.ts';
-import { findWrongTakes } from '../queues/wrong-takes.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
 import { explainOvertaking } from './explain.ts';
-import { overtakings } from './overtakings.ts';
+import { overtakings } from './reorderings.ts';
 
 const NAME = 'queue';
 
@@ -56,12 +56,12 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['order', 'duplicates']);
     return queue({
-      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, otherwise: false }),
+      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
       order: choiceOption({
         checker: NAME,
         name: 'order',
         options,
-        otherwise: 'any',
+        fallback: 'any',
         among: ['any', 'fifo'],
       }),
     });
@@ -100,9 +100,9 @@ function check(
     enqueues: parts.reduce((sum, part) => sum + part.enqueues.length, 0),
     takes,
   };
-  const judged = `${counted(takes, 'value')} taken`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(takes, 'value')} taken`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const inTurn = order === 'fifo' ? ', in an order that real time allows' : '';
-  const summary = `${judged}: all were enqueued before${allowed.count === 0 ? ', and dequeued once each' : ''}${inTurn}`;
+  const summary = `${scope}: all were enqueued before${allowed.count === 0 ? ', and dequeued once each' : ''}${inTurn}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

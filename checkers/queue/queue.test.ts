@@ -1,41 +1,41 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, History } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type QueueOptions, queue } from './index.ts';
 import fuzz from './testing/queue.fuzz.ts';
 
 type Span = readonly [fromMs: number, toMs: number];
 
-const enqueue = (value: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => {
+const enqueue = (value: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => {
   return { process: Number(value), f: 'enqueue', value, fromMs, toMs, ...more };
 };
 
-const dequeue = (gave: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => {
-  return { process: 100 + fromMs, f: 'dequeue', gave, fromMs, toMs, ...more };
+const dequeue = (output: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => {
+  return { process: 100 + fromMs, f: 'dequeue', output, fromMs, toMs, ...more };
 };
 
-const drain = (gave: unknown, span: Span): Told => dequeue(gave, span, { f: 'drain' });
+const drain = (output: unknown, span: Span): OpSpec => dequeue(output, span, { f: 'drain' });
 
-function check(told: readonly Told[], options: QueueOptions = {}, context: Partial<CheckContext> = {}) {
-  return queue(options).check(historyOf(told), contextOf(context));
+function check(specs: readonly OpSpec[], options: QueueOptions = {}, context: Partial<CheckContext> = {}) {
+  return queue(options).check(historyOf(specs), contextOf(context));
 }
 
 describe('queue', () => {
-  it('lets values out that went in, in any order', () => {
-    const told = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
-    expect(check(told)).toMatchObject({
+  it('accepts dequeues of enqueued values in any order', () => {
+    const specs = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
+    expect(check(specs)).toMatchObject({
       valid: true,
       summary: '2 values taken: all were enqueued before, and dequeued once each',
     });
   });
 
-  it('lets a value out whose enqueue is under way, or of unknown outcome', () => {
+  it('accepts a dequeue whose enqueue is pending or indeterminate', () => {
     expect(check([enqueue(1, [0, 30]), dequeue(1, [10, 20])]).valid).toBe(true);
     expect(check([enqueue(1, [0, 5], { outcome: 'info' }), dequeue(1, [10, 20])]).valid).toBe(true);
   });
 
-  it('finds values that nobody can have put in', () => {
+  it('finds values that cannot have been enqueued', () => {
     const result = check([
       enqueue(1, [0, 10], { outcome: 'fail' }),
       drain([1, 9], [20, 30]),
@@ -59,7 +59,7 @@ describe('queue', () => {
     ]);
   });
 
-  it('finds values that came out more often than they went in', () => {
+  it('finds values dequeued more often than enqueued', () => {
     const result = check([enqueue(7, [0, 10]), dequeue(7, [20, 30]), drain([7, 7], [40, 50])]);
     expect(result.anomalies).toHaveLength(2);
     expect(result.anomalies[0]).toMatchObject({
@@ -77,9 +77,9 @@ describe('queue', () => {
     ).toBe(true);
   });
 
-  it('refuses what real time proves to be out of order, where a queue must keep it', () => {
-    const told = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
-    const result = check(told, { order: 'fifo' });
+  it('rejects reorderings proven by real time in a FIFO queue', () => {
+    const specs = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
+    const result = check(specs, { order: 'fifo' });
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]).toMatchObject({
       type: 'overtaken',
@@ -93,7 +93,7 @@ describe('queue', () => {
     expect(check(touching, { order: 'fifo' }).valid).toBe(true);
   });
 
-  it('sees the order within a drain, and values that was never dequeued', () => {
+  it('uses the order within a drain, and values that were never dequeued', () => {
     const inside = [enqueue(1, [0, 10]), enqueue(2, [20, 30])];
     const list = check([...inside, drain([2, 1], [40, 50])], { order: 'fifo' });
     expect(list.anomalies[0]!.message).toMatch(
@@ -108,22 +108,22 @@ describe('queue', () => {
     expect(check([...inside, unseen, dequeue(2, [40, 50])], { order: 'fifo' }).valid).toBe(true);
   });
 
-  it('goes by processes where there is no other order', () => {
-    const told = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
-    expect(check(told, { order: 'fifo' }, { realtime: false }).valid).toBe(true);
-    const same = told.map((op) => ({ ...op, process: op.f === 'enqueue' ? 1 : 2 }));
+  it('uses process order when there is no real-time order', () => {
+    const specs = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), dequeue(2, [40, 50]), dequeue(1, [60, 70])];
+    expect(check(specs, { order: 'fifo' }, { realtime: false }).valid).toBe(true);
+    const same = specs.map((op) => ({ ...op, process: op.f === 'enqueue' ? 1 : 2 }));
     expect(check(same, { order: 'fifo' }, { realtime: false }).valid).toBe(false);
     const early = [dequeue(1, [0, 5]), enqueue(1, [10, 20])];
     expect(check(early).valid).toBe(false);
     expect(check(early, {}, { realtime: false }).valid).toBe(true);
   });
 
-  it('judges keys apart', () => {
-    const told = [enqueue(1, [0, 10], { key: 'a' }), dequeue(1, [20, 30], { key: 'b' })];
-    expect(check(told).anomalies[0]!.message).toMatch(/^key b: process 120's dequeue/);
+  it('checks keys independently', () => {
+    const specs = [enqueue(1, [0, 10], { key: 'a' }), dequeue(1, [20, 30], { key: 'b' })];
+    expect(check(specs).anomalies[0]!.message).toMatch(/^key b: process 120's dequeue/);
   });
 
-  it('knows nothing of what it cannot read, or where nothing came out', () => {
+  it('is unknown for malformed values, or when nothing was dequeued', () => {
     expect(check([enqueue(1, [0, 10])]).summary).toBe('nothing was dequeued, so there is nothing to check');
     expect(check([dequeue(1, [0, 10], { outcome: 'fail' })]).summary).toBe(
       'no operation succeeded, so there is nothing to check',
@@ -140,5 +140,5 @@ describe('queue', () => {
     expect(() => plugin.create({ order: 'lifo' })).toThrow(BadInputError);
   });
 
-  it('agrees with its twin', () => expectAgreement(fuzz, { runs: 500 }));
+  it('agrees with the reference', () => expectAgreement(fuzz, { runs: 500 }));
 });

@@ -6,7 +6,7 @@
  */
 import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** One queue. Operations are identified by their invocation index. */
 export class QueuePart {
@@ -18,9 +18,9 @@ export class QueuePart {
   /** Takes in completion order: the operation, the element's code, and its position in a drain's list. */
   readonly takes: number[] = [];
   readonly taken: number[] = [];
-  readonly places: number[] = [];
+  readonly positions: number[] = [];
   /** Operations that observed an empty queue, in completion order. */
-  readonly sights: number[] = [];
+  readonly fullReads: number[] = [];
   /** Indeterminate dequeues and drains. */
   readonly unknownDequeues: number[] = [];
   readonly unknownDrains: number[] = [];
@@ -31,10 +31,10 @@ export class QueuePart {
     this.key = key;
   }
 
-  take(operation: number, value: unknown, place: number): void {
+  take(operation: number, value: unknown, position: number): void {
     this.takes.push(operation);
     this.taken.push(this.elements.code(value));
-    this.places.push(place);
+    this.positions.push(position);
   }
 }
 
@@ -44,8 +44,8 @@ export function queuesOf(history: History): readonly QueuePart[] | string {
   const { type, process } = history.columns();
   for (let index = 0; index < type.length; index++) {
     if (process[index] === NEMESIS_PROCESS) continue;
-    const trouble = type[index] === TYPE.invoke ? scan.begin(index) : scan.complete(index);
-    if (trouble !== undefined) return trouble;
+    const inputError = type[index] === TYPE.invoke ? scan.begin(index) : scan.complete(index);
+    if (inputError !== undefined) return inputError;
   }
   return scan.parts();
 }
@@ -110,13 +110,14 @@ class Scan {
     if (f === 'dequeue') this.#dequeued({ index, completion, isOk });
     if (f !== 'drain' || !isOk) return undefined;
     const list = history.valueAt(completion);
-    if (!Array.isArray(list)) return malformed({ index, f }, `returned ${shown(list)}, which is not a list`);
+    if (!Array.isArray(list))
+      return malformed({ index, f }, `returned ${formatValue(list)}, which is not a list`);
     const part = this.#part(index);
-    for (const [place, value] of list.entries()) {
+    for (const [position, value] of list.entries()) {
       if ((value ?? null) === null) return malformed({ index, f }, 'returned null as a value');
-      part.take(index, value, place);
+      part.take(index, value, position);
     }
-    part.sights.push(index);
+    part.fullReads.push(index);
     return undefined;
   }
 
@@ -124,7 +125,7 @@ class Scan {
     const { index, completion, isOk } = op;
     const value = isOk ? (this.#history.valueAt(completion) ?? null) : null;
     if (value !== null) this.#part(index).take(index, value, 0);
-    else if (isOk || this.#history.errorAt(completion) === 'empty') this.#part(index).sights.push(index);
+    else if (isOk || this.#history.errorAt(completion) === 'empty') this.#part(index).fullReads.push(index);
   }
 }
 

@@ -38,7 +38,7 @@ export function boundText(bound: Bound): string {
 }
 
 /** The requests and parameters against which one limiter is checked. */
-export interface Judged {
+export interface Limiter {
   readonly requests: Requests;
   readonly bound: Bound;
   /** Fraction by which the bound may be exceeded: 0.001 for a limiter that is 99.9 % accurate. */

@@ -1,8 +1,8 @@
 /** Explains rate limiter violations. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { keyPrefix, toldOp } from '../shared/told-op.ts';
+import { describeOp, keyPrefix } from '../shared/describe-op.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { boundText, type Judged } from './bound.ts';
+import { boundText, type Limiter } from './bound.ts';
 import type { OverGrant } from './over-grants.ts';
 import type { WrongDenial } from './wrong-denials.ts';
 
@@ -15,7 +15,7 @@ function secondsText(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)} s`;
 }
 
-export function explainOverGrant({ requests, bound }: Judged, found: OverGrant): Anomaly {
+export function explainOverGrant({ requests, bound }: Limiter, found: OverGrant): Anomaly {
   const { granted, allowed, fromNs, toNs } = found;
   const ops = found.requests.map((i) => requests.invoke[i]!);
   const span = `${amount((toNs - fromNs) / 1e6)} ms`;
@@ -38,7 +38,7 @@ export function explainOverGrant({ requests, bound }: Judged, found: OverGrant):
   };
 }
 
-export function explainDenial(history: History, { requests, bound }: Judged, found: WrongDenial): Anomaly {
+export function explainDenial(history: History, { requests, bound }: Limiter, found: WrongDenial): Anomaly {
   const { request, left } = found;
   const index = requests.invoke[request]!;
   const wanted = amount(requests.asked[request]!);
@@ -46,7 +46,7 @@ export function explainDenial(history: History, { requests, bound }: Judged, fou
   return {
     type: 'wrongly-denied',
     message:
-      `${keyPrefix(requests.key)}${toldOp(history, index)} asked for ${wanted} and got ${got}, ` +
+      `${keyPrefix(requests.key)}${describeOp(history, index)} asked for ${wanted} and got ${got}, ` +
       `though ${amount(left)} were left at least`,
     steps: [
       'Count for each request that had not ended long before, and had begun by then, the most that it can have been granted.',
@@ -58,12 +58,12 @@ export function explainDenial(history: History, { requests, bound }: Judged, fou
   };
 }
 
-export function explainGenerosity(history: History, { requests }: Judged, request: number): Anomaly {
+export function explainExcessGrant(history: History, { requests }: Limiter, request: number): Anomaly {
   const index = requests.invoke[request]!;
   return {
     type: 'more-than-asked',
     message:
-      `${keyPrefix(requests.key)}${toldOp(history, index)} asked for ${amount(requests.asked[request]!)} ` +
+      `${keyPrefix(requests.key)}${describeOp(history, index)} asked for ${amount(requests.asked[request]!)} ` +
       `and was granted ${amount(requests.granted[request]!)}`,
     ops: [index],
     ...(requests.key === undefined ? {} : { key: requests.key }),

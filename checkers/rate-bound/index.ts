@@ -24,8 +24,8 @@ import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { booleanOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { BOUND_FIELDS, type Bound, boundOf, type Judged } from './bound.ts';
-import { explainDenial, explainGenerosity, explainOverGrant } from './explain.ts';
+import { BOUND_FIELDS, type Bound, boundOf, type Limiter } from './bound.ts';
+import { explainDenial, explainExcessGrant, explainOverGrant } from './explain.ts';
 import { overGrants } from './over-grants.ts';
 import { plotOf } from './plot.ts';
 import { type Requests, requestsOf } from './requests.ts';
@@ -67,7 +67,7 @@ const plugin: CheckerPlugin = {
     const toleranceRatio = optionalPositiveOption({ checker: NAME, name: 'toleranceRatio', options });
     return rateBound({
       ...(bound === undefined ? {} : { bound }),
-      exact: booleanOption({ checker: NAME, name: 'exact', options, otherwise: false }),
+      exact: booleanOption({ checker: NAME, name: 'exact', options, fallback: false }),
       ...(toleranceRatio === undefined ? {} : { toleranceRatio }),
     });
   },
@@ -93,14 +93,14 @@ function check(history: History, { realtime = true }: CheckContext, options: Rat
   );
   if (requests.length === 0) return unknownResult(NAME, 'no take succeeded, so there is nothing to check');
   const findings = new Findings();
-  const judging: Judged[] = [];
+  const limiters: Limiter[] = [];
   for (const each of requests) {
     const bound = each.bound ?? options.bound;
     if (bound === undefined) return unknownResult(NAME, noBound(each));
-    judging.push({ requests: each, bound, toleranceRatio: options.toleranceRatio ?? 0 });
+    limiters.push({ requests: each, bound, toleranceRatio: options.toleranceRatio ?? 0 });
   }
-  for (const judged of judging) judge(history, judged, options, findings);
-  return { ...conclusion(requests, findings, options), plots: [plotOf(history, judging)] };
+  for (const limiter of limiters) checkLimiter(history, limiter, options, findings);
+  return { ...conclusion(requests, findings, options), plots: [plotOf(history, limiters)] };
 }
 
 function noBound({ key }: Requests): string {
@@ -108,16 +108,22 @@ function noBound({ key }: Requests): string {
   return `the requests${where} do not state a bound; set the options ratePerS and burst, or limit and windowMs`;
 }
 
-function judge(history: History, judged: Judged, { exact }: RateBoundOptions, findings: Findings): void {
-  const { asked, granted } = judged.requests;
+function checkLimiter(
+  history: History,
+  limiter: Limiter,
+  { exact }: RateBoundOptions,
+  findings: Findings,
+): void {
+  const { asked, granted } = limiter.requests;
   for (let i = 0; i < asked.length; i++) {
-    if (granted[i]! > asked[i]!) findings.add('more-than-asked', () => explainGenerosity(history, judged, i));
+    if (granted[i]! > asked[i]!)
+      findings.add('more-than-asked', () => explainExcessGrant(history, limiter, i));
   }
-  for (const found of overGrants(history, judged)) {
-    findings.add('over-granted', () => explainOverGrant(judged, found));
+  for (const found of overGrants(history, limiter)) {
+    findings.add('over-granted', () => explainOverGrant(limiter, found));
   }
-  for (const found of wrongDenials(history, judged, exact === true)) {
-    findings.add('wrongly-denied', () => explainDenial(history, judged, found));
+  for (const found of wrongDenials(history, limiter, exact === true)) {
+    findings.add('wrongly-denied', () => explainDenial(history, limiter, found));
   }
 }
 
@@ -129,9 +135,9 @@ function conclusion(all: readonly Requests[], findings: Findings, { exact }: Rat
     asked: sum(all.map(({ asked }) => sum(asked))),
     granted: sum(all.map(({ granted }) => sum(granted))),
   };
-  const judged = `${counted(stats.requests, 'request')} to ${counted(all.length, 'limiter')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(stats.requests, 'request')} to ${counted(all.length, 'limiter')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const denials = exact ? ', and every denial was justified' : '';
-  const summary = `${judged}: never more granted than the bound allows${denials}`;
+  const summary = `${scope}: never more granted than the bound allows${denials}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

@@ -25,16 +25,16 @@ export class MaxTree {
     this.#best[node] = Math.max(this.#best[left]! + this.#added[right]!, this.#best[right]!);
   }
 
-  add(place: number, amount: number): void {
-    let node = this.#size + place;
+  add(position: number, amount: number): void {
+    let node = this.#size + position;
     this.#added[node]! += amount;
     this.#best[node]! += amount;
     for (node >>= 1; node > 0; node >>= 1) this.#update(node);
   }
 
   /** The total added at this index and later ones. */
-  addedFrom(place: number): number {
-    let node = this.#size + place;
+  addedFrom(position: number): number {
+    let node = this.#size + position;
     let sum = this.#added[node]!;
     for (; node > 1; node >>= 1) if ((node & 1) === 0) sum += this.#added[node + 1]!;
     return sum;

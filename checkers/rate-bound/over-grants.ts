@@ -12,7 +12,7 @@
  * excess is reported once and not for every later request. O(n log n).
  */
 import type { History } from '../../src/index.ts';
-import type { Judged } from './bound.ts';
+import type { Limiter } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
 /** Too much was granted between the invocation of one request and the completion of another. */
@@ -29,13 +29,13 @@ export interface OverGrant {
 const ROUNDING = 1e-9;
 const NS_PER_S = 1e9;
 
-export function overGrants(history: History, judged: Judged): OverGrant[] {
-  return new Scan(history, judged).run();
+export function overGrants(history: History, limiter: Limiter): OverGrant[] {
+  return new Scan(history, limiter).run();
 }
 
 class Scan {
   readonly #history: History;
-  readonly #judged: Judged;
+  readonly #limiter: Limiter;
   readonly #fromNs: Float64Array;
   readonly #tree: MaxTree;
   /** Earlier requests are no longer considered. */
@@ -44,17 +44,17 @@ class Scan {
   #begun = 0;
   readonly #found: OverGrant[] = [];
 
-  constructor(history: History, judged: Judged) {
-    const { requests, bound, toleranceRatio } = judged;
+  constructor(history: History, limiter: Limiter) {
+    const { requests, bound, toleranceRatio } = limiter;
     this.#history = history;
-    this.#judged = judged;
+    this.#limiter = limiter;
     this.#fromNs = Float64Array.from(requests.invoke, (index) => history.timeNsAt(index));
     const ratePerNs = bound.kind === 'bucket' ? ((1 + toleranceRatio) * bound.ratePerS) / NS_PER_S : 0;
     this.#tree = new MaxTree(this.#fromNs.map((timeNs) => ratePerNs * timeNs));
   }
 
   run(): OverGrant[] {
-    const { complete, granted, invoke } = this.#judged.requests;
+    const { complete, granted, invoke } = this.#limiter.requests;
     const counted = [...complete.keys()].filter((i) => complete[i]! >= 0 && granted[i]! > 0);
     counted.sort((a, b) => complete[a]! - complete[b]!);
     for (const i of counted) {
@@ -63,14 +63,14 @@ class Scan {
       this.#tree.add(i, granted[i]!);
       const toNs = this.#history.timeNsAt(complete[i]!);
       const start = this.#startOf(toNs);
-      if (start >= this.#first) this.#tell(start, complete[i]!);
+      if (start >= this.#first) this.#report(start, complete[i]!);
     }
     return this.#found;
   }
 
   /** The latest request whose invocation starts an interval with too many grants, or -1. */
   #startOf(toNs: number): number {
-    const { bound, toleranceRatio } = this.#judged;
+    const { bound, toleranceRatio } = this.#limiter;
     const more = 1 + toleranceRatio;
     if (bound.kind === 'bucket') {
       const threshold = more * (bound.burst + (bound.ratePerS * toNs) / NS_PER_S);
@@ -84,7 +84,7 @@ class Scan {
   }
 
   #allowed(fromNs: number, toNs: number): number {
-    const { bound, toleranceRatio } = this.#judged;
+    const { bound, toleranceRatio } = this.#limiter;
     const exact =
       bound.kind === 'window' ? bound.limit : bound.burst + (bound.ratePerS * (toNs - fromNs)) / NS_PER_S;
     return exact * (1 + toleranceRatio);
@@ -114,8 +114,8 @@ class Scan {
     return low;
   }
 
-  #tell(start: number, completion: number): void {
-    const { complete, granted } = this.#judged.requests;
+  #report(start: number, completion: number): void {
+    const { complete, granted } = this.#limiter.requests;
     const requests: number[] = [];
     for (let i = start; i < this.#begun; i++) {
       if (granted[i]! > 0 && complete[i]! >= 0 && complete[i]! <= completion) requests.push(i);

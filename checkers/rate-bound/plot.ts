@@ -1,13 +1,13 @@
 /** Plots grants against the limit over time, for the most requested limiter. */
 import { type History, NONE, type Plot } from '../../src/index.ts';
 import { PerSecond } from '../shared/per-second.ts';
-import type { Bound, Judged } from './bound.ts';
+import type { Bound, Limiter } from './bound.ts';
 
 const MS_PER_S = 1000;
 const QUOTA_MS = 60_000;
 
-export function plotOf(history: History, all: readonly Judged[]): Plot {
-  const total = ({ requests, bound }: Judged) =>
+export function plotOf(history: History, all: readonly Limiter[]): Plot {
+  const total = ({ requests, bound }: Limiter) =>
     isQuota(bound) ? 0 : requests.asked.reduce((sum, permits) => sum + permits, 0);
   const { requests, bound } = all.reduce((most, each) => (total(each) > total(most) ? each : most));
   const granted = new PerSecond(history);

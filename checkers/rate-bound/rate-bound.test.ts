@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type RateBoundOptions, rateBound } from './index.ts';
 import { MaxTree } from './max-tree.ts';
 import fuzz from './testing/rate-bound.fuzz.ts';
@@ -11,26 +11,26 @@ const BUCKET = { bound: { kind: 'bucket', ratePerS: 10, burst: 2 } } as const;
 const WINDOW = { bound: { kind: 'window', limit: 2, windowMs: 1000 } } as const;
 
 function check(
-  told: readonly Told[],
+  specs: readonly OpSpec[],
   options: RateBoundOptions = BUCKET,
   context: Partial<CheckContext> = {},
 ) {
-  return rateBound(options).check(historyOf(told), contextOf(context));
+  return rateBound(options).check(historyOf(specs), contextOf(context));
 }
 
 /** A request of its own process, a millisecond long. */
-function take(fromMs: number, gave: unknown, more: Partial<Told> = {}): Told {
-  return { process: fromMs, f: 'take', value: null, gave, fromMs, toMs: fromMs + 1, ...more };
+function take(fromMs: number, output: unknown, more: Partial<OpSpec> = {}): OpSpec {
+  return { process: fromMs, f: 'take', value: null, output, fromMs, toMs: fromMs + 1, ...more };
 }
 
 describe('a token bucket', () => {
-  it('grants its burst at once, and then what flows in', () => {
+  it('grants its burst at once, then at the refill rate', () => {
     const result = check([take(0, true), take(2, 1), take(4, false), take(110, true), take(210, true)]);
     expect(result).toMatchObject({ valid: true, stats: { limiters: 1, requests: 5, asked: 5, granted: 4 } });
     expect(result.summary).toBe('5 requests to 1 limiter: never more granted than the bound allows');
   });
 
-  it('is wrong where it grants more', () => {
+  it('is invalid when it grants more', () => {
     const result = check([take(0, true), take(10, true), take(20, true), take(30, false)]);
     expect(result.valid).toBe(false);
     expect(result.anomalies).toEqual([
@@ -49,7 +49,7 @@ describe('a token bucket', () => {
     ]);
   });
 
-  it('is given the benefit of the doubt', () => {
+  it('gets the most favourable timing of each request', () => {
     const long = { toMs: 400 };
     expect(check([take(0, true), take(10, true), take(20, true, long)]).valid).toBe(true);
     expect(check([take(0, true), take(10, true), take(20, null, { outcome: 'info' })]).valid).toBe(true);
@@ -59,22 +59,22 @@ describe('a token bucket', () => {
     ).toBe(true);
   });
 
-  it('is wrong where it grants more than was asked for', () => {
+  it('is invalid when it grants more than was requested', () => {
     const result = check([take(0, 2, { value: 1 })]);
     expect(result.anomalies[0]).toMatchObject({ type: 'more-than-asked', ops: [0] });
     expect(result.anomalies[0]!.message).toBe("process 0's take, operation 0, asked for 1 and was granted 2");
   });
 
-  it('counts each key by itself, under the bound that its requests name', () => {
+  it('checks each key independently, under the bound that its requests name', () => {
     const of = (key: string, burst: number) => ({ key, value: { permits: 1, ratePerS: 10, burst } });
-    const told = [take(0, 1, of('a', 1)), take(2, 1, of('b', 2)), take(4, 1, of('b', 2))];
-    expect(check(told, {})).toMatchObject({ valid: true, stats: { limiters: 2 } });
-    const result = check([...told, take(6, 1, of('a', 1))], {});
+    const specs = [take(0, 1, of('a', 1)), take(2, 1, of('b', 2)), take(4, 1, of('b', 2))];
+    expect(check(specs, {})).toMatchObject({ valid: true, stats: { limiters: 2 } });
+    const result = check([...specs, take(6, 1, of('a', 1))], {});
     expect(result.anomalies[0]).toMatchObject({ type: 'over-granted', key: 'a', ops: [0, 6] });
     expect(result.anomalies[0]!.message).toMatch(/^key a: 2 permits were granted within 7 ms/);
   });
 
-  it('tells an excess once, and the next one too', () => {
+  it('reports each excess once', () => {
     const burst = (fromMs: number) => [0, 2, 4, 6].map((more) => take(fromMs + more, true));
     const result = check([...burst(0), ...burst(5000)]);
     expect(result.anomalies.map(({ ops }) => ops.length)).toEqual([3, 3]);
@@ -82,7 +82,7 @@ describe('a token bucket', () => {
 });
 
 describe('a sliding window', () => {
-  it('grants no more than its limit in any span that is shorter', () => {
+  it('grants at most its limit in any shorter interval', () => {
     expect(check([take(0, true), take(500, true), take(999, false), take(1000, true)], WINDOW).valid).toBe(
       true,
     );
@@ -97,24 +97,24 @@ describe('a sliding window', () => {
 describe('an exact limiter', () => {
   const exact = { ...BUCKET, exact: true };
 
-  it('denies only where nothing may be left', () => {
-    const told = [take(0, true), take(2, true), take(10, false)];
-    expect(check(told, exact)).toMatchObject({
+  it('denies only when no permits may be left', () => {
+    const specs = [take(0, true), take(2, true), take(10, false)];
+    expect(check(specs, exact)).toMatchObject({
       valid: true,
       summary:
         '3 requests to 1 limiter: never more granted than the bound allows, and every denial was justified',
     });
-    const result = check([...told, take(500, false)], exact);
+    const result = check([...specs, take(500, false)], exact);
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'wrongly-denied',
       message: "process 500's take, operation 6, asked for 1 and got none, though 2 were left at least",
       ops: [6],
     });
-    expect(check([...told, take(500, false)]).valid).toBe(true);
+    expect(check([...specs, take(500, false)]).valid).toBe(true);
   });
 
-  it('may deny where requests of unknown outcome may have taken all', () => {
+  it('may deny when indeterminate requests may have taken all permits', () => {
     const lost = take(1, null, { outcome: 'info', value: 2 });
     expect(check([take(0, true, { value: 0 }), lost, take(10, false)], exact).valid).toBe(true);
     expect(check([take(0, true, { value: 0 }), take(10, false)], exact).valid).toBe(false);
@@ -122,11 +122,11 @@ describe('an exact limiter', () => {
     expect(partly.anomalies[0]!.message).toMatch(/asked for 2 and got only 1, though 2 were left at least$/);
   });
 
-  it('may deny more than it ever holds', () => {
+  it('may deny a request larger than its capacity', () => {
     expect(check([take(0, false, { value: 3 })], exact).valid).toBe(true);
   });
 
-  it('holds for windows too', () => {
+  it('is checked for sliding windows too', () => {
     const windowed = { ...WINDOW, exact: true };
     expect(check([take(0, true), take(10, true), take(900, false)], windowed).valid).toBe(true);
     expect(check([take(0, true), take(10, true), take(1500, false)], windowed).valid).toBe(false);
@@ -134,9 +134,9 @@ describe('an exact limiter', () => {
 });
 
 describe('rate-bound', () => {
-  it('agrees with every span and every moment', () => expectAgreement(fuzz, { runs: 400 }));
+  it('agrees with a check of every interval and instant', () => expectAgreement(fuzz, { runs: 400 }));
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([take(0, true)], {}).summary).toBe(
       'the requests do not state a bound; set the options ratePerS and burst, or limit and windowMs',
     );
@@ -156,7 +156,7 @@ describe('rate-bound', () => {
     );
   });
 
-  it('suggests itself, and refuses bounds that are none', () => {
+  it('is suggested, and rejects invalid bounds', () => {
     expect(plugin.suggest!(historyOf([take(0, true)]))).toEqual({});
     expect(plugin.suggest!(historyOf([take(0, true), take(3, true, { f: 'read' })]))).toBeUndefined();
     expect(() => plugin.create({ ratePerS: 1 })).toThrow(BadInputError);
@@ -168,14 +168,14 @@ describe('rate-bound', () => {
 });
 
 describe('the tree', () => {
-  it('answers as a plain list does', () => {
+  it('agrees with a plain array', () => {
     const steps = fc.array(fc.tuple(fc.nat(9), fc.integer({ min: -3, max: 3 })), { maxLength: 12 });
     const starts = fc.array(fc.integer({ min: -4, max: 4 }), { minLength: 1, maxLength: 10 });
     const property = fc.property(starts, steps, fc.integer({ min: -4, max: 6 }), (list, adds, threshold) => {
       const tree = new MaxTree(Float64Array.from(list));
       const plain = [...list];
-      for (const [place, amount] of adds) {
-        const at = place % list.length;
+      for (const [position, amount] of adds) {
+        const at = position % list.length;
         tree.add(at, amount);
         for (let i = 0; i <= at; i++) plain[i]! += amount;
       }

@@ -4,7 +4,7 @@
  */
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 import { type Bound, boundOf, boundText, sameBound } from './bound.ts';
 
 /** The requests to one limiter, in order of invocation. */
@@ -31,15 +31,15 @@ const TAKE = 'take';
 /** Returns an error message if the history cannot be checked. */
 export function requestsOf(history: History): readonly Requests[] | string {
   const byKey = new Map<Key | undefined, Requests>();
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
-    if (trouble !== undefined || (history.fAt(op.index) !== TAKE && op.outcome === 'fail')) return;
+    if (inputError !== undefined || (history.fAt(op.index) !== TAKE && op.outcome === 'fail')) return;
     const request = readRequest(history, op);
     if (typeof request === 'string')
-      trouble = malformed({ index: op.index, f: history.fAt(op.index) }, request);
-    else for (const limit of request.limits) trouble ??= add(byKey, request, limit);
+      inputError = malformed({ index: op.index, f: history.fAt(op.index) }, request);
+    else for (const limit of request.limits) inputError ??= add(byKey, request, limit);
   });
-  return trouble ?? [...byKey.values()];
+  return inputError ?? [...byKey.values()];
 }
 
 /** A limit that applies to a request. */
@@ -60,17 +60,17 @@ function readRequest(history: History, op: ClientOp): Request | string {
   const { index, completion, outcome } = op;
   if (history.fAt(index) !== TAKE) return `is not a ${TAKE}`;
   const value = history.valueAt(index);
-  const asked = askedOf(value);
+  const asked = parseRequest(value);
   if (asked === undefined)
-    return `asks for ${shown(value)}, which is neither a number of permits nor {permits, …}`;
+    return `asks for ${formatValue(value)}, which is neither a number of permits nor {permits, …}`;
   const limits: Limit[] = [];
   for (const { key = history.keyAt(index), bound } of asked.limits) {
-    if (typeof bound === 'string') return `asks for ${shown(value)}: ${bound}`;
+    if (typeof bound === 'string') return `asks for ${formatValue(value)}: ${bound}`;
     limits.push({ key, bound });
   }
-  const gave = outcome === 'ok' ? history.valueAt(completion) : 0;
-  const granted = grantedOf(gave, asked.permits);
-  if (granted === undefined) return `returned ${shown(gave)}, which is not a number of permits`;
+  const output = outcome === 'ok' ? history.valueAt(completion) : 0;
+  const granted = grantedOf(output, asked.permits);
+  if (granted === undefined) return `returned ${formatValue(output)}, which is not a number of permits`;
   // A denial by one of several limits does not imply that the others are exhausted.
   return {
     index,
@@ -122,7 +122,7 @@ function noRequests(key: Key | undefined): Requests {
   };
 }
 
-interface Asked {
+interface RequestArgs {
   readonly permits: number;
   readonly exact: boolean;
   /** A limit without a key uses the operation's key. */
@@ -130,7 +130,7 @@ interface Asked {
 }
 
 /** Undefined if the value is malformed. */
-function askedOf(value: unknown): Asked | undefined {
+function parseRequest(value: unknown): RequestArgs | undefined {
   const plain = { exact: false, limits: [{ bound: undefined }] };
   if (value === null || value === undefined) return { permits: 1, ...plain };
   if (typeof value === 'number') return isCount(value) ? { permits: value, ...plain } : undefined;
@@ -145,7 +145,7 @@ function askedOf(value: unknown): Asked | undefined {
 }
 
 /** Each limit is `{name, ratePerS, burst}` or `{name, limit, windowMs}`. */
-function namedLimits(value: unknown): Asked['limits'] | undefined {
+function namedLimits(value: unknown): RequestArgs['limits'] | undefined {
   if (!Array.isArray(value) || value.length === 0) return undefined;
   const all = value.map((each: unknown) => {
     const fields = (typeof each === 'object' && each !== null ? each : {}) as Readonly<
@@ -153,7 +153,7 @@ function namedLimits(value: unknown): Asked['limits'] | undefined {
     >;
     return typeof fields.name === 'string' ? { key: fields.name, bound: boundOf(fields) } : undefined;
   });
-  return all.includes(undefined) ? undefined : (all as Asked['limits']);
+  return all.includes(undefined) ? undefined : (all as RequestArgs['limits']);
 }
 
 /** `true` means all requested permits; `false` and null mean none. */

@@ -11,7 +11,7 @@
  * Requests are processed in completion order, adding those invoked by then. O(n log n).
  */
 import { type History, NONE } from '../../src/index.ts';
-import type { Judged } from './bound.ts';
+import type { Limiter } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
 /** A request that got less than it asked for, and a lower bound on the permits available to it. */
@@ -24,12 +24,12 @@ const NS_PER_S = 1e9;
 const ROUNDING = 1e-9;
 
 /** `all`: check every request, not only those marked exact. */
-export function wrongDenials(history: History, judged: Judged, all: boolean): WrongDenial[] {
-  const { complete, asked, granted, exact } = judged.requests;
+export function wrongDenials(history: History, limiter: Limiter, all: boolean): WrongDenial[] {
+  const { complete, asked, granted, exact } = limiter.requests;
   const isDenied = (i: number) => complete[i] !== NONE && granted[i]! < asked[i]!;
   const denied = [...asked.keys()].filter((i) => (all || exact[i]!) && isDenied(i));
   if (denied.length === 0) return [];
-  const scan = new Scan(history, judged);
+  const scan = new Scan(history, limiter);
   denied.sort((a, b) => complete[a]! - complete[b]!);
   return denied.flatMap((request) => {
     const left = scan.leftFor(request);
@@ -42,29 +42,29 @@ class Scan {
   /** Permits that a limiter may withhold: its tolerance plus, for a bucket, rounding of the refill. */
   readonly slack: number;
   readonly #history: History;
-  readonly #judged: Judged;
+  readonly #limiter: Limiter;
   /** Completed requests in completion order, which gives their indices in the tree. */
   readonly #byCompletion: readonly number[];
   readonly #doneNs: Float64Array;
-  readonly #placeOf: Int32Array;
+  readonly #positionOf: Int32Array;
   readonly #tree: MaxTree;
   /** Indeterminate requests may be granted at any later time. */
   #open = 0;
   #begun = 0;
 
-  constructor(history: History, judged: Judged) {
-    const { requests, bound, toleranceRatio } = judged;
+  constructor(history: History, limiter: Limiter) {
+    const { requests, bound, toleranceRatio } = limiter;
     const { complete } = requests;
     this.slack =
       bound.kind === 'bucket' ? (toleranceRatio + ROUNDING) * bound.burst : toleranceRatio * bound.limit;
     this.#history = history;
-    this.#judged = judged;
+    this.#limiter = limiter;
     const done = [...complete.keys()].filter((i) => complete[i] !== NONE);
     this.#byCompletion = done.sort((a, b) => complete[a]! - complete[b]!);
     this.#doneNs = Float64Array.from(this.#byCompletion, (i) => history.timeNsAt(complete[i]!));
-    this.#placeOf = new Int32Array(complete.length).fill(NONE);
-    this.#byCompletion.forEach((i, place) => {
-      this.#placeOf[i] = place;
+    this.#positionOf = new Int32Array(complete.length).fill(NONE);
+    this.#byCompletion.forEach((i, position) => {
+      this.#positionOf[i] = position;
     });
     const ratePerNs = bound.kind === 'bucket' ? bound.ratePerS / NS_PER_S : 0;
     this.#tree = new MaxTree(this.#doneNs.map((timeNs) => ratePerNs * timeNs));
@@ -72,7 +72,7 @@ class Scan {
 
   /** Permits certainly available to the request. Must be called in completion order. */
   leftFor(request: number): number {
-    const { requests, bound } = this.#judged;
+    const { requests, bound } = this.#limiter;
     this.#begin(requests.complete[request]!);
     const own = requests.grantedMost[request]!;
     const fromNs = this.#history.timeNsAt(requests.invoke[request]!);
@@ -88,17 +88,17 @@ class Scan {
   }
 
   #begin(completion: number): void {
-    const { invoke, grantedMost } = this.#judged.requests;
+    const { invoke, grantedMost } = this.#limiter.requests;
     for (; this.#begun < invoke.length && invoke[this.#begun]! < completion; this.#begun++) {
-      const place = this.#placeOf[this.#begun]!;
-      if (place === NONE) this.#open += grantedMost[this.#begun]!;
-      else this.#tree.add(place, grantedMost[this.#begun]!);
+      const position = this.#positionOf[this.#begun]!;
+      if (position === NONE) this.#open += grantedMost[this.#begun]!;
+      else this.#tree.add(position, grantedMost[this.#begun]!);
     }
   }
 
   /** Upper bound on the permits granted to requests that complete at or after this index. */
-  #grantedFrom(place: number): number {
-    return (place < this.#doneNs.length ? this.#tree.addedFrom(place) : 0) + this.#open;
+  #grantedFrom(position: number): number {
+    return (position < this.#doneNs.length ? this.#tree.addedFrom(position) : 0) + this.#open;
   }
 
   #firstDoneFrom(timeNs: number): number {

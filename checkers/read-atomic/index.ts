@@ -10,11 +10,11 @@
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { CAUSALITY_CYCLE_DOC, judged } from '../weak-isolation/judging.ts';
+import { analyze, CAUSALITY_CYCLE_DOC } from '../weak-isolation/analysis.ts';
 import { readAtomicOrder } from '../weak-isolation/read-atomic.ts';
 import { nonRepeatableAnomaly, READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { byReadOrSession } from '../weak-isolation/sights.ts';
 import { looksLikeSessions } from '../weak-isolation/suggestion.ts';
+import { byReadOrSession } from '../weak-isolation/visibility.ts';
 
 const NAME = 'read-atomic';
 
@@ -41,19 +41,19 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, context: CheckContext): CheckResult {
-  return judged({
+  return analyze({
     checker: NAME,
     promise: 'no fractured reads',
     history,
     context,
-    judge(judging, causal) {
-      const { recorded, findings } = judging;
+    check(analysis, causal) {
+      const { recorded, findings } = analysis;
       const { order, nonRepeatable } = readAtomicOrder(recorded, causal);
-      judging.stats.steps = order.steps;
+      analysis.stats.steps = order.steps;
       for (const reads of nonRepeatable) {
         findings.add('non-repeatable-read', () => nonRepeatableAnomaly(history, recorded, reads));
       }
-      judging.commitOrder({ order, sightOf: byReadOrSession, typeOf: () => 'fractured-read' });
+      analysis.commitOrder({ order, visibilityOf: byReadOrSession, typeOf: () => 'fractured-read' });
     },
   });
 }

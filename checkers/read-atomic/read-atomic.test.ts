@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf } from '../testing/history.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
-import { faultsFoundBy } from '../weak-isolation/testing/fault-stories.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
+import { faultsFoundBy } from '../weak-isolation/testing/fault-examples.ts';
 import plugin, { readAtomic } from './index.ts';
 import fuzz from './testing/read-atomic.fuzz.ts';
 
-const check = (lines: readonly TxnLine[]) => readAtomic().check(story(lines), contextOf());
+const check = (lines: readonly TxnLine[]) => readAtomic().check(txnHistory(lines), contextOf());
 
 describe('read-atomic', () => {
   it('lets transactions see all of each other or nothing', () => {
@@ -24,7 +24,7 @@ describe('read-atomic', () => {
     });
   });
 
-  it('does not ask for what causality asks for', () => {
+  it('does not require causal consistency', () => {
     const throughAnother: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'r x 1, w y 1', 20, 30],
@@ -33,7 +33,7 @@ describe('read-atomic', () => {
     expect(check(throughAnother).valid).toBe(true);
   });
 
-  it('finds reads that are wrong by themselves', () => {
+  it('finds individually invalid reads', () => {
     expect(faultsFoundBy(readAtomic())).toEqual([
       'thin-air-read',
       'aborted-read',
@@ -44,7 +44,7 @@ describe('read-atomic', () => {
     ]);
   });
 
-  it('finds a transaction that is seen in part: fractured-read', () => {
+  it('fractured-read: finds a partially visible transaction', () => {
     const { valid, anomalies } = check([
       [0, 'w x 1', 0, 10],
       [1, 'r x 1, w x 2, w y 2', 20, 30],
@@ -66,7 +66,7 @@ describe('read-atomic', () => {
     ]);
   });
 
-  it('finds a session that does not see itself, which models without sessions allow', () => {
+  it('finds a session that misses its own write, which models without sessions allow', () => {
     const { anomalies } = check([
       [0, 'w x 1', 0, 10],
       [0, 'w x 2', 20, 30],
@@ -83,7 +83,7 @@ describe('read-atomic', () => {
     ]);
   });
 
-  it('does not hold a session to what it has tried without knowing the outcome', () => {
+  it('does not require a session to see its indeterminate writes', () => {
     const open: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [0, 'w x 2', 20, 30, 'info'],
@@ -111,7 +111,7 @@ describe('read-atomic', () => {
     ]);
   });
 
-  it('finds what comes before itself: causality-cycle', () => {
+  it('causality-cycle: finds a transaction in its own causal past', () => {
     const { anomalies } = check([
       [0, 'r y 1, w x 1', 0, 10],
       [1, 'r x 1, w y 1', 0, 10],
@@ -125,7 +125,7 @@ describe('read-atomic', () => {
     ]);
   });
 
-  it('looks at the smaller side of two: a first transaction that writes all keys costs nothing', () => {
+  it('iterates over the smaller key set, so a first transaction that writes all keys is cheap', () => {
     const keys = Array.from({ length: 300 }, (_, i) => `k${i}`);
     const lines: TxnLine[] = [
       [0, keys.map((key) => `w ${key} 0`).join(', '), 0, 10],
@@ -136,9 +136,9 @@ describe('read-atomic', () => {
     expect(stats!.steps).toBeLessThanOrEqual(2 * 300);
   });
 
-  it('takes no options, and suggests itself where only sessions have an order', () => {
+  it('takes no options, and is suggested when there is only session order', () => {
     expect(() => plugin.create({ level: 'cc' })).toThrow(/read-atomic/);
-    const history = story([[0, 'w x 1, r y null', 0, 10]]);
+    const history = txnHistory([[0, 'w x 1, r y null', 0, 10]]);
     expect(plugin.suggest!(history, { realtime: false })).toEqual({});
     expect(plugin.suggest!(history, { realtime: true })).toBeUndefined();
   });

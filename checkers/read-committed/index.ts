@@ -11,11 +11,11 @@
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { CAUSALITY_CYCLE_DOC, judged } from '../weak-isolation/judging.ts';
+import { analyze, CAUSALITY_CYCLE_DOC } from '../weak-isolation/analysis.ts';
 import { readCommittedOrder } from '../weak-isolation/read-committed.ts';
 import { READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { bySomeReadBefore } from '../weak-isolation/sights.ts';
 import { looksLikeSessions } from '../weak-isolation/suggestion.ts';
+import { bySomeReadBefore } from '../weak-isolation/visibility.ts';
 
 const NAME = 'read-committed';
 
@@ -41,15 +41,15 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, context: CheckContext): CheckResult {
-  return judged({
+  return analyze({
     checker: NAME,
     promise: 'reads are of committed values, and never go back within a transaction',
     history,
     context,
-    judge(judging, causal) {
-      const order = readCommittedOrder(judging.recorded, causal);
-      judging.stats.steps = order.steps;
-      judging.commitOrder({ order, sightOf: bySomeReadBefore, typeOf: () => 'non-monotonic-read' });
+    check(analysis, causal) {
+      const order = readCommittedOrder(analysis.recorded, causal);
+      analysis.stats.steps = order.steps;
+      analysis.commitOrder({ order, visibilityOf: bySomeReadBefore, typeOf: () => 'non-monotonic-read' });
     },
   });
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf } from '../testing/history.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
-import { faultsFoundBy } from '../weak-isolation/testing/fault-stories.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
+import { faultsFoundBy } from '../weak-isolation/testing/fault-examples.ts';
 import plugin, { readCommitted } from './index.ts';
 import fuzz from './testing/read-committed.fuzz.ts';
 
-const check = (lines: readonly TxnLine[]) => readCommitted().check(story(lines), contextOf());
+const check = (lines: readonly TxnLine[]) => readCommitted().check(txnHistory(lines), contextOf());
 
 describe('read-committed', () => {
-  it('lets a transaction see newer and newer states', () => {
+  it('lets a transaction see increasingly recent states', () => {
     const result = check([
       [0, 'w x 1, w y 1', 0, 10],
       [1, 'w x 2, w y 2', 20, 30],
@@ -23,7 +23,7 @@ describe('read-committed', () => {
     });
   });
 
-  it('says nothing of order across processes or transactions', () => {
+  it('requires no order across processes or transactions', () => {
     const stale: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'r x 1', 20, 30],
@@ -32,7 +32,7 @@ describe('read-committed', () => {
     expect(check(stale).valid).toBe(true);
   });
 
-  it('finds reads that are wrong by themselves', () => {
+  it('finds individually invalid reads', () => {
     expect(faultsFoundBy(readCommitted())).toEqual([
       'thin-air-read',
       'aborted-read',
@@ -43,7 +43,7 @@ describe('read-committed', () => {
     ]);
   });
 
-  it('finds a read that goes back behind what was seen: non-monotonic-read', () => {
+  it('non-monotonic-read: finds a read older than an earlier one', () => {
     const { valid, anomalies } = check([
       [0, 'w x 1', 0, 10],
       [1, 'r x 1, w x 2, w y 2', 20, 30],
@@ -73,7 +73,7 @@ describe('read-committed', () => {
     ]);
   });
 
-  it('finds a read of the initial state of what was seen to be written', () => {
+  it('finds a read of the initial state after a write to the key was observed', () => {
     const { anomalies } = check([
       [0, 'w x 1, w y 1', 0, 10],
       [1, 'r y 1, r x null', 20, 30],
@@ -89,7 +89,7 @@ describe('read-committed', () => {
     ).toBe(true);
   });
 
-  it('finds what comes before itself: causality-cycle', () => {
+  it('causality-cycle: finds a transaction in its own causal past', () => {
     const { anomalies } = check([
       [0, 'r y 1, w x 1', 0, 10],
       [1, 'r x 1', 0, 10],
@@ -117,7 +117,7 @@ describe('read-committed', () => {
     expect(stats).toMatchObject({ anomalies: { 'non-monotonic-read': 30 } });
   });
 
-  it('looks at the smaller side of two: a first transaction that writes all keys costs nothing', () => {
+  it('iterates over the smaller key set, so a first transaction that writes all keys is cheap', () => {
     const keys = Array.from({ length: 300 }, (_, i) => `k${i}`);
     const lines: TxnLine[] = [
       [0, keys.map((key) => `w ${key} 0`).join(', '), 0, 10],
@@ -128,12 +128,12 @@ describe('read-committed', () => {
     expect(stats!.steps).toBeLessThanOrEqual(2 * 300);
   });
 
-  it('takes no options, and suggests itself where only sessions have an order', () => {
+  it('takes no options, and is suggested when there is only session order', () => {
     expect(() => plugin.create({ level: 'cc' })).toThrow(/read-committed/);
-    const history = story([[0, 'w x 1, r y null', 0, 10]]);
+    const history = txnHistory([[0, 'w x 1, r y null', 0, 10]]);
     expect(plugin.suggest!(history, { realtime: false })).toEqual({});
     expect(plugin.suggest!(history)).toBeUndefined();
-    expect(plugin.suggest!(story([[0, 'append x 1', 0, 10]]), { realtime: false })).toBeUndefined();
+    expect(plugin.suggest!(txnHistory([[0, 'append x 1', 0, 10]]), { realtime: false })).toBeUndefined();
   });
 
   it('agrees with its definition', () => expectAgreement(fuzz, { runs: 400 }));

@@ -1,17 +1,17 @@
 /** Builds witnesses: a one-sentence explanation of each violation, with the operations involved. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import type { Known } from './known-changes.ts';
-import type { Answered, Change } from './operations.ts';
+import type { Change, Completed } from './operations.ts';
 
 type Evidence = Omit<Anomaly, 'type'>;
 
 /** `3 to key 7 at revision 12`, `key 7 deleted at revision 12`. */
-export function toldChange([revision, key, value]: Change): string {
+export function describeChange([revision, key, value]: Change): string {
   return value === null
     ? `that key ${key} was deleted at revision ${revision}`
-    : `${shown(value)} in key ${key} at revision ${revision}`;
+    : `${formatValue(value)} in key ${key} at revision ${revision}`;
 }
 
 export class Explainer {
@@ -21,22 +21,22 @@ export class Explainer {
     this.#history = history;
   }
 
-  phantom(change: Change, by: Answered): Evidence {
+  phantom(change: Change, by: Completed): Evidence {
     const why = change[2] === null ? 'which had not been requested' : 'which had not been written';
-    return this.evidence(by, `shows ${toldChange(change)}, ${why}`);
+    return this.evidence(by, `shows ${describeChange(change)}, ${why}`);
   }
 
-  split(known: Known, change: Change, by: Answered): Evidence {
+  split(known: Known, change: Change, by: Completed): Evidence {
     const [revision] = known.change;
-    const other = revision === change[0] ? toldChange(known.change) : `the same at revision ${revision}`;
-    const says = `shows ${toldChange(change)}, and operation ${known.by.index} ${other}`;
-    return this.evidence(by, says, known.by.index);
+    const other = revision === change[0] ? describeChange(known.change) : `the same at revision ${revision}`;
+    const text = `shows ${describeChange(change)}, and operation ${known.by.index} ${other}`;
+    return this.evidence(by, text, known.by.index);
   }
 
   /** A witness made of a sentence about the operation, and the operations that contradict it. */
-  evidence({ index }: Answered, says: string, ...others: readonly number[]): Evidence {
+  evidence({ index }: Completed, text: string, ...others: readonly number[]): Evidence {
     return {
-      message: `${toldOp(this.#history, index)} ${says}`,
+      message: `${describeOp(this.#history, index)} ${text}`,
       ops: inOrder([index, ...others]),
       detail: { op: index },
     };

@@ -6,7 +6,7 @@
 import type { History, Key } from '../../src/index.ts';
 import type { Findings } from '../shared/findings.ts';
 import { Explainer } from './explain.ts';
-import type { Answered, Change, Operations, Update } from './operations.ts';
+import type { Change, Completed, Operations, Update } from './operations.ts';
 import { Updates } from './updates.ts';
 
 /** A change that definitely took effect. */
@@ -14,11 +14,11 @@ export interface Known {
   readonly change: Change;
   readonly update: Update;
   /** The first operation that observed it. */
-  readonly by: Answered;
+  readonly by: Completed;
 }
 
-interface Shown {
-  readonly by: Answered;
+interface ObservedChange {
+  readonly by: Completed;
   readonly changes: readonly Change[];
 }
 
@@ -44,16 +44,18 @@ export class KnownChanges {
       if (repeated !== undefined)
         return `operation ${update.index} writes ${JSON.stringify(repeated)}, which was written before`;
     }
-    const shown: Shown[] = updates.filter(({ revision }) => revision !== undefined).map(acknowledged);
-    for (const by of states) shown.push({ by, changes: by.items });
-    for (const by of watches) shown.push({ by, changes: by.events });
-    shown.sort((a, b) => a.by.completion - b.by.completion);
-    for (const { by, changes } of shown) for (const change of changes) this.#learn(change, by);
+    const observed: ObservedChange[] = updates
+      .filter(({ revision }) => revision !== undefined)
+      .map(acknowledged);
+    for (const by of states) observed.push({ by, changes: by.items });
+    for (const by of watches) observed.push({ by, changes: by.events });
+    observed.sort((a, b) => a.by.completion - b.by.completion);
+    for (const { by, changes } of observed) for (const change of changes) this.#learn(change, by);
     this.#sort();
     return undefined;
   }
 
-  #learn(change: Change, by: Answered): void {
+  #learn(change: Change, by: Completed): void {
     const [revision, , value] = change;
     const update = this.updates.madeBy(change, by);
     if (update === undefined) {
@@ -77,7 +79,7 @@ export class KnownChanges {
     } else if (value !== null || other.change[2] !== null) this.#reportSplit(other, change, by);
   }
 
-  #reportSplit(known: Known, change: Change, by: Answered): void {
+  #reportSplit(known: Known, change: Change, by: Completed): void {
     this.findings.add('split-history', () => this.explain.split(known, change, by));
   }
 
@@ -136,6 +138,6 @@ function firstFrom(list: readonly Known[], revision: number): number {
   return low;
 }
 
-function acknowledged({ index, completion, revision, pairs }: Update): Shown {
+function acknowledged({ index, completion, revision, pairs }: Update): ObservedChange {
   return { by: { index, completion }, changes: pairs.map(([key, value]): Change => [revision!, key, value]) };
 }

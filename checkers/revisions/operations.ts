@@ -12,12 +12,12 @@
  */
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 export type Change = readonly [revision: number, key: Key, value: unknown];
 
 /** History indices of a successful operation. */
-export interface Answered {
+export interface Completed {
   readonly index: number;
   readonly completion: number;
 }
@@ -32,12 +32,12 @@ export interface Update {
   readonly completion: number;
 }
 
-export interface State extends Answered {
+export interface State extends Completed {
   readonly revision: number;
   readonly items: readonly Change[];
 }
 
-export interface Watch extends Answered {
+export interface Watch extends Completed {
   readonly from: number;
   /** Undefined for all keys. */
   readonly key: Key | undefined;
@@ -46,7 +46,7 @@ export interface Watch extends Answered {
 }
 
 /** A watch that was rejected because its start revision had been compacted. */
-export interface Refused extends Answered {
+export interface Refused extends Completed {
   readonly from: number;
   readonly compacted: number;
 }
@@ -63,15 +63,15 @@ export class Operations {
 export function operationsOf(history: History): Operations | string {
   const all = new Operations();
   const end = firstRestore(history);
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
     const isRestore = history.fAt(op.index) === 'restore';
-    if (trouble !== undefined || op.outcome === 'fail' || (op.index > end && !isRestore)) return;
+    if (inputError !== undefined || op.outcome === 'fail' || (op.index > end && !isRestore)) return;
     const isOpen = !isRestore && op.completion > end;
     const problem = new OperationReader(history, isOpen ? { ...op, outcome: 'info' } : op).addTo(all);
-    if (problem !== undefined) trouble = malformed({ index: op.index, f: history.fAt(op.index) }, problem);
+    if (problem !== undefined) inputError = malformed({ index: op.index, f: history.fAt(op.index) }, problem);
   });
-  return trouble ?? all;
+  return inputError ?? all;
 }
 
 function firstRestore(history: History): number {
@@ -107,12 +107,12 @@ class OperationReader {
   #addUpdate(all: Operations): string | undefined {
     const { index, completion, outcome } = this.#op;
     const pairs = this.#pairs();
-    if (pairs === undefined) return `takes ${shown(this.#takes)}`;
+    if (pairs === undefined) return `takes ${formatValue(this.#takes)}`;
     if (outcome !== 'ok') all.updates.push({ index, completion: NONE, pairs, revision: undefined });
     else if (isRevision(this.#gives)) all.updates.push({ index, completion, pairs, revision: this.#gives });
     // There was nothing to delete.
     else if (this.#f !== 'delete' || this.#gives !== null)
-      return `returned ${shown(this.#gives)}, which has no revision`;
+      return `returned ${formatValue(this.#gives)}, which has no revision`;
     return undefined;
   }
 
@@ -124,23 +124,23 @@ class OperationReader {
   #addState(states: State[]): string | undefined {
     const { revision, items } = recordOf(this.#gives);
     if (!isRevision(revision) || !isList(items, isItem))
-      return `returned ${shown(this.#gives)}, which is not a state`;
-    states.push({ ...this.#answered(), revision, items });
+      return `returned ${formatValue(this.#gives)}, which is not a state`;
+    states.push({ ...this.#completed(), revision, items });
     return undefined;
   }
 
   #addWatch(all: Operations): string | undefined {
     const { from, key } = recordOf(this.#takes);
     const { events, next, compacted } = recordOf(this.#gives);
-    if (!isRevision(from) || !(key === undefined || isKey(key))) return `takes ${shown(this.#takes)}`;
-    if (isRevision(compacted)) all.refused.push({ ...this.#answered(), from, compacted });
+    if (!isRevision(from) || !(key === undefined || isKey(key))) return `takes ${formatValue(this.#takes)}`;
+    if (isRevision(compacted)) all.refused.push({ ...this.#completed(), from, compacted });
     else if (!isRevision(next) || !isList(events, isChange))
-      return `returned ${shown(this.#gives)}, which does not list its changes`;
-    else all.watches.push({ ...this.#answered(), from, key, events, next });
+      return `returned ${formatValue(this.#gives)}, which does not list its changes`;
+    else all.watches.push({ ...this.#completed(), from, key, events, next });
     return undefined;
   }
 
-  #answered(): Answered {
+  #completed(): Completed {
     return { index: this.#op.index, completion: this.#op.completion };
   }
 }

@@ -3,32 +3,32 @@
  * higher revision and later reads must include it.
  */
 import type { KnownChanges } from './known-changes.ts';
-import type { Answered, Operations } from './operations.ts';
+import type { Completed, Operations } from './operations.ts';
 
 /** A revision that existed when the operation completed. */
 interface Seen {
   readonly revision: number;
-  readonly by: Answered;
+  readonly by: Completed;
 }
 
 /** Finds `revision-order` and `stale-state`. */
-export function judgeRealTime(operations: Operations, changes: KnownChanges): void {
+export function checkRealTime(operations: Operations, changes: KnownChanges): void {
   const seen = new SeenBefore(seenBy(operations));
   const { findings, explain } = changes;
   for (const { change, update, by } of changes.ofUpdates) {
     const before = seen.at(update.index);
     if (before === undefined || change[0] > before.revision) continue;
     findings.add('revision-order', () => {
-      const says = `has revision ${change[0]}, though ${seenText(before)}`;
-      return explain.evidence(update, says, by.index, before.by.index);
+      const text = `has revision ${change[0]}, though ${seenText(before)}`;
+      return explain.evidence(update, text, by.index, before.by.index);
     });
   }
   for (const state of operations.states) {
     const before = seen.at(state.index);
     if (before === undefined || state.revision >= before.revision) continue;
     findings.add('stale-state', () => {
-      const says = `shows the state at revision ${state.revision}, though ${seenText(before)}`;
-      return explain.evidence(state, says, before.by.index);
+      const text = `shows the state at revision ${state.revision}, though ${seenText(before)}`;
+      return explain.evidence(state, text, before.by.index);
     });
   }
 }

@@ -4,20 +4,20 @@ import type { Known, KnownChanges } from './known-changes.ts';
 import type { Change, State } from './operations.ts';
 
 /** Finds `wrong-state`. */
-export function judgeState(state: State, changes: KnownChanges): void {
+export function checkState(state: State, changes: KnownChanges): void {
   const { findings, explain } = changes;
   const items = new Map<Key, Change>(state.items.map((item) => [item[1], item]));
-  const told = `returned the state at revision ${state.revision}, with`;
+  const described = `returned the state at revision ${state.revision}, with`;
   if (items.size < state.items.length)
-    findings.add('wrong-state', () => explain.evidence(state, `${told} a key more than once`));
+    findings.add('wrong-state', () => explain.evidence(state, `${described} a key more than once`));
   for (const key of changes.keys) {
     const item = items.get(key);
     const proof = proofAgainst({ state, key, item }, changes);
     if (proof === undefined) continue;
     findings.add('wrong-state', () => {
-      const says = item === undefined ? `nothing in key ${key}` : `key ${key} as of revision ${item[0]}`;
+      const text = item === undefined ? `nothing in key ${key}` : `key ${key} as of revision ${item[0]}`;
       const truth = `operation ${proof.by.index} shows that revision ${proof.change[0]} had changed it`;
-      return explain.evidence(state, `${told} ${says}, and ${truth}`, proof.by.index);
+      return explain.evidence(state, `${described} ${text}, and ${truth}`, proof.by.index);
     });
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Key } from '../../src/index.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import type { Answered, Change, Update } from './operations.ts';
+import type { Change, Completed, Update } from './operations.ts';
 
 export class Updates {
   readonly #codes = new ElementCodes();
@@ -35,16 +35,16 @@ export class Updates {
   }
 
   /** The update that may have made the change that this operation observed. */
-  madeBy([revision, key, value]: Change, shownBy: Answered): Update | undefined {
+  madeBy([revision, key, value]: Change, observedBy: Completed): Update | undefined {
     if (value !== null) {
       const write = this.#writes[this.#codes.find(value)];
       const isIt = write?.pairs.some((pair) => pair[0] === key && this.#isSame(pair[1], value));
-      return isIt && write!.index < shownBy.completion ? write : undefined;
+      return isIt && write!.index < observedBy.completion ? write : undefined;
     }
     const known = this.#deletes.get(key)?.get(revision);
-    return known !== undefined && known.index < shownBy.completion
+    return known !== undefined && known.index < observedBy.completion
       ? known
-      : this.uncertainDelete(key, shownBy);
+      : this.uncertainDelete(key, observedBy);
   }
 
   #isSame(a: unknown, b: unknown): boolean {
@@ -52,7 +52,7 @@ export class Updates {
   }
 
   /** A delete of the key that may have taken effect before this operation ended. */
-  uncertainDelete(key: Key, { completion }: Answered): Update | undefined {
+  uncertainDelete(key: Key, { completion }: Completed): Update | undefined {
     const update = this.#uncertainDeletes.get(key);
     return update !== undefined && update.index < completion ? update : undefined;
   }

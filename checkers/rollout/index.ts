@@ -14,16 +14,16 @@ import {
   NONE,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../shared/client-ops.ts';
+import { describeOp } from '../shared/describe-op.ts';
 import { Findings, malformed, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { toldOp } from '../shared/told-op.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { BROKEN, gapOf, isSaidDone, type Observation, observationOf, untruthOf } from './observation.ts';
-import { isTrail, TrailJudge } from './trail.ts';
+import { ActionChecker, isActionLog } from './actions.ts';
+import { BROKEN, claimsDone, falseClaimOf, gapOf, type Observation, observationOf } from './observation.ts';
 
+export type { Step } from './actions.ts';
 export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
-export type { Step } from './trail.ts';
 
 const NAME = 'rollout';
 const CONVERGENCE_MS = 20_000;
@@ -62,9 +62,9 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['convergenceMs']);
-    const otherwise = CONVERGENCE_MS;
+    const fallback = CONVERGENCE_MS;
     return rollout({
-      convergenceMs: positiveOption({ checker: NAME, name: 'convergenceMs', options, otherwise }),
+      convergenceMs: positiveOption({ checker: NAME, name: 'convergenceMs', options, fallback }),
     });
   },
   suggest: (history) => (clientFs(history).has('declare') ? {} : undefined),
@@ -92,7 +92,7 @@ function scan(history: History): Scanned | string {
   const seen: Seen[] = [];
   let [declaredNs, declarations, trail] = [Number.NEGATIVE_INFINITY, 0, NONE];
   let rebuiltNs = Number.NEGATIVE_INFINITY;
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
     // An indeterminate declaration counts from when it was abandoned; a later effect shows in the generation.
@@ -106,10 +106,10 @@ function scan(history: History): Scanned | string {
     const value = history.valueAt(completion);
     const observation = f === 'observe' ? observationOf(value) : undefined;
     if (observation !== undefined) seen.push({ index, observation });
-    else if (f === 'trail' && isTrail(value)) trail = index;
-    else if (value !== null) trouble ??= malformed({ index, f }, 'returned a malformed value');
+    else if (f === 'trail' && isActionLog(value)) trail = index;
+    else if (value !== null) inputError ??= malformed({ index, f }, 'returned a malformed value');
   });
-  return trouble ?? { seen, declaredNs, rebuiltNs, declarations, trail };
+  return inputError ?? { seen, declaredNs, rebuiltNs, declarations, trail };
 }
 
 function check(history: History, context: CheckContext, convergenceMs: number): CheckResult {
@@ -119,25 +119,25 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
   const last = seen.at(-1);
   if (last === undefined) return unknownResult(NAME, 'the cluster was never observed');
   const findings = new Findings();
-  judgeWords(history, seen, findings);
-  const steps = judgeTrail(history, trail, findings);
+  checkStatusClaims(history, seen, findings);
+  const steps = checkActions(history, trail, findings);
   const { healedNs } = healingOf(history, context.faults);
   const sinceNs = Math.max(healedNs, scanned.declaredNs, 0);
   const gap = gapOf(last.observation);
   const waitedMs = msOf(history.timeNsAt(last.index) - Math.max(sinceNs, scanned.rebuiltNs));
   const isLate = waitedMs >= convergenceMs;
-  const isHopeless =
+  const isUnreachable =
     String(last.observation.wanted.version).endsWith(BROKEN) &&
-    !seen.some(({ observation }) => isSaidDone(observation));
-  if (gap !== undefined && isLate && !isHopeless)
+    !seen.some(({ observation }) => claimsDone(observation));
+  if (gap !== undefined && isLate && !isUnreachable)
     findings.add('not-settled', () => ({
       message: `${gap}, ${waitedMs / 1000} s after the last fault and the last spec change`,
       ops: [last.index],
       detail: last.observation,
     }));
   const stats = { declarations, steps, settledMs: settledMs(history, seen, sinceNs) };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged: counted(steps, 'step'), stats });
-  if (isHopeless)
+  if (findings.count > 0) return findings.result({ checker: NAME, scope: counted(steps, 'step'), stats });
+  if (isUnreachable)
     return { ...unknownResult(NAME, 'no version was seen to work, so no rollback was required'), stats };
   if (gap !== undefined)
     return { ...unknownResult(NAME, `${gap}, but the run ended too soon to require convergence`), stats };
@@ -155,23 +155,23 @@ function settledMs(history: History, seen: readonly Seen[], sinceNs: number): nu
   return msOf(history.timeNsAt(history.pairOf(first.index)) - sinceNs);
 }
 
-function judgeWords(history: History, seen: readonly Seen[], findings: Findings): void {
+function checkStatusClaims(history: History, seen: readonly Seen[], findings: Findings): void {
   for (const { index, observation } of seen) {
-    const untruth = untruthOf(observation);
-    if (untruth === undefined) continue;
-    const message = `${toldOp(history, index)} shows that ${untruth}`;
+    const falseClaim = falseClaimOf(observation);
+    if (falseClaim === undefined) continue;
+    const message = `${describeOp(history, index)} shows that ${falseClaim}`;
     findings.add('untrue-status', () => ({ message, ops: [index], detail: observation }));
   }
 }
 
 /** Returns the number of steps. */
-function judgeTrail(history: History, trail: number, findings: Findings): number {
+function checkActions(history: History, trail: number, findings: Findings): number {
   if (trail === NONE) return 0;
-  const judge = new TrailJudge();
+  const checker = new ActionChecker();
   const steps = history.valueAt(history.pairOf(trail));
-  if (!isTrail(steps)) return 0;
-  for (const step of steps) judge.take(step);
-  for (const { type, message, step } of judge.misdeeds)
+  if (!isActionLog(steps)) return 0;
+  for (const step of steps) checker.take(step);
+  for (const { type, message, step } of checker.violations)
     findings.add(type, () => ({ message, ops: [trail], detail: step }));
   return steps.length;
 }

@@ -21,16 +21,24 @@ export interface Observation {
 export const BROKEN = '-broken';
 
 /** Whether the operator reports that it has finished reconciling. */
-export function isSaidDone({ said, generation }: Observation): boolean {
-  return (said.isReady || said.rolledBackTo !== undefined) && said.generation === generation;
+export function claimsDone({ said: summaryText, generation }: Observation): boolean {
+  return (
+    (summaryText.isReady || summaryText.rolledBackTo !== undefined) && summaryText.generation === generation
+  );
 }
 
 /** Undefined if the value is not an observation. */
 export function observationOf(value: unknown): Observation | undefined {
-  const { wanted, said, members, volumes, migrations = [] } = (value ?? {}) as Partial<Observation>;
+  const {
+    wanted,
+    said: summaryText,
+    members,
+    volumes,
+    migrations = [],
+  } = (value ?? {}) as Partial<Observation>;
   const isOne =
     typeof wanted?.size === 'number' &&
-    typeof said?.isReady === 'boolean' &&
+    typeof summaryText?.isReady === 'boolean' &&
     Array.isArray(members) &&
     members.every((member) => Array.isArray(member)) &&
     Array.isArray(volumes) &&
@@ -49,26 +57,26 @@ export function gapOf(seen: Observation): string | undefined {
   if (volumes.length !== wanted.size) return `${volumes.length} volumes exist for ${wanted.size} members`;
   const open = migrations.find(([, isComplete]) => !isComplete);
   if (open !== undefined) return `the migration to version ${open[0]} is not complete`;
-  if (!isSaidDone(seen)) return 'the status does not report the cluster as reconciled';
+  if (!claimsDone(seen)) return 'the status does not report the cluster as reconciled';
   return undefined;
 }
 
 /** Describes a false claim in the operator's status; undefined if there is none. */
-export function untruthOf(seen: Observation): string | undefined {
-  if (!isSaidDone(seen)) return undefined;
-  const { wanted, said } = seen;
-  if (said.rolledBackTo === wanted.version)
+export function falseClaimOf(seen: Observation): string | undefined {
+  if (!claimsDone(seen)) return undefined;
+  const { wanted, said: summaryText } = seen;
+  if (summaryText.rolledBackTo === wanted.version)
     return `version ${wanted.version} is reported both as rolled back and as running`;
   const gap = memberGapOf(seen);
   return gap === undefined ? undefined : `the cluster is reported as reconciled, but ${gap}`;
 }
 
 /** The part of `gapOf` that covers membership and versions. */
-function memberGapOf({ wanted, members, said }: Observation): string | undefined {
+function memberGapOf({ wanted, members, said: summaryText }: Observation): string | undefined {
   if (new Set(members.map(([member]) => member)).size < members.length) return 'a member is listed twice';
   if (members.length !== wanted.size)
     return `${members.length} members exist, but the spec has ${wanted.size}`;
-  const due = (String(wanted.version).endsWith(BROKEN) && said.rolledBackTo) || wanted.version;
+  const due = (String(wanted.version).endsWith(BROKEN) && summaryText.rolledBackTo) || wanted.version;
   const old = members.find(([, version]) => version !== due);
   return old === undefined ? undefined : `${old[0]} has version ${old[1]} instead of ${due}`;
 }

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { contextOf, faultOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import { isSettled, rollout, type Step } from './index.ts';
 
-const WISH = { size: 3, version: '2' };
+const DESIRED = { size: 3, version: '2' };
 const ALL = ['db-0', 'db-1', 'db-2'];
-const DECLARED: Told = { process: 0, f: 'declare', value: WISH, fromMs: 0, toMs: 1 };
+const DECLARED: OpSpec = { process: 0, f: 'declare', value: DESIRED, fromMs: 0, toMs: 1 };
 
 /** A cluster that is as it is wanted, apart from what a test says. */
 function seen(change: object = {}) {
   const members = ALL.map((member) => [member, '2', true]);
   return {
-    wanted: WISH,
+    wanted: DESIRED,
     generation: 4,
     said: { isReady: true, generation: 4 },
     members,
@@ -19,8 +19,8 @@ function seen(change: object = {}) {
   };
 }
 
-function observed(value: unknown, fromMs = 60_000): Told {
-  return { process: 1, f: 'observe', gave: value, fromMs, toMs: fromMs + 1 };
+function observed(value: unknown, fromMs = 60_000): OpSpec {
+  return { process: 1, f: 'observe', output: value, fromMs, toMs: fromMs + 1 };
 }
 
 function step(change: Partial<Step> & Pick<Step, 'did' | 'member'>): Step {
@@ -29,18 +29,18 @@ function step(change: Partial<Step> & Pick<Step, 'did' | 'member'>): Step {
 
 const LED = step({ did: 'lead', member: 'operator@n1' });
 
-function trailed(steps: readonly Step[]): Told {
-  return { process: 2, f: 'trail', gave: [LED, ...steps], fromMs: 70_000, toMs: 70_001 };
+function trailed(steps: readonly Step[]): OpSpec {
+  return { process: 2, f: 'trail', output: [LED, ...steps], fromMs: 70_000, toMs: 70_001 };
 }
 
-function check(told: readonly Told[], faults = [faultOf(10, 20)]) {
-  return rollout().check(historyOf([DECLARED, ...told]), contextOf({ faults }));
+function check(specs: readonly OpSpec[], faults = [faultOf(10, 20)]) {
+  return rollout().check(historyOf([DECLARED, ...specs]), contextOf({ faults }));
 }
 
 const typesOf = (result: ReturnType<typeof check>) => result.anomalies.map(({ type }) => type);
 
-describe('what a cluster becomes', () => {
-  it('is as it was declared', () => {
+describe('the state of a cluster', () => {
+  it('converges to its spec', () => {
     expect(check([observed(seen()), trailed([])])).toMatchObject({ valid: true, anomalies: [] });
     expect(isSettled(seen())).toBe(true);
   });
@@ -58,40 +58,40 @@ describe('what a cluster becomes', () => {
   });
 
   it('is rolled back only from a version that does not start', () => {
-    const said = { isReady: false, generation: 4, rolledBackTo: '2' };
-    expect(isSettled(seen({ said, wanted: { size: 3, version: '3-broken' } }))).toBe(true);
-    expect(isSettled(seen({ said, wanted: { size: 3, version: '3' } }))).toBe(false);
+    const status = { isReady: false, generation: 4, rolledBackTo: '2' };
+    expect(isSettled(seen({ said: status, wanted: { size: 3, version: '3-broken' } }))).toBe(true);
+    expect(isSettled(seen({ said: status, wanted: { size: 3, version: '3' } }))).toBe(false);
   });
 
-  it('may take its time after the last fault', () => {
+  it('may take time to converge after the last fault', () => {
     const early = check([observed(seen({ volumes: [] })), trailed([])], [faultOf(10, 55_000)]);
     expect(early).toMatchObject({ valid: 'unknown', anomalies: [] });
   });
 
-  it('is not what the operator says', () => {
+  it('is observed, not taken from the reported status', () => {
     const members = ALL.map((member) => [member, member === 'db-2' ? '1' : '2', true]);
     const result = check([observed(seen({ members }), 30), observed(seen()), trailed([])]);
     expect(typesOf(result)).toEqual(['untrue-status']);
     expect(result.anomalies[0]!.message).toContain('db-2 has version 1 instead of 2');
   });
 
-  it('has time again after it was made anew', () => {
-    const rebuilt: Told = { process: 3, f: 'rebuild', fromMs: 59_000, toMs: 59_001 };
+  it('gets a new deadline after it is recreated', () => {
+    const rebuilt: OpSpec = { process: 3, f: 'rebuild', fromMs: 59_000, toMs: 59_001 };
     const rest = [observed(seen({ volumes: [] })), trailed([])];
     expect([check(rest).valid, check([rebuilt, ...rest]).valid]).toEqual([false, 'unknown']);
   });
 
-  it('is not rolled back to the very version that is wanted', () => {
-    const said = { isReady: false, generation: 4, rolledBackTo: '2' };
-    expect(typesOf(check([observed(seen({ said })), trailed([])]))).toEqual(['untrue-status']);
+  it('is not rolled back to the desired version', () => {
+    const status = { isReady: false, generation: 4, rolledBackTo: '2' };
+    expect(typesOf(check([observed(seen({ said: status })), trailed([])]))).toEqual(['untrue-status']);
   });
 });
 
-describe('what an operator does', () => {
-  const judged = (steps: readonly Step[]) => typesOf(check([observed(seen()), trailed(steps)]));
+describe('an operator', () => {
+  const checked = (steps: readonly Step[]) => typesOf(check([observed(seen()), trailed(steps)]));
   const gone = step({ did: 'remove', member: 'db-2', ready: ['db-0', 'db-1'] });
 
-  it('restarts members, and takes away those that have left', () => {
+  it('may restart members, and remove those that have left', () => {
     const retired = step({
       did: 'remove',
       member: 'db-1',
@@ -100,30 +100,30 @@ describe('what an operator does', () => {
       isRetired: true,
     });
     const volume = step({ did: 'remove-volume', member: 'db-1' });
-    expect(judged([gone, step({ did: 'add', member: 'db-2' }), retired, volume])).toEqual([]);
+    expect(checked([gone, step({ did: 'add', member: 'db-2' }), retired, volume])).toEqual([]);
   });
 
   it('never leaves less than a majority', () => {
-    expect(judged([{ ...gone, ready: ['db-0'] }])).toEqual(['below-quorum']);
-    expect(judged([{ ...gone, ready: ['db-0'], by: 'c4' }])).toEqual([]);
+    expect(checked([{ ...gone, ready: ['db-0'] }])).toEqual(['below-quorum']);
+    expect(checked([{ ...gone, ready: ['db-0'], by: 'c4' }])).toEqual([]);
   });
 
   it('adds no member twice', () => {
     const add = step({ did: 'add', member: 'db-0' });
-    expect(judged([add, add])).toEqual(['doubled-member']);
+    expect(checked([add, add])).toEqual(['doubled-member']);
   });
 
-  it('keeps the data of those who come back', () => {
-    expect(judged([gone, step({ did: 'remove-volume', member: 'db-2' })])).toEqual(['lost-volume']);
+  it('keeps the data of members that return', () => {
+    expect(checked([gone, step({ did: 'remove-volume', member: 'db-2' })])).toEqual(['lost-volume']);
   });
 
-  it('tells only of what it has done', () => {
+  it('reports only actions that it has taken', () => {
     const event = step({ did: 'say-removed', member: 'db-2' });
-    expect(judged([gone, event])).toEqual([]);
-    expect(judged([event, gone])).toEqual(['untrue-event']);
+    expect(checked([gone, event])).toEqual([]);
+    expect(checked([event, gone])).toEqual(['untrue-event']);
   });
 
-  it('acts only while it leads', () => {
-    expect(judged([{ ...gone, by: 'operator@n2' }])).toEqual(['two-operators']);
+  it('acts only while it is the leader', () => {
+    expect(checked([{ ...gone, by: 'operator@n2' }])).toEqual(['two-operators']);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { TxnLine } from '../transactions/testing/story.ts';
-import { anomaly, types } from './testing/told.ts';
+import type { TxnLine } from '../transactions/testing/script.ts';
+import { anomaly, types } from './testing/harness.ts';
 
-describe('rw-register, reads that cannot be', () => {
+describe('rw-register, invalid reads', () => {
   it('G1a: values of failed transactions', () => {
     const found = anomaly('G1a', [
       [0, 'w x 1', 0, 10, 'fail'],
@@ -22,7 +22,7 @@ describe('rw-register, reads that cannot be', () => {
     });
   });
 
-  it('G1b: transactions half done', () => {
+  it('G1b: intermediate reads', () => {
     const found = anomaly('G1b', [
       [0, 'w x 1, w x 2', 0, 10],
       [1, 'r x 1', 0, 10],
@@ -33,13 +33,13 @@ describe('rw-register, reads that cannot be', () => {
     expect(found).toMatchObject({ ops: [0, 1], rulesOut: ['read-committed'] });
   });
 
-  it('garbage-read: what nobody wrote', () => {
+  it('garbage-read: a value that was never written', () => {
     const found = anomaly('garbage-read', [[0, 'r x 9', 0, 10]]);
     expect(found.message).toBe('T1 read 9 of key x, but that value was never written to it');
     expect(found).toMatchObject({ ops: [0], rulesOut: ['read-uncommitted'] });
   });
 
-  it('internal: what contradicts the transaction itself', () => {
+  it('internal: a read that contradicts its own transaction', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'w x 2, r x 1', 0, 10],
@@ -54,7 +54,7 @@ describe('rw-register, reads that cannot be', () => {
     expect(changed.message).toBe('T1 read 1 of key x, which it had read as null just before');
   });
 
-  it('future-read: what the transaction writes only later', () => {
+  it('future-read: a value that the transaction writes later', () => {
     const found = anomaly('future-read', [[0, 'r x 1, w x 1', 0, 10]]);
     expect(found.message).toBe('T1 read 1 of key x before it wrote 1 itself');
     expect(found).toMatchObject({ ops: [0], rulesOut: ['read-committed'] });
@@ -76,7 +76,7 @@ describe('rw-register, reads that cannot be', () => {
     expect(found.rulesOut).toEqual(['cursor-stability', 'update-atomic']);
   });
 
-  it('cyclic-versions: what was assumed of a key is wrong', () => {
+  it('cyclic-versions: the assumed version order of a key is contradicted', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'w x 2', 0, 10],
@@ -107,7 +107,7 @@ describe('rw-register, cycles', () => {
     expect(found).toMatchObject({ ops: [0, 1], rulesOut: ['read-committed'] });
   });
 
-  it('G-single-item: a state that never was, and a write that followed a read', () => {
+  it('G-single-item: read skew, and a write that follows a read', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1, w y 1', 0, 10],
       [1, 'r x 1, w x 2, r y 1, w y 2', 20, 30],
@@ -142,7 +142,7 @@ describe('rw-register, cycles', () => {
     expect(found.rulesOut).toEqual(['repeatable-read']);
   });
 
-  it('G0: only where keys are assumed to be sequential', () => {
+  it('G0: only when keys are assumed to be sequential', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1, w y 2', 0, 30],
       [1, 'w x 2, w y 1', 0, 30],
@@ -160,7 +160,7 @@ describe('rw-register, cycles', () => {
     expect(found).toMatchObject({ ops: [0, 1, 4, 5, 8, 9], rulesOut: ['read-uncommitted'] });
   });
 
-  it('a stale read, in words', () => {
+  it('explains a stale read', () => {
     const found = anomaly('G-single-item-realtime', [
       [0, 'w x 1', 0, 10],
       [1, 'w x 2', 20, 30],
@@ -177,7 +177,7 @@ describe('rw-register, cycles', () => {
     ]);
   });
 
-  it('the order of each process', () => {
+  it('process order', () => {
     const assumed = { sequentialKeys: true, orderedKeys: false, realtime: false };
     const byProcess: Readonly<Record<string, readonly TxnLine[]>> = {
       'G0-process': [
@@ -215,7 +215,7 @@ describe('rw-register, cycles', () => {
     }
   });
 
-  it('the order of real time', () => {
+  it('real-time order', () => {
     const byTime: Readonly<Record<string, readonly TxnLine[]>> = {
       'G1c-realtime': [
         [0, 'r x 1', 0, 10],

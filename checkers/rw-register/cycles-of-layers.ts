@@ -9,12 +9,12 @@ import type { Cycle } from '../transactions/cycle-kinds.ts';
 import { findCycles } from '../transactions/cycles.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import { cycleAnomaly } from '../transactions/evidence.ts';
-import type { Graphed } from './doubts.ts';
 import { explainer, pairOf } from './explain.ts';
 import { graphOf } from './graph.ts';
 import { type Layer, weakened } from './layers.ts';
 import type { Search } from './read-anomalies.ts';
 import { Reasons } from './reasons.ts';
+import type { Graphed } from './unknown-reasons.ts';
 
 export function findCyclesOf(
   search: Search,
@@ -29,23 +29,23 @@ export function findCyclesOf(
   let { partialCount } = last;
   if (componentCount === 0) return { graph, partialCount, componentCount, largest };
   /** By transaction: the types of the cycles through it, and every type that they imply. */
-  const told = new Map<number, Set<string>>();
+  const reported = new Map<number, Set<string>>();
   for (const [i, layer] of layers.entries()) {
     const isLast = i === layers.length - 1;
     const found = isLast ? last : findCycles(graphOfLayer(layer), context);
     if (!isLast) partialCount = Math.max(partialCount, found.partialCount);
-    const teller = new Teller(
+    const reporter = new CycleReporter(
       search,
       layer,
       layers.findLast(({ suffix }, j) => j < i && suffix !== layer.suffix),
     );
-    for (const cycle of found.cycles) teller.tell(cycle, told);
+    for (const cycle of found.cycles) reporter.report(cycle, reported);
   }
   return { graph, partialCount, componentCount, largest };
 }
 
 /** Reports the cycles of one layer, after those of the earlier layers. */
-class Teller {
+class CycleReporter {
   readonly #search: Search;
   readonly #layer: Layer;
   readonly #before: Reasons | undefined;
@@ -58,13 +58,13 @@ class Teller {
     this.#reasons = new Reasons(search.registers, layer.orders());
   }
 
-  tell(cycle: Cycle, told: Map<number, Set<string>>): void {
+  report(cycle: Cycle, reported: Map<number, Set<string>>): void {
     const { history, registers, findings } = this.#search;
     if (!this.#isNew(cycle)) return;
     const kind = weakened(cycle.kind, this.#layer.suffix);
     const { steps } = cycle;
-    if (steps.some(({ from }) => told.get(from)?.has(kind))) return;
-    for (const { from } of steps) told.set(from, impliedBy([...(told.get(from) ?? []), kind]));
+    if (steps.some(({ from }) => reported.get(from)?.has(kind))) return;
+    for (const { from } of steps) reported.set(from, impliedBy([...(reported.get(from) ?? []), kind]));
     const { table } = registers;
     const clause = explainer(registers, this.#reasons);
     findings.add(kind, () => cycleAnomaly({ history, table, cycle: { kind, steps }, clause }));

@@ -2,19 +2,19 @@
  * Cyclic versions: assuming that a key is sequentially consistent or linearizable yields a cyclic version
  * order. The assumption is then false for that key, regardless of transaction isolation.
  */
-import { castOf } from '../transactions/cast.ts';
+
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { findCycles } from '../transactions/cycles.ts';
 import { EdgeList } from '../transactions/dependency-graph.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText } from '../transactions/txn-words.ts';
+import { keyText, labelsOf } from '../transactions/txn-text.ts';
 import { type Lists, listOf } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 import { Reasons, type Source } from './reasons.ts';
 import type { Registers } from './registers.ts';
+import { keyOfVersion, versionText } from './registers.ts';
 import type { VersionOrders } from './version-orders.ts';
-import { keyOfVersion, versionText } from './version-words.ts';
 
 export interface VersionCycle {
   readonly key: number;
@@ -55,7 +55,7 @@ export function findVersionCycles(registers: Registers, orders: VersionOrders): 
   return [...byKey.values()];
 }
 
-export function tellVersionCycles(
+export function reportVersionCycles(
   { history, registers, findings }: Search,
   orders: VersionOrders,
   circles: readonly VersionCycle[],
@@ -67,7 +67,7 @@ export function tellVersionCycles(
     findings.add(type, () => {
       const pairs = steps.map(({ from, to }) => ({ earlier: from, later: to }));
       const shown = pairs.map((pair) => ({ pair, rows: reasons.rowsOf(pair) }));
-      const { rows, names } = castOf(shown.flatMap((each) => each.rows));
+      const { rows, names } = labelsOf(shown.flatMap((each) => each.rows));
       const nameOf = (row: number) => names[shown.flatMap((each) => each.rows).indexOf(row)]!;
       const argument = shown.map(({ pair }) => {
         const [one, other] = [pair.earlier, pair.later].map((v) => versionText(registers, v));

@@ -3,11 +3,11 @@ import { assert, NONE } from '../../src/index.ts';
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { EDGE } from '../transactions/edge-types.ts';
 import type { Clause, DataClause, Names } from '../transactions/evidence.ts';
-import { keyText } from '../transactions/txn-words.ts';
+import { keyText } from '../transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Pair, Reasons } from './reasons.ts';
 import type { Registers } from './registers.ts';
-import { keyOfVersion, versionText } from './version-words.ts';
+import { keyOfVersion, versionText } from './registers.ts';
 
 /** Explains each dependency. `reasons` must match the graph. */
 export function explainer(registers: Registers, reasons: Reasons): DataClause {

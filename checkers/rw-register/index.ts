@@ -24,18 +24,18 @@ import {
 import { unknownResult } from '../shared/findings.ts';
 import { booleanOption, onlyOptions } from '../shared/options.ts';
 import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
-import { Findings, judge } from '../transactions/findings.ts';
+import { conclude, Findings } from '../transactions/findings.ts';
 import { modelsOption } from '../transactions/model-option.ts';
 import { readTxns } from '../transactions/txn-table.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
-import { tellVersionCycles } from './cyclic-versions.ts';
-import { doubtsOf, type Graphed } from './doubts.ts';
+import { reportVersionCycles } from './cyclic-versions.ts';
 import { layersOf } from './layers.ts';
 import { findLostUpdates } from './lost-updates.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findBadReads } from './read-anomalies.ts';
 import { type Registers, registersOf } from './registers.ts';
 import { looksLikeRegisters, shapeProblem } from './shape.ts';
+import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 import type { OrderOptions } from './version-orders.ts';
 
 const NAME = 'rw-register';
@@ -73,8 +73,8 @@ const OPTIONS = [
 function settingsOf(given: RwRegisterOptions): Settings {
   const options = { ...given };
   onlyOptions(NAME, options, OPTIONS);
-  const flag = (name: keyof OrderOptions, otherwise: boolean) =>
-    booleanOption({ checker: NAME, name, options, otherwise });
+  const flag = (name: keyof OrderOptions, fallback: boolean) =>
+    booleanOption({ checker: NAME, name, options, fallback });
   return {
     models: modelsOption(NAME, options),
     wfrKeys: flag('wfrKeys', true),
@@ -126,13 +126,13 @@ function check(history: History, context: CheckContext, settings: Settings): Che
   findOwnReadAnomalies(search);
   findLostUpdates(search);
   const { layers, asked, circles } = layersOf(registers, settings, context);
-  tellVersionCycles(search, asked, circles);
+  reportVersionCycles(search, asked, circles);
   const graphed = findCyclesOf(search, layers, context);
-  return judge({
+  return conclude({
     checker: NAME,
     findings,
     models: settings.models,
-    doubts: doubtsOf(registers, graphed),
+    unknownReasons: unknownReasonsOf(registers, graphed),
     txnCount: table.rowCount,
     stats: statsOf(registers, graphed),
   });

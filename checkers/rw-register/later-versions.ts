@@ -52,30 +52,33 @@ export function laterVersions(
   // With few readers or few preceding versions, direct edges are cheaper than a relay tree.
   const isLarge = (lists: Lists) => (v: number) =>
     lengthOf(lists, v) > directMax && lengthOf(readers, v) > directMax;
-  const listed = (lists: Lists, isOfWrites: boolean, place?: Int32Array) =>
+  const listed = (lists: Lists, isOfWrites: boolean, position?: Int32Array) =>
     new ListedAfter({
       registers,
       lists,
-      place,
+      place: position,
       spans: spansOf(lists, isLarge(lists)),
       isOfWrites,
       directMax,
     });
-  const found: LaterVersions[] = [listed(next, false, placesIn(next, accesses.versionCount))];
+  const found: LaterVersions[] = [listed(next, false, positionsIn(next, accesses.versionCount))];
   if (seen !== undefined) found.push(listed(seen, hasWw));
   if (time === undefined) return found;
   const spans = spansOf(time.found, (key) => lengthOf(time.found, key) > directMax);
-  const told = isTimeImplied ? before : undefined;
-  return [...found, new FoundAfter({ registers, time, before: told, spans, isOfWrites: hasWw, directMax })];
+  const reported = isTimeImplied ? before : undefined;
+  return [
+    ...found,
+    new FoundAfter({ registers, time, before: reported, spans, isOfWrites: hasWw, directMax }),
+  ];
 }
 
 /**
  * By version: its index in the lists. If it is in two, the first is used, which is not an initial version's.
  */
-function placesIn({ items }: Lists, versionCount: number): Int32Array {
-  const place = new Int32Array(versionCount).fill(NONE);
-  for (let i = items.length - 1; i >= 0; i--) place[items[i]!] = i;
-  return place;
+function positionsIn({ items }: Lists, versionCount: number): Int32Array {
+  const position = new Int32Array(versionCount).fill(NONE);
+  for (let i = items.length - 1; i >= 0; i--) position[items[i]!] = i;
+  return position;
 }
 
 interface ListedParts {
@@ -103,7 +106,7 @@ class ListedAfter implements LaterVersions {
   }
 
   edges(graph: GraphBuilder, { v, own, type }: Edges): void {
-    const { lists, spans, registers, place, directMax } = this.#parts;
+    const { lists, spans, registers, place: position, directMax } = this.#parts;
     const { writes, accesses } = registers;
     const from = lists.start[v]!;
     const to = lists.start[v + 1]!;
@@ -114,8 +117,8 @@ class ListedAfter implements LaterVersions {
       }
       return;
     }
-    const ownPlace = place?.[own] ?? from + lists.items.subarray(from, to).indexOf(own);
-    spans.edgesBut(graph, v, { from, to, type, without: own === v ? [] : [ownPlace] });
+    const ownPosition = position?.[own] ?? from + lists.items.subarray(from, to).indexOf(own);
+    spans.edgesBut(graph, v, { from, to, type, without: own === v ? [] : [ownPosition] });
   }
 
   addRelays(graph: GraphBuilder): void {
@@ -140,14 +143,14 @@ class FoundAfter implements LaterVersions {
   readonly isOfWrites: boolean;
   readonly #parts: FoundParts;
   /** By version: its index in that order. */
-  readonly #place: Int32Array;
+  readonly #position: Int32Array;
 
   constructor(parts: FoundParts) {
     this.isOfWrites = parts.isOfWrites;
     this.#parts = parts;
-    this.#place = new Int32Array(parts.registers.accesses.versionCount).fill(NONE);
-    parts.time.found.items.forEach((version, place) => {
-      this.#place[version] = place;
+    this.#position = new Int32Array(parts.registers.accesses.versionCount).fill(NONE);
+    parts.time.found.items.forEach((version, position) => {
+      this.#position[version] = position;
     });
   }
 
@@ -160,19 +163,19 @@ class FoundAfter implements LaterVersions {
     const { time, registers, spans, directMax } = this.#parts;
     const [from, to] = [time.from[v]!, time.to[v]!];
     if (to - from > directMax) {
-      const without = [this.#place[v]!, this.#place[own]!].sort((a, b) => a - b);
+      const without = [this.#position[v]!, this.#position[own]!].sort((a, b) => a - b);
       spans.edgesBut(graph, registers.writes.keyOf[v]!, { from, to, type, without });
       return;
     }
-    for (let place = from; place < to; place++) {
-      const version = time.found.items[place]!;
+    for (let position = from; position < to; position++) {
+      const version = time.found.items[position]!;
       if (version === v || version === own || version >= registers.accesses.firstInitial) continue;
-      if (!this.#isTold(v, version)) graph.edge(registers.writes.writer[version]!, type);
+      if (!this.#isReported(v, version)) graph.edge(registers.writes.writer[version]!, type);
     }
   }
 
   /** True if the writer of the later version read v, or another version that is later than v. */
-  #isTold(v: number, later: number): boolean {
+  #isReported(v: number, later: number): boolean {
     const { time, registers, before } = this.#parts;
     const read = before?.[later] ?? NONE;
     if (read === NONE) return false;

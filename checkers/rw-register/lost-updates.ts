@@ -6,7 +6,7 @@
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, microValueText } from '../transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Search } from './read-anomalies.ts';
 import type { Registers } from './registers.ts';
@@ -19,10 +19,10 @@ interface Update {
 }
 
 /** Further transactions appear only in the anomaly's detail. */
-const TOLD_MAX = 8;
+const LISTED_MAX = 8;
 
 export function findLostUpdates(search: Search): void {
-  for (const updates of collisions(search.registers)) tell(search, updates);
+  for (const updates of collisions(search.registers)) report(search, updates);
 }
 
 /** Groups of two or more updates of the same value. */
@@ -77,7 +77,7 @@ function eachUpdate({ table, accesses }: Registers, visit: (update: Update) => v
   }
 }
 
-function tell({ history, registers: { table }, findings }: Search, updates: readonly Update[]): void {
+function report({ history, registers: { table }, findings }: Search, updates: readonly Update[]): void {
   const type = 'lost-update';
   findings.add(type, () => {
     const [one, other] = updates as readonly [Update, Update];
@@ -87,10 +87,10 @@ function tell({ history, registers: { table }, findings }: Search, updates: read
       `T1 and T2 both read ${microValueText(table, one.read)} of ${keyText(table, key)} and then wrote it, ` +
       `T1 ${written(one)} and T2 ${written(other)}: whichever came second had not seen the other's`;
     const all = updates.map(({ row }) => table.invoke[row]!);
-    const more = all.slice(2, TOLD_MAX).join(', ');
+    const more = all.slice(2, LISTED_MAX).join(', ');
     const argument = [
       `${message}.`,
-      ...(more === '' ? [] : [`So did operations ${more}${all.length > TOLD_MAX ? ', …' : ''}.`]),
+      ...(more === '' ? [] : [`So did operations ${more}${all.length > LISTED_MAX ? ', …' : ''}.`]),
     ];
     const rows = [one.row, other.row];
     return txnAnomaly({ history, table, type, rows, message, argument, key, detail: { ops: all } });

@@ -5,7 +5,7 @@
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, microValueText } from '../transactions/txn-text.ts';
 import type { Search } from './read-anomalies.ts';
 import { codesOf } from './shape.ts';
 
@@ -23,10 +23,10 @@ export function findOwnReadAnomalies(search: Search): void {
       if (writes.ambiguous.has(key)) continue;
       if (table.f[micro] === read) {
         const before = lastRow[key] === row ? lastMicro[key]! : NONE;
-        if (isOwnLater(search, { row, micro })) tellFuture(search, { row, micro });
+        if (isOwnLater(search, { row, micro })) reportFuture(search, { row, micro });
         else if (!isContradicted && before !== NONE && !isSame(search, before, micro)) {
           isContradicted = true;
-          tellInternal(search, { row, micro, before });
+          reportInternal(search, { row, micro, before });
         }
       }
       lastRow[key] = row;
@@ -59,7 +59,7 @@ function isOwnLater(search: Search, { row, micro }: MicroOpRef): boolean {
   return true;
 }
 
-function tellInternal(
+function reportInternal(
   { history, registers: { table }, findings }: Search,
   { row, micro, before }: MicroOpRef & { readonly before: number },
 ): void {
@@ -74,7 +74,7 @@ function tellInternal(
   });
 }
 
-function tellFuture({ history, registers: { table }, findings }: Search, { row, micro }: MicroOpRef): void {
+function reportFuture({ history, registers: { table }, findings }: Search, { row, micro }: MicroOpRef): void {
   const type = 'future-read';
   findings.add(type, () => {
     const key = table.key[micro]!;

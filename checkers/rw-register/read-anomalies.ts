@@ -3,10 +3,9 @@
  * never written.
  */
 import { type History, LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
-import { castOf } from '../transactions/cast.ts';
 import { txnAnomaly } from '../transactions/evidence.ts';
 import type { Findings } from '../transactions/findings.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, labelsOf, microValueText } from '../transactions/txn-text.ts';
 import type { Registers } from './registers.ts';
 import { codesOf } from './shape.ts';
 
@@ -36,23 +35,23 @@ export function findBadReads(search: Search): void {
         continue;
       const slot = writes.slots.find(key, table.words[table.at[micro]!]!);
       const read = { row, micro, writer: slot === NONE ? NONE : writes.writer[slot]! };
-      const type = badness(search.registers, read, slot);
-      if (type !== undefined) tell(search, type, read);
+      const type = severity(search.registers, read, slot);
+      if (type !== undefined) report(search, type, read);
     }
   }
 }
 
-function badness({ table, writes }: Registers, { row, writer }: Read, slot: number): BadRead | undefined {
+function severity({ table, writes }: Registers, { row, writer }: Read, slot: number): BadRead | undefined {
   if (writer === NONE) return 'garbage-read';
   if (table.outcome[writer] === TYPE.fail) return 'G1a';
   return writes.isIntermediate[slot] === 1 && writer !== row ? 'G1b' : undefined;
 }
 
-function tell({ history, registers, findings }: Search, type: BadRead, { row, micro, writer }: Read): void {
+function report({ history, registers, findings }: Search, type: BadRead, { row, micro, writer }: Read): void {
   const { table } = registers;
   findings.add(type, () => {
     const key = table.key[micro]!;
-    const { rows, names } = castOf(writer === NONE ? [row] : [row, writer]);
+    const { rows, names } = labelsOf(writer === NONE ? [row] : [row, writer]);
     const value = microValueText(table, micro);
     const why: Readonly<Record<BadRead, string>> = {
       G1a: `but ${value} was written by ${names[1]}, which failed`,

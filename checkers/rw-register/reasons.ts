@@ -5,9 +5,9 @@
 import { assert, NONE } from '../../src/index.ts';
 import { listOf } from './lists.ts';
 import type { Registers } from './registers.ts';
+import { versionText } from './registers.ts';
 import { eachStep } from './successors.ts';
 import type { VersionOrders } from './version-orders.ts';
-import { versionText } from './version-words.ts';
 
 export type Source = 'initial' | 'wfr' | 'seen' | 'time';
 

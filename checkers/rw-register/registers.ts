@@ -1,5 +1,6 @@
 /** Everything inferred about a history's registers; the input to the anomaly searches and the graph. */
 import type { TxnTable } from '../transactions/txn-table.ts';
+import { wordText } from '../transactions/txn-text.ts';
 import { type Accesses, accessesOf, readersOf } from './accesses.ts';
 import type { Lists } from './lists.ts';
 import { codesOf } from './shape.ts';
@@ -18,4 +19,14 @@ export function registersOf(table: TxnTable): Registers {
   const writes = writesOf(table, codes);
   const accesses = accessesOf(table, codes, writes);
   return { table, writes, accesses, readers: readersOf(table, accesses) };
+}
+
+/** The version's value; `null` for the initial version. */
+export function versionText({ table, writes, accesses }: Registers, version: number): string {
+  return version >= accesses.firstInitial ? 'null' : wordText(table, writes.wordOf[version]!);
+}
+
+export function keyOfVersion({ writes, accesses }: Registers, version: number): number {
+  const { firstInitial } = accesses;
+  return version >= firstInitial ? version - firstInitial : writes.keyOf[version]!;
 }

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { BadInputError, History } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
-import { story, type TxnLine } from '../transactions/testing/story.ts';
+import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
 import plugin, { rwRegister } from './index.ts';
+import { anomaly, check } from './testing/harness.ts';
 import fuzz from './testing/rw-register.fuzz.ts';
-import { anomaly, check } from './testing/told.ts';
 
 describe('rw-register', () => {
-  it('finds serial transactions right', () => {
+  it('accepts serial transactions', () => {
     const result = check([
       [0, 'w x 1, r y null', 0, 10],
       [1, 'r x 1, w x 2, w y 1', 20, 30],
@@ -23,7 +23,7 @@ describe('rw-register', () => {
     });
   });
 
-  it('lets transactions of unknown outcome happen late, or never', () => {
+  it('lets indeterminate transactions commit late or never', () => {
     expect(
       check([
         [0, 'w x 1', 0, 10, 'info'],
@@ -35,7 +35,7 @@ describe('rw-register', () => {
     ).toBe(true);
   });
 
-  it('knows nothing where nothing was tested', () => {
+  it('is unknown when nothing was tested', () => {
     const writes: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [0, 'w x 2', 20, 30],
@@ -48,7 +48,7 @@ describe('rw-register', () => {
     expect(check([[0, 'w x 1', 0, 10, 'info']]).valid).toBe('unknown');
   });
 
-  it('does not judge keys to which a value was written twice', () => {
+  it('skips keys to which a value was written twice', () => {
     const twice: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'w x 1', 0, 10],
@@ -70,7 +70,7 @@ describe('rw-register', () => {
   it('agrees with definitions and serial orders', () => expectAgreement(fuzz, { runs: 300 }));
 });
 
-describe('rw-register and what is assumed of keys', () => {
+describe('rw-register and assumptions about keys', () => {
   const stale: TxnLine[] = [
     [0, 'w x 1', 0, 10],
     [1, 'w x 2', 20, 30],
@@ -78,20 +78,20 @@ describe('rw-register and what is assumed of keys', () => {
   ];
   const elles = { wfrKeys: false, orderedKeys: false };
 
-  it('takes the order of versions from real time, for models that keep it', () => {
+  it('infers version order from real time, for real-time models', () => {
     expect(check(stale).stats).toMatchObject({ not: ['strong-snapshot-isolation'] });
     expect(check(stale, { consistencyModels: ['serializable'] }).valid).toBe(true);
     expect(check(stale, { realtime: false }).valid).toBe(true);
     expect(check(stale, elles).valid).toBe(true);
   });
 
-  it('assumes of keys what the user says, and judges all models by that', () => {
+  it('applies the configured assumptions to all models', () => {
     const assumed = { ...elles, linearizableKeys: true };
     expect(anomaly('cyclic-versions', stale, assumed).rulesOut).toEqual(['read-uncommitted']);
     expect(check(stale, { ...assumed, realtime: false }).valid).toBe(true);
   });
 
-  it('claims no more than is proven of an order that real time gives', () => {
+  it('claims only what the real-time version order proves', () => {
     const lines: TxnLine[] = [
       [0, 'w x 1, r y 1', 0, 100],
       [1, 'w x 2, w y 1', 0, 100],
@@ -102,7 +102,7 @@ describe('rw-register and what is assumed of keys', () => {
     expect(check(lines, { consistencyModels: ['strong-read-committed'] }).valid).toBe(true);
   });
 
-  it('refuses options that are none', () => {
+  it('rejects invalid options', () => {
     expect(() => plugin.create({ consistencyModels: ['acid'] })).toThrow(BadInputError);
     expect(() => plugin.create({ wfrKeys: 'yes' })).toThrow(/must be true or false, not "yes"/);
     expect(() => plugin.create({ keys: 1 })).toThrow(/has no option "keys"/);
@@ -110,7 +110,7 @@ describe('rw-register and what is assumed of keys', () => {
 });
 
 describe('rw-register and other histories', () => {
-  it('says what is wrong with values', () => {
+  it('explains malformed values', () => {
     const summary = (value: unknown) =>
       rwRegister().check(historyOf([{ process: 0, f: 'txn', value, fromMs: 0, toMs: 1 }]), contextOf())
         .summary;
@@ -123,21 +123,21 @@ describe('rw-register and other histories', () => {
     expect(rwRegister().check(new History(), contextOf()).summary).toBe('the history has no transactions');
   });
 
-  it('suggests itself for registers whose values name their writes only', () => {
-    const registers = story([[0, 'w x 1, r y null', 0, 10]]);
+  it('is suggested only for registers with unique written values', () => {
+    const registers = txnHistory([[0, 'w x 1, r y null', 0, 10]]);
     expect(plugin.suggest!(registers)).toEqual({});
     expect(plugin.suggest!(registers, { realtime: false })).toBeUndefined();
-    expect(plugin.suggest!(story([[0, 'append x 1, r x [1]', 0, 10]]))).toBeUndefined();
-    expect(plugin.suggest!(story([[0, 'r x 1', 0, 10]]))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory([[0, 'append x 1, r x [1]', 0, 10]]))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory([[0, 'r x 1', 0, 10]]))).toBeUndefined();
     const equal: TxnLine[] = [
       [0, 'w x 1, r y null', 0, 10],
       [1, 'w x 1, r y null', 0, 10],
     ];
-    expect(plugin.suggest!(story(equal))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory(equal))).toBeUndefined();
     const fork: TxnLine[] = [
       [0, 'w x 1', 0, 10],
       [1, 'r x 1, r y null', 0, 10],
     ];
-    expect(plugin.suggest!(story(fork))).toBeUndefined();
+    expect(plugin.suggest!(txnHistory(fork))).toBeUndefined();
   });
 });

@@ -3,7 +3,7 @@ import { type History, LENGTH_INT, LENGTH_NULL, TYPE } from '../../src/index.ts'
 import { isOfLongFork } from '../long-fork/index.ts';
 import { READ } from '../transactions/txn-shape.ts';
 import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, microValueText } from '../transactions/txn-words.ts';
+import { keyText, microValueText } from '../transactions/txn-text.ts';
 
 export const WRITE = 'w';
 

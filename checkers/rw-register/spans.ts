@@ -64,16 +64,18 @@ export class Spans {
   /** Adds edges from the current node to every node in a span. */
   edges(graph: GraphBuilder, list: number, span: Span): void {
     if (this.#first[list] !== NONE && span.to - span.from > this.#directMax) this.#through(graph, list, span);
-    else for (let place = span.from; place < span.to; place++) edge(graph, this.#nodes[place]!, span.type);
+    else
+      for (let position = span.from; position < span.to; position++)
+        edge(graph, this.#nodes[position]!, span.type);
   }
 
   /** Like `edges`, but skips the given indices (ascending) if they fall in the span. */
   edgesBut(graph: GraphBuilder, list: number, { without, ...span }: SpanBut): void {
     let from = span.from;
-    for (const place of without) {
-      if (place < from || place >= span.to) continue;
-      this.edges(graph, list, { ...span, from, to: place });
-      from = place + 1;
+    for (const position of without) {
+      if (position < from || position >= span.to) continue;
+      this.edges(graph, list, { ...span, from, to: position });
+      from = position + 1;
     }
     this.edges(graph, list, { ...span, from });
   }

@@ -16,13 +16,12 @@ import {
   type History,
 } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
+import { inOrder } from '../shared/describe-op.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
-import { onlyOptions, wholeOption } from '../shared/options.ts';
-import { inOrder } from '../shared/told-op.ts';
+import { integerOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { type PlanOp, type RunsOp, type Told, toldOf } from './plans.ts';
-import { wrongClocks } from './wrong-clocks.ts';
+import { type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
 
 const NAME = 'schedules';
 const BOUND_S = 10;
@@ -57,7 +56,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['nodeCount']);
     return schedules({
-      nodeCount: wholeOption({ checker: NAME, name: 'nodeCount', options, otherwise: 1 }),
+      nodeCount: integerOption({ checker: NAME, name: 'nodeCount', options, fallback: 1 }),
     });
   },
   suggest(history) {
@@ -68,18 +67,18 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, { faults }: CheckContext, nodeCount: number): CheckResult {
-  const told = toldOf(history);
-  if (typeof told === 'string') return unknownResult(NAME, told);
+  const parsed = parse(history);
+  if (typeof parsed === 'string') return unknownResult(NAME, parsed);
   const findings = new Findings();
   const known = new Set<string>();
-  const clock = clockOf(history, told);
+  const clock = clockOf(history, parsed);
   if (clock === null) return unknownResult(NAME, 'no schedule was created');
   const wrong = wrongClocks(faults, nodeCount);
   const settledNs = healingOf(history, faults).healedNs + BOUND_S * NS_PER_S;
   let count = 0;
   let lateReads = 0;
-  for (const read of told.reads) {
-    const plan = told.plans.get(read.id);
+  for (const read of parsed.reads) {
+    const plan = parsed.plans.get(read.id);
     if (plan === undefined) continue;
     const add = (type: string, message: string) => {
       // Report once; every later read would show it too.
@@ -91,29 +90,29 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
         detail: { schedule: read.id },
       }));
     };
-    count = Math.max(count, read.gave.runs.length);
-    judgeRuns(plan, read, add);
+    count = Math.max(count, read.output.runs.length);
+    checkRuns(plan, read, add);
     const endNs = history.timeNsAt(history.pairOf(read.op));
-    const early = read.gave.runs.find((atS) => atS > clock(endNs) + EARLY_S);
+    const early = read.output.runs.find((atS) => atS > clock(endNs) + EARLY_S);
     if (early !== undefined && endNs < wrong.fromNs)
       add('early-run', `ran ${Math.round(early - clock(endNs))} s before its time`);
     const beginNs = history.timeNsAt(read.op);
     if (beginNs < settledNs) continue;
     lateReads++;
-    const lateS = clock(beginNs) - read.gave.untilS;
+    const lateS = clock(beginNs) - read.output.untilS;
     if (lateS > BOUND_S) add('late-run', `lacks a run that was due ${Math.round(lateS)} s ago`);
   }
-  const judged = `${counted(told.reads.length, 'read')} of ${counted(told.plans.size, 'schedule')}`;
-  const stats = { schedules: told.plans.size, reads: told.reads.length, runsMax: count };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(parsed.reads.length, 'read')} of ${counted(parsed.plans.size, 'schedule')}`;
+  const stats = { schedules: parsed.plans.size, reads: parsed.reads.length, runsMax: count };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (lateReads === 0 || count === 0)
-    return { ...unknownResult(NAME, `${judged}: there is no final read of the runs`), stats };
-  const summary = `${judged}, with up to ${counted(count, 'run')}: none skipped, duplicated or early`;
+    return { ...unknownResult(NAME, `${scope}: there is no final read of the runs`), stats };
+  const summary = `${scope}, with up to ${counted(count, 'run')}: none skipped, duplicated or early`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 
 /** Converts history time to Unix seconds. */
-function clockOf(history: History, { plans }: Told): ((timeNs: number) => number) | null {
+function clockOf(history: History, { plans }: Parsed): ((timeNs: number) => number) | null {
   for (const { planned, op } of plans.values()) {
     if (planned === null) continue;
     const beginNs = history.timeNsAt(op);
@@ -124,8 +123,8 @@ function clockOf(history: History, { plans }: Told): ((timeNs: number) => number
 
 type Add = (type: string, message: string) => void;
 
-function judgeRuns({ plan, planned }: PlanOp, { gave }: RunsOp, add: Add): void {
-  const runs = [...gave.runs].sort((a, b) => a - b);
+function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): void {
+  const runs = [...output.runs].sort((a, b) => a - b);
   const { everyS } = plan;
   const firstS = planned?.firstS ?? runs[0];
   if (firstS === undefined) return;
@@ -137,9 +136,26 @@ function judgeRuns({ plan, planned }: PlanOp, { gave }: RunsOp, add: Add): void 
   }
   const known = new Set(runs);
   const stepS = everyS ?? Infinity;
-  for (let atS = firstS; atS <= gave.untilS; atS += stepS) {
+  for (let atS = firstS; atS <= output.untilS; atS += stepS) {
     if (known.has(atS)) continue;
-    add('skipped-run', `did not run at ${atS}, although all runs are reported complete up to ${gave.untilS}`);
+    add(
+      'skipped-run',
+      `did not run at ${atS}, although all runs are reported complete up to ${output.untilS}`,
+    );
     return;
   }
+}
+
+/** Finds when so many clocks may have been skewed that no node could know the time. */
+const NS_PER_MS = 1e6;
+
+/** `fromNs`: the first time at which at least half of the nodes had clock faults at once. */
+function wrongClocks(faults: CheckContext['faults'], nodeCount: number): { readonly fromNs: number } {
+  const ofClocks = faults.filter(({ nemesis }) => nemesis === 'clock').sort((a, b) => a.atMs - b.atMs);
+  for (const { atMs } of ofClocks) {
+    const active = ofClocks.filter((other) => other.atMs <= atMs && (other.untilMs ?? Infinity) >= atMs);
+    const nodes = new Set(active.flatMap((fault) => fault.nodes));
+    if (2 * nodes.size >= nodeCount) return { fromNs: atMs * NS_PER_MS };
+  }
+  return { fromNs: Number.POSITIVE_INFINITY };
 }

@@ -1,7 +1,7 @@
 /** Parses the planned schedules and the runs that the scheduler reports. */
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** The argument of `plan`. With `everyS: null` the schedule runs only once. */
 export interface Plan {
@@ -31,36 +31,36 @@ export interface PlanOp {
 export interface RunsOp {
   readonly id: string;
   readonly op: number;
-  readonly gave: Runs;
+  readonly output: Runs;
 }
 
-export interface Told {
+export interface Parsed {
   readonly plans: ReadonlyMap<string, PlanOp>;
   readonly reads: readonly RunsOp[];
 }
 
 /** Returns an error message if the history cannot be checked. */
-export function toldOf(history: History): Told | string {
+export function parse(history: History): Parsed | string {
   const plans = new Map<string, PlanOp>();
   const reads: RunsOp[] = [];
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
-    if (trouble !== undefined || (f !== 'plan' && f !== 'runs') || outcome === 'fail') return;
+    if (inputError !== undefined || (f !== 'plan' && f !== 'runs') || outcome === 'fail') return;
     const value = history.valueAt(index);
-    const gave = completion === NONE || outcome !== 'ok' ? null : history.valueAt(completion);
-    const refuse = (what: unknown, noun: string) => {
-      trouble = malformed({ index, f }, `has ${shown(what)}, which is not a ${noun}`);
+    const output = completion === NONE || outcome !== 'ok' ? null : history.valueAt(completion);
+    const reject = (what: unknown, noun: string) => {
+      inputError = malformed({ index, f }, `has ${formatValue(what)}, which is not a ${noun}`);
     };
     if (f === 'plan') {
-      if (!isPlan(value)) refuse(value, 'schedule');
-      else if (gave !== null && !hasNumbers(gave, ['atS', 'firstS'])) refuse(gave, 'pair of times');
-      else plans.set(value.id, { plan: value, op: index, planned: gave as Planned | null });
-    } else if (typeof value !== 'string') refuse(value, 'name of a schedule');
-    else if (outcome === 'ok' && !isRuns(gave)) refuse(gave, 'list of runs');
-    else if (outcome === 'ok') reads.push({ id: value, op: index, gave: gave as Runs });
+      if (!isPlan(value)) reject(value, 'schedule');
+      else if (output !== null && !hasNumbers(output, ['atS', 'firstS'])) reject(output, 'pair of times');
+      else plans.set(value.id, { plan: value, op: index, planned: output as Planned | null });
+    } else if (typeof value !== 'string') reject(value, 'name of a schedule');
+    else if (outcome === 'ok' && !isRuns(output)) reject(output, 'list of runs');
+    else if (outcome === 'ok') reads.push({ id: value, op: index, output: output as Runs });
   });
-  return trouble ?? { plans, reads };
+  return inputError ?? { plans, reads };
 }
 
 function isPlan(value: unknown): value is Plan {

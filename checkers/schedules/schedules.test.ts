@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext, CheckResult, FaultRecord } from '../../src/index.ts';
-import { contextOf, faultOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import { schedules } from './index.ts';
 
 const AT_S = 1_000_000;
 
 /** Planned when the history begins, with the first run five seconds later. */
-function plan(everyS: number | null, more: Partial<Told> = {}): Told {
-  const gave = { atS: AT_S, firstS: AT_S + 5 };
-  return { process: 0, f: 'plan', value: { id: 's', everyS }, gave, fromMs: 0, toMs: 9, ...more };
+function plan(everyS: number | null, more: Partial<OpSpec> = {}): OpSpec {
+  const output = { atS: AT_S, firstS: AT_S + 5 };
+  return { process: 0, f: 'plan', value: { id: 's', everyS }, output, fromMs: 0, toMs: 9, ...more };
 }
 
 /** Seconds count from when it was planned. */
-function read(untilS: number, runs: readonly number[], atS: number): Told {
-  const gave = { untilS: AT_S + untilS, runs: runs.map((each) => AT_S + each) };
-  return { process: 1, f: 'runs', value: 's', gave, fromMs: 1000 * atS, toMs: 1000 * atS + 5 };
+function read(untilS: number, runs: readonly number[], atS: number): OpSpec {
+  const output = { untilS: AT_S + untilS, runs: runs.map((each) => AT_S + each) };
+  return { process: 1, f: 'runs', value: 's', output, fromMs: 1000 * atS, toMs: 1000 * atS + 5 };
 }
 
-function check(told: readonly Told[], context: Partial<CheckContext> = {}, nodeCount = 3): CheckResult {
-  return schedules({ nodeCount }).check(historyOf(told), contextOf(context));
+function check(parsed: readonly OpSpec[], context: Partial<CheckContext> = {}, nodeCount = 3): CheckResult {
+  return schedules({ nodeCount }).check(historyOf(parsed), contextOf(context));
 }
 
 function typesOf(...args: Parameters<typeof check>): string[] {
@@ -32,7 +32,7 @@ const clockFault = (nodes: readonly string[]): FaultRecord => {
 };
 
 describe('schedules', () => {
-  it('is right where every run happened once', () => {
+  it('is valid when every run happened once', () => {
     expect(check([plan(2), read(6, [5], 7), read(11, [5, 7, 9, 11], 12)])).toMatchObject({ valid: true });
     expect(check([plan(null), read(12, [5], 12)])).toMatchObject({ valid: true });
     expect(
@@ -44,28 +44,28 @@ describe('schedules', () => {
     ).toEqual([]);
   });
 
-  it('finds runs that are doubled, skipped or not planned', () => {
+  it('finds duplicate, skipped and unplanned runs', () => {
     expect(typesOf([plan(2), read(9, [5, 7, 7, 9], 12)])).toEqual(['doubled-run']);
     expect(typesOf([plan(null), read(12, [5, 9], 12)])).toEqual(['doubled-run']);
     expect(typesOf([plan(2), read(9, [5, 9], 12)])).toEqual(['skipped-run']);
     expect(typesOf([plan(2), read(9, [5, 7, 8, 9], 12)])).toEqual(['unplanned-run']);
   });
 
-  it('finds runs before their time, where most clocks were right', () => {
-    const told = [plan(2), read(9, [5, 7, 9], 3), read(12, [5, 7, 9, 11], 12)];
-    expect(typesOf(told)).toEqual(['early-run']);
-    expect(typesOf(told, { faults: [clockFault(['n1'])] })).toEqual(['early-run']);
-    expect(check(told, { faults: [clockFault(['n1', 'n2'])] }).valid).not.toBe(false);
+  it('finds early runs when most clocks were correct', () => {
+    const parsed = [plan(2), read(9, [5, 7, 9], 3), read(12, [5, 7, 9, 11], 12)];
+    expect(typesOf(parsed)).toEqual(['early-run']);
+    expect(typesOf(parsed, { faults: [clockFault(['n1'])] })).toEqual(['early-run']);
+    expect(check(parsed, { faults: [clockFault(['n1', 'n2'])] }).valid).not.toBe(false);
   });
 
-  it('finds runs that are missing in the end', () => {
+  it('finds runs that are missing at the end', () => {
     expect(typesOf([plan(2), read(9, [5, 7, 9], 30)])).toEqual(['late-run']);
   });
 
-  it('cannot judge without a schedule, or a late read', () => {
+  it('is unknown without a schedule or a late read', () => {
     expect(check([read(9, [5], 12)]).valid).toBe('unknown');
     const early = [plan(2), read(6, [5], 7)];
     expect(check(early, { faults: [faultOf(1, 1000)] }).valid).toBe('unknown');
-    expect(check([plan(2), { ...read(6, [5], 7), gave: 7 }]).valid).toBe('unknown');
+    expect(check([plan(2), { ...read(6, [5], 7), output: 7 }]).valid).toBe('unknown');
   });
 });

@@ -3,15 +3,15 @@
  * the sessions it read from, and the edges that show the version read to be older than one it had to see.
  */
 import type { Anomaly, AnomalyEdge, History } from '../../src/index.ts';
-import { inOrder } from '../shared/told-op.ts';
+import { inOrder } from '../shared/describe-op.ts';
 import { IN_ORDER } from '../weak-isolation/models.ts';
 import { INITIAL } from '../weak-isolation/observations.ts';
 import type { Recorded } from '../weak-isolation/recorded.ts';
+import { Describer } from './describer.ts';
 import type { ExplicitVersions } from './explicit-versions.ts';
 import { type Guarantee, type Guarantees, modelsPromising } from './guarantees.ts';
 import { type Link, linksTo, type Root } from './links.ts';
 import type { OrderEdge, Reason } from './version-order.ts';
-import { Words } from './words.ts';
 
 const GUARANTEE_OF: Readonly<Partial<Record<Reason | Root['type'], Guarantee>>> = {
   MW: 'monotonic-writes',
@@ -21,7 +21,7 @@ const GUARANTEE_OF: Readonly<Partial<Record<Reason | Root['type'], Guarantee>>> 
 };
 
 /** The explanation of one edge. */
-interface Told {
+interface EdgeExplanation {
   readonly edge: OrderEdge;
   readonly clause: string;
   /** Its premises, one sentence each. */
@@ -29,7 +29,7 @@ interface Told {
   /** Transaction numbers. */
   readonly ops: readonly number[];
   /** Additional operations, by invocation index. */
-  readonly tellers?: readonly number[];
+  readonly witnesses?: readonly number[];
   readonly guarantees: readonly Guarantee[];
   /** The guarantee that the read violates; omitted if the edge only establishes an order. */
   readonly breaks?: Guarantee;
@@ -44,33 +44,35 @@ export interface EvidenceInput {
 
 export class Evidence {
   readonly #input: EvidenceInput;
-  readonly #words: Words;
+  readonly #describer: Describer;
 
   constructor(input: EvidenceInput) {
     this.#input = input;
-    this.#words = new Words(input.history, input.recorded);
+    this.#describer = new Describer(input.history, input.recorded);
   }
 
   /** Takes the edges of a cycle, or a single edge that leads to the initial state. */
   anomaly(edges: readonly OrderEdge[]): Anomaly {
     const { txns } = this.#input.recorded;
-    const told = rotated(edges.map((edge) => this.#tell(edge)));
-    const last = told.at(-1)!;
-    const guarantees = new Set(told.flatMap((each) => each.guarantees));
-    const key = this.#words.key(last.edge.from);
+    const described = rotated(edges.map((edge) => this.#explain(edge)));
+    const last = described.at(-1)!;
+    const guarantees = new Set(described.flatMap((each) => each.guarantees));
+    const key = this.#describer.key(last.edge.from);
     return {
-      type: `${last.breaks ?? this.#orderBroken(told)}-violation`,
-      message: messageOf(told.map(({ clause }) => clause)),
+      type: `${last.breaks ?? this.#orderBroken(described)}-violation`,
+      message: messageOf(described.map(({ clause }) => clause)),
       steps: [
-        ...told.flatMap(({ edge, clause, grounds }) => [
+        ...described.flatMap(({ edge, clause, grounds }) => [
           ...grounds,
           `${sentence(clause)} ${this.#conclusion(edge)}.`,
         ]),
-        ...(told.length > 1 ? ['So each version precedes itself: a contradiction.'] : []),
+        ...(described.length > 1 ? ['So each version precedes itself: a contradiction.'] : []),
       ],
-      ops: inOrder(told.flatMap(({ ops, tellers = [] }) => [...ops.map((op) => txns.op[op]!), ...tellers])),
+      ops: inOrder(
+        described.flatMap(({ ops, witnesses = [] }) => [...ops.map((op) => txns.op[op]!), ...witnesses]),
+      ),
       key,
-      edges: last.edge.to === INITIAL ? [] : told.map((each) => this.#edge(each)),
+      edges: last.edge.to === INITIAL ? [] : described.map((each) => this.#edge(each)),
       rulesOut: this.#hasSeveralViews(edges) ? IN_ORDER : modelsPromising(guarantees),
       detail: { guarantees: [...guarantees] },
     };
@@ -86,23 +88,23 @@ export class Evidence {
     return views.some(({ by }) => session[by] !== session[views[0]!.by]);
   }
 
-  #edge({ edge, clause }: Told): AnomalyEdge {
+  #edge({ edge, clause }: EdgeExplanation): AnomalyEdge {
     const { op } = this.#input.recorded.txns;
-    const key = this.#words.key(edge.from);
+    const key = this.#describer.key(edge.from);
     return { from: op[edge.from]!, to: op[edge.to]!, type: 'ww', why: sentence(clause), key };
   }
 
   /** If no read is at fault, the store's version order contradicts the order of the writes. */
-  #orderBroken(told: readonly Told[]): Guarantee {
-    return told.find(({ edge }) => edge.reason !== 'version')!.guarantees[0]!;
+  #orderBroken(described: readonly EdgeExplanation[]): Guarantee {
+    return described.find(({ edge }) => edge.reason !== 'version')!.guarantees[0]!;
   }
 
-  #tell(edge: OrderEdge): Told {
+  #explain(edge: OrderEdge): EdgeExplanation {
     const { from, to, reason, by } = edge;
     const ops = to === INITIAL ? [from, by] : [from, to, by];
-    if (reason === 'version') return this.#tellNumbers(edge);
+    if (reason === 'version') return this.#explainVersions(edge);
     const guarantee = GUARANTEE_OF[reason];
-    if (guarantee === undefined) return this.#tellSeen(edge, ops);
+    if (guarantee === undefined) return this.#explainSeen(edge, ops);
     const { clause, op } = this.#own(edge);
     const isRead = reason === 'RYW' || reason === 'MR';
     return {
@@ -115,20 +117,20 @@ export class Evidence {
     };
   }
 
-  #tellNumbers(edge: OrderEdge): Told {
+  #explainVersions(edge: OrderEdge): EdgeExplanation {
     const { explicit } = this.#input;
-    const tellers: number[] = [];
+    const witnesses: number[] = [];
     const [early, late] = [edge.from, edge.to].map((write) => {
-      const version = this.#words.versionNumber(write);
-      tellers.push(explicit.toldBy(version));
-      return `${this.#words.version(write)} version ${explicit.numberOf(version)} (operation ${tellers.at(-1)})`;
+      const version = this.#describer.versionNumber(write);
+      witnesses.push(explicit.reportedBy(version));
+      return `${this.#describer.version(write)} version ${explicit.numberOf(version)} (operation ${witnesses.at(-1)})`;
     });
     return {
       edge,
       clause: `the store gave ${early} and ${late}`,
       grounds: [],
       ops: [edge.from, edge.to],
-      tellers,
+      witnesses,
       guarantees: [],
     };
   }
@@ -136,24 +138,24 @@ export class Evidence {
   /** The earlier action of the edge's session, and its operation. */
   #own(edge: OrderEdge): { clause: string; op: number } {
     const { from, reason, by } = edge;
-    const words = this.#words;
+    const describer = this.#describer;
     const f = reason === 'MW' || reason === 'RYW' ? 'wrote' : 'read';
     const then = reason === 'MW' || reason === 'WFR' ? 'wrote' : 'read';
     const op = f === 'wrote' ? from : this.#readBefore(by, from);
-    const first = words.did({ op, f, write: from });
-    return { clause: `${first} before it ${then} ${words.later(edge)} (${words.at(by)})`, op };
+    const first = describer.did({ op, f, write: from });
+    return { clause: `${first} before it ${then} ${describer.later(edge)} (${describer.at(by)})`, op };
   }
 
-  #tellSeen(edge: OrderEdge, ops: readonly number[]): Told {
+  #explainSeen(edge: OrderEdge, ops: readonly number[]): EdgeExplanation {
     const { recorded, guarantees } = this.#input;
-    const words = this.#words;
+    const describer = this.#describer;
     const { root, links } = linksTo(recorded, guarantees, edge);
     const chain = [...(root.type === 'itself' ? [] : [root]), ...links];
     const involved = new Set(chain.map(({ type }) => GUARANTEE_OF[type]!));
-    const read = `${words.who(edge.by)} read ${words.later(edge)} (${words.at(edge.by)})`;
+    const read = `${describer.who(edge.by)} read ${describer.later(edge)} (${describer.at(edge.by)})`;
     return {
       edge,
-      clause: `${read} where it had to see ${words.version(edge.from)} (${words.at(edge.from)})`,
+      clause: `${read} where it had to see ${describer.version(edge.from)} (${describer.at(edge.from)})`,
       grounds: chain.map((each) => ('write' in each ? this.#rootGround(each, edge) : this.#linkGround(each))),
       ops: [...ops, ...chain.flatMap((each) => ('write' in each ? [each.write, each.op] : opsOf(each)))],
       guarantees: [...involved],
@@ -163,23 +165,23 @@ export class Evidence {
 
   /** Why the read must see what its session wrote or read. */
   #rootGround({ type, write, op }: Root, { by }: OrderEdge): string {
-    const words = this.#words;
-    const did = words.did({ op, f: type === 'RYW' ? 'wrote' : 'read', write });
-    const must = `So that read must see ${words.version(write)}: ${GUARANTEE_OF[type]}.`;
-    return `${sentence(`${did} before its read (${words.at(by)})`)} ${must}`;
+    const describer = this.#describer;
+    const did = describer.did({ op, f: type === 'RYW' ? 'wrote' : 'read', write });
+    const must = `So that read must see ${describer.version(write)}: ${GUARANTEE_OF[type]}.`;
+    return `${sentence(`${did} before its read (${describer.at(by)})`)} ${must}`;
   }
 
   /** Why seeing one write implies seeing another. */
   #linkGround({ type, from, to, op }: Link): string {
-    const words = this.#words;
-    const did = words.did({ op, f: type === 'MW' ? 'wrote' : 'read', write: from });
-    const wrote = `before it wrote ${words.version(to)} (${words.at(to)})`;
+    const describer = this.#describer;
+    const did = describer.did({ op, f: type === 'MW' ? 'wrote' : 'read', write: from });
+    const wrote = `before it wrote ${describer.version(to)} (${describer.at(to)})`;
     return `${sentence(`${did} ${wrote}`)} A reader of the later write must see the earlier one: ${GUARANTEE_OF[type]}.`;
   }
 
   #conclusion(edge: OrderEdge): string {
-    if (edge.to === INITIAL) return `But nothing comes before ${this.#words.later(edge)}`;
-    return `So ${this.#words.version(edge.from)} comes before ${this.#words.later(edge)}`;
+    if (edge.to === INITIAL) return `But nothing comes before ${this.#describer.later(edge)}`;
+    return `So ${this.#describer.version(edge.from)} comes before ${this.#describer.later(edge)}`;
   }
 
   /** The session's read before `by` that returned the write. */
@@ -204,13 +206,13 @@ function opsOf({ from, to, op }: Link): number[] {
 }
 
 /** Rotates the cycle to end with the latest read, which is the one that violates a guarantee. */
-function rotated(told: readonly Told[]): readonly Told[] {
-  const last = told.reduce((best, { breaks, edge }, i) => {
+function rotated(described: readonly EdgeExplanation[]): readonly EdgeExplanation[] {
+  const last = described.reduce((best, { breaks, edge }, i) => {
     if (breaks === undefined) return best;
-    return best < 0 || told[best]!.edge.by < edge.by ? i : best;
+    return best < 0 || described[best]!.edge.by < edge.by ? i : best;
   }, -1);
-  const start = (last + 1) % told.length;
-  return [...told.slice(start), ...told.slice(0, start)];
+  const start = (last + 1) % described.length;
+  return [...described.slice(start), ...described.slice(0, start)];
 }
 
 function messageOf(clauses: readonly string[]): string {

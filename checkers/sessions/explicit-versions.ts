@@ -2,7 +2,7 @@
  * Version numbers that the store returns with its values, as `{value, version}`. They give a key's version
  * order, so less has to be inferred. Within a key, values and numbers must correspond one to one.
  */
-import type { Unwrapping } from '../weak-isolation/as-asked.ts';
+import type { Unwrapping } from '../weak-isolation/matches-invocation.ts';
 import type { Versions } from '../weak-isolation/versions.ts';
 
 interface Explicit {
@@ -20,7 +20,7 @@ export class ExplicitVersions implements Unwrapping {
   /** By version: its number. */
   readonly #numbers = new Map<number, number>();
   /** By version: the invocation of the first operation that reported its number. */
-  readonly #toldBy = new Map<number, number>();
+  readonly #reportedBy = new Map<number, number>();
   /** A version with two numbers. */
   #twice: { readonly version: number; readonly numbers: readonly [number, number] } | undefined;
 
@@ -34,7 +34,7 @@ export class ExplicitVersions implements Unwrapping {
     if (known !== undefined && known !== value.version)
       this.#twice ??= { version, numbers: [known, value.version] };
     this.#numbers.set(version, value.version);
-    if (known === undefined) this.#toldBy.set(version, operation);
+    if (known === undefined) this.#reportedBy.set(version, operation);
   }
 
   numberOf(version: number): number | undefined {
@@ -42,16 +42,16 @@ export class ExplicitVersions implements Unwrapping {
   }
 
   /** Invocation index of the operation that reported the number. */
-  toldBy(version: number): number {
-    return this.#toldBy.get(version)!;
+  reportedBy(version: number): number {
+    return this.#reportedBy.get(version)!;
   }
 
   /** Each key's numbered versions in order, or the reason why the numbers are unusable. */
-  inOrder(versions: Versions): number[][] | { readonly refusal: string } {
+  inOrder(versions: Versions): number[][] | { readonly rejection: string } {
     if (this.#twice !== undefined) {
       const { version, numbers } = this.#twice;
       return {
-        refusal: `${versions.text(version)} comes with version ${numbers[0]} and with version ${numbers[1]}`,
+        rejection: `${versions.text(version)} comes with version ${numbers[0]} and with version ${numbers[1]}`,
       };
     }
     const byKey = new Map<number, number[]>();
@@ -70,7 +70,7 @@ export class ExplicitVersions implements Unwrapping {
       );
       if (at < 0) continue;
       const [a, b] = [versions.text(list[at - 1]!), versions.text(list[at]!)];
-      return { refusal: `${a} and ${b} both come with version ${this.#numbers.get(list[at]!)}` };
+      return { rejection: `${a} and ${b} both come with version ${this.#numbers.get(list[at]!)}` };
     }
     return lists;
   }

@@ -1,8 +1,8 @@
 /** Collects the known version order and reports each cycle in it. */
 import { findCycles } from '../transactions/cycles.ts';
+import type { Analysis } from '../weak-isolation/analysis.ts';
 import { causalSuspects } from '../weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import type { Judging } from '../weak-isolation/judging.ts';
 import { DOUBLE } from '../weak-isolation/observations.ts';
 import { Evidence } from './evidence.ts';
 import type { ExplicitVersions } from './explicit-versions.ts';
@@ -11,23 +11,23 @@ import { Scan } from './scan.ts';
 import { VersionOrder } from './version-order.ts';
 
 /** Further violations are only counted, because identifying the guarantee takes a search for each. */
-const TOLD_MAX = 64;
+const LISTED_MAX = 64;
 
 export interface BrokenInput {
-  readonly judging: Judging;
+  readonly analysis: Analysis;
   readonly causal: CausalOrder;
   readonly guarantees: Guarantees;
   readonly explicit: ExplicitVersions;
 }
 
-export function findBroken({ judging, causal, guarantees, explicit }: BrokenInput): void {
-  const { history, recorded, findings, stepsMax } = judging;
+export function findBroken({ analysis, causal, guarantees, explicit }: BrokenInput): void {
+  const { history, recorded, findings, stepsMax } = analysis;
   const order = new VersionOrder();
-  judging.doubt = addExplicit(order, judging, explicit);
-  if (isCausal({ judging, causal, guarantees }, order)) return;
+  analysis.unknownReason = addExplicit(order, analysis, explicit);
+  if (isCausal({ analysis, causal, guarantees }, order)) return;
   const isWhole = new Scan({ recorded, causal, guarantees, order, stepsMax }).run();
-  if (!isWhole) judging.doubt ??= `the search reached its limit of ${stepsMax} steps`;
-  judging.stats.orderEdges = order.length;
+  if (!isWhole) analysis.unknownReason ??= `the search reached its limit of ${stepsMax} steps`;
+  analysis.stats.orderEdges = order.length;
   const { cycles } = findCycles(order.graph(recorded.txns.count), { stepsMax });
   const edgeOf = order.between(cycles.flatMap(({ steps }) => steps));
   const broken = [
@@ -35,11 +35,11 @@ export function findBroken({ judging, causal, guarantees, explicit }: BrokenInpu
     ...cycles.map(({ steps }) => steps.map((step) => edgeOf(step))),
   ];
   const evidence = new Evidence({ history, recorded, guarantees, explicit });
-  for (const edges of broken.slice(0, TOLD_MAX)) {
+  for (const edges of broken.slice(0, LISTED_MAX)) {
     const { type, ...anomaly } = evidence.anomaly(edges);
     findings.add(type, () => anomaly);
   }
-  if (broken.length > TOLD_MAX) judging.stats.notTold = broken.length - TOLD_MAX;
+  if (broken.length > LISTED_MAX) analysis.stats.notTold = broken.length - LISTED_MAX;
 }
 
 /**
@@ -47,22 +47,22 @@ export function findBroken({ judging, causal, guarantees, explicit }: BrokenInpu
  * past. No guarantee requires more. Without monotonic writes they require far less, and the scan is short.
  */
 function isCausal(
-  { judging, causal, guarantees }: Omit<BrokenInput, 'explicit'>,
+  { analysis, causal, guarantees }: Omit<BrokenInput, 'explicit'>,
   explicit: VersionOrder,
 ): boolean {
   if (!guarantees.has('monotonic-writes') || !explicit.agreesWith(causal)) return false;
-  return causalSuspects(judging.recorded, causal).isClear;
+  return causalSuspects(analysis.recorded, causal).isClear;
 }
 
 /** Returns the reason if the store's version numbers are unusable. */
 function addExplicit(
   order: VersionOrder,
-  { recorded }: Judging,
+  { recorded }: Analysis,
   explicit: ExplicitVersions,
 ): string | undefined {
   const { writer, marks } = recorded.writers;
   const lists = explicit.inOrder(recorded.txns.versions);
-  if ('refusal' in lists) return lists.refusal;
+  if ('rejection' in lists) return lists.rejection;
   const twice = lists.flat().find((version) => (marks[version]! & DOUBLE) !== 0);
   if (twice !== undefined) {
     return `${recorded.txns.versions.text(twice)} was written twice, so its version number is ambiguous`;

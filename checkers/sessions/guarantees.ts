@@ -14,7 +14,7 @@ export type Guarantee = (typeof GUARANTEES)[number];
 export type Guarantees = ReadonlySet<Guarantee>;
 
 export function guaranteesOption(checker: string, options: CheckerOptions): readonly Guarantee[] {
-  const names = namesOption({ checker, name: 'guarantees', options, otherwise: GUARANTEES });
+  const names = namesOption({ checker, name: 'guarantees', options, fallback: GUARANTEES });
   return names.map((name) => {
     const known = GUARANTEES.find((each) => each === name);
     if (known !== undefined) return known;

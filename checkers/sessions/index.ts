@@ -28,7 +28,7 @@ import {
 import { unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
 import { counted, listed } from '../shared/wording.ts';
-import { CAUSALITY_CYCLE_DOC, Judging, unjudged } from '../weak-isolation/judging.ts';
+import { Analysis, CAUSALITY_CYCLE_DOC, uncheckedReason } from '../weak-isolation/analysis.ts';
 import { READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
 import { type Recorded, recordedOf } from '../weak-isolation/recorded.ts';
 import { ExplicitVersions } from './explicit-versions.ts';
@@ -76,29 +76,29 @@ export default plugin;
 function check(history: History, context: CheckContext, guarantees: ReadonlySet<Guarantee>): CheckResult {
   const explicit = new ExplicitVersions();
   const recorded = recordedOf(history, explicit);
-  if ('refusal' in recorded) return unknownResult(NAME, recorded.refusal);
-  const refusal = composite(recorded);
-  if (refusal !== undefined) return unknownResult(NAME, refusal);
-  const judging = new Judging(history, recorded, context);
-  judging.faults();
-  const causal = judging.causality();
-  if (causal !== undefined) findBroken({ judging, causal, guarantees, explicit });
-  const { findings, doubt } = judging;
+  if ('rejection' in recorded) return unknownResult(NAME, recorded.rejection);
+  const rejection = composite(recorded);
+  if (rejection !== undefined) return unknownResult(NAME, rejection);
+  const analysis = new Analysis(history, recorded, context);
+  analysis.faults();
+  const causal = analysis.causality();
+  if (causal !== undefined) findBroken({ analysis, causal, guarantees, explicit });
+  const { findings, unknownReason } = analysis;
   const { txns, seen } = recorded;
-  const judged = `${counted(seen.reads.length, 'read')} of ${counted(recorded.sessions.count, 'session')}`;
+  const scope = `${counted(seen.reads.length, 'read')} of ${counted(recorded.sessions.count, 'session')}`;
   const stats = {
     operations: txns.count,
     sessions: recorded.sessions.count,
     reads: seen.reads.length,
-    ...judging.stats,
+    ...analysis.stats,
   };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const unknown = unjudged(recorded) ?? doubt;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const unknown = uncheckedReason(recorded) ?? unknownReason;
   if (unknown !== undefined) return unknownResult(NAME, unknown);
   return {
     checker: NAME,
     valid: true,
-    summary: `${judged} keep ${listed([...guarantees])}`,
+    summary: `${scope} keep ${listed([...guarantees])}`,
     anomalies: [],
     stats,
   };

@@ -81,10 +81,10 @@ export class Scan {
       this.#add(state.readsOf(key), { to: op, reason: 'WFR', by: op });
     state.wrote(key, op);
     if (!this.#isClosed) return;
-    const { count, session, place } = recorded.sessions;
+    const { count, session, place: position } = recorded.sessions;
     const clock = state.wroteClock?.slice() ?? emptyClock(count);
     if (guarantees.has('writes-follow-reads') && state.readClock) join(clock, state.readClock);
-    setKnown(clock, { session: session[op]!, place: place[op]! });
+    setKnown(clock, { session: session[op]!, place: position[op]! });
     if (this.#readersLeft[op]! > 0) this.#clocks[op] = clock;
     state.wroteClock = clock;
   }
@@ -107,7 +107,7 @@ export class Scan {
   /** Adds the edges implied by everything the read must see. */
   #seen({ op, key, to, state }: { op: number; key: number; to: number; state: SessionState }): void {
     const { recorded, guarantees } = this.#input;
-    const { session, place } = recorded.sessions;
+    const { session, place: position } = recorded.sessions;
     const brought = to < 0 ? undefined : this.#clocks[to]!;
     const must = brought?.slice() ?? emptyClock(recorded.sessions.count);
     if (guarantees.has('read-your-writes') && state.wroteClock) join(must, state.wroteClock);
@@ -120,8 +120,8 @@ export class Scan {
       const from = count === 0 ? NONE : this.#last.within(group, count);
       if (from === NONE || from === to || (this.#edgeFrom[group] === from && this.#edgeTo[group] === to))
         continue;
-      if (this.#isTold(state, key, from)) continue;
-      if (isOrdered && known(brought!, session[from]!) >= place[from]!) continue;
+      if (this.#isReported(state, key, from)) continue;
+      if (isOrdered && known(brought!, session[from]!) >= position[from]!) continue;
       this.#edgeFrom[group] = from;
       this.#edgeTo[group] = to;
       this.#input.order.add({ from, to, reason: 'seen', by: op });
@@ -133,7 +133,7 @@ export class Scan {
   }
 
   /** The session's own earlier writes and reads are reported under their own reasons. */
-  #isTold(state: SessionState, key: number, from: number): boolean {
+  #isReported(state: SessionState, key: number, from: number): boolean {
     const { guarantees } = this.#input;
     if (guarantees.has('read-your-writes') && state.writesOf(key).has(from)) return true;
     return guarantees.has('monotonic-reads') && state.readsOf(key).has(from);

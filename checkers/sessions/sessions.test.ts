@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Anomaly, BadInputError, type History } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import type { Guarantee } from './guarantees.ts';
 import plugin, { sessions } from './index.ts';
 import fuzz from './testing/sessions.fuzz.ts';
@@ -12,10 +12,10 @@ type Step = readonly [process: number, f: 'w' | 'r', key: string, value: number 
 /** One after another. */
 function stepsOf(steps: readonly Step[]): History {
   return historyOf(
-    steps.map(([process, f, key, value, version], i): Told => {
-      const gave = version === undefined ? value : { value, version };
+    steps.map(([process, f, key, value, version], i): OpSpec => {
+      const output = version === undefined ? value : { value, version };
       const asked = f === 'w' ? { f: 'write', value } : { f: 'read', value: null };
-      return { process, ...asked, key, gave, fromMs: 10 * i, toMs: 10 * i + 5 };
+      return { process, ...asked, key, output, fromMs: 10 * i, toMs: 10 * i + 5 };
     }),
   );
 }
@@ -56,7 +56,7 @@ const WITHOUT_READ: readonly Step[] = [
 ];
 
 describe('sessions', () => {
-  it('lets sessions be behind others, but not behind themselves', () => {
+  it('lets a session lag behind others, but not behind itself', () => {
     const result = check([
       [0, 'w', 'x', 1],
       [1, 'r', 'x', null],
@@ -93,7 +93,7 @@ describe('sessions', () => {
     expect(check(NOT_OWN, others).valid).toBe(true);
   });
 
-  it('finds a session that goes back: monotonic-reads-violation', () => {
+  it('monotonic-reads-violation: finds a session that regresses', () => {
     const anomaly = only(BACK);
     expect(anomaly).toMatchObject({
       type: 'monotonic-reads-violation',
@@ -137,7 +137,7 @@ describe('sessions', () => {
     expect(check(WITHOUT_WRITE, ['monotonic-writes']).valid).toBe(true);
   });
 
-  it('finds a write that is seen without what led to it: writes-follow-reads-violation', () => {
+  it('writes-follow-reads-violation: finds a write visible without the write that its session had read', () => {
     expect(only(WITHOUT_READ)).toMatchObject({
       type: 'writes-follow-reads-violation',
       message:
@@ -150,7 +150,7 @@ describe('sessions', () => {
     expect(check(WITHOUT_READ, without).valid).toBe(true);
   });
 
-  it('asks all sessions for one order of versions, as models in which each has its own do not', () => {
+  it('requires one version order for all sessions, unlike per-session models', () => {
     const apart: Step[] = [
       [0, 'w', 'x', 1],
       [1, 'w', 'x', 2],
@@ -163,14 +163,14 @@ describe('sessions', () => {
     });
   });
 
-  it('finds reads of what nobody wrote, or only one that failed: thin-air-read, aborted-read', () => {
+  it('thin-air-read, aborted-read: finds reads of unwritten or failed writes', () => {
     expect(only([[0, 'r', 'x', 7]])).toMatchObject({
       type: 'thin-air-read',
       message: 'T1 read x = 7, which was never written',
     });
     const failed = historyOf([
       { process: 0, f: 'write', key: 'x', value: 1, fromMs: 0, toMs: 5, outcome: 'fail' },
-      { process: 1, f: 'read', key: 'x', gave: 1, fromMs: 10, toMs: 15 },
+      { process: 1, f: 'read', key: 'x', output: 1, fromMs: 10, toMs: 15 },
     ]);
     expect(sessions().check(failed, contextOf()).anomalies).toMatchObject([{ type: 'aborted-read' }]);
   });
@@ -186,11 +186,11 @@ describe('sessions', () => {
     ).toMatchObject({ type: 'causality-cycle', ops: [0, 2, 4, 6] });
   });
 
-  it('does not hold a session to writes of unknown outcome', () => {
+  it('does not require a session to see its indeterminate writes', () => {
     const open = historyOf([
       { process: 0, f: 'write', key: 'x', value: 1, fromMs: 0, toMs: 5, outcome: 'info' },
-      { process: 10, f: 'read', key: 'x', gave: null, fromMs: 10, toMs: 15 },
-      { process: 1, f: 'read', key: 'x', gave: 1, fromMs: 20, toMs: 25 },
+      { process: 10, f: 'read', key: 'x', output: null, fromMs: 10, toMs: 15 },
+      { process: 1, f: 'read', key: 'x', output: 1, fromMs: 20, toMs: 25 },
     ]);
     expect(sessions().check(open, contextOf()).valid).toBe(true);
   });
@@ -221,7 +221,7 @@ describe('sessions and version numbers', () => {
     [0, 'r', 'x', 2, 1],
   ];
 
-  it('takes the order of the store', () => {
+  it('uses the version order of the store', () => {
     expect(check([...older.slice(0, 2), [0, 'r', 'x', 1, 2]]).valid).toBe(true);
     expect(only(older)).toMatchObject({
       type: 'read-your-writes-violation',
@@ -233,7 +233,7 @@ describe('sessions and version numbers', () => {
     expect(check(older.map(([process, f, key, value]): Step => [process, f, key, value])).valid).toBe(true);
   });
 
-  it('finds a store that gives them against the order of the writes', () => {
+  it('finds version numbers that contradict the order of the writes', () => {
     const against: Step[] = [
       [0, 'w', 'x', 1, 2],
       [0, 'w', 'x', 2, 1],
@@ -243,7 +243,7 @@ describe('sessions and version numbers', () => {
     expect(check(against, ['read-your-writes']).valid).toBe(true);
   });
 
-  it('says what is wrong with them', () => {
+  it('explains malformed version numbers', () => {
     const summary = (steps: readonly Step[]) => {
       const result = check(steps);
       expect(result.valid).toBe('unknown');
@@ -274,7 +274,7 @@ describe('sessions and version numbers', () => {
 });
 
 describe('the fuzzer of sessions', () => {
-  it('asks for no verdict where a value was written twice, though the store numbered only one write', () => {
+  it('expects no verdict when a value was written twice and the store numbered only one write', () => {
     const draft = (session: number, f: 'r' | 'w', pick: number, outcome = 'ok') => ({
       session,
       micros: [{ f, key: 1, pick }],
@@ -283,13 +283,13 @@ describe('the fuzzer of sessions', () => {
     });
     const drafts = [draft(1, 'r', 1), draft(1, 'w', 0), draft(0, 'r', 1), draft(0, 'w', 0, 'info')];
     const small = { store: 'anything-late', drafts, single: true, twice: true };
-    const drawn = { small, guarantees: ['monotonic-writes'], numbers: 'falling' };
-    expect(fuzz.disagreement(drawn)).toBeUndefined();
+    const sample = { small, guarantees: ['monotonic-writes'], numbers: 'falling' };
+    expect(fuzz.disagreement(sample)).toBeUndefined();
   });
 });
 
 describe('sessions and other histories', () => {
-  it('are of single operations', () => {
+  it('requires single operations', () => {
     const txn = historyOf([
       {
         process: 0,
@@ -309,7 +309,7 @@ describe('sessions and other histories', () => {
     expect(check([[0, 'w', 'x', 1]]).valid).toBe('unknown');
   });
 
-  it('refuses guarantees that are none', () => {
+  it('rejects unknown guarantees', () => {
     expect(() => plugin.create({ guarantees: ['bounded-staleness'] })).toThrow(BadInputError);
     expect(() => plugin.create({ guarantees: [] })).toThrow(/sessions/);
     const some = plugin.create({ guarantees: 'monotonic-reads,monotonic-writes' });

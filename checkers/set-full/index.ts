@@ -23,8 +23,8 @@ import { Findings, unknownResult } from '../shared/findings.ts';
 import { booleanOption, onlyOptions } from '../shared/options.ts';
 import { quantilesMs } from '../shared/quantiles.ts';
 import { counted } from '../shared/wording.ts';
-import { isStale, latencyNs, lostElement, staleElement } from './fates.ts';
-import { type Fate, Timelines } from './timelines.ts';
+import { isStale, latencyNs, lostElement, staleElement } from './element-results.ts';
+import { type ElementResult, Timelines } from './timelines.ts';
 
 const NAME = 'set-full';
 
@@ -53,7 +53,7 @@ const plugin: CheckerPlugin = {
   },
   create(options) {
     onlyOptions(NAME, options, ['linearizable']);
-    const linearizable = booleanOption({ checker: NAME, name: 'linearizable', options, otherwise: false });
+    const linearizable = booleanOption({ checker: NAME, name: 'linearizable', options, fallback: false });
     return setFull({ linearizable });
   },
   suggest: (history) => (isOfSets(history) ? {} : undefined),
@@ -76,37 +76,38 @@ function check({ history, context, linearizable }: CheckInput): CheckResult {
     );
   }
   const timelines = parts.map((part) => new Timelines(history, part));
-  const fates = timelines.flatMap((timeline) => timeline.fates);
-  const stale = fates.filter(isStale).sort((a, b) => latencyNs(history, b) - latencyNs(history, a));
-  const lost = fates.filter(({ kind }) => kind === 'lost');
+  const elementResults = timelines.flatMap((timeline) => timeline.elementResults);
+  const stale = elementResults.filter(isStale).sort((a, b) => latencyNs(history, b) - latencyNs(history, a));
+  const lost = elementResults.filter(({ kind }) => kind === 'lost');
   const findings = new Findings();
-  for (const fate of lost) findings.add('lost', () => lostElement(history, fate));
+  for (const elementResult of lost) findings.add('lost', () => lostElement(history, elementResult));
   for (const { unexpected, duplicated } of timelines) {
     for (const each of unexpected) findings.add('unexpected', () => unexpectedElement(history, each));
     for (const each of duplicated) findings.add('duplicated', () => duplicatedElement(history, each));
   }
-  if (linearizable) for (const fate of stale) findings.add('stale', () => staleElement(history, fate));
+  if (linearizable)
+    for (const elementResult of stale) findings.add('stale', () => staleElement(history, elementResult));
   const reads = parts.reduce((sum, part) => sum + part.reads.length, 0);
   const attempted = parts.reduce((sum, part) => sum + part.attempted(), 0);
-  const stats = { sets: parts.length, reads, attempted, ...figures(history, fates) };
+  const stats = { sets: parts.length, reads, attempted, ...metrics(history, elementResults) };
   return conclusion(findings, stats);
 }
 
-function figures(history: History, fates: readonly Fate[]) {
-  const stable = fates.filter(({ kind }) => kind === 'stable');
-  const lost = fates.filter(({ kind }) => kind === 'lost');
+function metrics(history: History, elementResults: readonly ElementResult[]) {
+  const stable = elementResults.filter(({ kind }) => kind === 'stable');
+  const lost = elementResults.filter(({ kind }) => kind === 'lost');
   return {
-    known: fates.length,
+    known: elementResults.length,
     stable: stable.length,
     stale: stable.filter(isStale).length,
     lost: lost.length,
-    neverRead: fates.length - stable.length - lost.length,
-    stableLatencyMs: quantilesMs(stable.map((fate) => latencyNs(history, fate))),
-    lostLatencyMs: quantilesMs(lost.map((fate) => latencyNs(history, fate))),
+    neverRead: elementResults.length - stable.length - lost.length,
+    stableLatencyMs: quantilesMs(stable.map((elementResult) => latencyNs(history, elementResult))),
+    lostLatencyMs: quantilesMs(lost.map((elementResult) => latencyNs(history, elementResult))),
   };
 }
 
-type Stats = ReturnType<typeof figures> & {
+type Stats = ReturnType<typeof metrics> & {
   readonly sets: number;
   readonly reads: number;
   readonly attempted: number;
@@ -114,12 +115,12 @@ type Stats = ReturnType<typeof figures> & {
 
 function conclusion(findings: Findings, stats: Stats): CheckResult {
   const { known, stable, stale, neverRead, reads, stableLatencyMs } = stats;
-  const judged = `${counted(known, 'element')}, ${stable} stable`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(known, 'element')}, ${stable} stable`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (reads === 0)
     return { ...unknownResult(NAME, 'no read succeeded, so there is nothing to check'), stats };
-  if (stable === 0) return { ...unknownResult(NAME, `no read shows an element: ${judged}`), stats };
+  if (stable === 0) return { ...unknownResult(NAME, `no read shows an element: ${scope}`), stats };
   const late = stale === 0 ? '' : `, ${stale} of them only after up to ${stableLatencyMs!.max} ms`;
   const unread = neverRead === 0 ? '' : `; ${neverRead} more not covered by a later read`;
-  return { checker: NAME, valid: true, summary: `${judged}${late}${unread}`, anomalies: [], stats };
+  return { checker: NAME, valid: true, summary: `${scope}${late}${unread}`, anomalies: [], stats };
 }

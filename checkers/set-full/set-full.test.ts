@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type SetFullOptions, setFull } from './index.ts';
 import fuzz from './testing/set-full.fuzz.ts';
 
-function check(told: readonly Told[], options: SetFullOptions = {}): CheckResult {
-  return setFull(options).check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[], options: SetFullOptions = {}): CheckResult {
+  return setFull(options).check(historyOf(specs), contextOf());
 }
 
 /** Five milliseconds, by a process of its own. */
-function op(f: string, value: unknown, fromMs: number, more: Partial<Told> = {}): Told {
-  const values = f === 'read' ? { gave: value } : { value };
+function op(f: string, value: unknown, fromMs: number, more: Partial<OpSpec> = {}): OpSpec {
+  const values = f === 'read' ? { output: value } : { value };
   return { process: fromMs, f, ...values, fromMs, toMs: fromMs + 5, ...more };
 }
 
 describe('set-full', () => {
-  it('is right where all elements stay from when they are known', () => {
+  it('is valid when every element stays present once it is known', () => {
     const result = check([op('add', 1, 0), op('read', [1], 10), op('add', 2, 20), op('read', [1, 2], 30)]);
     expect(result).toMatchObject({ valid: true, summary: '2 elements, 2 stable' });
     expect(result.stats).toEqual({
@@ -33,14 +33,14 @@ describe('set-full', () => {
     });
   });
 
-  it('is wrong where an element is lost, and tells how long it was there', () => {
-    const told = [
+  it('is invalid when an element is lost, and reports how long it was present', () => {
+    const specs = [
       op('add', 1, 0),
       op('add', 2, 0, { process: 1 }),
       op('read', [1, 2], 10),
       op('read', [2], 30),
     ];
-    const result = check(told);
+    const result = check(specs);
     expect(result.summary).toBe('2 elements, 1 stable: 1 lost');
     expect(result.anomalies).toEqual([
       {
@@ -72,15 +72,15 @@ describe('set-full', () => {
     );
   });
 
-  it('tells how long an element was hidden, which is wrong in a linearizable set', () => {
-    const told = [op('add', 1, 0), op('read', [], 20), op('read', [1], 30), op('read', [1], 40)];
-    const result = check(told);
+  it('reports how long an element was stale, which is invalid in a linearizable set', () => {
+    const specs = [op('add', 1, 0), op('read', [], 20), op('read', [1], 30), op('read', [1], 40)];
+    const result = check(specs);
     expect(result).toMatchObject({
       valid: true,
       summary: '1 element, 1 stable, 1 of them only after up to 15 ms',
       stats: { stable: 1, stale: 1, stableLatencyMs: { p50: 15, max: 15 } },
     });
-    const strict = check(told, { linearizable: true });
+    const strict = check(specs, { linearizable: true });
     expect(strict.anomalies).toMatchObject([
       {
         type: 'stale',
@@ -94,17 +94,17 @@ describe('set-full', () => {
     ]);
   });
 
-  it('knows an element from the first read that shows it, whatever became of its add', () => {
-    const told = [op('add', 1, 0, { outcome: 'info' }), op('read', [1], 10), op('read', [], 20)];
-    const { anomalies } = check(told);
+  it('treats an element as known from its first read, whatever the outcome of its add', () => {
+    const specs = [op('add', 1, 0, { outcome: 'info' }), op('read', [1], 10), op('read', [], 20)];
+    const { anomalies } = check(specs);
     expect(anomalies).toMatchObject([{ type: 'lost', ops: [2, 4] }]);
     expect(anomalies[0]!.message).toMatch(
       /^process 10's read, operation 2, showed 1 by 0\.015 s, but no read/,
     );
-    expect(check([told[0]!, told[2]!])).toMatchObject({ valid: 'unknown' });
+    expect(check([specs[0]!, specs[2]!])).toMatchObject({ valid: 'unknown' });
   });
 
-  it('takes nothing from a read that ran beside the add', () => {
+  it('infers nothing from a read concurrent with the add', () => {
     const beside = [op('add', 1, 0, { toMs: 50 }), op('read', [], 10)];
     expect(check(beside)).toMatchObject({
       valid: 'unknown',
@@ -117,7 +117,7 @@ describe('set-full', () => {
     expect(check([...beside, op('read', [1], 60)], { linearizable: true }).valid).toBe(true);
   });
 
-  it('is wrong where any read shows what cannot be there, or an element twice', () => {
+  it('is invalid when any read contains an unexpected or duplicate element', () => {
     const result = check([
       op('add', 1, 0),
       op('read', [1, 9], 10),
@@ -131,18 +131,18 @@ describe('set-full', () => {
     expect(result.stats!.anomalies).toEqual({ unexpected: 1, duplicated: 1 });
   });
 
-  it('judges each key apart', () => {
-    const told = [
+  it('checks each key independently', () => {
+    const specs = [
       op('add', 1, 0, { key: 'a' }),
       op('add', 1, 10, { key: 'b' }),
       op('read', [1], 20, { key: 'a' }),
       op('read', [], 30, { key: 'b' }),
     ];
-    expect(check(told).anomalies).toMatchObject([{ type: 'lost', key: 'b', ops: [2, 6] }]);
-    expect(check(told).anomalies[0]!.message).toMatch(/^key b: process 10's add/);
+    expect(check(specs).anomalies).toMatchObject([{ type: 'lost', key: 'b', ops: [2, 6] }]);
+    expect(check(specs).anomalies[0]!.message).toMatch(/^key b: process 10's add/);
   });
 
-  it('knows nothing where nothing was read', () => {
+  it('is unknown when nothing was read', () => {
     expect(check([op('add', 1, 0)]).summary).toBe('no read succeeded, so there is nothing to check');
     expect(check([op('read', 7, 0)]).summary).toBe('operation 0, a read, returned 7, which is not a list');
     const unordered = contextOf({ realtime: false });
@@ -151,9 +151,9 @@ describe('set-full', () => {
     );
   });
 
-  it('agrees with all reads of all elements', () => expectAgreement(fuzz, { runs: 300 }));
+  it('agrees with a check of every read and element', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself for lists of what was added', () => {
+  it('is suggested when reads return lists of added elements', () => {
     expect(plugin.suggest!(historyOf([op('add', 1, 0), op('read', [1], 10)]))).toEqual({});
     expect(plugin.suggest!(historyOf([op('add', 1, 0), op('read', 1, 10)]))).toBeUndefined();
     expect(() => plugin.create({ linearizable: 'yes' })).toThrow(BadInputError);

@@ -5,10 +5,10 @@
  */
 import { type History, NONE } from '../../src/index.ts';
 import type { SetPart } from '../sets/set-part.ts';
-import type { Sighting } from '../sets/wrong-elements.ts';
+import type { Observation } from '../sets/wrong-elements.ts';
 
 /** The outcome of an element that was definitely in the set. */
-export interface Fate {
+export interface ElementResult {
   readonly part: SetPart;
   readonly code: number;
   readonly kind: 'stable' | 'lost' | 'never-read';
@@ -22,11 +22,11 @@ export interface Fate {
 
 export class Timelines {
   /** For each element that cannot have been added by then, the first read that contains it. */
-  readonly unexpected: readonly Sighting[];
+  readonly unexpected: readonly Observation[];
   /** For each duplicated element, the read with the most copies. */
-  readonly duplicated: readonly (Sighting & { readonly times: number })[];
+  readonly duplicated: readonly (Observation & { readonly times: number })[];
   /** Elements that were definitely present, in the order in which they were added. */
-  readonly fates: Fate[] = [];
+  readonly elementResults: ElementResult[] = [];
   readonly #history: History;
   readonly #part: SetPart;
   /** By code: the proof, and the index of its completion. */
@@ -37,7 +37,7 @@ export class Timelines {
   readonly #runStart: number[] = [];
   /** By code: the first read that contains it before it can have been added; its maximum multiplicity. */
   readonly #tooEarly = new Map<number, number>();
-  readonly #mostTimes = new Map<number, Sighting & { readonly times: number }>();
+  readonly #mostTimes = new Map<number, Observation & { readonly times: number }>();
 
   constructor(history: History, part: SetPart) {
     this.#history = history;
@@ -97,7 +97,7 @@ export class Timelines {
     this.#proof[code] = read;
   }
 
-  #duplicate(found: Sighting & { readonly times: number }): void {
+  #duplicate(found: Observation & { readonly times: number }): void {
     const most = this.#mostTimes.get(found.code);
     if (most === undefined || found.times > most.times) this.#mostTimes.set(found.code, found);
   }
@@ -107,11 +107,11 @@ export class Timelines {
     for (let code = 0; code < firstAdd.length; code++) {
       // An element that cannot have been added is unexpected and does not count as a member.
       if (firstAdd[code] === NONE || this.#proof[code] === NONE) continue;
-      this.fates.push(this.#fateOf(code));
+      this.elementResults.push(this.#resultOf(code));
     }
   }
 
-  #fateOf(code: number): Fate {
+  #resultOf(code: number): ElementResult {
     const { reads } = this.#part;
     const [proof, provenAt, latest] = [this.#proof[code]!, this.#provenAt[code]!, this.#latest[code]!];
     const last = reads.length - 1;

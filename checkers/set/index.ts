@@ -17,9 +17,9 @@ import {
 import { type SetPart, setsOf } from '../sets/set-part.ts';
 import { isOfSets } from '../sets/suggestion.ts';
 import { duplicatedElement, unexpectedElement } from '../sets/wrong-elements.ts';
-import { Findings, shown, unknownResult } from '../shared/findings.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { Findings, formatValue, unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
 import { counted } from '../shared/wording.ts';
 
 const NAME = 'set';
@@ -48,11 +48,12 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
   const parts = setsOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   if (!realtime) return unknownResult(NAME, 'without a real-time order there is no final read');
-  const told = parts.filter((part) => part.reads.length > 0 || part.acknowledged() > 0);
-  if (told.length === 0) return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
-  const judge = new FinalReads(history);
-  for (const part of told) judge.judge(part);
-  return judge.result(told.length);
+  const nonEmpty = parts.filter((part) => part.reads.length > 0 || part.acknowledged() > 0);
+  if (nonEmpty.length === 0)
+    return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
+  const checker = new FinalReads(history);
+  for (const part of nonEmpty) checker.check(part);
+  return checker.result(nonEmpty.length);
 }
 
 /** A read, and the multiplicity of each element in it, by code. */
@@ -66,31 +67,31 @@ class FinalReads {
   readonly #findings = new Findings();
   readonly #tally = { judgedSets: 0, attempted: 0, acknowledged: 0, shown: 0, recovered: 0 };
   /** Reasons why some sets cannot be checked; the first is reported. */
-  readonly #doubts: string[] = [];
+  readonly #unknownReasons: string[] = [];
 
   constructor(history: History) {
     this.#history = history;
   }
 
-  judge(part: SetPart): void {
+  check(part: SetPart): void {
     this.#tally.attempted += part.attempted();
     this.#tally.acknowledged += part.acknowledged();
     const read = part.reads.at(-1);
     if (read === undefined) {
-      this.#doubts.push(`${keyPrefix(part.key)}no read succeeded`);
+      this.#unknownReasons.push(`${keyPrefix(part.key)}no read succeeded`);
       return;
     }
-    const times = this.#timesShown(part, read);
-    const late = this.#judgeLosses(part, { read, times });
+    const times = this.#occurrences(part, read);
+    const late = this.#checkLosses(part, { read, times });
     if (late === 0) this.#tally.judgedSets++;
     else {
       const lacks = `the last read, operation ${read}, began too early to determine the outcome of`;
-      this.#doubts.push(`${keyPrefix(part.key)}${lacks} ${counted(late, 'element')}`);
+      this.#unknownReasons.push(`${keyPrefix(part.key)}${lacks} ${counted(late, 'element')}`);
     }
   }
 
   /** Multiplicity of each element in the read, by code. Elements that were never added also get a code. */
-  #timesShown(part: SetPart, read: number): Map<number, number> {
+  #occurrences(part: SetPart, read: number): Map<number, number> {
     const history = this.#history;
     const done = history.pairOf(read);
     const times = new Map<number, number>();
@@ -100,12 +101,12 @@ class FinalReads {
     }
     for (const [code, count] of times) {
       const add = part.firstAdd[code] ?? NONE;
-      const sighting = { part, read, code };
+      const observation = { part, read, code };
       if (add === NONE || add > done) {
-        this.#findings.add('unexpected', () => unexpectedElement(history, sighting));
+        this.#findings.add('unexpected', () => unexpectedElement(history, observation));
       } else if (part.okAdd[code] === NONE) this.#tally.recovered++;
       if (count > 1) {
-        this.#findings.add('duplicated', () => duplicatedElement(history, { ...sighting, times: count }));
+        this.#findings.add('duplicated', () => duplicatedElement(history, { ...observation, times: count }));
       }
     }
     this.#tally.shown += times.size;
@@ -113,7 +114,7 @@ class FinalReads {
   }
 
   /** Returns how many missing elements were not definitely present at the read's invocation. */
-  #judgeLosses(part: SetPart, final: FinalRead): number {
+  #checkLosses(part: SetPart, final: FinalRead): number {
     let late = 0;
     for (let code = 0; code < part.okAdd.length; code++) {
       const add = part.okAdd[code]!;
@@ -132,11 +133,11 @@ class FinalReads {
     const { part, add, read } = loss;
     const history = this.#history;
     const element = history.valueAt(add);
-    const text = shown(element);
+    const text = formatValue(element);
     const done = history.pairOf(add);
     const at = timesOf(history, [done, read]);
     return {
-      message: `${keyPrefix(part.key)}${toldOp(history, add)} added ${text}, and the final read, operation ${read}, does not show it`,
+      message: `${keyPrefix(part.key)}${describeOp(history, add)} added ${text}, and the final read, operation ${read}, does not show it`,
       steps: [
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,
@@ -152,14 +153,16 @@ class FinalReads {
     const { acknowledged, attempted, recovered } = this.#tally;
     const stats = { ...this.#tally, sets };
     const added = `${counted(acknowledged, 'element')} added`;
-    if (this.#findings.count > 0) return this.#findings.result({ checker: NAME, judged: added, stats });
+    if (this.#findings.count > 0) return this.#findings.result({ checker: NAME, scope: added, stats });
     if (acknowledged === 0)
       return { ...unknownResult(NAME, 'no add succeeded, so there is nothing to check'), stats };
-    const [doubt] = this.#doubts;
-    if (doubt !== undefined) {
+    const [unknownReason] = this.#unknownReasons;
+    if (unknownReason !== undefined) {
       const more =
-        this.#doubts.length > 1 ? `, and so on for ${this.#doubts.length} of ${counted(sets, 'set')}` : '';
-      return { ...unknownResult(NAME, `${doubt}${more}`), stats };
+        this.#unknownReasons.length > 1
+          ? `, and so on for ${this.#unknownReasons.length} of ${counted(sets, 'set')}`
+          : '';
+      return { ...unknownResult(NAME, `${unknownReason}${more}`), stats };
     }
     const open = attempted - acknowledged;
     const also = open === 0 ? '' : `; of ${open} more that may have been, it shows ${recovered}`;

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { set } from './index.ts';
 import fuzz from './testing/set.fuzz.ts';
 
-function check(told: readonly Told[], context: Partial<CheckContext> = {}): CheckResult {
-  return set().check(historyOf(told), contextOf(context));
+function check(specs: readonly OpSpec[], context: Partial<CheckContext> = {}): CheckResult {
+  return set().check(historyOf(specs), contextOf(context));
 }
 
 /** Five milliseconds, by a process of its own. */
-function op(f: string, value: unknown, fromMs: number, more: Partial<Told> = {}): Told {
-  const values = f === 'read' ? { gave: value } : { value };
+function op(f: string, value: unknown, fromMs: number, more: Partial<OpSpec> = {}): OpSpec {
+  const values = f === 'read' ? { output: value } : { value };
   return { process: fromMs, f, ...values, fromMs, toMs: fromMs + 5, ...more };
 }
 
 describe('set', () => {
-  it('is right where the final read shows all that was added', () => {
+  it('is valid when the final read contains every added element', () => {
     const result = check([
       op('add', 1, 0),
       op('add', 'x', 10),
@@ -40,7 +40,7 @@ describe('set', () => {
     });
   });
 
-  it('is wrong where an element is lost', () => {
+  it('is invalid when an element is lost', () => {
     const result = check([op('add', 1, 0), op('add', 2, 10), op('read', [2], 20)]);
     expect(result.summary).toBe('2 elements added: 1 lost');
     expect(result.anomalies).toEqual([
@@ -58,7 +58,7 @@ describe('set', () => {
     ]);
   });
 
-  it('is wrong where the final read shows what cannot be there', () => {
+  it('is invalid when the final read contains an unexpected element', () => {
     const result = check([
       op('add', 1, 0),
       op('add', 2, 10, { outcome: 'fail' }),
@@ -77,7 +77,7 @@ describe('set', () => {
     ]);
   });
 
-  it('is wrong where the final read shows an element twice, even one that is equal only', () => {
+  it('is invalid when the final read contains deeply equal duplicates', () => {
     const result = check([
       op('add', { a: 1, b: 2 }, 0),
       op(
@@ -99,7 +99,7 @@ describe('set', () => {
     ]);
   });
 
-  it('says nothing of elements that were added beside the final read or later, unless it shows them', () => {
+  it('ignores elements added during or after the final read, unless it contains them', () => {
     const beside = [op('add', 1, 0), op('add', 2, 10, { toMs: 40 })];
     expect(check([...beside, op('read', [1], 20)])).toMatchObject({
       valid: 'unknown',
@@ -110,20 +110,20 @@ describe('set', () => {
     expect(check([...beside, op('read', [2], 20)]).anomalies[0]).toMatchObject({ type: 'lost', ops: [0, 3] });
   });
 
-  it('judges each key apart', () => {
-    const told = [op('add', 1, 0, { key: 'a' }), op('add', 1, 10, { key: 'b' })];
+  it('checks each key independently', () => {
+    const specs = [op('add', 1, 0, { key: 'a' }), op('add', 1, 10, { key: 'b' })];
     const reads = [op('read', [1], 20, { key: 'a' }), op('read', [], 30, { key: 'b' })];
-    const { anomalies } = check([...told, ...reads]);
+    const { anomalies } = check([...specs, ...reads]);
     expect(anomalies).toHaveLength(1);
     expect(anomalies[0]).toMatchObject({ type: 'lost', key: 'b', ops: [2, 6] });
-    expect(check([...told, reads[0]!])).toMatchObject({
+    expect(check([...specs, reads[0]!])).toMatchObject({
       valid: 'unknown',
       summary: 'key b: no read succeeded',
     });
-    expect(check([...told]).summary).toBe('key a: no read succeeded, and so on for 2 of 2 sets');
+    expect(check([...specs]).summary).toBe('key a: no read succeeded, and so on for 2 of 2 sets');
   });
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([op('read', 7, 0)]).summary).toBe('operation 0, a read, returned 7, which is not a list');
     expect(check([op('add', null, 0)]).summary).toBe('operation 0, an add, names no element');
     expect(check([op('remove', 1, 0)]).summary).toBe('operation 0, a remove, is neither an add nor a read');
@@ -136,8 +136,8 @@ describe('set', () => {
 
   it('agrees with the definition', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself for lists of what was added', () => {
-    const suggested = (told: readonly Told[]) => plugin.suggest!(historyOf(told));
+  it('is suggested when reads return lists of added elements', () => {
+    const suggested = (specs: readonly OpSpec[]) => plugin.suggest!(historyOf(specs));
     expect(suggested([op('add', 1, 0), op('read', [1], 10)])).toEqual({});
     expect(suggested([op('add', 1, 0), op('read', 1, 10)])).toBeUndefined();
     expect(suggested([op('add', 1, 0)])).toBeUndefined();

@@ -5,7 +5,7 @@
 import { assert, type History, type Key, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** One set. All numeric lists are indexed by element code and hold history indices or `NONE`. */
 export class SetPart {
@@ -68,11 +68,11 @@ function count(indices: readonly number[]): number {
 export function setsOf(history: History): readonly SetPart[] | string {
   const parts = new Map<number, SetPart>();
   const { key: keys } = history.columns();
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
-    trouble ??= troubleWith(history, { index, f, completion, outcome });
-    if (trouble !== undefined || (f !== 'add' && f !== 'read')) return;
+    inputError ??= inputErrorOf(history, { index, f, completion, outcome });
+    if (inputError !== undefined || (f !== 'add' && f !== 'read')) return;
     let part = parts.get(keys[index]!);
     if (part === undefined) {
       part = new SetPart(history.keyAt(index));
@@ -81,7 +81,7 @@ export function setsOf(history: History): readonly SetPart[] | string {
     if (f === 'add') part.add(history, index);
     else if (outcome === 'ok') part.reads.push(index);
   });
-  return trouble ?? [...parts.values()];
+  return inputError ?? [...parts.values()];
 }
 
 interface SetOp {
@@ -91,7 +91,7 @@ interface SetOp {
   readonly outcome: 'ok' | 'fail' | 'info';
 }
 
-function troubleWith(history: History, op: SetOp): string | undefined {
+function inputErrorOf(history: History, op: SetOp): string | undefined {
   const { index, f, completion, outcome } = op;
   if (f === 'add') {
     const value = history.valueAt(index) ?? null;
@@ -102,5 +102,5 @@ function troubleWith(history: History, op: SetOp): string | undefined {
   const value = history.valueAt(completion);
   return Array.isArray(value)
     ? undefined
-    : malformed({ index, f }, `returned ${shown(value)}, which is not a list`);
+    : malformed({ index, f }, `returned ${formatValue(value)}, which is not a list`);
 }

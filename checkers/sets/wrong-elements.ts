@@ -2,13 +2,13 @@
  * Explains elements that no set read may contain: those that cannot have been added by then, and duplicates.
  */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import { counted } from '../shared/wording.ts';
 import type { SetPart } from './set-part.ts';
 
 /** A read's observation of an element, identified by its code. */
-export interface Sighting {
+export interface Observation {
   readonly part: SetPart;
   readonly read: number;
   readonly code: number;
@@ -16,21 +16,21 @@ export interface Sighting {
 
 type Explained = Omit<Anomaly, 'type'>;
 
-function common({ part, code }: Sighting) {
+function common({ part, code }: Observation) {
   const value = part.elements.values[code];
   const key = part.key === undefined ? {} : { key: part.key };
-  return { where: keyPrefix(part.key), value, text: shown(value), key };
+  return { where: keyPrefix(part.key), value, text: formatValue(value), key };
 }
 
-export function unexpectedElement(history: History, sighting: Sighting): Explained {
-  const { part, read, code } = sighting;
-  const { where, value, text, key } = common(sighting);
+export function unexpectedElement(history: History, observation: Observation): Explained {
+  const { part, read, code } = observation;
+  const { where, value, text, key } = common(observation);
   const later = part.firstAdd[code] ?? NONE;
   const failed = part.failedAdd[code] ?? NONE;
   const add = later === NONE ? failed : later;
   const { why, steps } = whyUnexpected(history, { read, later, failed });
   return {
-    message: `${where}${toldOp(history, read)} shows ${text}, but ${why}`,
+    message: `${where}${describeOp(history, read)} shows ${text}, but ${why}`,
     steps: [`Operation ${read} shows ${text}.`, ...steps],
     ops: inOrder(add === NONE ? [read] : [add, read]),
     ...key,
@@ -62,12 +62,12 @@ function whyUnexpected(
 
 export function duplicatedElement(
   history: History,
-  sighting: Sighting & { readonly times: number },
+  observation: Observation & { readonly times: number },
 ): Explained {
-  const { read, times } = sighting;
-  const { where, value, text, key } = common(sighting);
+  const { read, times } = observation;
+  const { where, value, text, key } = common(observation);
   return {
-    message: `${where}${toldOp(history, read)} shows ${text} ${times === 2 ? 'twice' : `${times} times`}`,
+    message: `${where}${describeOp(history, read)} shows ${text} ${times === 2 ? 'twice' : `${times} times`}`,
     steps: [
       `The list that operation ${read} returned holds ${text} in ${counted(times, 'place')}; a set holds it once.`,
     ],

@@ -16,8 +16,8 @@ import {
   type History,
 } from '../../src/index.ts';
 import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings, malformed, shown, unknownResult } from '../shared/findings.ts';
-import { onlyOptions, wholeOption } from '../shared/options.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
+import { integerOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
 
 const NAME = 'shared-loads';
@@ -47,14 +47,14 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['loadsMax']);
     return sharedLoads({
-      loadsMax: wholeOption({ checker: NAME, name: 'loadsMax', options, otherwise: LOADS_MAX }),
+      loadsMax: integerOption({ checker: NAME, name: 'loadsMax', options, fallback: LOADS_MAX }),
     });
   },
 };
 export default plugin;
 
 /** The result of a read. */
-interface Answer {
+interface ResponseValue {
   readonly value: unknown;
   readonly node: string;
   readonly load: number;
@@ -74,13 +74,13 @@ function check(history: History, loadsMax: number): CheckResult {
   const { timeNs } = history.columns();
   const repeats = new Repeats(history);
   let reads = 0;
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (outcome !== 'ok' || history.fAt(index) !== 'read' || trouble !== undefined) return;
-    const answer = answerOf(history.valueAt(completion));
+    if (outcome !== 'ok' || history.fAt(index) !== 'read' || inputError !== undefined) return;
+    const answer = responseOf(history.valueAt(completion));
     if (answer === undefined) {
-      const given = `returned ${shown(history.valueAt(completion))}, which is not { value, node, load }`;
-      trouble = malformed({ index, f: 'read' }, given);
+      const given = `returned ${formatValue(history.valueAt(completion))}, which is not { value, node, load }`;
+      inputError = malformed({ index, f: 'read' }, given);
       return;
     }
     reads++;
@@ -96,14 +96,14 @@ function check(history: History, loadsMax: number): CheckResult {
     if (atOnce.length <= loadsMax || atOnce.at(-1)!.index !== index) return;
     findings.add('stampede', () => explained(atOnce, answer, loadsMax));
   });
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
-  repeats.judge(findings);
+  repeats.check(findings);
   const sharedRatio = Math.round((1 - loads.size / reads) * 1000) / 1000;
   const stats = { reads, loads: loads.size, sharedRatio };
-  const judged = `${counted(reads, 'read')} from ${counted(loads.size, 'load')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  return { checker: NAME, valid: true, summary: judged, anomalies: [], stats };
+  const scope = `${counted(reads, 'read')} from ${counted(loads.size, 'load')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  return { checker: NAME, valid: true, summary: scope, anomalies: [], stats };
 }
 
 /** Tracks reads invoked just after another read got the same value from the same node. */
@@ -126,7 +126,7 @@ class Repeats {
       this.#reloads.push([before.index, read.index]);
   }
 
-  judge(findings: Findings): void {
+  check(findings: Findings): void {
     if (this.#isAnyKept || this.#reloads.length <= RELOADS_MAX) return;
     findings.add('nothing-kept', () => ({
       message: `${this.#reloads.length} reads reloaded a value that had just been read, and none was a cache hit`,
@@ -135,10 +135,10 @@ class Repeats {
   }
 }
 
-function answerOf(value: unknown): Answer | undefined {
+function responseOf(value: unknown): ResponseValue | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const { node, load } = value as Partial<Answer>;
-  return typeof node === 'string' && typeof load === 'number' ? (value as Answer) : undefined;
+  const { node, load } = value as Partial<ResponseValue>;
+  return typeof node === 'string' && typeof load === 'number' ? (value as ResponseValue) : undefined;
 }
 
 /** The first read of each load, in order of invocation. */
@@ -146,11 +146,11 @@ function onePerLoad(reads: readonly Read[]): Read[] {
   return reads.filter(({ load }, i) => reads.findIndex((read) => read.load === load) === i);
 }
 
-function explained(reads: readonly Read[], { node, value }: Answer, loadsMax: number) {
+function explained(reads: readonly Read[], { node, value }: ResponseValue, loadsMax: number) {
   const ops = reads.map(({ index }) => index);
   return {
     message:
-      `${reads.length} concurrent reads got ${shown(value)} from ${node}, ` +
+      `${reads.length} concurrent reads got ${formatValue(value)} from ${node}, ` +
       `each with its own load; response latency explains at most ${loadsMax}`,
     steps: reads.map(({ index, load }) => `Operation ${index} got it from load ${load}.`),
     ops,

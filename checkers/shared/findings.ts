@@ -36,17 +36,17 @@ export class Findings {
   }
 
   /** `2 wrong-total, 1 negative-balance`. */
-  words(): string {
+  summary(): string {
     return [...this.#counts].map(([type, count]) => `${count} ${type}`).join(', ');
   }
 
   /** The result if anything was found: `41 reads: 2 wrong-total; the first: …`. */
-  result(parts: { readonly checker: string; readonly judged: string; readonly stats: object }): CheckResult {
-    const { checker, judged, stats } = parts;
+  result(parts: { readonly checker: string; readonly scope: string; readonly stats: object }): CheckResult {
+    const { checker, scope, stats } = parts;
     return {
       checker,
       valid: false,
-      summary: `${judged}: ${this.words()}`,
+      summary: `${scope}: ${this.summary()}`,
       anomalies: this.#anomalies,
       stats: { ...stats, anomalies: this.counts() },
     };
@@ -59,17 +59,17 @@ export function unknownResult(checker: string, summary: string): CheckResult {
 }
 
 /** `operation 7, a read, returned {"x":1}, which is not a list`: why a history cannot be checked. */
-export function malformed(op: { readonly index: number; readonly f: string }, trouble: string): string {
+export function malformed(op: { readonly index: number; readonly f: string }, inputError: string): string {
   const article = /^[aeiou]/.test(op.f) ? 'an' : 'a';
-  return `operation ${op.index}, ${article} ${op.f}, ${trouble}`;
+  return `operation ${op.index}, ${article} ${op.f}, ${inputError}`;
 }
 
 /** A value for a message, truncated if long. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   const text = JSON.stringify(value) ?? 'nothing';
-  return text.length <= SHOWN_LENGTH_MAX
+  return text.length <= VALUE_CHARS_MAX
     ? text
-    : `${text.slice(0, SHOWN_LENGTH_MAX)}… (${counted(text.length, 'sign')})`;
+    : `${text.slice(0, VALUE_CHARS_MAX)}… (${counted(text.length, 'character')})`;
 }
 
-const SHOWN_LENGTH_MAX = 120;
+const VALUE_CHARS_MAX = 120;

@@ -7,7 +7,7 @@ import { clockFor, counted, listed } from './wording.ts';
 const plain = fc.jsonValue({ maxDepth: 2 }).map((value) => JSON.parse(JSON.stringify(value)));
 
 describe('canonicalText', () => {
-  it('is equal exactly where values are deeply equal', () => {
+  it('is equal exactly when values are deeply equal', () => {
     fc.assert(
       fc.property(plain, plain, (a, b) => {
         expect(sameValue(a, b)).toBe(isDeepStrictEqual(a, b));
@@ -16,7 +16,7 @@ describe('canonicalText', () => {
     );
   });
 
-  it('does not depend on the order of keys, and tells types apart', () => {
+  it('ignores key order, and distinguishes types', () => {
     expect(canonicalText({ b: 1, a: [2, null] })).toBe('{"a":[2,null],"b":1}');
     expect(sameValue({ a: 1, b: undefined }, { a: 1 })).toBe(true);
     expect(sameValue(1, '1')).toBe(false);
@@ -27,14 +27,14 @@ describe('canonicalText', () => {
 });
 
 describe('wording', () => {
-  it('writes counts and lists', () => {
+  it('formats counts and lists', () => {
     expect(counted(1, 'key')).toBe('1 key');
     expect(counted(2, 'key')).toBe('2 keys');
     expect(listed(['a', 'b', 'c'])).toBe('a, b and c');
     expect(listed(['a'])).toBe('a');
   });
 
-  it('writes times with as many digits as keep them apart', () => {
+  it('formats times with enough digits to distinguish them', () => {
     expect(clockFor([5e9, 6e9])(5e9)).toBe('5.00 s');
     expect(clockFor([5_001e6, 5_002e6])(5_001e6)).toBe('5.001 s');
     expect(clockFor([1_000, 2_000])(1_000)).toBe('0.000001 s');

@@ -5,7 +5,7 @@
 import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** A write or a remove. A failed one did not take effect and supersedes nothing. */
 export interface Change {
@@ -29,7 +29,7 @@ export interface KeyChanges {
   readonly codes: ElementCodes;
 }
 
-interface Asked {
+interface RequestArgs {
   readonly value?: unknown;
   readonly over?: readonly unknown[];
 }
@@ -37,17 +37,17 @@ interface Asked {
 /** Changes by key, or an error message if the history cannot be checked. */
 export function changesOf(history: History): ReadonlyMap<Key | undefined, KeyChanges> | string {
   const keys = new Map<Key | undefined, Draft>();
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
     const f = history.fAt(op.index);
-    if (trouble !== undefined || (f !== 'read' && f !== 'write' && f !== 'remove')) return;
+    if (inputError !== undefined || (f !== 'read' && f !== 'write' && f !== 'remove')) return;
     const key = history.keyAt(op.index);
     const draft = keys.get(key) ?? new Draft(key);
     keys.set(key, draft);
     const problem = f === 'read' ? draft.read(history, op) : draft.add(history, op, f);
-    if (problem !== undefined) trouble = malformed({ index: op.index, f }, problem);
+    if (problem !== undefined) inputError = malformed({ index: op.index, f }, problem);
   });
-  return trouble ?? keys;
+  return inputError ?? keys;
 }
 
 class Draft implements KeyChanges {
@@ -65,16 +65,16 @@ class Draft implements KeyChanges {
   read(history: History, { index, completion, outcome }: ClientOp): string | undefined {
     if (outcome !== 'ok' || completion === NONE) return undefined;
     const value = history.valueAt(completion);
-    if (!Array.isArray(value)) return `returned ${shown(value)}, which is not a list of values`;
+    if (!Array.isArray(value)) return `returned ${formatValue(value)}, which is not a list of values`;
     this.#read.set(history.processAt(index), value);
     return undefined;
   }
 
   /** A value is read only after it was written, so every superseded write has already been added. */
   add(history: History, { index, outcome }: ClientOp, f: string): string | undefined {
-    const asked = askedIn(history.valueAt(index), f);
+    const asked = parseRequest(history.valueAt(index), f);
     if (asked === undefined)
-      return `takes ${shown(history.valueAt(index))}, which does not say what it replaces`;
+      return `takes ${formatValue(history.valueAt(index))}, which does not say what it replaces`;
     const hasFailed = outcome === 'fail';
     const replaced = asked.over ?? this.#read.get(history.processAt(index)) ?? [];
     const over = replaced.flatMap((value) => this.writers.get(this.codes.code(value)) ?? []);
@@ -83,15 +83,15 @@ class Draft implements KeyChanges {
     if (!hasFailed) for (const each of over) each.replacedBy.push(change);
     if (f === 'remove') return undefined;
     const code = this.codes.code(asked.value);
-    if (this.writers.has(code)) return `writes ${shown(asked.value)}, which was written before`;
+    if (this.writers.has(code)) return `writes ${formatValue(asked.value)}, which was written before`;
     this.writers.set(code, change);
     return undefined;
   }
 }
 
-function askedIn(value: unknown, f: string): Asked | undefined {
+function parseRequest(value: unknown, f: string): RequestArgs | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const asked = value as Asked;
+  const asked = value as RequestArgs;
   if (!Array.isArray(asked.over ?? []) || (f === 'write') !== (asked.value !== undefined)) return undefined;
   return asked;
 }

@@ -1,9 +1,9 @@
 /** Builds witnesses: a one-sentence explanation of each violation, with the operations involved. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import type { Change } from './changes.ts';
-import type { Read } from './judge.ts';
+import type { Read } from './read-checker.ts';
 
 type Evidence = Omit<Anomaly, 'type'>;
 
@@ -21,34 +21,34 @@ export class Explainer {
     return this.#evidence(
       read,
       [writer?.hasFailed ? writer.index : read.index],
-      `shows ${shown(value)}, ${why}`,
+      `shows ${formatValue(value)}, ${why}`,
     );
   }
 
   duplicated(read: Read, { index, value }: Change): Evidence {
-    return this.#evidence(read, [index], `shows ${shown(value)} more than once`);
+    return this.#evidence(read, [index], `shows ${formatValue(value)} more than once`);
   }
 
   beside(read: Read, replaced: Change, by: Change): Evidence {
-    const says = `shows ${shown(replaced.value)} beside ${shown(by.value)}, whose writer had read it and replaced it`;
-    return this.#evidence(read, [replaced.index, by.index], says);
+    const text = `shows ${formatValue(replaced.value)} beside ${formatValue(by.value)}, whose writer had read it and replaced it`;
+    return this.#evidence(read, [replaced.index, by.index], text);
   }
 
   lost(read: Read, { index, value }: Change, by: number): Evidence {
     const known = by === index ? 'was acknowledged' : `was shown by operation ${by}`;
-    const says = `lacks ${shown(value)}, which operation ${index} had written, which ${known}, and which was never replaced`;
-    return this.#evidence(read, [index, by], says);
+    const text = `lacks ${formatValue(value)}, which operation ${index} had written, which ${known}, and which was never replaced`;
+    return this.#evidence(read, [index, by], text);
   }
 
   resurrected(read: Read, { index, value }: Change, by: number): Evidence {
-    const says = `shows ${shown(value)}, which was replaced before: operation ${by} is proof of that`;
-    return this.#evidence(read, [index, by], says);
+    const text = `shows ${formatValue(value)}, which was replaced before: operation ${by} is proof of that`;
+    return this.#evidence(read, [index, by], text);
   }
 
-  #evidence(read: Read, others: readonly number[], says: string): Evidence {
+  #evidence(read: Read, others: readonly number[], text: string): Evidence {
     const key = this.#history.keyAt(read.index);
     return {
-      message: `${keyPrefix(key)}${toldOp(this.#history, read.index)} ${says}`,
+      message: `${keyPrefix(key)}${describeOp(this.#history, read.index)} ${text}`,
       ops: inOrder([...others, read.index]),
       ...(key === undefined ? {} : { key }),
       detail: { read: read.index },

@@ -28,7 +28,7 @@ import { booleanOption, onlyOptions, positiveOption } from '../shared/options.ts
 import { counted } from '../shared/wording.ts';
 import { changesOf } from './changes.ts';
 import { Explainer } from './explain.ts';
-import { type Read, ReadJudge } from './judge.ts';
+import { type Read, ReadChecker } from './read-checker.ts';
 
 const NAME = 'siblings';
 const CONVERGENCE_MS = 10_000;
@@ -67,11 +67,11 @@ const plugin: CheckerPlugin = {
       checker: NAME,
       name: 'convergenceMs',
       options,
-      otherwise: CONVERGENCE_MS,
+      fallback: CONVERGENCE_MS,
     });
     return siblings({
       convergenceMs,
-      fresh: booleanOption({ checker: NAME, name: 'fresh', options, otherwise: false }),
+      fresh: booleanOption({ checker: NAME, name: 'fresh', options, fallback: false }),
     });
   },
 };
@@ -95,35 +95,37 @@ function check(history: History, context: CheckContext, options: SiblingsOptions
   const findings = new Findings();
   const report = { findings, explainer: new Explainer(history) };
   const settling = settlingOf(history, context, options);
-  const judges = new Map([...keys].map(([key, changes]) => [key, new ReadJudge(changes, settling, report)]));
-  const counts = sweep(history, judges);
-  return conclusion(findings, { ...counts, keys: keys.size, settledReads: sum(judges.values()) });
+  const checkers = new Map(
+    [...keys].map(([key, changes]) => [key, new ReadChecker(changes, settling, report)]),
+  );
+  const counts = sweep(history, checkers);
+  return conclusion(findings, { ...counts, keys: keys.size, settledReads: sum(checkers.values()) });
 }
 
-function sum(judges: Iterable<ReadJudge>): number {
+function sum(checkers: Iterable<ReadChecker>): number {
   let reads = 0;
-  for (const { settledReads } of judges) reads += settledReads;
+  for (const { settledReads } of checkers) reads += settledReads;
   return reads;
 }
 
 /** Feeds the events, in order, to each key's checker. */
-function sweep(history: History, judges: ReadonlyMap<Key | undefined, ReadJudge>) {
+function sweep(history: History, checkers: ReadonlyMap<Key | undefined, ReadChecker>) {
   const counts = { reads: 0, changes: 0, siblingsMax: 0 };
   for (let i = 0; i < history.length; i++) {
-    const judge = history.isClient(i) ? judges.get(history.keyAt(i)) : undefined;
+    const checker = history.isClient(i) ? checkers.get(history.keyAt(i)) : undefined;
     const isBegin = history.typeAt(i) === 'invoke';
     const invocation = isBegin ? i : history.pairOf(i);
-    if (judge === undefined || history.outcomeOf(invocation) !== 'ok') continue;
+    if (checker === undefined || history.outcomeOf(invocation) !== 'ok') continue;
     const f = history.fAt(i);
     const timeNs = history.timeNsAt(i);
     if (f === 'read') {
       const read = readAt(history, invocation);
-      if (isBegin) judge.judge(read, timeNs);
-      else judge.completed(read, timeNs);
+      if (isBegin) checker.check(read, timeNs);
+      else checker.completed(read, timeNs);
       counts.reads += isBegin ? 1 : 0;
       counts.siblingsMax = Math.max(counts.siblingsMax, read.values.length);
     } else if (!isBegin && (f === 'write' || f === 'remove')) {
-      judge.acknowledged(invocation, timeNs);
+      checker.acknowledged(invocation, timeNs);
       counts.changes++;
     }
   }
@@ -139,11 +141,11 @@ type Stats = Readonly<Record<'keys' | 'reads' | 'changes' | 'siblingsMax' | 'set
 
 function conclusion(findings: Findings, stats: Stats): CheckResult {
   const { keys, reads, changes, settledReads, siblingsMax } = stats;
-  const judged = `${counted(reads, 'read')} and ${counted(changes, 'change')} of ${counted(keys, 'key')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
+  const scope = `${counted(reads, 'read')} and ${counted(changes, 'change')} of ${counted(keys, 'key')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const unknown = (why: string) => ({ ...unknownResult(NAME, why), stats });
-  if (reads === 0 || changes === 0) return unknown(`${judged}: there is nothing to check`);
+  if (reads === 0 || changes === 0) return unknown(`${scope}: there is nothing to check`);
   if (settledReads === 0) return unknown('no read began late enough to require convergence');
-  const summary = `${judged}: no value was lost or resurrected; up to ${counted(siblingsMax, 'sibling')}`;
+  const summary = `${scope}: no value was lost or resurrected; up to ${counted(siblingsMax, 'sibling')}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, faultOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type SiblingsOptions, siblings } from './index.ts';
 import fuzz from './testing/siblings.fuzz.ts';
 
 /** `w` value over…, `x` over… (removes), `r` values…; one after another, 10 ms apart. */
 type Step = readonly ['w' | 'x' | 'r', ...numbers: number[]];
 
-function toldOf(steps: readonly Step[]): Told[] {
-  return steps.map(([what, ...numbers], i): Told => {
+function specsOf(steps: readonly Step[]): OpSpec[] {
+  return steps.map(([what, ...numbers], i): OpSpec => {
     const times = { process: i, fromMs: 10 * i, toMs: 10 * i + 5 };
-    if (what === 'r') return { ...times, f: 'read', gave: numbers };
+    if (what === 'r') return { ...times, f: 'read', output: numbers };
     if (what === 'x') return { ...times, f: 'remove', value: { over: numbers } };
     return { ...times, f: 'write', value: { value: numbers[0], over: numbers.slice(1) } };
   });
@@ -22,11 +22,11 @@ function check(
   options: SiblingsOptions = { fresh: true },
   context: Partial<CheckContext> = {},
 ) {
-  return siblings(options).check(historyOf(toldOf(steps)), contextOf(context));
+  return siblings(options).check(historyOf(specsOf(steps)), contextOf(context));
 }
 
 describe('siblings', () => {
-  it('may stand side by side until somebody who has read them replaces them', () => {
+  it('may coexist until a writer that has read them supersedes them', () => {
     const steps: Step[] = [['w', 1], ['w', 2], ['r', 2, 1], ['w', 3, 1, 2], ['r', 3], ['x', 3], ['r']];
     expect(check(steps)).toMatchObject({
       valid: true,
@@ -73,14 +73,14 @@ describe('siblings', () => {
       [0, 2, 4],
       'shows 1, which was replaced before',
     ],
-  ])('finds %s', (type, steps, ops, says) => {
+  ])('finds %s', (type, steps, ops, text) => {
     const { valid, anomalies } = check(steps);
     expect(valid).toBe(false);
     expect(anomalies[0]).toMatchObject({ type, ops });
-    expect(anomalies[0]!.message).toContain(says);
+    expect(anomalies[0]!.message).toContain(text);
   });
 
-  it('finds a value beside one that had replaced it, though nobody must have seen that yet', () => {
+  it('finds a value beside one that superseded it, even before convergence', () => {
     const { anomalies } = check(
       [
         ['w', 1],
@@ -92,7 +92,7 @@ describe('siblings', () => {
     expect(anomalies).toMatchObject([{ type: 'false-sibling', ops: [0, 2, 4] }]);
   });
 
-  it('gives replicas time after what they must learn, and after faults', () => {
+  it('gives replicas time to converge after changes and faults', () => {
     const steps: Step[] = [
       ['w', 1],
       ['w', 2],
@@ -104,16 +104,16 @@ describe('siblings', () => {
     expect(check(steps, { convergenceMs: 5 }, { faults: [faultOf(0, 15)] }).valid).toBe(false);
   });
 
-  it('lets unknown changes explain what is gone, and holds replicas to that', () => {
-    const told = toldOf([['w', 1], ['x', 1], ['r'], ['r', 1]]);
-    const lost = [told[0]!, { ...told[1]!, outcome: 'info' as const }, told[2]!];
-    const judge = (all: readonly Told[]) => siblings({ fresh: true }).check(historyOf(all), contextOf());
-    expect(judge(lost).valid).toBe(true);
-    expect(judge([...lost, told[3]!]).anomalies).toMatchObject([{ type: 'resurrected' }]);
+  it('lets indeterminate changes explain a missing value, and then requires them everywhere', () => {
+    const specs = specsOf([['w', 1], ['x', 1], ['r'], ['r', 1]]);
+    const lost = [specs[0]!, { ...specs[1]!, outcome: 'info' as const }, specs[2]!];
+    const checkOps = (all: readonly OpSpec[]) => siblings({ fresh: true }).check(historyOf(all), contextOf());
+    expect(checkOps(lost).valid).toBe(true);
+    expect(checkOps([...lost, specs[3]!]).anomalies).toMatchObject([{ type: 'resurrected' }]);
   });
 
-  it('knows nothing of histories that do not say what was replaced', () => {
-    const write: Told = { process: 0, f: 'write', value: 3, fromMs: 0, toMs: 1 };
+  it('is unknown for histories without causal context', () => {
+    const write: OpSpec = { process: 0, f: 'write', value: 3, fromMs: 0, toMs: 1 };
     expect(siblings().check(historyOf([write]), contextOf())).toMatchObject({
       valid: 'unknown',
       summary: 'operation 0, a write, takes 3, which does not say what it replaces',
@@ -126,7 +126,7 @@ describe('siblings', () => {
     ).toContain('writes 1, which was written before');
   });
 
-  it('refuses options that make no sense', () => {
+  it('rejects invalid options', () => {
     expect(() => plugin.create({ convergenceMs: 0 })).toThrow(BadInputError);
     expect(() => plugin.create({ fresh: 'yes' })).toThrow(BadInputError);
   });
@@ -134,17 +134,17 @@ describe('siblings', () => {
   it('agrees with the definition', () => expectAgreement(fuzz, { runs: 500 }));
 });
 
-describe('a write that does not say what it replaces', () => {
-  const judge = (process: number) => {
-    const told: Told[] = [
+describe('a write without an explicit context', () => {
+  const checkOps = (process: number) => {
+    const specs: OpSpec[] = [
       { process: 0, fromMs: 0, toMs: 5, f: 'write', value: { value: 1 } },
-      { process: 1, fromMs: 10, toMs: 15, f: 'read', gave: [1] },
+      { process: 1, fromMs: 10, toMs: 15, f: 'read', output: [1] },
       { process, fromMs: 20, toMs: 25, f: 'write', value: { value: 2 } },
-      { process: 3, fromMs: 30, toMs: 35, f: 'read', gave: [1, 2] },
+      { process: 3, fromMs: 30, toMs: 35, f: 'read', output: [1, 2] },
     ];
-    return siblings({ fresh: true }).check(historyOf(told), contextOf()).valid;
+    return siblings({ fresh: true }).check(historyOf(specs), contextOf()).valid;
   };
 
-  it('replaces what its process has read', () => expect(judge(1)).toBe(false));
-  it('replaces nothing where that has read nothing', () => expect(judge(2)).toBe(true));
+  it('replaces what its process has read', () => expect(checkOps(1)).toBe(false));
+  it('replaces nothing if its process has read nothing', () => expect(checkOps(2)).toBe(true));
 });

@@ -1,7 +1,7 @@
 /** Explains stale reads. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import { counted, msOf } from '../shared/wording.ts';
 import type { Lag } from './lags.ts';
 import type { Register } from './versions.ts';
@@ -17,12 +17,12 @@ export class Explainer {
   }
 
   #value(version: number): string {
-    return shown(this.#register.values.values[version]);
+    return formatValue(this.#register.values.values[version]);
   }
 
   /** Invocation of the first operation, by completion, that observed a version. */
   #witness(version: number): number {
-    return this.#history.pairOf(this.#register.shownBy[version]!);
+    return this.#history.pairOf(this.#register.observedBy[version]!);
   }
 
   #common(ops: readonly number[], rulesOut: readonly string[]): Pick<Anomaly, 'ops' | 'key' | 'rulesOut'> {
@@ -33,9 +33,9 @@ export class Explainer {
 
   /** The read, and the operations that prove that a newer version existed. */
   #proof({ read, newer }: Lag): number[] {
-    const { reads, readVersions, write, shownBy } = this.#register;
+    const { reads, readVersions, write, observedBy } = this.#register;
     const old = readVersions[read]!;
-    const oldProof = shownBy[old] === NONE || old === 0 ? [] : [this.#witness(old)];
+    const oldProof = observedBy[old] === NONE || old === 0 ? [] : [this.#witness(old)];
     return [reads[read]!, write[newer]!, this.#witness(newer), write[old]!, ...oldProof];
   }
 
@@ -43,12 +43,12 @@ export class Explainer {
     const { read, newer, lagNs, versionsBehind } = lag;
     const index = this.#register.reads[read]!;
     const old = this.#register.readVersions[read]!;
-    const there = this.#register.shownBy[newer]!;
+    const there = this.#register.observedBy[newer]!;
     const at = timesOf(this.#history, [index, there, this.#register.write[newer]!]);
     const behind = `${msOf(lagNs)} ms and ${counted(versionsBehind, 'version')}`;
     return {
       message:
-        `${keyPrefix(this.#register.key)}${toldOp(this.#history, index)} began at ${at(index)} and gave ` +
+        `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} began at ${at(index)} and gave ` +
         `${this.#value(old)}, though the newer ${this.#value(newer)} was there at ${at(there)}: ` +
         `it was ${behind} behind, and the bound is ${bound}`,
       steps: [
@@ -63,9 +63,9 @@ export class Explainer {
 
   #olderBecause(old: number, newer: number, at: (index: number) => string): string {
     const began = `the write of ${this.#value(newer)} (operation ${this.#register.write[newer]}) began only at`;
-    const beganAt = at(this.#register.write[newer]!);
-    if (old === 0) return `Nothing had been written at first, and ${began} ${beganAt}, so it is newer.`;
-    return `${this.#value(old)} was there when ${this.#shows(old)} completed, and ${began} ${beganAt}, so it is newer.`;
+    const invokedAt = at(this.#register.write[newer]!);
+    if (old === 0) return `Nothing had been written at first, and ${began} ${invokedAt}, so it is newer.`;
+    return `${this.#value(old)} was there when ${this.#shows(old)} completed, and ${began} ${invokedAt}, so it is newer.`;
   }
 
   /** `the write, operation 4,` or `the read of it, operation 8,` */
@@ -98,7 +98,7 @@ export class Explainer {
     const [a, b] = [this.#value(first.version), this.#value(second.version)];
     const given = `If ${a} came before ${b}`;
     if (second.version === 0) return `${b} is the initial state, so ${a} cannot have come before it.`;
-    const there = this.#register.shownBy[second.version]!;
+    const there = this.#register.observedBy[second.version]!;
     if (first.lastRead === NONE) {
       const write = this.#register.write[first.version]!;
       const at = timesOf(this.#history, [there, write]);
@@ -114,11 +114,11 @@ export class Explainer {
     const index = this.#register.reads[read]!;
     const version = this.#register.readVersions[read]!;
     const write = this.#register.write[version]!;
-    const gave = `${keyPrefix(this.#register.key)}${toldOp(this.#history, index)} returned ${this.#value(version)}`;
+    const output = `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} returned ${this.#value(version)}`;
     const why =
       write === NONE
         ? 'which was never written, or whose write had failed'
         : `whose write, operation ${write}, began only after the read had completed`;
-    return { message: `${gave}, ${why}`, ...this.#common([index, write], ['read-uncommitted']) };
+    return { message: `${output}, ${why}`, ...this.#common([index, write], ['read-uncommitted']) };
   }
 }

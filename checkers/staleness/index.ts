@@ -18,7 +18,7 @@ import {
   NONE,
 } from '../../src/index.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions, optionalPositiveOption, wholeOption } from '../shared/options.ts';
+import { integerOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
 import { quantilesMs } from '../shared/quantiles.ts';
 import { counted } from '../shared/wording.ts';
 import { Explainer } from './explain.ts';
@@ -55,7 +55,7 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['boundMs', 'versions']);
     const boundMs = optionalPositiveOption({ checker: NAME, name: 'boundMs', options });
-    const versions = wholeOption({ checker: NAME, name: 'versions', options, otherwise: 0 });
+    const versions = integerOption({ checker: NAME, name: 'versions', options, fallback: 0 });
     return staleness({
       ...(boundMs === undefined ? {} : { boundMs }),
       ...(versions === 0 ? {} : { versions }),
@@ -71,7 +71,7 @@ function check(history: History, { realtime = true }: CheckContext, options: Sta
   const fit = registers.filter(({ twice }) => twice === NONE);
   const unfit = registers.filter(({ twice }) => twice !== NONE);
   const findings = new Findings();
-  const lags = fit.flatMap((register) => judge({ history, register, options, findings }));
+  const lags = fit.flatMap((register) => checkRegister({ history, register, options, findings }));
   const reads = fit.reduce((sum, register) => sum + register.reads.length, 0);
   const stats = {
     registers: fit.length,
@@ -81,22 +81,22 @@ function check(history: History, { realtime = true }: CheckContext, options: Sta
     versionsBehindMax: lags.reduce((most, { versionsBehind }) => Math.max(most, versionsBehind), 0),
     notJudged: unfit.length,
   };
-  const judged = `${counted(reads, 'read')} of ${counted(fit.length, 'register')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  if (unfit.length > 0) return { ...unknownResult(NAME, notJudged(history, unfit)), stats };
+  const scope = `${counted(reads, 'read')} of ${counted(fit.length, 'register')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (unfit.length > 0) return { ...unknownResult(NAME, notChecked(history, unfit)), stats };
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
-  const summary = `${judged}: ${measureText(stats)}${boundText(options, ', within the bound of ')}`;
+  const summary = `${scope}: ${measureText(stats)}${boundText(options, ', within the bound of ')}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 
-interface Judging {
+interface CheckState {
   readonly history: History;
   readonly register: Register;
   readonly options: StalenessOptions;
   readonly findings: Findings;
 }
 
-function judge({ history, register, options, findings }: Judging): Lag[] {
+function checkRegister({ history, register, options, findings }: CheckState): Lag[] {
   const explainer = new Explainer(history, register);
   findUnwritten(history, register, (read) =>
     findings.add('unwritten-value', () => explainer.unwritten(read)),
@@ -105,12 +105,12 @@ function judge({ history, register, options, findings }: Judging): Lag[] {
   const { boundMs = Number.POSITIVE_INFINITY, versions = Number.POSITIVE_INFINITY } = options;
   let isLate = false;
   for (const lag of lags) {
-    const told = () => explainer.lag(lag, boundText(options, ''));
+    const described = () => explainer.lag(lag, boundText(options, ''));
     if (lag.lagNs > boundMs * NS_PER_MS) {
       isLate = true;
-      findings.add('stale-read', told);
+      findings.add('stale-read', described);
     }
-    if (lag.versionsBehind > versions) findings.add('too-many-versions', told);
+    if (lag.versionsBehind > versions) findings.add('too-many-versions', described);
   }
   if (isLate || boundMs === Number.POSITIVE_INFINITY) return lags;
   const conflict = conflictOf(history, register, boundMs * NS_PER_MS);
@@ -120,17 +120,17 @@ function judge({ history, register, options, findings }: Judging): Lag[] {
   return lags;
 }
 
-function findUnwritten(history: History, register: Register, tell: (read: number) => void): void {
+function findUnwritten(history: History, register: Register, report: (read: number) => void): void {
   const { reads, readVersions, write } = register;
   for (let read = 0; read < reads.length; read++) {
     const version = readVersions[read]!;
     if (version === 0) continue;
     const index = write[version]!;
-    if (index === NONE || index > history.pairOf(reads[read]!)) tell(read);
+    if (index === NONE || index > history.pairOf(reads[read]!)) report(read);
   }
 }
 
-function notJudged(history: History, [first, ...others]: readonly Register[]): string {
+function notChecked(history: History, [first, ...others]: readonly Register[]): string {
   const { key, twice } = first!;
   const where = key === undefined ? '' : ` of key ${key}`;
   const more = others.length === 0 ? '' : `, and ${counted(others.length, 'more key')} alike`;

@@ -38,7 +38,7 @@ class Written {
   /** For each suffix: the version that existed first. */
   readonly #firstFrom: Int32Array;
   readonly #bySince: number[];
-  readonly #place: Int32Array;
+  readonly #position: Int32Array;
   /** Counts of the versions that exist so far, in a Fenwick tree over positions (Fenwick, 1994). */
   readonly #counts: Int32Array;
   #joined = 0;
@@ -50,15 +50,15 @@ class Written {
     const versions = [...write.keys()].filter((version) => version > 0 && isWritten(register, version));
     this.#byStart = versions.sort((a, b) => write[a]! - write[b]!);
     this.#startNs = Float64Array.from(this.#byStart, (version) => history.timeNsAt(write[version]!));
-    this.#place = new Int32Array(write.length);
-    this.#byStart.forEach((version, place) => {
-      this.#place[version] = place;
+    this.#position = new Int32Array(write.length);
+    this.#byStart.forEach((version, position) => {
+      this.#position[version] = position;
     });
     this.#firstFrom = new Int32Array(versions.length + 1).fill(NONE);
-    for (let place = versions.length - 1; place >= 0; place--) {
-      const before = this.#firstFrom[place + 1]!;
-      const version = this.#byStart[place]!;
-      this.#firstFrom[place] =
+    for (let position = versions.length - 1; position >= 0; position--) {
+      const before = this.#firstFrom[position + 1]!;
+      const version = this.#byStart[position]!;
+      this.#firstFrom[position] =
         before === NONE || this.#since(version) < this.#since(before) ? version : before;
     }
     this.#bySince = [...versions].sort((a, b) => this.#since(a) - this.#since(b));
@@ -72,25 +72,25 @@ class Written {
   /** Must be called in invocation order. */
   lagOf(read: number): Lag | undefined {
     const { reads, readVersions } = this.#register;
-    const beganNs = this.#history.timeNsAt(reads[read]!);
-    this.#join(beganNs);
-    const place = this.#firstAfter(this.#since(readVersions[read]!));
-    const newer = this.#firstFrom[place]!;
-    if (newer === NONE || this.#since(newer) >= beganNs) return undefined;
-    const versionsBehind = this.#joined - this.#joinedBefore(place);
-    return { read, lagNs: beganNs - this.#since(newer), versionsBehind, newer };
+    const invokedNs = this.#history.timeNsAt(reads[read]!);
+    this.#join(invokedNs);
+    const position = this.#firstAfter(this.#since(readVersions[read]!));
+    const newer = this.#firstFrom[position]!;
+    if (newer === NONE || this.#since(newer) >= invokedNs) return undefined;
+    const versionsBehind = this.#joined - this.#joinedBefore(position);
+    return { read, lagNs: invokedNs - this.#since(newer), versionsBehind, newer };
   }
 
-  #join(beganNs: number): void {
-    while (this.#joined < this.#bySince.length && this.#since(this.#bySince[this.#joined]!) < beganNs) {
-      const place = this.#place[this.#bySince[this.#joined++]!]!;
-      for (let node = place + 1; node < this.#counts.length; node += node & -node) this.#counts[node]!++;
+  #join(invokedNs: number): void {
+    while (this.#joined < this.#bySince.length && this.#since(this.#bySince[this.#joined]!) < invokedNs) {
+      const position = this.#position[this.#bySince[this.#joined++]!]!;
+      for (let node = position + 1; node < this.#counts.length; node += node & -node) this.#counts[node]!++;
     }
   }
 
-  #joinedBefore(place: number): number {
+  #joinedBefore(position: number): number {
     let count = 0;
-    for (let node = place; node > 0; node -= node & -node) count += this.#counts[node]!;
+    for (let node = position; node > 0; node -= node & -node) count += this.#counts[node]!;
     return count;
   }
 

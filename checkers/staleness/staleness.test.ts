@@ -15,7 +15,7 @@ const TWO_WRITES: readonly Line[] = [
 ];
 
 describe('staleness', () => {
-  it('measures how far reads are behind', () => {
+  it('measures the lag of reads', () => {
     const result = check([
       ...TWO_WRITES,
       [1, 'read 2', 40, 50],
@@ -32,7 +32,7 @@ describe('staleness', () => {
     );
   });
 
-  it('holds them against a bound in time', () => {
+  it('checks a time bound', () => {
     const list: readonly Line[] = [...TWO_WRITES, [1, 'read 1', 80, 90]];
     expect(check(list, { boundMs: 50 })).toMatchObject({
       valid: true,
@@ -57,7 +57,7 @@ describe('staleness', () => {
     });
   });
 
-  it('takes a version as there from the first read that shows it', () => {
+  it('treats a version as present from its first read', () => {
     const list: readonly Line[] = [
       [0, 'write 1', 0, 500],
       [1, 'read 1', 10, 20],
@@ -68,7 +68,7 @@ describe('staleness', () => {
     );
   });
 
-  it('finds versions that were read in turn, whichever came first', () => {
+  it('finds versions that were read alternately, in either order', () => {
     const list: readonly Line[] = [
       [0, 'write 1', 0, 100],
       [1, 'write 2', 0, 100],
@@ -92,7 +92,7 @@ describe('staleness', () => {
     expect(check(list, { boundMs: 30 }).valid).toBe(true);
   });
 
-  it('holds them against a bound in versions', () => {
+  it('checks a version bound', () => {
     const list: readonly Line[] = [...TWO_WRITES, [0, 'write 3', 40, 50], [1, 'read 1', 80, 90]];
     expect(check(list, { versions: 2 }).valid).toBe(true);
     const result = check(list, { versions: 1 });
@@ -102,7 +102,7 @@ describe('staleness', () => {
     );
   });
 
-  it('finds values that nobody had written', () => {
+  it('finds values that were never written', () => {
     const list: readonly Line[] = [
       [0, 'write 1', 0, 10, 'fail'],
       [1, 'read 1', 20, 30],
@@ -124,17 +124,17 @@ describe('staleness', () => {
     ]);
   });
 
-  it('judges each key by itself', () => {
-    const told = [...lines(TWO_WRITES, 'a'), ...lines([[1, 'read null', 80, 90]], 'b')];
-    expect(staleness({ boundMs: 1 }).check(historyOf(told), contextOf()).valid).toBe(true);
-    const late = [...told, ...lines([[2, 'read 1', 80, 90]], 'a')];
+  it('checks each key independently', () => {
+    const specs = [...lines(TWO_WRITES, 'a'), ...lines([[1, 'read null', 80, 90]], 'b')];
+    expect(staleness({ boundMs: 1 }).check(historyOf(specs), contextOf()).valid).toBe(true);
+    const late = [...specs, ...lines([[2, 'read 1', 80, 90]], 'a')];
     const result = staleness({ boundMs: 1 }).check(historyOf(late), contextOf());
     expect(result.anomalies[0]).toMatchObject({ key: 'a' });
   });
 
   it('agrees with every order', () => expectAgreement(fuzz, { runs: 400 }));
 
-  it('knows nothing of what it cannot read', () => {
+  it('is unknown for malformed values', () => {
     expect(check([[0, 'write 1', 0, 10]]).summary).toBe('no read succeeded, so there is nothing to check');
     expect(check([...TWO_WRITES, [1, 'write 1', 80, 90]]).summary).toBe(
       'operation 4 writes 1, which was written before, so reads are ambiguous',

@@ -8,7 +8,7 @@
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { malformed, shown } from '../shared/findings.ts';
+import { formatValue, malformed } from '../shared/findings.ts';
 
 /** One register. Version 0 is the initial state, which reads as null. */
 export interface Register {
@@ -17,7 +17,7 @@ export interface Register {
   /** By version: history index of the write's invocation; `NONE` if it was never written. */
   readonly write: number[];
   /** By version: history index of the first completion that proves it; `NONE` if there is none. */
-  readonly shownBy: number[];
+  readonly observedBy: number[];
   /** Successful reads: history index of the invocation, and the version. */
   readonly reads: number[];
   readonly readVersions: number[];
@@ -31,24 +31,24 @@ export const ALWAYS_NS = -1;
 /** Returns an error message if the history cannot be checked. */
 export function registersOf(history: History): readonly Register[] | string {
   const byKey = new Map<Key | undefined, Register>();
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, (op) => {
-    if (trouble !== undefined) return;
+    if (inputError !== undefined) return;
     const key = history.keyAt(op.index);
     let register = byKey.get(key);
     if (register === undefined) {
       register = emptyRegister(key);
       byKey.set(key, register);
     }
-    trouble = added(history, register, op);
+    inputError = added(history, register, op);
   });
-  return trouble ?? [...byKey.values()];
+  return inputError ?? [...byKey.values()];
 }
 
 function emptyRegister(key: Key | undefined): Register {
   const values = new ElementCodes();
   values.code(null);
-  return { key, values, write: [NONE], shownBy: [NONE], reads: [], readVersions: [], twice: NONE };
+  return { key, values, write: [NONE], observedBy: [NONE], reads: [], readVersions: [], twice: NONE };
 }
 
 function added(history: History, register: Register, op: ClientOp): string | undefined {
@@ -61,7 +61,8 @@ function added(history: History, register: Register, op: ClientOp): string | und
   if (outcome === 'fail') return undefined;
   if (f !== 'write') return malformed({ index, f }, 'is neither a read nor a write');
   const value = history.valueAt(index);
-  if (value === null) return malformed({ index, f }, `writes ${shown(value)}, which is the initial state`);
+  if (value === null)
+    return malformed({ index, f }, `writes ${formatValue(value)}, which is the initial state`);
   const version = versionOf(register, value);
   if (register.write[version] !== NONE) register.twice = index;
   register.write[version] = index;
@@ -76,31 +77,31 @@ function addRead(history: History, register: Register, { index, completion }: Cl
   showsAt(register, version, completion);
 }
 
-function versionOf({ values, write, shownBy }: Register, value: unknown): number {
+function versionOf({ values, write, observedBy }: Register, value: unknown): number {
   const version = values.code(value);
   if (version === write.length) {
     write.push(NONE);
-    shownBy.push(NONE);
+    observedBy.push(NONE);
   }
   return version;
 }
 
-function showsAt({ shownBy }: Register, version: number, completion: number): void {
-  if (shownBy[version] === NONE || completion < shownBy[version]!) shownBy[version] = completion;
+function showsAt({ observedBy }: Register, version: number, completion: number): void {
+  if (observedBy[version] === NONE || completion < observedBy[version]!) observedBy[version] = completion;
 }
 
 /** The time since which a version definitely existed; infinity if nothing proves it. */
-export function sinceNs(history: History, { shownBy }: Register, version: number): number {
+export function sinceNs(history: History, { observedBy }: Register, version: number): number {
   if (version === 0) return ALWAYS_NS;
-  const completion = shownBy[version]!;
+  const completion = observedBy[version]!;
   return completion === NONE ? Number.POSITIVE_INFINITY : history.timeNsAt(completion);
 }
 
 /**
  * False if the version was never written, or was read before its write was invoked; it then proves nothing.
  */
-export function isWritten({ write, shownBy }: Register, version: number): boolean {
+export function isWritten({ write, observedBy }: Register, version: number): boolean {
   if (version === 0) return true;
   const index = write[version]!;
-  return index !== NONE && (shownBy[version] === NONE || index < shownBy[version]!);
+  return index !== NONE && (observedBy[version] === NONE || index < observedBy[version]!);
 }

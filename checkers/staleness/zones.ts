@@ -58,21 +58,21 @@ function lastBefore(forward: readonly Zone[], timeNs: number): Zone | undefined 
 
 /** The zones of all observed versions. */
 function zonesOf(history: History, register: Register, boundNs: number): Zone[] {
-  const { write, reads, readVersions, shownBy } = register;
+  const { write, reads, readVersions, observedBy } = register;
   const lastStartNs = Float64Array.from(write, (index) =>
     index === NONE ? Number.NEGATIVE_INFINITY : history.timeNsAt(index),
   );
   const lastRead = new Int32Array(write.length).fill(NONE);
   for (let read = 0; read < reads.length; read++) {
     const version = readVersions[read]!;
-    const beganNs = history.timeNsAt(reads[read]!) - boundNs;
-    if (beganNs <= lastStartNs[version]!) continue;
-    lastStartNs[version] = beganNs;
+    const invokedNs = history.timeNsAt(reads[read]!) - boundNs;
+    if (invokedNs <= lastStartNs[version]!) continue;
+    lastStartNs[version] = invokedNs;
     lastRead[version] = read;
   }
   const zones: Zone[] = [];
   for (let version = 0; version < write.length; version++) {
-    if ((version > 0 && shownBy[version] === NONE) || !isWritten(register, version)) continue;
+    if ((version > 0 && observedBy[version] === NONE) || !isWritten(register, version)) continue;
     zones.push({
       version,
       firstEndNs: version === 0 ? Number.NEGATIVE_INFINITY : sinceNs(history, register, version),

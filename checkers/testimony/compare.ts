@@ -1,6 +1,6 @@
 /** Compares the harness's record with the ground truth from the system under test. */
 import type { NewOp } from '../../src/index.ts';
-import { CUT, type FeltFault, type Report, type SeenRequest } from './report.ts';
+import { CUT, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 
 /** A discrepancy between the two records. */
 export interface Contradiction {
@@ -9,13 +9,13 @@ export interface Contradiction {
 }
 
 /** The first contradiction of each kind. */
-export function contradictionsIn(report: Report, lies: boolean): Contradiction[] {
+export function contradictionsIn(report: Report, isFaulty: boolean): Contradiction[] {
   const { history, requests, faults } = report;
   return [
     ...backwards(history),
     ...requestsAgainst(history, requests),
     ...faultsAgainst(history, faults),
-    ...verdictAgainst(report, lies),
+    ...verdictAgainst(report, isFaulty),
   ];
 }
 
@@ -46,12 +46,12 @@ function requestsAgainst(history: readonly NewOp[], requests: readonly SeenReque
   return [{ type: 'unrecorded', message: 'the history has operations that the system never received' }];
 }
 
-function told({ process, f, key, askedNs }: SeenRequest): string {
+function describeRequest({ process, f, key, askedNs }: SeenRequest): string {
   return `the ${f} of key ${key} that process ${process} asked for at ${ms(askedNs)}`;
 }
 
 function missing(request: SeenRequest): Contradiction {
-  return { type: 'unrecorded', message: `the history does not have ${told(request)}` };
+  return { type: 'unrecorded', message: `the history does not have ${describeRequest(request)}` };
 }
 
 /**
@@ -61,20 +61,20 @@ function mismatch(op: NewOp, request: SeenRequest): Contradiction | null {
   const isSame = op.f === request.f && op.key === request.key && same(op.value, request.value);
   if (!isSame) return missing(request);
   if (op.process !== request.process) {
-    const message = `${told(request)} is recorded under process ${op.process}, which had ended before`;
+    const message = `${describeRequest(request)} is recorded under process ${op.process}, which had ended before`;
     return { type: 'process-reused', message };
   }
   if (op.timeNs === request.askedNs) return null;
-  return { type: 'wrong-time', message: `${told(request)} is recorded at ${ms(op.timeNs)}` };
+  return { type: 'wrong-time', message: `${describeRequest(request)} is recorded at ${ms(op.timeNs)}` };
 }
 
 /** A recorded outcome may be less informative than the ground truth, but must not contradict it. */
 function ending(history: readonly NewOp[], at: number, request: SeenRequest): Contradiction | null {
   const end = history.find((op, i) => i > at && op.process === request.process && op.type !== 'invoke');
-  const wrong = (what: string) => ({ type: 'wrong-outcome', message: `${told(request)} ${what}` });
+  const wrong = (what: string) => ({ type: 'wrong-outcome', message: `${describeRequest(request)} ${what}` });
   if (end === undefined) {
     if (request.answeredNs === null) return null;
-    return { type: 'unrecorded', message: `the history lacks the answer to ${told(request)}` };
+    return { type: 'unrecorded', message: `the history lacks the answer to ${describeRequest(request)}` };
   }
   if (end.type === 'fail') return request.isDone ? wrong('is recorded as failed, and took effect') : null;
   if (end.type !== 'ok') return null;
@@ -83,7 +83,7 @@ function ending(history: readonly NewOp[], at: number, request: SeenRequest): Co
     return wrong(`returned ${JSON.stringify(request.answer)}, and not ${JSON.stringify(end.value)}`);
   if (end.timeNs >= request.answeredNs) return null;
   const times = `at ${ms(end.timeNs)}, and was at ${ms(request.answeredNs)}`;
-  const message = `${told(request)} is recorded as answered ${times}`;
+  const message = `${describeRequest(request)} is recorded as answered ${times}`;
   return { type: 'wrong-time', message };
 }
 
@@ -100,7 +100,7 @@ interface RecordedFault {
 
 function recordedFaults(history: readonly NewOp[]): RecordedFault[] {
   const ends = history.filter(({ process, type }) => process === 'nemesis' && type !== 'invoke');
-  const toldBy = (op: NewOp | undefined) =>
+  const describe = (op: NewOp | undefined) =>
     (op?.value ?? {}) as {
       readonly nodes?: readonly string[];
       readonly effect?: { readonly count?: number };
@@ -108,14 +108,14 @@ function recordedFaults(history: readonly NewOp[]): RecordedFault[] {
   return ends.flatMap((begin, i) => {
     if (begin.f !== CUT.begin) return [];
     const end = ends.slice(i).find(({ f }) => f === CUT.end);
-    const { nodes = [] } = toldBy(begin);
+    const { nodes = [] } = describe(begin);
     return [
-      { nodes, fromNs: begin.timeNs, untilNs: end?.timeNs ?? null, effect: toldBy(end).effect?.count ?? 0 },
+      { nodes, fromNs: begin.timeNs, untilNs: end?.timeNs ?? null, effect: describe(end).effect?.count ?? 0 },
     ];
   });
 }
 
-function faultsAgainst(history: readonly NewOp[], felt: readonly FeltFault[]): Contradiction[] {
+function faultsAgainst(history: readonly NewOp[], felt: readonly ObservedFault[]): Contradiction[] {
   const endless = felt.find(({ untilNs }) => untilNs === null);
   if (endless !== undefined)
     return [{ type: 'not-healed', message: `${endless.node} was partitioned and never healed` }];
@@ -135,8 +135,8 @@ function faultsAgainst(history: readonly NewOp[], felt: readonly FeltFault[]): C
   return [];
 }
 
-function verdictAgainst({ verdict }: Report, lies: boolean): Contradiction[] {
-  if (verdict === !lies) return [];
-  const what = lies ? 'gave a stale answer' : 'did nothing wrong';
+function verdictAgainst({ verdict }: Report, isFaulty: boolean): Contradiction[] {
+  if (verdict === !isFaulty) return [];
+  const what = isFaulty ? 'gave a stale answer' : 'did nothing wrong';
   return [{ type: 'wrong-verdict', message: `the system under test ${what}, and the verdict is ${verdict}` }];
 }

@@ -11,7 +11,7 @@ import { counted } from '../shared/wording.ts';
 import { contradictionsIn } from './compare.ts';
 import { type Experiment, isReport, type Report } from './report.ts';
 
-export { CUT, type Experiment, type FeltFault, type Report, type SeenRequest } from './report.ts';
+export { CUT, type Experiment, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 
 const NAME = 'testimony';
 
@@ -45,46 +45,49 @@ export default plugin;
 class Archive {
   readonly findings = new Findings();
   readonly #byExperiment = new Map<string, { readonly text: string; readonly index: number }>();
-  readonly #byPlace = new Map<string, { readonly text: string; readonly index: number }>();
+  readonly #byLocation = new Map<string, { readonly text: string; readonly index: number }>();
   count = 0;
   recalled = 0;
 
   take(experiment: Experiment, answer: unknown, index: number): void {
     this.count++;
     if (!isReport(answer)) {
-      this.#complain('no-report', 'the response is not a report', [index]);
+      this.#report('no-report', 'the response is not a report', [index]);
       return;
     }
     for (const { type, message } of contradictionsIn(answer, experiment.lies))
-      this.#complain(type, message, [index]);
+      this.#report(type, message, [index]);
     const { node, number, ...account } = answer;
     const text = JSON.stringify(account);
     const first = this.#byExperiment.get(JSON.stringify(experiment));
     if (first === undefined) this.#byExperiment.set(JSON.stringify(experiment), { text, index });
     else if (first.text !== text)
-      this.#complain('not-reproducible', `seed ${experiment.seed} gave a different result than before`, [
+      this.#report('not-reproducible', `seed ${experiment.seed} gave a different result than before`, [
         first.index,
         index,
       ]);
-    this.#byPlace.set(placeOf(answer), { text, index });
+    this.#byLocation.set(locationOf(answer), { text, index });
   }
 
-  recall(place: Pick<Report, 'node' | 'number'>, answer: unknown, index: number): void {
-    const first = this.#byPlace.get(placeOf(place));
+  recall(position: Pick<Report, 'node' | 'number'>, answer: unknown, index: number): void {
+    const first = this.#byLocation.get(locationOf(position));
     if (first === undefined) return;
     this.recalled++;
     const { node, number, ...account } = isReport(answer) ? answer : ({} as Report);
     if (JSON.stringify(account) === first.text) return;
     const what = isReport(answer) ? 'has changed' : 'is gone';
-    this.#complain('record-lost', `report ${place.number} of ${place.node} ${what}`, [first.index, index]);
+    this.#report('record-lost', `report ${position.number} of ${position.node} ${what}`, [
+      first.index,
+      index,
+    ]);
   }
 
-  #complain(type: string, message: string, ops: readonly number[]): void {
+  #report(type: string, message: string, ops: readonly number[]): void {
     this.findings.add(type, () => ({ message, ops }));
   }
 }
 
-function placeOf({ node, number }: Pick<Report, 'node' | 'number'>): string {
+function locationOf({ node, number }: Pick<Report, 'node' | 'number'>): string {
   return `${number} ${node}`;
 }
 
@@ -99,9 +102,9 @@ function check(history: History): CheckResult {
   });
   const { findings, count, recalled } = archive;
   if (count === 0) return unknownResult(NAME, 'no experiment was made, so there is nothing to check');
-  const judged = counted(count, 'experiment');
+  const scope = counted(count, 'experiment');
   const stats = { experiments: count, recalled };
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const summary = `${judged}: both accounts agree, and ${counted(recalled, 'report')} were still there later`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const summary = `${scope}: both accounts agree, and ${counted(recalled, 'report')} were still there later`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

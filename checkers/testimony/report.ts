@@ -23,7 +23,7 @@ export interface SeenRequest {
 }
 
 /** A fault, as the node observed it. */
-export interface FeltFault {
+export interface ObservedFault {
   readonly node: string;
   readonly fromNs: number;
   /** Null if it lasted until the end. */
@@ -40,7 +40,7 @@ export interface Report {
   readonly history: readonly NewOp[];
   readonly verdict: Verdict;
   readonly requests: readonly SeenRequest[];
-  readonly faults: readonly FeltFault[];
+  readonly faults: readonly ObservedFault[];
 }
 
 /** The parameters of an experiment. */

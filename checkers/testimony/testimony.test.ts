@@ -1,4 +1,4 @@
-/** Reports of a right harness pass, and each lie in one of them is named. */
+/** Reports of a correct harness pass, and each falsification is named. */
 import { describe, expect, it } from 'vitest';
 import { History, type NewOp } from '../../src/index.ts';
 import { Harness } from '../../targets/lab/harness.ts';
@@ -14,8 +14,8 @@ function reportOf(experiment: Experiment, number = 1): Report {
   return JSON.parse(JSON.stringify(report)) as Report;
 }
 
-/** What is said of these answers, each to an operation of its own. */
-function judge(...answers: readonly (readonly [f: string, given: unknown, answer: unknown])[]) {
+/** The anomalies for these responses, one per operation. */
+function check(...answers: readonly (readonly [f: string, given: unknown, answer: unknown])[]) {
   const ops = answers.flatMap(([f, value, answer], i): NewOp[] => [
     { type: 'invoke', process: 0, f, value, timeNs: i },
     { type: 'ok', process: 0, f, value: answer, timeNs: i },
@@ -24,20 +24,20 @@ function judge(...answers: readonly (readonly [f: string, given: unknown, answer
   return [valid, ...new Set(anomalies.map(({ type }) => type))];
 }
 
-it('believes a harness that is right about honest systems and liars', () => {
+it('accepts a harness that is right about correct and faulty systems', () => {
   for (let seed = 0; seed < 200; seed++)
-    for (const lies of [false, true])
-      expect([seed, lies, ...judge(['experiment', { seed, lies }, reportOf({ seed, lies })])]).toEqual([
+    for (const defects of [false, true])
+      expect([
         seed,
-        lies,
-        true,
-      ]);
+        defects,
+        ...check(['experiment', { seed, lies: defects }, reportOf({ seed, lies: defects })]),
+      ]).toEqual([seed, defects, true]);
 });
 
 describe('finds', () => {
   const experiment = { seed: SEED, lies: false };
   const report = reportOf(experiment);
-  const changed = (change: Partial<Report>) => judge(['experiment', experiment, { ...report, ...change }]);
+  const changed = (change: Partial<Report>) => check(['experiment', experiment, { ...report, ...change }]);
   const lastOk = report.history.findLastIndex(({ type }) => type === 'ok');
 
   it.each<[string, Partial<Report>]>([
@@ -63,26 +63,26 @@ describe('finds', () => {
     const reused = history.map((op) =>
       typeof op.process === 'number' ? { ...op, process: op.process % THREADS } : op,
     );
-    expect(judge(['experiment', other, { ...rest, history: reused }])).toEqual([false, 'process-reused']);
+    expect(check(['experiment', other, { ...rest, history: reused }])).toEqual([false, 'process-reused']);
   });
 
-  it('an experiment that goes another way, on another machine', () => {
+  it('an experiment with a different result on another machine', () => {
     const other = { ...reportOf({ seed: SEED + 1, lies: false }), node: 'n2' };
-    expect(judge(['experiment', experiment, report], ['experiment', experiment, other])).toEqual([
+    expect(check(['experiment', experiment, report], ['experiment', experiment, other])).toEqual([
       false,
       'not-reproducible',
     ]);
   });
 
-  it('a report that is gone, or another one', () => {
+  it('a report that is lost or changed', () => {
     const given = ['experiment', experiment, report] as const;
-    const place = { node: 'n1', number: 1 };
-    expect(judge(given, ['recall', place, report])).toEqual([true]);
-    expect(judge(given, ['recall', place, null])).toEqual([false, 'record-lost']);
-    expect(judge(given, ['recall', place, { ...report, verdict: false }])).toEqual([false, 'record-lost']);
-    expect(judge(given, ['recall', { node: 'n2', number: 1 }, null])).toEqual([true]);
+    const position = { node: 'n1', number: 1 };
+    expect(check(given, ['recall', position, report])).toEqual([true]);
+    expect(check(given, ['recall', position, null])).toEqual([false, 'record-lost']);
+    expect(check(given, ['recall', position, { ...report, verdict: false }])).toEqual([false, 'record-lost']);
+    expect(check(given, ['recall', { node: 'n2', number: 1 }, null])).toEqual([true]);
   });
 
-  it('an answer that is no report', () =>
-    expect(judge(['experiment', experiment, 7])).toEqual([false, 'no-report']));
+  it('a response that is not a report', () =>
+    expect(check(['experiment', experiment, 7])).toEqual([false, 'no-report']));
 });

@@ -4,8 +4,8 @@ import { cases } from '../../test/tiers.ts';
 import type { Fuzzer } from './fuzzer.ts';
 
 export function expectAgreement(fuzzer: Fuzzer, { runs }: { readonly runs: number }): void {
-  const property = fc.property(fuzzer.cases, (drawn) => {
-    const disagreement = fuzzer.disagreement(drawn);
+  const property = fc.property(fuzzer.cases, (sample) => {
+    const disagreement = fuzzer.disagreement(sample);
     if (disagreement !== undefined) throw new Error(disagreement);
   });
   fc.assert(property, { numRuns: cases(runs) });

@@ -13,7 +13,7 @@ export interface Fuzzer<Case = unknown> {
   /** Small, shrinkable cases, about half of them valid. */
   readonly cases: fc.Arbitrary<Case>;
   /** Describes the disagreement, with a listing of the history; undefined if the two agree. */
-  disagreement(drawn: Case): string | undefined;
+  disagreement(sample: Case): string | undefined;
 }
 
 /** Hides the case type, so that fuzzers with different case types fit in one list. */

@@ -1,12 +1,12 @@
 /** Builds scripted histories for tests, one operation per line. */
 import { type CheckContext, type FaultRecord, History, type NewOp } from '../../src/index.ts';
 
-export interface Told {
+export interface OpSpec {
   readonly process: number;
   readonly f: string;
   readonly value?: unknown;
   /** The result. Default: the invocation's value. */
-  readonly gave?: unknown;
+  readonly output?: unknown;
   readonly fromMs: number;
   /** Omitted if the operation never completed. */
   readonly toMs?: number;
@@ -16,14 +16,20 @@ export interface Told {
 }
 
 /** At equal times invocations come first, so that operations that touch are concurrent. */
-export function historyOf(told: readonly Told[]): History {
-  const events = told.flatMap((op): NewOp[] => {
+export function historyOf(specs: readonly OpSpec[]): History {
+  const events = specs.flatMap((op): NewOp[] => {
     const { process, f, value = null, fromMs, toMs, outcome = 'ok', error } = op;
     const common = { process, f, ...(op.key === undefined ? {} : { key: op.key }) };
     const invocation: NewOp = { ...common, type: 'invoke', value, timeNs: fromMs * 1e6 };
     if (toMs === undefined) return [invocation];
-    const gave = 'gave' in op ? op.gave : value;
-    const completion = { ...common, type: outcome, value: gave, timeNs: toMs * 1e6, ...(error && { error }) };
+    const output = 'output' in op ? op.output : value;
+    const completion = {
+      ...common,
+      type: outcome,
+      value: output,
+      timeNs: toMs * 1e6,
+      ...(error && { error }),
+    };
     return [invocation, completion];
   });
   const rank = (op: NewOp) => (op.type === 'invoke' ? 0 : 1);
@@ -36,10 +42,10 @@ export type Line = readonly [
   what: string,
   fromMs: number,
   toMs?: number,
-  outcome?: Told['outcome'],
+  outcome?: OpSpec['outcome'],
 ];
 
-export function lines(list: readonly Line[], key?: string | number): Told[] {
+export function lines(list: readonly Line[], key?: string | number): OpSpec[] {
   return list.map(([process, what, fromMs, toMs, outcome = 'ok']) => {
     const [f, ...rest] = what.split(' ');
     const values = rest.map((word) => (word === 'null' ? null : Number(word)));
@@ -48,7 +54,7 @@ export function lines(list: readonly Line[], key?: string | number): Told[] {
       process,
       f: f!,
       value,
-      ...(f === 'read' ? { gave: values[0] ?? null } : {}),
+      ...(f === 'read' ? { output: values[0] ?? null } : {}),
       fromMs,
       ...(toMs === undefined ? {} : { toMs }),
       outcome,

@@ -4,35 +4,35 @@
  */
 import fc from 'fast-check';
 
-export interface Asked {
+export interface Invoked {
   readonly f: string;
   readonly value: unknown;
 }
 
 export interface AtomicObject {
-  readonly asked: fc.Arbitrary<Asked>;
+  readonly asked: fc.Arbitrary<Invoked>;
   /** The result in this state. Default: the argument. */
-  answer?(state: never, op: Asked): unknown;
+  answer?(state: never, op: Invoked): unknown;
   /** Derives a wrong result from a small number. If omitted, the result is never wrong. */
-  lie?(salt: number, op: Asked): unknown;
+  defect?(salt: number, op: Invoked): unknown;
   /** Functions whose arguments are made distinct when distinct values are requested. */
   readonly inserts?: readonly string[];
 }
 
 const small = fc.integer({ min: 0, max: 2 });
 
-function asks(f: string, value: fc.Arbitrary<unknown> = fc.constant(null)): fc.Arbitrary<Asked> {
-  return value.map((drawn) => ({ f, value: drawn }));
+function asks(f: string, value: fc.Arbitrary<unknown> = fc.constant(null)): fc.Arbitrary<Invoked> {
+  return value.map((sample) => ({ f, value: sample }));
 }
 
-function lieOnRead(salt: number, { f, value }: Asked): unknown {
+function corruptRead(salt: number, { f, value }: Invoked): unknown {
   return f === 'read' ? salt : value;
 }
 
 const register: AtomicObject = {
   asked: fc.oneof(asks('read'), asks('write', small)),
   answer: (state: unknown, { f, value }) => (f === 'read' ? state : value),
-  lie: lieOnRead,
+  defect: corruptRead,
   inserts: ['write'],
 };
 
@@ -43,7 +43,7 @@ function taking(insert: string, remove: string, nextAt: (length: number) => numb
     asked: fc.oneof(asks(insert, small), asks(remove)),
     answer: (state: readonly unknown[], { f, value }) =>
       f === insert ? value : (state[nextAt(state.length)] ?? null),
-    lie: (salt, { f, value }) => (f === insert ? value : salt === 0 ? null : salt),
+    defect: (salt, { f, value }) => (f === insert ? value : salt === 0 ? null : salt),
     inserts: [insert],
   };
 }
@@ -66,7 +66,7 @@ const kv: AtomicObject = {
     const [from, to] = value as [string | null, string | null];
     return Object.entries(state).filter(([key]) => key >= (from ?? '') && (to === null || key < to));
   },
-  lie(salt, { f, value }) {
+  defect(salt, { f, value }) {
     if (f === 'get') return ['', 'x', 'xy'][salt];
     return f === 'range' ? [['a', 'x']].slice(salt) : value;
   },
@@ -80,7 +80,7 @@ const cell: AtomicObject = {
     { weight: 4, arbitrary: asks('append', fc.constantFrom('x', 'y', 'z')) },
   ),
   answer: (state: Entries, { f, value }) => (f === 'get' ? (state[''] ?? '') : value),
-  lie: (salt, { f, value }) => (f === 'get' ? ['x', 'xy', 'yx'][salt] : value),
+  defect: (salt, { f, value }) => (f === 'get' ? ['x', 'xy', 'yx'][salt] : value),
 };
 
 const registers = fc.constantFrom('a', 'b', 'c');
@@ -104,7 +104,7 @@ const multiRegister: AtomicObject = {
       return [kind, key, now[key] ?? null];
     });
   },
-  lie(salt, { f, value }) {
+  defect(salt, { f, value }) {
     if (f === 'read') return Object.fromEntries((value as string[]).map((key) => [key, salt]));
     if (f === 'write') return value;
     return (value as [string, string, unknown][]).map(([kind, key, old]) => [
@@ -129,7 +129,7 @@ const set: AtomicObject = {
     if (f === 'contains') return has;
     return (value as number) % 2 === 1 ? (f === 'add' ? !has : has) : value;
   },
-  lie(salt, { f, value }) {
+  defect(salt, { f, value }) {
     if (f === 'read') return [0, 1, 2].slice(salt);
     return f === 'contains' || (value as number) % 2 === 1 ? salt === 0 : value;
   },
@@ -146,7 +146,7 @@ const counter: AtomicObject = {
   ),
   answer: (state: number, { f, value }) =>
     f === 'read' ? state : f === 'add-and-get' ? state + (value as number) : value,
-  lie: (salt, { f, value }) => (f === 'read' || f === 'add-and-get' ? salt : value),
+  defect: (salt, { f, value }) => (f === 'read' || f === 'add-and-get' ? salt : value),
 };
 
 const unitCounter: AtomicObject = {
@@ -157,7 +157,7 @@ const unitCounter: AtomicObject = {
 const appendList: AtomicObject = {
   asked: fc.oneof(asks('read'), asks('append', small)),
   answer: (state: readonly unknown[], { f, value }) => (f === 'read' ? state : value),
-  lie: (salt, { f, value }) => (f === 'read' ? [1, 0, 2].slice(salt) : value),
+  defect: (salt, { f, value }) => (f === 'read' ? [1, 0, 2].slice(salt) : value),
   inserts: ['append'],
 };
 
@@ -172,7 +172,7 @@ export const OBJECTS: Readonly<Record<string, AtomicObject>> = {
   'fenced-mutex': {
     ...mutex,
     answer: (state: { token: number | null }, { f }) => (f === 'acquire' ? (state.token ?? 0) + 1 : null),
-    lie: (salt, { f }) => (f === 'acquire' ? salt : null),
+    defect: (salt, { f }) => (f === 'acquire' ? salt : null),
   },
   'fifo-queue': taking('enqueue', 'dequeue', () => 0),
   kv,

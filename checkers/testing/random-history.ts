@@ -17,9 +17,9 @@ interface Draft {
   readonly lasts: number;
   /** Its linearization point, as a fraction (0 to 1) of its interval; above 1 is after the interval. */
   readonly effectRatio: number;
-  readonly fate: 'answered' | 'answered' | 'info-done' | 'info-not-done' | 'failed';
+  readonly ending: 'answered' | 'answered' | 'info-done' | 'info-not-done' | 'failed';
   /** The wrong result to report, if any. */
-  readonly lie: number | undefined;
+  readonly defect: number | undefined;
 }
 
 export interface RandomHistoryOptions {
@@ -28,7 +28,7 @@ export interface RandomHistoryOptions {
   readonly object?: string;
   readonly opsMax: number;
   /** No wrong results, so the history is linearizable. */
-  readonly honest?: boolean;
+  readonly correct?: boolean;
   /** Nearly all operations are concurrent, which stresses the search. */
   readonly crowded?: boolean;
   /** No value is inserted twice. */
@@ -45,7 +45,7 @@ function draftOf(object: AtomicObject, { crowded, model }: RandomHistoryOptions)
       startsAt: fc.integer({ min: 0, max: crowded ? 5 : 30 }),
       lasts: fc.integer({ min: 1, max: 15 }),
       effectRatio: fc.double({ min: 0, max: 1, noNaN: true }),
-      fate: fc.constantFrom<Draft['fate']>(
+      ending: fc.constantFrom<Draft['ending']>(
         'answered',
         'answered',
         'answered',
@@ -53,7 +53,7 @@ function draftOf(object: AtomicObject, { crowded, model }: RandomHistoryOptions)
         'info-not-done',
         'failed',
       ),
-      lie: fc.oneof(
+      defect: fc.oneof(
         { weight: 9, arbitrary: fc.constant(undefined) },
         { weight: 1, arbitrary: fc.integer({ min: 0, max: 2 }) },
       ),
@@ -70,8 +70,8 @@ interface Event {
 const ORDER = { starts: 0, acts: 1, ends: 2 } as const;
 
 function eventsOf(drafts: readonly Draft[]): Event[] {
-  const events = drafts.flatMap(({ startsAt, lasts, effectRatio, fate }, draft): Event[] => {
-    const late = fate === 'info-done' ? 2 : 1;
+  const events = drafts.flatMap(({ startsAt, lasts, effectRatio, ending }, draft): Event[] => {
+    const late = ending === 'info-done' ? 2 : 1;
     return [
       { time: startsAt, draft, what: 'starts' },
       { time: startsAt + effectRatio * lasts * late, draft, what: 'acts' },
@@ -95,16 +95,16 @@ function apply(model: Model, object: AtomicObject, state: unknown, draft: Draft)
 }
 
 function completion(object: AtomicObject, draft: Draft, did: Did | undefined) {
-  const { value, fate, lie } = draft;
-  if (fate === 'info-done' || fate === 'info-not-done') {
+  const { value, ending, defect } = draft;
+  if (ending === 'info-done' || ending === 'info-not-done') {
     return { type: 'info', value, error: 'timeout' } as const;
   }
-  if (fate === 'failed') return { type: 'fail', value, error: 'unavailable' } as const;
+  if (ending === 'failed') return { type: 'fail', value, error: 'unavailable' } as const;
   // An object that cannot corrupt its results instead claims success for an operation that it rejected.
-  if (did?.refused && lie === undefined)
+  if (did?.refused && defect === undefined)
     return { type: 'fail', value, error: 'precondition-failed' } as const;
-  if (lie === undefined) return { type: 'ok', value: did?.output } as const;
-  return { type: 'ok', value: object.lie ? object.lie(lie, draft) : value } as const;
+  if (defect === undefined) return { type: 'ok', value: did?.output } as const;
+  return { type: 'ok', value: object.defect ? object.defect(defect, draft) : value } as const;
 }
 
 function historyOf(model: Model, object: AtomicObject, drafts: readonly Draft[]): History {
@@ -116,7 +116,7 @@ function historyOf(model: Model, object: AtomicObject, drafts: readonly Draft[])
     const common = { process: draft.process, f: draft.f, timeNs: time * 1e6 };
     if (what === 'starts') ops.push({ ...common, type: 'invoke', value: draft.value });
     else if (what === 'ends') ops.push({ ...common, ...completion(object, draft, did.get(index)) });
-    else if (draft.fate === 'answered' || draft.fate === 'info-done') {
+    else if (draft.ending === 'answered' || draft.ending === 'info-done') {
       const result = apply(model, object, state, draft);
       did.set(index, result);
       state = result.state;
@@ -140,22 +140,24 @@ function withProcesses(drafts: readonly Draft[], usesProcess: boolean): Draft[] 
     // At equal times completions follow invocations, so the next operation must start later.
     freeAt.set(thread, startsAt + draft.lasts + 1);
     const process = numbers.get(thread) ?? thread;
-    numbers.set(thread, draft.fate.startsWith('info') ? process + 100 : process);
+    numbers.set(thread, draft.ending.startsWith('info') ? process + 100 : process);
     return { ...draft, process, startsAt };
   });
 }
 
 export function randomHistory(options: RandomHistoryOptions): fc.Arbitrary<History> {
-  const { model, opsMax, honest, distinct, certain } = options;
+  const { model, opsMax, correct, distinct, certain } = options;
   const object = OBJECTS[options.object ?? model.name]!;
   const drafts = fc.array(draftOf(object, options), { minLength: 1, maxLength: opsMax });
   const isInsert = (draft: Draft) => object.inserts?.includes(draft.f) === true;
   return drafts.map((list) => {
     const changed = withProcesses(list, model.usesProcess === true).map((draft, i) => ({
       ...draft,
-      ...(honest ? { lie: undefined } : {}),
+      ...(correct ? { defect: undefined } : {}),
       ...(distinct && isInsert(draft) ? { value: i } : {}),
-      ...(certain && !isInsert(draft) && draft.fate.startsWith('info') ? { fate: 'answered' as const } : {}),
+      ...(certain && !isInsert(draft) && draft.ending.startsWith('info')
+        ? { ending: 'answered' as const }
+        : {}),
     }));
     return historyOf(model, object, changed);
   });

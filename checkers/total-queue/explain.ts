@@ -3,8 +3,8 @@
  */
 import type { Anomaly, History } from '../../src/index.ts';
 import type { QueuePart } from '../queues/queue-part.ts';
-import { shown } from '../shared/findings.ts';
-import { inOrder, keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import { counted, listed } from '../shared/wording.ts';
 import type { Losses } from './losses.ts';
 
@@ -19,21 +19,21 @@ export interface Lost {
 }
 
 export function explainLoss(history: History, { part, losses }: Lost, enqueue: number): Explained {
-  const { sight } = losses;
+  const { finalRead } = losses;
   const value = history.valueAt(enqueue);
   const done = history.pairOf(enqueue);
-  const at = timesOf(history, [done, sight]);
-  const put = `${keyPrefix(part.key)}${toldOp(history, enqueue)} put ${shown(value)} in`;
-  const saw = history.fAt(sight) === 'drain' ? 'a drain' : 'a dequeue that found nothing';
+  const at = timesOf(history, [done, finalRead]);
+  const put = `${keyPrefix(part.key)}${describeOp(history, enqueue)} put ${formatValue(value)} in`;
+  const saw = history.fAt(finalRead) === 'drain' ? 'a drain' : 'a dequeue that found nothing';
   return {
-    message: `${put}, and it was never dequeued, although operation ${sight} saw the queue empty later`,
+    message: `${put}, and it was never dequeued, although operation ${finalRead} saw the queue empty later`,
     steps: [
-      `The enqueue of ${shown(value)}, operation ${enqueue}, completed at ${at(done)}.`,
-      `Operation ${sight}, ${saw}, began at ${at(sight)}: nothing was left when it ended, ` +
+      `The enqueue of ${formatValue(value)}, operation ${enqueue}, completed at ${at(done)}.`,
+      `Operation ${finalRead}, ${saw}, began at ${at(finalRead)}: nothing was left when it ended, ` +
         'and nothing was dequeued after it.',
-      `No operation returned ${shown(value)}, or not as often as it was enqueued.`,
+      `No operation returned ${formatValue(value)}, or not as often as it was enqueued.`,
     ],
-    ops: inOrder([enqueue, sight]),
+    ops: inOrder([enqueue, finalRead]),
     ...(part.key === undefined ? {} : { key: part.key }),
     detail: { value },
   };
@@ -43,10 +43,10 @@ export function explainLoss(history: History, { part, losses }: Lost, enqueue: n
  * More values are missing than indeterminate dequeues can have taken, so some are lost, but not known which.
  */
 export function explainLosses(history: History, { part, losses }: Lost): Explained {
-  const { missing, takers, sight } = losses;
+  const { missing, takers, finalRead } = losses;
   const lost = missing.length - takers.length;
   const shownMissing = missing.slice(0, takers.length + 1);
-  const values = shownMissing.slice(0, NAMED_MAX).map((enqueue) => shown(history.valueAt(enqueue)));
+  const values = shownMissing.slice(0, NAMED_MAX).map((enqueue) => formatValue(history.valueAt(enqueue)));
   if (missing.length > values.length) values.push(`${missing.length - values.length} more`);
   const unknown = `${counted(takers.length, 'dequeue')} of unknown outcome`;
   const least = `at least ${lost} ${lost === 1 ? 'is' : 'are'} lost`;
@@ -56,11 +56,11 @@ export function explainLosses(history: History, { part, losses }: Lost): Explain
   return {
     message: `${never}, and only ${unknown} can have taken one each: ${least}`,
     steps: [
-      `${counted(missing.length, 'value')} had been enqueued when operation ${sight} began, ` +
+      `${counted(missing.length, 'value')} had been enqueued when operation ${finalRead} began, ` +
         'which saw the queue empty; nothing was dequeued after it.',
       `The results of ${who} are unknown, but each took at most one value.`,
     ],
-    ops: inOrder([...shownMissing, ...takers, sight]),
+    ops: inOrder([...shownMissing, ...takers, finalRead]),
     ...(part.key === undefined ? {} : { key: part.key }),
     detail: { lost, missing: missing.length, unknownDequeues: takers.length },
   };

@@ -19,9 +19,9 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
+import { findWrongTakes } from '../queues/invalid-dequeues.ts';
 import { hasWorked, type QueuePart, queuesOf } from '../queues/queue-part.ts';
 import { isOfQueues } from '../queues/suggestion.ts';
-import { findWrongTakes } from '../queues/wrong-takes.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
@@ -61,12 +61,12 @@ const plugin: CheckerPlugin = {
   create(options) {
     onlyOptions(NAME, options, ['duplicates', 'unknownDequeues']);
     return totalQueue({
-      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, otherwise: false }),
+      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
       unknownDequeues: choiceOption({
         checker: NAME,
         name: 'unknownDequeues',
         options,
-        otherwise: 'may-take',
+        fallback: 'may-take',
         among: ['may-take', 'take-nothing'],
       }),
     });
@@ -87,26 +87,26 @@ function check(
   }
   const findings = new Findings();
   const allowed = new Findings();
-  const doubts: string[] = [];
+  const unknownReasons: string[] = [];
   let lost = 0;
-  let excused = 0;
+  let tolerated = 0;
   for (const part of parts) {
     findWrongTakes({ history, part, realtime }, (type) =>
       type === 'duplicated' && duplicates ? allowed : findings,
     );
     const losses = lossesOf({ history, part, realtime, mayTake: unknownDequeues === 'may-take' });
     lost += findLosses(history, { part, losses }, findings);
-    excused += Math.min(losses.missing.length, losses.takers.length);
-    if (losses.doubt !== undefined) doubts.push(losses.doubt);
+    tolerated += Math.min(losses.missing.length, losses.takers.length);
+    if (losses.unknownReason !== undefined) unknownReasons.push(losses.unknownReason);
   }
-  const stats = { ...tallyOf(history, parts), lost, excused, duplicates: allowed.count };
-  const judged = `${counted(stats.acknowledged, 'value')} enqueued`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const [doubt] = doubts;
-  if (doubt !== undefined) return { ...unknownResult(NAME, doubt), stats };
+  const stats = { ...tallyOf(history, parts), lost, excused: tolerated, duplicates: allowed.count };
+  const scope = `${counted(stats.acknowledged, 'value')} enqueued`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const [unknownReason] = unknownReasons;
+  if (unknownReason !== undefined) return { ...unknownResult(NAME, unknownReason), stats };
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
-  const unseen = `, but for ${excused} that dequeues of unknown outcome may have taken`;
-  const summary = `${judged}: all were dequeued${again}${excused === 0 ? '' : unseen}`;
+  const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken`;
+  const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 

@@ -6,19 +6,19 @@
  */
 import { type History, NONE } from '../../src/index.ts';
 import { countsOf, type QueuePart } from '../queues/queue-part.ts';
-import { shown } from '../shared/findings.ts';
-import { keyPrefix } from '../shared/told-op.ts';
+import { keyPrefix } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
 import { counted } from '../shared/wording.ts';
 
 export interface Losses {
   /** Enqueues acknowledged before the queue was observed empty, whose values were never dequeued. */
   readonly missing: readonly number[];
   /** The last operation that observed an empty queue; `NONE` if there is none. */
-  readonly sight: number;
+  readonly finalRead: number;
   /** Indeterminate dequeues, each of which may have taken one of the missing values. */
   readonly takers: readonly number[];
   /** Why some values cannot be checked; undefined if all are accounted for. */
-  readonly doubt: string | undefined;
+  readonly unknownReason: string | undefined;
 }
 
 export interface LossesInput {
@@ -32,17 +32,18 @@ export interface LossesInput {
 export function lossesOf(input: LossesInput): Losses {
   const { history, part, mayTake } = input;
   const absent = absentEnqueues(history, part);
-  const sight = part.sights.at(-1) ?? NONE;
-  const doubt = absent.length === 0 ? undefined : whyUnknown(input, sight);
-  if (absent.length === 0 || doubt !== undefined) {
+  const finalRead = part.fullReads.at(-1) ?? NONE;
+  const unknownReason = absent.length === 0 ? undefined : whyUnknown(input, finalRead);
+  if (absent.length === 0 || unknownReason !== undefined) {
     const never = `${counted(absent.length, 'value')} never dequeued`;
-    const told = doubt === undefined ? undefined : `${keyPrefix(part.key)}${never}, and ${doubt}`;
-    return { missing: [], sight, takers: [], doubt: told };
+    const described =
+      unknownReason === undefined ? undefined : `${keyPrefix(part.key)}${never}, and ${unknownReason}`;
+    return { missing: [], finalRead, takers: [], unknownReason: described };
   }
-  const missing = absent.filter((enqueue) => history.pairOf(enqueue) < sight);
-  const seenBy = history.pairOf(sight);
+  const missing = absent.filter((enqueue) => history.pairOf(enqueue) < finalRead);
+  const seenBy = history.pairOf(finalRead);
   const takers = mayTake ? part.unknownDequeues.filter((index) => index < seenBy) : [];
-  return { missing, sight, takers, doubt: whyOpen(part, absent.length - missing.length) };
+  return { missing, finalRead, takers, unknownReason: whyOpen(part, absent.length - missing.length) };
 }
 
 /**
@@ -60,14 +61,17 @@ function absentEnqueues(history: History, part: QueuePart): number[] {
 }
 
 /** Why it cannot be determined whether values remain in the queue. */
-function whyUnknown({ history, part, realtime, mayTake }: LossesInput, sight: number): string | undefined {
+function whyUnknown(
+  { history, part, realtime, mayTake }: LossesInput,
+  finalRead: number,
+): string | undefined {
   if (!realtime) return 'without a real-time order they may still be in the queue';
-  if (sight === NONE) return 'the queue was never seen empty: there was no drain';
-  const seenBy = history.pairOf(sight);
+  if (finalRead === NONE) return 'the queue was never seen empty: there was no drain';
+  const seenBy = history.pairOf(finalRead);
   const late = part.takes.findLastIndex((take) => history.pairOf(take) > seenBy);
   if (late >= 0) {
-    const value = shown(part.elements.values[part.taken[late]!]);
-    return `operation ${part.takes[late]} returned ${value} after operation ${sight} had seen the queue empty for the last time`;
+    const value = formatValue(part.elements.values[part.taken[late]!]);
+    return `operation ${part.takes[late]} returned ${value} after operation ${finalRead} had seen the queue empty for the last time`;
   }
   const drain = mayTake ? part.unknownDrains.find((index) => index < seenBy) : undefined;
   return drain === undefined ? undefined : `the result of operation ${drain}, a drain, is unknown`;

@@ -1,32 +1,36 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type TotalQueueOptions, totalQueue } from './index.ts';
 import fuzz from './testing/total-queue.fuzz.ts';
 
 type Span = readonly [fromMs: number, toMs: number];
 
-const enqueue = (value: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => {
+const enqueue = (value: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => {
   return { process: Number(value), f: 'enqueue', value, fromMs, toMs, ...more };
 };
 
-const dequeue = (gave: unknown, [fromMs, toMs]: Span, more: Partial<Told> = {}): Told => {
-  return { process: 100 + fromMs, f: 'dequeue', gave, fromMs, toMs, ...more };
+const dequeue = (output: unknown, [fromMs, toMs]: Span, more: Partial<OpSpec> = {}): OpSpec => {
+  return { process: 100 + fromMs, f: 'dequeue', output, fromMs, toMs, ...more };
 };
 
-const empty = (span: Span): Told => dequeue(null, span, { outcome: 'fail', error: 'empty' });
-const drain = (gave: unknown, span: Span): Told => dequeue(gave, span, { f: 'drain' });
-const unknown = (span: Span): Told => dequeue(null, span, { outcome: 'info' });
+const empty = (span: Span): OpSpec => dequeue(null, span, { outcome: 'fail', error: 'empty' });
+const drain = (output: unknown, span: Span): OpSpec => dequeue(output, span, { f: 'drain' });
+const unknown = (span: Span): OpSpec => dequeue(null, span, { outcome: 'info' });
 
-function check(told: readonly Told[], options: TotalQueueOptions = {}, context: Partial<CheckContext> = {}) {
-  return totalQueue(options).check(historyOf(told), contextOf(context));
+function check(
+  specs: readonly OpSpec[],
+  options: TotalQueueOptions = {},
+  context: Partial<CheckContext> = {},
+) {
+  return totalQueue(options).check(historyOf(specs), contextOf(context));
 }
 
 describe('total-queue', () => {
-  it('is content where all that went in came out, drained or not', () => {
-    const told = [enqueue(1, [0, 10]), enqueue(2, [5, 15]), dequeue(1, [20, 30])];
-    const result = check([...told, drain([2], [40, 50])]);
+  it('is valid when every enqueued value is dequeued or drained', () => {
+    const specs = [enqueue(1, [0, 10]), enqueue(2, [5, 15]), dequeue(1, [20, 30])];
+    const result = check([...specs, drain([2], [40, 50])]);
     expect(result).toMatchObject({ valid: true, summary: '2 values enqueued: all were dequeued' });
     expect(result.stats).toEqual({
       queues: 1,
@@ -39,16 +43,16 @@ describe('total-queue', () => {
       excused: 0,
       duplicates: 0,
     });
-    expect(check([...told, dequeue(2, [40, 50])]).valid).toBe(true);
+    expect(check([...specs, dequeue(2, [40, 50])]).valid).toBe(true);
   });
 
-  it('counts what came out although nobody knew that it was in', () => {
-    const told = [enqueue(1, [0, 10], { outcome: 'info' }), enqueue(2, [0, 10], { outcome: 'info' })];
-    const result = check([...told, enqueue(3, [0, 10]), drain([1, 3], [20, 30])]);
+  it('counts recovered values of indeterminate enqueues', () => {
+    const specs = [enqueue(1, [0, 10], { outcome: 'info' }), enqueue(2, [0, 10], { outcome: 'info' })];
+    const result = check([...specs, enqueue(3, [0, 10]), drain([1, 3], [20, 30])]);
     expect(result).toMatchObject({ valid: true, stats: { attempted: 3, acknowledged: 1, recovered: 1 } });
   });
 
-  it('finds what is lost', () => {
+  it('finds lost values', () => {
     const result = check([enqueue(1, [0, 10]), enqueue(2, [0, 10]), dequeue(2, [20, 30]), empty([40, 50])]);
     expect(result.valid).toBe(false);
     expect(result.summary).toBe('2 values enqueued: 1 lost');
@@ -68,7 +72,7 @@ describe('total-queue', () => {
     );
   });
 
-  it('does not know of losses without a drain that is complete', () => {
+  it('cannot prove a loss without a complete drain', () => {
     const put = [enqueue(1, [0, 10]), enqueue(2, [0, 10])];
     expect(check([...put, dequeue(2, [20, 30])])).toMatchObject({
       valid: 'unknown',
@@ -85,7 +89,7 @@ describe('total-queue', () => {
     );
   });
 
-  it('lets operations of unknown outcome take what is missing, one value each', () => {
+  it('lets each indeterminate dequeue account for one missing value', () => {
     const put = [enqueue(1, [0, 10]), enqueue(2, [0, 10])];
     expect(check([...put, unknown([20, 21]), drain([2], [40, 50])])).toMatchObject({
       valid: true,
@@ -109,34 +113,34 @@ describe('total-queue', () => {
     );
   });
 
-  it('counts them as having taken nothing where the user says so', () => {
-    const told = [enqueue(1, [0, 10]), unknown([20, 21]), drain([], [40, 50])];
-    expect(check(told, { unknownDequeues: 'take-nothing' }).anomalies[0]!.type).toBe('lost');
+  it('assumes that they took nothing if configured to', () => {
+    const specs = [enqueue(1, [0, 10]), unknown([20, 21]), drain([], [40, 50])];
+    expect(check(specs, { unknownDequeues: 'take-nothing' }).anomalies[0]!.type).toBe('lost');
   });
 
-  it('finds what came from nowhere', () => {
+  it('finds unexpected values', () => {
     const result = check([drain([9], [20, 30])]);
     expect(result.anomalies.map(({ type }) => type)).toEqual(['unexpected']);
   });
 
-  it('finds what came out twice, unless that is allowed', () => {
-    const told = [enqueue(1, [0, 10]), dequeue(1, [20, 30]), drain([1], [40, 50])];
-    expect(check(told).anomalies.map(({ type, ops }) => [type, ops])).toEqual([['duplicated', [0, 2, 4]]]);
-    expect(check(told, { duplicates: true })).toMatchObject({
+  it('finds duplicates, unless they are allowed', () => {
+    const specs = [enqueue(1, [0, 10]), dequeue(1, [20, 30]), drain([1], [40, 50])];
+    expect(check(specs).anomalies.map(({ type, ops }) => [type, ops])).toEqual([['duplicated', [0, 2, 4]]]);
+    expect(check(specs, { duplicates: true })).toMatchObject({
       valid: true,
       summary: '1 value enqueued: all were dequeued, 1 more than once',
       stats: { duplicates: 1 },
     });
   });
 
-  it('judges keys apart', () => {
-    const told = [enqueue(1, [0, 10], { key: 'a' }), dequeue(null, [20, 30], { key: 'b' })];
-    expect(check(told).summary).toBe(
+  it('checks keys independently', () => {
+    const specs = [enqueue(1, [0, 10], { key: 'a' }), dequeue(null, [20, 30], { key: 'b' })];
+    expect(check(specs).summary).toBe(
       'key a: 1 value never dequeued, and the queue was never seen empty: there was no drain',
     );
   });
 
-  it('knows nothing where nothing happened, and refuses odd options', () => {
+  it('is unknown for an empty history, and rejects invalid options', () => {
     expect(check([empty([0, 1])]).summary).toBe(
       'nothing was enqueued or dequeued, so there is nothing to check',
     );
@@ -144,5 +148,5 @@ describe('total-queue', () => {
     expect(plugin.suggest!(historyOf([enqueue(1, [0, 1]), drain([1], [2, 3])]))).toEqual({});
   });
 
-  it('agrees with its twin', () => expectAgreement(fuzz, { runs: 500 }));
+  it('agrees with the reference', () => expectAgreement(fuzz, { runs: 500 }));
 });

@@ -21,16 +21,16 @@ const edges = fc.array(
 );
 
 describe('components', () => {
-  it('are the sets of nodes that reach each other, over the edges that count', () => {
+  it('are the sets of mutually reachable nodes over the selected edges', () => {
     fc.assert(
-      fc.property(edges, fc.constantFrom(EDGE.ww, EDGE.ww | EDGE.rw), (drawn, types) => {
+      fc.property(edges, fc.constantFrom(EDGE.ww, EDGE.ww | EDGE.rw), (sample, types) => {
         const next = new Map<number, Set<number>>();
-        for (const [from, to, type] of drawn) {
+        for (const [from, to, type] of sample) {
           if ((type & (types | EDGE.free)) !== 0) next.set(from, (next.get(from) ?? new Set()).add(to));
         }
-        const found = components(graphOf(drawn), types).map((nodes) => [...nodes]);
+        const found = components(graphOf(sample), types).map((nodes) => [...nodes]);
         expect(found).toEqual(componentsOf(next));
-        const of = componentOf(graphOf(drawn), types);
+        const of = componentOf(graphOf(sample), types);
         for (const [i, nodes] of found.entries()) for (const node of nodes) expect(of[node]).toBe(i);
         expect(new Set(of).size).toBe(NODES - found.flat().length + found.length);
       }),

@@ -8,7 +8,7 @@ import {
 } from './consistency-models.ts';
 
 describe('consistency models', () => {
-  it('rule out what weaker ones do, and what implies it', () => {
+  it('forbid what weaker models forbid, and anomalies that imply it', () => {
     const out = (model: string) => anomaliesRuledOut([model]);
     expect(out('read-uncommitted')).toEqual(
       new Set(['G0', 'duplicate-elements', 'cyclic-versions', 'garbage-read']),
@@ -45,7 +45,7 @@ describe('consistency models', () => {
     expect(boundaryOf([])).toEqual({ not: [], alsoNot: [] });
   });
 
-  it('go by several names', () => {
+  it('have aliases', () => {
     expect(modelName('PL-3')).toBe('serializable');
     expect(modelName('strong-serializable')).toBe('strict-serializable');
     expect(modelName('snapshot-isolation')).toBe('snapshot-isolation');

@@ -107,23 +107,23 @@ class CycleSearch {
         ? this.#nonadjacentCandidates(types | EDGE.rw)
         : this.#candidates(componentOf(this.#component, types), must);
     let best: readonly CycleStep[] | undefined;
-    let misfit: readonly CycleStep[] | undefined;
+    let mismatched: readonly CycleStep[] | undefined;
     let tries = 0;
     for (const { edge, from } of candidates) {
       const lengthMax = best === undefined ? Number.POSITIVE_INFINITY : best.length - 1;
       if (lengthMax < LENGTH_MIN || tries === TRIES_MAX) break;
-      if (this.#budget.left <= 0 && (isSingle || (best ?? misfit) !== undefined)) {
+      if (this.#budget.left <= 0 && (isSingle || (best ?? mismatched) !== undefined)) {
         this.#isPartial ||= best === undefined;
         break;
       }
       const closed = this.#paths.close({ edge, from, types, isNonadjacent, lengthMax });
-      if ((best ?? misfit) !== undefined) tries++;
+      if ((best ?? mismatched) !== undefined) tries++;
       if (closed === undefined) continue;
       const found = isNonadjacent ? simple(closed) : closed;
       if (found.some(({ type }) => type === must)) best = found;
-      else misfit = found;
+      else mismatched = found;
     }
-    const steps = best ?? misfit;
+    const steps = best ?? mismatched;
     return steps === undefined ? undefined : { kind: kindOf(steps.map(({ type }) => type)), steps };
   }
 

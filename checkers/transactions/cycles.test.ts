@@ -8,7 +8,7 @@ import fuzz from './testing/cycles.fuzz.ts';
 
 type Named = keyof typeof EDGE;
 
-/** A graph of so many transactions; `0 ww 1` is a dependency. */
+/** A graph of transactions; `0 ww 1` is a dependency. */
 function found(txnCount: number, edges: readonly string[], stepsMax = 1_000_000) {
   const list = new EdgeList();
   for (const edge of edges) {
@@ -23,7 +23,7 @@ function kinds(txnCount: number, edges: readonly string[]): string[] {
 }
 
 describe('cycles', () => {
-  it('are none where everything has an order', () => {
+  it('are absent from an acyclic graph', () => {
     expect(found(3, ['0 ww 1', '1 wr 2', '0 rw 2'])).toMatchObject({ cycles: [], componentCount: 0 });
   });
 
@@ -40,18 +40,18 @@ describe('cycles', () => {
     expect(CYCLE_SHAPES.length * CYCLE_SUFFIXES.length).toBe(15);
   });
 
-  it('are told at their worst, and not what they imply', () => {
+  it('are reported as the most severe type, not the types that it implies', () => {
     expect(kinds(2, ['0 ww 1', '1 ww 0', '1 wr 0', '0 realtime 1'])).toEqual(['G0']);
     expect(kinds(2, ['0 rw 1', '1 rw 0', '1 wr 0'])).toEqual(['G-single-item']);
   });
 
-  it('are as short as can be', () => {
+  it('are shortest', () => {
     const ring = Array.from({ length: 50 }, (_, i) => `${i} ww ${(i + 1) % 50}`);
     expect(found(50, ring).cycles[0]!.steps).toHaveLength(50);
     expect(found(50, [...ring, '30 ww 10']).cycles[0]!.steps).toHaveLength(21);
   });
 
-  it('are told of each component by itself, however little may be spent', () => {
+  it('are reported for each component, however small the budget', () => {
     const edges = Array.from({ length: 500 }, (_, i) => [
       `${2 * i} rw ${2 * i + 1}`,
       `${2 * i + 1} rw ${2 * i}`,
@@ -61,5 +61,5 @@ describe('cycles', () => {
     expect({ componentCount, largest }).toEqual({ componentCount: 500, largest: 2 });
   });
 
-  it('agree with all cycles, walked one by one', () => expectAgreement(fuzz, { runs: 500 }));
+  it('agree with an enumeration of all cycles', () => expectAgreement(fuzz, { runs: 500 }));
 });

@@ -9,10 +9,10 @@ import { boundaryOf } from './consistency-models.ts';
 import type { Cycle, CycleStep } from './cycle-kinds.ts';
 import { EDGE, edgeName } from './edge-types.ts';
 import type { TxnTable } from './txn-table.ts';
-import { txnNoun, txnText } from './txn-words.ts';
+import { txnNoun, txnText } from './txn-text.ts';
 
 /** Longer cycles are summarized by their first and last dependencies. */
-const TOLD_MAX = 4;
+const LISTED_MAX = 4;
 
 /** The names of a dependency's two transactions. */
 export interface Names {
@@ -138,6 +138,6 @@ function clauseOf({ history, table, clause }: CycleInput, step: CycleStep, names
 function messageOf(clauses: readonly string[]): string {
   const count = clauses.length;
   const last = clauses.at(-1)!;
-  if (count <= TOLD_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
+  if (count <= LISTED_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
   return `T1 to T${count} each precede the next: ${clauses[0]}; and so on; but ${last}`;
 }

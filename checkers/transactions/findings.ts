@@ -35,24 +35,24 @@ export class Findings {
   }
 }
 
-export interface JudgeInput {
+export interface AnalysisInput {
   readonly checker: string;
   readonly findings: Findings;
   /** Consistency models that must hold. */
   readonly models: readonly string[];
   /** Reasons why a history without anomalies is still unknown; no final period. */
-  readonly doubts: readonly string[];
+  readonly unknownReasons: readonly string[];
   readonly txnCount: number;
   readonly stats: Readonly<Record<string, unknown>>;
 }
 
-export function judge(input: JudgeInput): CheckResult {
-  const { checker, findings, models, doubts } = input;
+export function conclude(input: AnalysisInput): CheckResult {
+  const { checker, findings, models, unknownReasons } = input;
   const ruledOut = anomaliesRuledOut(models);
   const types = findings.types();
   const deciding = types.filter((type) => ruledOut.has(type));
   const allowed = types.filter((type) => !ruledOut.has(type));
-  const valid: Verdict = deciding.length > 0 ? false : doubts.length > 0 ? 'unknown' : true;
+  const valid: Verdict = deciding.length > 0 ? false : unknownReasons.length > 0 ? 'unknown' : true;
   return {
     checker,
     valid,
@@ -78,22 +78,22 @@ function countsOf(findings: Findings, types: readonly string[]): Record<string, 
   return Object.fromEntries(types.map((type) => [type, findings.countOf(type)]));
 }
 
-interface Judgement {
+interface Conclusion {
   readonly valid: Verdict;
   readonly deciding: readonly string[];
   readonly allowed: readonly string[];
 }
 
-function summaryOf(input: JudgeInput, { valid, deciding, allowed }: Judgement): string {
-  const { findings, models, doubts, txnCount } = input;
-  const told = (types: readonly string[]) =>
+function summaryOf(input: AnalysisInput, { valid, deciding, allowed }: Conclusion): string {
+  const { findings, models, unknownReasons, txnCount } = input;
+  const described = (types: readonly string[]) =>
     listed(types.map((type) => `${type} (${findings.countOf(type)})`));
   const all = counted(txnCount, 'transaction');
   if (valid === false) {
     const { not } = boundaryOf(deciding);
-    return `${all} with ${told(deciding)}: not ${listed(not)}`;
+    return `${all} with ${described(deciding)}: not ${listed(not)}`;
   }
-  if (valid === 'unknown') return listed(doubts);
-  const besides = allowed.length === 0 ? '' : `; ${told(allowed)} found, which is allowed`;
+  if (valid === 'unknown') return listed(unknownReasons);
+  const besides = allowed.length === 0 ? '' : `; ${described(allowed)} found, which is allowed`;
   return `${all} show nothing that ${listed(models)} rules out${besides}`;
 }

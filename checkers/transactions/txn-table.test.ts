@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { History, TYPE } from '../../src/index.ts';
-import { historyOf, type Told } from '../testing/history.ts';
-import { story } from './testing/story.ts';
+import { historyOf, type OpSpec } from '../testing/history.ts';
+import { txnHistory } from './testing/script.ts';
 import { readTxns, type TxnTable } from './txn-table.ts';
-import { keyText, txnText } from './txn-words.ts';
+import { keyText, txnText } from './txn-text.ts';
 
 function tableOf(history: History): TxnTable {
   const table = readTxns(history);
@@ -11,8 +11,8 @@ function tableOf(history: History): TxnTable {
   return table;
 }
 
-function problemOf(value: unknown, gave: unknown = value): string | undefined {
-  const table = readTxns(historyOf([{ process: 0, f: 'txn', value, gave, fromMs: 0, toMs: 1 }]));
+function problemOf(value: unknown, output: unknown = value): string | undefined {
+  const table = readTxns(historyOf([{ process: 0, f: 'txn', value, output, fromMs: 0, toMs: 1 }]));
   return 'problem' in table ? table.problem : undefined;
 }
 
@@ -21,9 +21,9 @@ function texts(table: TxnTable): string[] {
 }
 
 describe('the table of transactions', () => {
-  it('has a row for each, with what is known of it', () => {
+  it('has a row for each transaction', () => {
     const table = tableOf(
-      story([
+      txnHistory([
         [0, 'append x 1, r x [1]', 0, 10],
         [1, 'append x 2', 5, 15, 'fail'],
         [2, 'r x null, append y 3', 6, 16, 'info'],
@@ -37,7 +37,7 @@ describe('the table of transactions', () => {
     expect(table).toMatchObject({ rowCount: 4, keyCount: 2, otherCount: 0 });
   });
 
-  it('takes values of any kind, equal ones as the same word', () => {
+  it('interns values of any type', () => {
     const value = [
       ['w', 'x', 'a'],
       ['w', 'y', { b: 1, c: [2] }],
@@ -52,8 +52,8 @@ describe('the table of transactions', () => {
     expect(table.words[table.at[1]!]).toBe(table.words[table.at[4]!]);
   });
 
-  it('keeps the same key of several independent keys apart', () => {
-    const at = (key: string, fromMs: number): Told => {
+  it('separates the same key under different independent keys', () => {
+    const at = (key: string, fromMs: number): OpSpec => {
       return { process: 0, f: 'txn', key, value: [['w', 'x', 1]], fromMs, toMs: fromMs + 1 };
     };
     const table = tableOf(historyOf([at('a', 0), at('b', 10), at('a', 20)]));
@@ -61,14 +61,14 @@ describe('the table of transactions', () => {
     expect([keyText(table, 0), keyText(table, 1)]).toEqual(['key x of a', 'key x of b']);
   });
 
-  it('leaves out what is no transaction, and says how much', () => {
-    const other: Told = { process: 1, f: 'ping', value: 3, fromMs: 0, toMs: 1 };
-    const txn: Told = { process: 0, f: 'txn', value: [['w', 'x', 1]], fromMs: 0, toMs: 1 };
+  it('skips and counts operations that are not transactions', () => {
+    const other: OpSpec = { process: 1, f: 'ping', value: 3, fromMs: 0, toMs: 1 };
+    const txn: OpSpec = { process: 0, f: 'txn', value: [['w', 'x', 1]], fromMs: 0, toMs: 1 };
     expect(tableOf(historyOf([other, txn]))).toMatchObject({ rowCount: 1, otherCount: 1 });
     expect(tableOf(new History())).toMatchObject({ rowCount: 0, otherCount: 0 });
   });
 
-  it('says what cannot be read', () => {
+  it('explains malformed transactions', () => {
     expect(problemOf([['r', 'x', null]], [['r', 'y', [1]]])).toBe(
       'operation 0 completed with different micro-operations than it was invoked with',
     );

@@ -5,7 +5,7 @@
  * results; any other row holds the invocation's, whose reads carry no information.
  */
 import { type History, type Key, NONE, TYPE } from '../../src/index.ts';
-import { packLoosely } from './loose-txns.ts';
+import { packLoosely } from './generic-packer.ts';
 import { MicroColumns } from './micro-columns.ts';
 import { comparerButReads } from './txn-shape.ts';
 
@@ -203,4 +203,16 @@ function keysOf(history: History, input: KeyInput): Pick<TxnTable, 'group' | 'ke
     }
   }
   return { group: rows.map((i) => groups[i]!), keyCount: pairs.length, keyAt: (code) => pairs[code]! };
+}
+
+/** The transaction that a micro-operation belongs to. */
+export function rowOf({ first }: TxnTable, micro: number): number {
+  let low = 0;
+  let high = first.length - 1;
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (first[middle]! <= micro) low = middle;
+    else high = middle;
+  }
+  return low;
 }

@@ -14,12 +14,11 @@ import {
   NONE,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../shared/client-ops.ts';
+import { describeOp, keyPrefix, timesOf } from '../shared/describe-op.ts';
 import { ElementCodes } from '../shared/element-codes.ts';
-import { Findings, malformed, shown, unknownResult } from '../shared/findings.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
 import { onlyOptions } from '../shared/options.ts';
-import { keyPrefix, timesOf, toldOp } from '../shared/told-op.ts';
 import { counted, listed } from '../shared/wording.ts';
-import { rangeOf } from './range.ts';
 
 const NAME = 'unique-ids';
 
@@ -56,9 +55,9 @@ class Ids {
       this.first.push(index);
       return;
     }
-    const givers = this.shared.get(code);
-    if (givers === undefined) this.shared.set(code, [this.first[code]!, index]);
-    else givers.push(index);
+    const producers = this.shared.get(code);
+    if (producers === undefined) this.shared.set(code, [this.first[code]!, index]);
+    else producers.push(index);
   }
 }
 
@@ -67,7 +66,7 @@ interface Duplicate {
   readonly key: Key | undefined;
   readonly id: unknown;
   /** Their invocations, in order. */
-  readonly givers: readonly number[];
+  readonly producers: readonly number[];
 }
 
 interface Scanned {
@@ -82,15 +81,15 @@ function check(history: History): CheckResult {
   const { byKey, attempted, acknowledged } = scanned;
   if (acknowledged === 0) return unknownResult(NAME, 'no id was generated, so there is nothing to check');
   const duplicates = [...byKey].flatMap(([key, ids]) => duplicatesOf(key, ids));
-  duplicates.sort((a, b) => b.givers.length - a.givers.length || a.givers[0]! - b.givers[0]!);
+  duplicates.sort((a, b) => b.producers.length - a.producers.length || a.producers[0]! - b.producers[0]!);
   const findings = new Findings();
   for (const each of duplicates) findings.add('duplicate-id', () => explain(history, each));
   const distinct = [...byKey.values()].reduce((sum, ids) => sum + ids.first.length, 0);
   const range = rangeOf([...byKey.values()].map(({ codes }) => codes.values));
   const stats = { attempted, acknowledged, distinct, range };
-  const judged = counted(acknowledged, 'id');
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  const summary = acknowledged === 1 ? '1 id: there is no other' : `${judged}: all are different`;
+  const scope = counted(acknowledged, 'id');
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const summary = acknowledged === 1 ? '1 id: there is no other' : `${scope}: all are different`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 
@@ -99,20 +98,20 @@ function scan(history: History): Scanned | string {
   const byKey = new Map<Key | undefined, Ids>();
   let attempted = 0;
   let acknowledged = 0;
-  let trouble: string | undefined;
+  let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (trouble !== undefined || history.fAt(index) !== 'generate') return;
+    if (inputError !== undefined || history.fAt(index) !== 'generate') return;
     attempted++;
     if (outcome !== 'ok') return;
     const id = history.valueAt(completion) ?? null;
     if (id === null) {
-      trouble = malformed({ index, f: 'generate' }, 'returned no id');
+      inputError = malformed({ index, f: 'generate' }, 'returned no id');
       return;
     }
     acknowledged++;
     idsOf(byKey, history.keyAt(index)).take(id, index);
   });
-  return trouble ?? { byKey, attempted, acknowledged };
+  return inputError ?? { byKey, attempted, acknowledged };
 }
 
 function idsOf(byKey: Map<Key | undefined, Ids>, key: Key | undefined): Ids {
@@ -125,26 +124,50 @@ function idsOf(byKey: Map<Key | undefined, Ids>, key: Key | undefined): Ids {
 }
 
 function duplicatesOf(key: Key | undefined, { codes, shared }: Ids): Duplicate[] {
-  return [...shared].map(([code, givers]) => ({ key, id: codes.values[code], givers }));
+  return [...shared].map(([code, producers]) => ({ key, id: codes.values[code], producers }));
 }
 
 /** Maximum operations named in a message. */
 const NAMED_MAX = 8;
 
-function explain(history: History, { key, id, givers }: Duplicate): Omit<Anomaly, 'type'> {
-  const [first = NONE, second = NONE] = givers;
-  const named = givers.slice(0, NAMED_MAX).map(String);
-  if (givers.length > NAMED_MAX) named.push(`${givers.length - NAMED_MAX} more`);
+function explain(history: History, { key, id, producers }: Duplicate): Omit<Anomaly, 'type'> {
+  const [first = NONE, second = NONE] = producers;
+  const named = producers.slice(0, NAMED_MAX).map(String);
+  if (producers.length > NAMED_MAX) named.push(`${producers.length - NAMED_MAX} more`);
   const ends = [first, second].map((index) => history.pairOf(index));
   const at = timesOf(history, ends);
-  const gave = (place: number) =>
-    `${toldOp(history, givers[place]!)} returned ${shown(id)} at ${at(ends[place]!)}`;
-  const all = givers.length === 2 ? [] : [`Operations ${listed(named)} all returned it.`];
+  const output = (position: number) =>
+    `${describeOp(history, producers[position]!)} returned ${formatValue(id)} at ${at(ends[position]!)}`;
+  const all = producers.length === 2 ? [] : [`Operations ${listed(named)} all returned it.`];
   return {
-    message: `${keyPrefix(key)}${gave(0)}, and ${gave(1)} as well`,
-    steps: [`Ids must be unique, and ${shown(id)} was returned ${counted(givers.length, 'time')}.`, ...all],
+    message: `${keyPrefix(key)}${output(0)}, and ${output(1)} as well`,
+    steps: [
+      `Ids must be unique, and ${formatValue(id)} was returned ${counted(producers.length, 'time')}.`,
+      ...all,
+    ],
     ops: [first, second],
     ...(key === undefined ? {} : { key }),
-    detail: { id, times: givers.length },
+    detail: { id, times: producers.length },
   };
+}
+
+/** The lowest and highest id, which show at a glance what part of the id space was used. */
+interface IdRange {
+  readonly low: number | string;
+  readonly high: number | string;
+}
+
+/** Null if there is no range: ids of mixed types, and objects, are unordered. */
+function rangeOf(lists: readonly (readonly unknown[])[]): IdRange | null {
+  let low: number | string | undefined;
+  let high: number | string | undefined;
+  for (const list of lists) {
+    for (const id of list) {
+      if (typeof id !== 'number' && typeof id !== 'string') return null;
+      if (low !== undefined && typeof id !== typeof low) return null;
+      if (low === undefined || id < low) low = id;
+      if (high === undefined || id > high) high = id;
+    }
+  }
+  return low === undefined || high === undefined ? null : { low, high };
 }

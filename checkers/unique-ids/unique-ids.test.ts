@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { uniqueIds } from './index.ts';
 import fuzz from './testing/unique-ids.fuzz.ts';
 
-function check(told: readonly Told[]): CheckResult {
-  return uniqueIds().check(historyOf(told), contextOf());
+function check(specs: readonly OpSpec[]): CheckResult {
+  return uniqueIds().check(historyOf(specs), contextOf());
 }
 
-function ids(given: readonly unknown[], more: Partial<Told> = {}): Told[] {
-  return given.map((gave, i) => ({
+function ids(given: readonly unknown[], more: Partial<OpSpec> = {}): OpSpec[] {
+  return given.map((output, i) => ({
     process: i,
     f: 'generate',
-    gave,
+    output,
     fromMs: 10 * i,
     toMs: 10 * i + 5,
     ...more,
@@ -21,7 +21,7 @@ function ids(given: readonly unknown[], more: Partial<Told> = {}): Told[] {
 }
 
 describe('unique-ids', () => {
-  it('is right where all ids differ', () => {
+  it('is valid when all ids differ', () => {
     const result = check(ids([3, 1, 1e15, '1', [1], { a: 1 }]));
     expect(result).toMatchObject({ valid: true, summary: '6 ids: all are different' });
     expect(result.stats).toEqual({ attempted: 6, acknowledged: 6, distinct: 6, range: null });
@@ -30,7 +30,7 @@ describe('unique-ids', () => {
     expect(check(ids([7])).summary).toBe('1 id: there is no other');
   });
 
-  it('is wrong where two operations give the same one', () => {
+  it('is invalid when two operations return the same id', () => {
     const result = check(ids([4, 7, 5, 7]));
     expect(result.summary).toBe('4 ids: 1 duplicate-id');
     expect(result.anomalies).toEqual([
@@ -45,7 +45,7 @@ describe('unique-ids', () => {
     ]);
   });
 
-  it('tells of the ids first that came most often', () => {
+  it('reports the most duplicated ids first', () => {
     const result = check(ids([1, 1, { x: [2] }, { x: [2] }, { x: [2] }]));
     expect(result.anomalies.map(({ ops, detail }) => [ops, detail])).toEqual([
       [[4, 6], { id: { x: [2] }, times: 3 }],
@@ -57,23 +57,23 @@ describe('unique-ids', () => {
     ]);
   });
 
-  it('lets ids that nobody got be given again', () => {
+  it('allows reuse of ids that no client received', () => {
     const [one] = ids([1]);
     const others = (['fail', 'info'] as const).map((outcome, i) => ({ ...one!, process: 5 + i, outcome }));
     expect(check([one!, ...others]).valid).toBe(true);
     expect(check(others).valid).toBe('unknown');
   });
 
-  it('judges each key apart', () => {
-    const told = [...ids([1, 2], { key: 'a' }), ...ids([1, 2], { key: 'b' })];
-    const apart = told.map((op, process) => ({ ...op, process }));
+  it('checks each key independently', () => {
+    const specs = [...ids([1, 2], { key: 'a' }), ...ids([1, 2], { key: 'b' })];
+    const apart = specs.map((op, process) => ({ ...op, process }));
     expect(check(apart).valid).toBe(true);
     const result = check([...apart, ...ids([1], { key: 'b', process: 9, fromMs: 90, toMs: 95 })]);
     expect(result.anomalies[0]).toMatchObject({ key: 'b', ops: [1, 8] });
     expect(result.anomalies[0]!.message).toMatch(/^key b: process 2's generate/);
   });
 
-  it('knows nothing where an operation gives no id', () => {
+  it('is unknown when an operation returns no id', () => {
     expect(check(ids([1, null]))).toMatchObject({
       valid: 'unknown',
       summary: 'operation 2, a generate, returned no id',
@@ -82,7 +82,7 @@ describe('unique-ids', () => {
 
   it('agrees with all pairs of operations', () => expectAgreement(fuzz, { runs: 300 }));
 
-  it('suggests itself for histories of ids only', () => {
+  it('is suggested for histories of ids only', () => {
     expect(plugin.suggest!(historyOf(ids([1])))).toEqual({});
     expect(plugin.suggest!(historyOf([...ids([1]), ...ids([2], { f: 'read', process: 1 })]))).toBeUndefined();
     expect(() => plugin.create({ range: 1 })).toThrow(BadInputError);

@@ -17,14 +17,14 @@ import {
 } from '../../src/index.ts';
 import { KnownChanges } from '../revisions/known-changes.ts';
 import { type Operations, operationsOf } from '../revisions/operations.ts';
-import { judgeRealTime } from '../revisions/real-time.ts';
-import { judgeState } from '../revisions/states.ts';
+import { checkRealTime } from '../revisions/real-time.ts';
+import { checkState } from '../revisions/states.ts';
 import { clientFs } from '../shared/client-ops.ts';
 import { Findings, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { judgeProgress, judgeRefused, judgeWatch } from './watches.ts';
+import { checkProgress, checkRefused, checkWatch } from './watches.ts';
 
 const NAME = 'watch';
 const CONVERGENCE_MS = 10_000;
@@ -65,7 +65,7 @@ const plugin: CheckerPlugin = {
     onlyOptions(NAME, options, ['convergenceMs']);
     const name = 'convergenceMs';
     return watch({
-      convergenceMs: positiveOption({ checker: NAME, name, options, otherwise: CONVERGENCE_MS }),
+      convergenceMs: positiveOption({ checker: NAME, name, options, fallback: CONVERGENCE_MS }),
     });
   },
   suggest: (history) => (clientFs(history).has('watch') ? {} : undefined),
@@ -76,20 +76,20 @@ function check(history: History, context: CheckContext, options: WatchOptions): 
   const operations = operationsOf(history);
   if (typeof operations === 'string') return unknownResult(NAME, operations);
   const changes = new KnownChanges(history, new Findings());
-  const trouble = changes.learn(operations);
-  if (trouble !== undefined) return unknownResult(NAME, trouble);
-  for (const each of operations.watches) judgeWatch(each, changes);
-  for (const refused of operations.refused) judgeRefused(refused, changes);
-  for (const state of operations.states) judgeState(state, changes);
+  const inputError = changes.learn(operations);
+  if (inputError !== undefined) return unknownResult(NAME, inputError);
+  for (const each of operations.watches) checkWatch(each, changes);
+  for (const refused of operations.refused) checkRefused(refused, changes);
+  for (const state of operations.states) checkState(state, changes);
   if (context.realtime !== false) {
-    judgeRealTime(operations, changes);
+    checkRealTime(operations, changes);
     const { convergenceMs = CONVERGENCE_MS } = options;
     const settling = {
       healedNs: healingOf(history, context.faults).healedNs,
       convergenceNs: NS_PER_MS * convergenceMs,
       timeNsAt: (index: number) => history.timeNsAt(index),
     };
-    for (const each of operations.watches) judgeProgress(each, changes, settling);
+    for (const each of operations.watches) checkProgress(each, changes, settling);
   }
   return conclusion(changes, operations);
 }
@@ -103,8 +103,8 @@ function conclusion({ findings, size }: KnownChanges, { watches, states, refused
     compacted: refused.length,
     reads: states.length,
   };
-  const judged = `${counted(watches.length, 'watch', 'watches')} with ${counted(events, 'event')} of ${counted(size, 'change')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, judged, stats });
-  if (events === 0) return { ...unknownResult(NAME, `${judged}: there is nothing to check`), stats };
-  return { checker: NAME, valid: true, summary: `${judged}: all in order`, anomalies: [], stats };
+  const scope = `${counted(watches.length, 'watch', 'watches')} with ${counted(events, 'event')} of ${counted(size, 'change')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (events === 0) return { ...unknownResult(NAME, `${scope}: there is nothing to check`), stats };
+  return { checker: NAME, valid: true, summary: `${scope}: all in order`, anomalies: [], stats };
 }

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, faultOf, historyOf, type Told } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type WatchOptions, watch } from './index.ts';
 import fuzz from './testing/watch.fuzz.ts';
 
-type Step = Pick<Told, 'f' | 'value' | 'gave' | 'outcome'>;
+type Step = Pick<OpSpec, 'f' | 'value' | 'output' | 'outcome'>;
 type Change = readonly [revision: number, key: number, value: number | null];
 
-const write = (gave: number, ...value: [key: number, value: number][]): Step => ({
+const write = (output: number, ...value: [key: number, value: number][]): Step => ({
   f: 'write',
   value,
-  gave,
+  output,
 });
-const remove = (gave: number | null, value: number): Step => ({ f: 'delete', value, gave });
-const read = (revision: number, ...items: Change[]): Step => ({ f: 'read', gave: { revision, items } });
+const remove = (output: number | null, value: number): Step => ({ f: 'delete', value, output });
+const read = (revision: number, ...items: Change[]): Step => ({ f: 'read', output: { revision, items } });
 const saw = (from: number, next: number, ...events: Change[]): Step => ({
   f: 'watch',
   value: { from },
-  gave: { events, next },
+  output: { events, next },
 });
 const sawKey = (key: number, from: number, next: number, ...events: Change[]): Step => ({
   ...saw(from, next, ...events),
@@ -27,13 +27,13 @@ const sawKey = (key: number, from: number, next: number, ...events: Change[]): S
 const refused = (from: number, compacted: number): Step => ({
   f: 'watch',
   value: { from },
-  gave: { compacted },
+  output: { compacted },
 });
 
 /** One after another, 10 ms apart, each by a process of its own. */
 function check(steps: readonly Step[], options: WatchOptions = {}, context: Partial<CheckContext> = {}) {
-  const told = steps.map((step, i): Told => ({ ...step, process: i, fromMs: 10 * i, toMs: 10 * i + 5 }));
-  return watch(options).check(historyOf(told), contextOf(context));
+  const specs = steps.map((step, i): OpSpec => ({ ...step, process: i, fromMs: 10 * i, toMs: 10 * i + 5 }));
+  return watch(options).check(historyOf(specs), contextOf(context));
 }
 
 /** Key 0 is written twice and deleted, key 1 is written with it once. */
@@ -46,7 +46,7 @@ const EVENTS: Change[] = [
 ];
 
 describe('watch', () => {
-  it('passes watches that go on where they were, of all keys and of one, and states between them', () => {
+  it('accepts resumed watches of all keys or one key, and the states between them', () => {
     const steps = [
       ...CHANGES,
       saw(0, 2, EVENTS[0]!),
@@ -93,15 +93,15 @@ describe('watch', () => {
     ['wrong-state', [read(3)], [2, 6], 'with nothing in key 1, and operation 2 shows that revision 2'],
     ['wrong-state', [read(3, EVENTS[1]!, EVENTS[2]!)], [4, 6], 'key 0 as of revision 2, and operation 4'],
     ['wrong-state', [read(3, EVENTS[2]!, EVENTS[2]!)], [6], 'a key more than once'],
-  ])('finds %s', (type, steps, ops, says) => {
+  ])('finds %s', (type, steps, ops, text) => {
     const { valid, anomalies } = check([...CHANGES, ...steps]);
     expect(valid).toBe(false);
     const found = anomalies.find((anomaly) => anomaly.type === type);
     expect(found).toMatchObject({ ops });
-    expect(found!.message).toContain(says);
+    expect(found!.message).toContain(text);
   });
 
-  it('wants watches to get on, but gives them time after changes and faults', () => {
+  it('requires watches to make progress, with a grace period after changes and faults', () => {
     const steps = [...CHANGES, saw(1, 1), saw(1, 4, ...EVENTS)];
     expect(check(steps, { convergenceMs: 25 }).anomalies).toMatchObject([
       { type: 'stalled-watch', ops: [0, 6] },
@@ -111,7 +111,7 @@ describe('watch', () => {
     expect(check(steps, { convergenceMs: 15 }, { faults: [faultOf(0, 15)] }).valid).toBe(false);
   });
 
-  it('learns from events what became of writes without an answer, all of them', () => {
+  it('infers the outcome of every indeterminate write from events', () => {
     const lost: Step = { ...write(1, [0, 1], [1, 2]), outcome: 'info' };
     expect(check([lost, saw(0, 2, [1, 0, 1], [1, 1, 2])]).valid).toBe(true);
     expect(check([lost, saw(0, 2, [1, 0, 1])]).anomalies).toMatchObject([{ type: 'lost-event' }]);
@@ -120,16 +120,16 @@ describe('watch', () => {
     expect(check([write(1, [0, 1]), deleted, saw(0, 3, [1, 0, 1], [2, 0, null]), read(2)]).valid).toBe(true);
   });
 
-  it('needs no order in time for all but what is about time', () => {
+  it('needs real-time order only for the real-time checks', () => {
     const steps = [...CHANGES, write(4, [3, 13]), read(3, EVENTS[2]!), saw(4, 5, [4, 3, 13])];
     expect(check(steps, {}, { realtime: false }).valid).toBe(true);
     expect(check(steps).valid).toBe(false);
   });
 
-  it('knows nothing of histories of another kind', () => {
+  it('is unknown for other histories', () => {
     const summaries = [
       check([{ f: 'write', value: 3 }]),
-      check([{ ...write(1, [0, 1]), gave: 'ok' }]),
+      check([{ ...write(1, [0, 1]), output: 'ok' }]),
       check([{ f: 'read', value: 7 }]),
       check([{ f: 'watch', value: null }]),
       check([write(1, [0, 1]), write(2, [0, 1])]),
@@ -145,7 +145,7 @@ describe('watch', () => {
     `);
   });
 
-  it('refuses options that make no sense', () => {
+  it('rejects invalid options', () => {
     expect(() => plugin.create({ convergenceMs: 0 })).toThrow(BadInputError);
   });
 

@@ -7,38 +7,38 @@ import type { Refused, Watch } from '../revisions/operations.ts';
 import { isSettled, type Settling } from '../shared/facts.ts';
 
 /** Finds `unasked-event`, `unordered-events`, `duplicate-event` and `lost-event`. */
-export function judgeWatch(watch: Watch, changes: KnownChanges): void {
-  const given = judgeEvents(watch, changes);
+export function checkWatch(watch: Watch, changes: KnownChanges): void {
+  const given = checkEvents(watch, changes);
   const { findings, explain } = changes;
   for (const known of changes.between(watch.from, watch.next, watch.key)) {
     if (given.has(known)) continue;
     const [revision, key] = known.change;
     findings.add('lost-event', () => {
-      const says = `advanced from revision ${watch.from} to ${watch.next} without revision ${revision} of key ${key}`;
-      return explain.evidence(watch, `${says}, which operation ${known.by.index} shows`, known.by.index);
+      const text = `advanced from revision ${watch.from} to ${watch.next} without revision ${revision} of key ${key}`;
+      return explain.evidence(watch, `${text}, which operation ${known.by.index} shows`, known.by.index);
     });
   }
 }
 
 /** Returns the known changes that were among the events. */
-function judgeEvents(watch: Watch, changes: KnownChanges): ReadonlySet<Known> {
+function checkEvents(watch: Watch, changes: KnownChanges): ReadonlySet<Known> {
   const { findings, explain } = changes;
   const given = new Set<Known>();
   let latest = watch.from;
   for (const event of watch.events) {
     const [revision, key] = event;
-    const tell = (type: string, why: string) =>
+    const report = (type: string, why: string) =>
       findings.add(type, () =>
         explain.evidence(watch, `delivered revision ${revision} of key ${key} ${why}`),
       );
     const known = changes.find(event);
-    if (known !== undefined && given.has(known)) tell('duplicate-event', 'twice');
-    else if (revision < watch.from) tell('unasked-event', `although its start revision is ${watch.from}`);
+    if (known !== undefined && given.has(known)) report('duplicate-event', 'twice');
+    else if (revision < watch.from) report('unasked-event', `although its start revision is ${watch.from}`);
     else if (watch.key !== undefined && key !== watch.key)
-      tell('unasked-event', `instead of key ${watch.key}`);
-    else if (revision < latest) tell('unordered-events', `behind revision ${latest}`);
+      report('unasked-event', `instead of key ${watch.key}`);
+    else if (revision < latest) report('unordered-events', `behind revision ${latest}`);
     else if (revision >= watch.next)
-      tell('unordered-events', `although its resume revision is ${watch.next}`);
+      report('unordered-events', `although its resume revision is ${watch.next}`);
     else latest = revision;
     if (known !== undefined) given.add(known);
   }
@@ -50,15 +50,15 @@ function judgeEvents(watch: Watch, changes: KnownChanges): ReadonlySet<Known> {
 }
 
 /** Finds `false-compaction`. */
-export function judgeRefused(refused: Refused, { findings, explain }: KnownChanges): void {
+export function checkRefused(refused: Refused, { findings, explain }: KnownChanges): void {
   const { from, compacted } = refused;
   if (compacted > from) return;
-  const says = `was rejected at revision ${from}, although revisions from ${compacted} on were not compacted`;
-  findings.add('false-compaction', () => explain.evidence(refused, says));
+  const text = `was rejected at revision ${from}, although revisions from ${compacted} on were not compacted`;
+  findings.add('false-compaction', () => explain.evidence(refused, text));
 }
 
 /** Finds `stalled-watch`: the next change had long been known, and the watch did not reach it. */
-export function judgeProgress(watch: Watch, changes: KnownChanges, settling: Settling & Times): void {
+export function checkProgress(watch: Watch, changes: KnownChanges, settling: Settling & Times): void {
   if (watch.next > watch.from) return;
   const [next] = changes.between(watch.from, Number.POSITIVE_INFINITY, watch.key);
   if (next === undefined) return;
@@ -66,8 +66,8 @@ export function judgeProgress(watch: Watch, changes: KnownChanges, settling: Set
   if (!isSettled(settling, known, { beginNs: settling.timeNsAt(watch.index) })) return;
   const { findings, explain } = changes;
   findings.add('stalled-watch', () => {
-    const says = `did not get beyond revision ${watch.from}, though operation ${next.by.index} had shown ${next.change[0]} long before`;
-    return explain.evidence(watch, says, next.by.index);
+    const text = `did not get beyond revision ${watch.from}, though operation ${next.by.index} had shown ${next.change[0]} long before`;
+    return explain.evidence(watch, text, next.by.index);
   });
 }
 

@@ -6,9 +6,9 @@
  */
 import { NONE } from '../../src/index.ts';
 import type { CausalOrder } from './causal-order.ts';
+import { Pasts } from './causal-pasts.ts';
 import { type Clock, known } from './clock.ts';
 import { CommitOrder } from './commit-order.ts';
-import { Pasts } from './pasts.ts';
 import type { Recorded } from './recorded.ts';
 import { SuspectSearch, type Suspects } from './suspects.ts';
 import { LastWriters, type WritersByKey, writersByKey } from './writers-by-key.ts';
@@ -81,9 +81,9 @@ class Scan {
 /** Looks for reads of values overwritten by a later write in the reader's causal past. */
 export function causalSuspects(recorded: Recorded, causal: CausalOrder): SuspectSearch {
   const { seen, sessions } = recorded;
-  const { session, place } = sessions;
+  const { session, place: position } = sessions;
   let now: Clock = [];
-  const sees = (writer: number) => known(now, session[writer]!) >= place[writer]!;
+  const sees = (writer: number) => known(now, session[writer]!) >= position[writer]!;
   const search = new SuspectSearch(recorded, causal, sees);
   new Pasts(recorded, causal).each((txn, past) => {
     now = past;

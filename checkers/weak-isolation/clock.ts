@@ -19,9 +19,12 @@ export function known(clock: Clock, session: number): number {
   return clock[Math.floor(session / CHUNK)]![session % CHUNK]!;
 }
 
-export function setKnown(clock: Clock, { session, place }: { session: number; place: number }): void {
+export function setKnown(
+  clock: Clock,
+  { session, place: position }: { session: number; place: number },
+): void {
   const chunk = clock[Math.floor(session / CHUNK)]!.slice();
-  chunk[session % CHUNK] = place;
+  chunk[session % CHUNK] = position;
   clock[Math.floor(session / CHUNK)] = chunk;
 }
 
@@ -40,5 +43,5 @@ function joined(a: Chunk, b: Chunk): Chunk {
     else if (a[i]! < b[i]!) bIsMore = true;
   }
   if (!bIsMore) return a;
-  return aIsMore ? a.map((place, i) => (place > b[i]! ? place : b[i]!)) : b;
+  return aIsMore ? a.map((position, i) => (position > b[i]! ? position : b[i]!)) : b;
 }

@@ -4,10 +4,10 @@
  */
 import type { Anomaly, AnomalyEdge, History } from '../../src/index.ts';
 import type { CommitEdge } from './commit-order.ts';
+import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
 import { INITIAL } from './observations.ts';
 import type { Recorded } from './recorded.ts';
-import { Tale } from './tale.ts';
 
 /** A session-order, reads-from or commit-order edge. */
 export interface Step {
@@ -19,66 +19,72 @@ export interface Step {
 }
 
 /** Why the transaction that must commit first is visible to the reader of a commit-order edge. */
-export interface Sight {
+export interface Visibility {
   /** A clause about the reader, e.g. `had read y = 2 from T1 before`. */
   readonly clause: string;
   /** Steps that it depends on, none of which depends on it. */
   readonly steps: readonly Step[];
 }
 
-export type SightOf = (edge: CommitEdge, tale: Tale) => Sight;
+export type VisibilityOf = (edge: CommitEdge, builder: ExplanationBuilder) => Visibility;
 
 export interface CycleInput {
   readonly history: History;
   readonly recorded: Recorded;
   readonly type: string;
   readonly steps: readonly Step[];
-  readonly sightOf: SightOf;
+  readonly visibilityOf: VisibilityOf;
 }
 
 /** For longer cycles, only the first and last steps are described. */
-const TOLD_MAX = 4;
+const LISTED_MAX = 4;
 
-class Telling {
-  readonly tale: Tale;
-  readonly #sightOf: SightOf;
+class CycleExplainer {
+  readonly builder: ExplanationBuilder;
+  readonly #visibilityOf: VisibilityOf;
   /** The commit-order edges described, in machine-readable form. */
   readonly commitOrder: object[] = [];
 
-  constructor({ history, recorded, sightOf }: Pick<CycleInput, 'history' | 'recorded' | 'sightOf'>) {
-    this.tale = new Tale(history, recorded);
-    this.#sightOf = sightOf;
+  constructor({
+    history,
+    recorded,
+    visibilityOf,
+  }: Pick<CycleInput, 'history' | 'recorded' | 'visibilityOf'>) {
+    this.builder = new ExplanationBuilder(history, recorded);
+    this.#visibilityOf = visibilityOf;
   }
 
   /** Describes the evidence for a step, emitting its premises first. */
   clause({ type, from, to, edge }: Step): string {
-    const { tale } = this;
-    if (type === 'so') return tale.sessionClause({ before: from, after: to });
-    if (type === 'wr') return tale.readClause({ reader: to, writer: from });
+    const { builder } = this;
+    if (type === 'so') return builder.sessionClause({ before: from, after: to });
+    if (type === 'wr') return builder.readClause({ reader: to, writer: from });
     return this.forced(edge!);
   }
 
   forced(edge: CommitEdge): string {
-    const { tale } = this;
+    const { builder } = this;
     const { before, after, reader, read } = edge;
-    const [readerName, beforeName] = [tale.name(reader), tale.name(before)];
-    const { clause, steps } = this.#sightOf(edge, tale);
+    const [readerName, beforeName] = [builder.name(reader), builder.name(before)];
+    const { clause, steps } = this.#visibilityOf(edge, builder);
     for (const step of steps) this.say(step);
     this.commitOrder.push({
-      before: tale.op(before),
-      after: after === INITIAL ? null : tale.op(after),
-      reader: tale.op(reader),
-      key: tale.keyOfRead(read),
+      before: builder.op(before),
+      after: after === INITIAL ? null : builder.op(after),
+      reader: builder.op(reader),
+      key: builder.keyOfRead(read),
     });
-    const what = tale.readText(read);
-    const source = after === INITIAL ? ', the initial state,' : ` from ${tale.name(after)}`;
+    const what = builder.readText(read);
+    const source = after === INITIAL ? ', the initial state,' : ` from ${builder.name(after)}`;
     const too = after === INITIAL ? '' : ' too';
-    return `${readerName} read ${what}${source} although it ${clause}, and ${beforeName} wrote ${tale.keyOfRead(read)}${too}`;
+    return `${readerName} read ${what}${source} although it ${clause}, and ${beforeName} wrote ${builder.keyOfRead(read)}${too}`;
   }
 
   say(step: Step): void {
     const clause = this.clause(step);
-    this.tale.say(sentence(`${clause}: ${this.tale.name(step.from)} came before ${this.tale.name(step.to)}`));
+    this.builder.say(
+      sentence(`${clause}: ${this.builder.name(step.from)} came before ${this.builder.name(step.to)}`),
+    );
   }
 }
 
@@ -87,26 +93,26 @@ function sentence(text: string): string {
 }
 
 export function cycleAnomaly(input: CycleInput): Omit<Anomaly, 'type'> {
-  const telling = new Telling(input);
-  const { tale } = telling;
+  const explainer = new CycleExplainer(input);
+  const { builder } = explainer;
   const steps = rotated(input.steps);
-  for (const { from } of steps) tale.name(from);
+  for (const { from } of steps) builder.name(from);
   const clauses: string[] = [];
   const edges = steps.map((step): AnomalyEdge => {
-    const clause = telling.clause(step);
+    const clause = explainer.clause(step);
     clauses.push(clause);
-    const why = sentence(`${clause}: ${tale.name(step.from)} came before ${tale.name(step.to)}`);
-    tale.say(why);
-    const key = step.edge === undefined ? {} : { key: tale.keyOfRead(step.edge.read) };
-    return { from: tale.op(step.from), to: tale.op(step.to), type: step.type, why, ...key };
+    const why = sentence(`${clause}: ${builder.name(step.from)} came before ${builder.name(step.to)}`);
+    builder.say(why);
+    const key = step.edge === undefined ? {} : { key: builder.keyOfRead(step.edge.read) };
+    return { from: builder.op(step.from), to: builder.op(step.to), type: step.type, why, ...key };
   });
-  tale.say('So each transaction precedes itself: a contradiction.');
-  return tale.anomaly({
+  builder.say('So each transaction precedes itself: a contradiction.');
+  return builder.anomaly({
     type: input.type,
     message: messageOf(clauses),
-    rulesOut: modelsRuledOutBy(input.type, tale.usesSessions),
+    rulesOut: modelsRuledOutBy(input.type, builder.usesSessions),
     edges,
-    ...(telling.commitOrder.length === 0 ? {} : { detail: { commitOrder: telling.commitOrder } }),
+    ...(explainer.commitOrder.length === 0 ? {} : { detail: { commitOrder: explainer.commitOrder } }),
   });
 }
 
@@ -115,19 +121,19 @@ export function initialReadAnomaly(
   { type, ...input }: Omit<CycleInput, 'steps'>,
   edge: CommitEdge,
 ): Omit<Anomaly, 'type'> {
-  const telling = new Telling(input);
-  const { tale } = telling;
-  tale.name(edge.before);
-  const message = telling.forced(edge);
-  tale.say(
-    sentence(`${message}: ${tale.name(edge.before)} came before the initial state, which nothing can`),
+  const explainer = new CycleExplainer(input);
+  const { builder } = explainer;
+  builder.name(edge.before);
+  const message = explainer.forced(edge);
+  builder.say(
+    sentence(`${message}: ${builder.name(edge.before)} came before the initial state, which nothing can`),
   );
-  return tale.anomaly({
+  return builder.anomaly({
     type,
     message,
-    rulesOut: modelsRuledOutBy(type, tale.usesSessions),
-    key: tale.keyOfRead(edge.read),
-    detail: { commitOrder: telling.commitOrder },
+    rulesOut: modelsRuledOutBy(type, builder.usesSessions),
+    key: builder.keyOfRead(edge.read),
+    detail: { commitOrder: explainer.commitOrder },
   });
 }
 
@@ -144,6 +150,6 @@ function rotated(steps: readonly Step[]): readonly Step[] {
 
 function messageOf(clauses: readonly string[]): string {
   const last = clauses.at(-1)!;
-  if (clauses.length <= TOLD_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
+  if (clauses.length <= LISTED_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
   return `T1 to T${clauses.length} each precede the next: ${clauses[0]}; and so on; but ${last}`;
 }

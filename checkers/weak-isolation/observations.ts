@@ -60,7 +60,7 @@ export interface Writers {
 
 export function writersOf({ count, outcome, at, micros, keys, versions }: Txns): Writers {
   const writer = new Int32Array(versions.count).fill(NONE);
-  const place = new Int32Array(versions.count);
+  const position = new Int32Array(versions.count);
   const failed = new Int32Array(versions.count).fill(NONE);
   const marks = new Uint8Array(versions.count);
   let hasDoubles = false;
@@ -78,7 +78,7 @@ export function writersOf({ count, outcome, at, micros, keys, versions }: Txns):
         hasDoubles = true;
       }
       writer[version] = txn;
-      place[version] = micro;
+      position[version] = micro;
       const key = keys[micro]!;
       if (seenBy[key] !== txn) marks[version]! |= FINAL;
       seenBy[key] = txn;
@@ -88,7 +88,7 @@ export function writersOf({ count, outcome, at, micros, keys, versions }: Txns):
     const initial = versions.knownInitial(key);
     if (initial !== NONE) writer[initial] = INITIAL;
   }
-  return { writer, place, marks, failed, hasDoubles };
+  return { writer, place: position, marks, failed, hasDoubles };
 }
 
 /** Processes reads, one transaction at a time. */
@@ -136,14 +136,14 @@ class Observer {
     readonly wroteBefore: boolean;
   }): ReadFaultType | undefined {
     const { txn, micro, version, wroteBefore } = read;
-    const { writer, place, marks, failed } = this.#writers;
+    const { writer, place: position, marks, failed } = this.#writers;
     const from = writer[version]!;
     if (from === NONE) return failed[version] === NONE ? 'thin-air-read' : 'aborted-read';
     if ((marks[version]! & DOUBLE) !== 0) {
       this.ambiguous ??= { txn, version };
       return wroteBefore ? 'not-my-own-write' : undefined;
     }
-    if (from === txn) return place[version]! < micro ? 'not-my-last-write' : 'future-read';
+    if (from === txn) return position[version]! < micro ? 'not-my-last-write' : 'future-read';
     if (wroteBefore) return 'not-my-own-write';
     if (from !== INITIAL && (marks[version]! & FINAL) === 0) return 'intermediate-read';
     this.reads.push(version);

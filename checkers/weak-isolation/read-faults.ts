@@ -1,10 +1,10 @@
 /** Explains individually invalid reads. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
+import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
 import type { ReadFault, ReadFaultType } from './observations.ts';
 import type { NonRepeatableRead } from './read-atomic.ts';
 import type { Recorded } from './recorded.ts';
-import { Tale } from './tale.ts';
 
 /** A one-line description of each, for the checker catalog. */
 export const READ_FAULT_DOCS: Readonly<Record<ReadFaultType, string>> = {
@@ -23,44 +23,44 @@ export function readFaultAnomaly(
 ): Omit<Anomaly, 'type'> {
   const { type, micro } = fault;
   const { txns, writers } = recorded;
-  const tale = new Tale(history, recorded);
+  const builder = new ExplanationBuilder(history, recorded);
   const version = txns.micros[micro]!;
   const key = txns.versions.keyOf(version);
-  const message = sentenceOf(tale, fault);
+  const message = messageOf(builder, fault);
   const writer = writers.writer[version]!;
-  tale.say(`${message}.`);
-  return tale.anomaly({
+  builder.say(`${message}.`);
+  return builder.anomaly({
     type,
     message,
     rulesOut: modelsRuledOutBy(type, false),
     key: txns.versions.keyName(key),
     detail: {
       value: txns.versions.valueOf(version),
-      ...(writer < 0 ? {} : { writer: tale.op(writer) }),
+      ...(writer < 0 ? {} : { writer: builder.op(writer) }),
     },
   });
 }
 
-function sentenceOf(tale: Tale, { type, txn, micro }: ReadFault): string {
-  const { txns, writers } = tale.recorded;
+function messageOf(builder: ExplanationBuilder, { type, txn, micro }: ReadFault): string {
+  const { txns, writers } = builder.recorded;
   const version = txns.micros[micro]!;
   const read = txns.versions.text(version);
   const written = (writer: number, end: number) =>
-    txns.versions.text(lastWrite(tale.recorded, { txn: writer, version, end }));
-  if (type === 'thin-air-read') return `${tale.name(txn)} read ${read}, which was never written`;
+    txns.versions.text(lastWrite(builder.recorded, { txn: writer, version, end }));
+  if (type === 'thin-air-read') return `${builder.name(txn)} read ${read}, which was never written`;
   if (type === 'aborted-read') {
     const failed = writers.failed[version]!;
-    return `${tale.name(txn)} read ${read}, which only ${tale.name(failed)} wrote, and that failed`;
+    return `${builder.name(txn)} read ${read}, which only ${builder.name(failed)} wrote, and that failed`;
   }
-  if (type === 'future-read') return `${tale.name(txn)} read ${read} before it wrote that itself`;
+  if (type === 'future-read') return `${builder.name(txn)} read ${read} before it wrote that itself`;
   if (type === 'intermediate-read') {
     const writer = writers.writer[version]!;
     const last = written(writer, txns.at[writer + 1]!);
-    return `${tale.name(txn)} read ${read}, which ${tale.name(writer)} wrote and then overwrote with ${last}`;
+    return `${builder.name(txn)} read ${read}, which ${builder.name(writer)} wrote and then overwrote with ${last}`;
   }
   const writer = writers.writer[version]!;
-  const reader = tale.name(txn);
-  const source = writer < 0 || writer === txn ? '' : `, which ${tale.name(writer)} wrote,`;
+  const reader = builder.name(txn);
+  const source = writer < 0 || writer === txn ? '' : `, which ${builder.name(writer)} wrote,`;
   return `${reader} read ${read}${source} although it had written ${written(txn, micro)} before`;
 }
 
@@ -83,15 +83,20 @@ export function nonRepeatableAnomaly(
   recorded: Recorded,
   { txn, first, second }: NonRepeatableRead,
 ): Omit<Anomaly, 'type'> {
-  const tale = new Tale(history, recorded);
+  const builder = new ExplanationBuilder(history, recorded);
   const { from } = recorded.seen;
-  const message = `${tale.name(txn)} read ${tale.readText(first)} and then ${tale.readText(second)}`;
+  const message = `${builder.name(txn)} read ${builder.readText(first)} and then ${builder.readText(second)}`;
   for (const read of [first, second]) {
     const writer = from[read]!;
-    const source = writer < 0 ? 'is the initial state' : `was written by ${tale.name(writer)}`;
-    tale.say(`${tale.readText(read)} ${source}.`);
+    const source = writer < 0 ? 'is the initial state' : `was written by ${builder.name(writer)}`;
+    builder.say(`${builder.readText(read)} ${source}.`);
   }
-  tale.say(`${message}, so it saw two states of the key.`);
+  builder.say(`${message}, so it saw two states of the key.`);
   const type = 'non-repeatable-read';
-  return tale.anomaly({ type, message, rulesOut: modelsRuledOutBy(type, false), key: tale.keyOfRead(first) });
+  return builder.anomaly({
+    type,
+    message,
+    rulesOut: modelsRuledOutBy(type, false),
+    key: builder.keyOfRead(first),
+  });
 }

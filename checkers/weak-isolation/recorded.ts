@@ -1,9 +1,9 @@
 /** A parsed register history: its transactions, sessions and reads-from relation. */
 import type { History } from '../../src/index.ts';
-import type { Unwrapping } from './as-asked.ts';
+import type { Unwrapping } from './matches-invocation.ts';
 import { type Observations, observationsOf, type Writers, writersOf } from './observations.ts';
 import { type Sessions, sessionsOf } from './sessions.ts';
-import { type Refusal, type Txns, txnsOf } from './transactions.ts';
+import { type Rejection, type Txns, txnsOf } from './transactions.ts';
 
 export interface Recorded {
   readonly txns: Txns;
@@ -12,9 +12,9 @@ export interface Recorded {
   readonly seen: Observations;
 }
 
-export function recordedOf(history: History, unwrapping?: Unwrapping): Recorded | Refusal {
+export function recordedOf(history: History, unwrapping?: Unwrapping): Recorded | Rejection {
   const txns = txnsOf(history, unwrapping);
-  if ('refusal' in txns) return txns;
+  if ('rejection' in txns) return txns;
   const writers = writersOf(txns);
   return { txns, sessions: sessionsOf(txns), writers, seen: observationsOf(txns, writers) };
 }

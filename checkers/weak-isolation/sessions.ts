@@ -18,7 +18,7 @@ export interface Sessions {
 export function sessionsOf({ count, outcome, process, processes }: Txns): Sessions {
   const before = new Int32Array(count).fill(NONE);
   const session = new Int32Array(count).fill(NONE);
-  const place = new Int32Array(count);
+  const position = new Int32Array(count);
   const latest = new Int32Array(processes).fill(NONE);
   /**
    * Each process's current session. A process starts a new one if it continues after an indeterminate result.
@@ -33,17 +33,17 @@ export function sessionsOf({ count, outcome, process, processes }: Txns): Sessio
     if (isFirst) current[p] = sessions++;
     before[txn] = previous;
     session[txn] = current[p]!;
-    place[txn] = isFirst || previous === NONE ? 1 : place[previous]! + 1;
+    position[txn] = isFirst || previous === NONE ? 1 : position[previous]! + 1;
     if (outcome[txn] === TYPE.info) current[p] = NONE;
     else latest[p] = txn;
   }
-  return { count: sessions, before, session, place };
+  return { count: sessions, before, session, place: position };
 }
 
 /** Whether one precedes the other in the same session. The initial state is in no session. */
 export function isEarlierInSession(
-  { session, place }: Sessions,
+  { session, place: position }: Sessions,
   { before, after }: { readonly before: number; readonly after: number },
 ): boolean {
-  return after >= 0 && session[before] === session[after] && place[before]! < place[after]!;
+  return after >= 0 && session[before] === session[after] && position[before]! < position[after]!;
 }

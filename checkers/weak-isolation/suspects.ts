@@ -100,9 +100,9 @@ export class SuspectSearch {
     if (this.#isBeforeInitial) return undefined;
     if (this.steps > this.#stepsMax || this.#recorded.writers.hasDoubles) return undefined;
     const { order } = this.#causal;
-    for (let place = 0, over = 0; this.#found > 0 && place < order.length; place++) {
-      over += this.#changes[place]!;
-      if (over > 0) this.#is[order[place]!] = 1;
+    for (let position = 0, over = 0; this.#found > 0 && position < order.length; position++) {
+      over += this.#changes[position]!;
+      if (over > 0) this.#is[order[position]!] = 1;
     }
     return this.#is;
   }

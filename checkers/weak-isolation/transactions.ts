@@ -14,8 +14,8 @@ import {
   TYPE,
 } from '../../src/index.ts';
 import { comparerButReads } from '../transactions/txn-shape.ts';
-import { cameBackAsAsked, type Unwrapping } from './as-asked.ts';
 import { Ints } from './ints.ts';
+import { matchesInvocation, type Unwrapping } from './matches-invocation.ts';
 import { Versions } from './versions.ts';
 
 /** Transactions are numbered from 0 in invocation order. */
@@ -38,8 +38,8 @@ export interface Txns {
 }
 
 /** A one-sentence reason why the history cannot be checked. */
-export interface Refusal {
-  readonly refusal: string;
+export interface Rejection {
+  readonly rejection: string;
 }
 
 /** Codes of the names `r` and `w` among the packed names. */
@@ -147,10 +147,10 @@ class Reader {
   }
 }
 
-export function txnsOf(history: History, unwrapping?: Unwrapping): Txns | Refusal {
+export function txnsOf(history: History, unwrapping?: Unwrapping): Txns | Rejection {
   const { type, process, pair } = history.columns();
   const packed = history.txns();
-  const askedIn = { history, packed, isSameButReads: comparerButReads(packed), unwrapping };
+  const invocationContext = { history, packed, isSameButReads: comparerButReads(packed), unwrapping };
   const reader = new Reader(history, unwrapping);
   const [op, outcome, processOf, at] = [new Ints(), new Ints(), new Ints(), new Ints()];
   const processes = new Map<number, number>();
@@ -166,13 +166,13 @@ export function txnsOf(history: History, unwrapping?: Unwrapping): Txns | Refusa
     if (number === processes.size) processes.set(process[i]!, number);
     processOf.push(number);
     const source = isOk ? completion : i;
-    if (isOk && !cameBackAsAsked(askedIn, { invocation: i, completion })) {
+    if (isOk && !matchesInvocation(invocationContext, { invocation: i, completion })) {
       return {
-        refusal: `operation ${source} completed with different micro-operations than it was invoked with`,
+        rejection: `operation ${source} completed with different micro-operations than it was invoked with`,
       };
     }
     const wrong = reader.add({ invocation: i, source, reads: isOk });
-    if (wrong !== undefined) return { refusal: `operation ${source} ${wrong}` };
+    if (wrong !== undefined) return { rejection: `operation ${source} ${wrong}` };
   }
   const count = op.length;
   at.push(reader.micros.length);

@@ -59,26 +59,26 @@ export function writersByKey({ txns, sessions, seen }: Recorded): WritersByKey {
 /** Finds last writers, exploiting the locality of consecutive queries. */
 export class LastWriters {
   readonly #by: WritersByKey;
-  readonly #place: Int32Array;
+  readonly #position: Int32Array;
   /** By group: the position of the previous result. */
   readonly #hint: Int32Array;
 
-  constructor(by: WritersByKey, place: Int32Array) {
+  constructor(by: WritersByKey, position: Int32Array) {
     this.#by = by;
-    this.#place = place;
+    this.#position = position;
     this.#hint = by.writersAt.slice(0, by.session.length);
   }
 
   /** The group's last writer among the first `count` transactions of its session, or NONE. */
   within(group: number, count: number): number {
     const { writers, writersAt } = this.#by;
-    const place = this.#place;
+    const position = this.#position;
     let low = writersAt[group]!;
     let high = writersAt[group + 1]!;
     let at = this.#hint[group]!;
-    const isForward = place[writers[at]!]! <= count;
+    const isForward = position[writers[at]!]! <= count;
     for (let step = 1; at >= low && at < high; step *= 2) {
-      if (place[writers[at]!]! <= count) {
+      if (position[writers[at]!]! <= count) {
         low = at + 1;
         if (!isForward) break;
         at += step;
@@ -90,7 +90,7 @@ export class LastWriters {
     }
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (place[writers[middle]!]! <= count) low = middle + 1;
+      if (position[writers[middle]!]! <= count) low = middle + 1;
       else high = middle;
     }
     if (low === writersAt[group]!) return NONE;

@@ -7,20 +7,20 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { assert } from '../../src/index.ts';
 
-const FOLDER = join('reports', 'html');
+const DIRECTORY = join('reports', 'html');
 
 /** The nearest ancestor directory that holds the package. */
 function packageRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json'))) {
-    const parent = dirname(folder);
-    assert(parent !== folder, 'the page is part of a package');
-    folder = parent;
+  let directory = dirname(fileURLToPath(import.meta.url));
+  while (!existsSync(join(directory, 'package.json'))) {
+    const parent = dirname(directory);
+    assert(parent !== directory, 'the page is part of a package');
+    directory = parent;
   }
-  return folder;
+  return directory;
 }
 
 /** The text of a file in this source directory. */
 export function readAsset(name: string): string {
-  return readFileSync(join(packageRoot(), FOLDER, name), 'utf8');
+  return readFileSync(join(packageRoot(), DIRECTORY, name), 'utf8');
 }

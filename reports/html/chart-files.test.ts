@@ -9,7 +9,7 @@ import { chartFiles } from './chart-files.ts';
 
 const PNG = [0x89, 0x50, 0x4e, 0x47];
 
-it('each chart is a drawing and an image', async () => {
+it('each chart is written as SVG and PNG', async () => {
   const charts = await chartFiles(sampleRun({ valid: false }));
   expect(charts.map(({ name }) => name)).toEqual(expect.arrayContaining(['rate', 'latency-read']));
   for (const { svg, png } of charts) {
@@ -19,7 +19,7 @@ it('each chart is a drawing and an image', async () => {
   }
 });
 
-it('what a checker has measured is a chart too, with the names of its lines', async () => {
+it('the plots of a checker become charts, with the names of their lines', async () => {
   const run = sampleRun({ valid: true });
   const plots = [{ title: 'Shares', unit: '%', lines: [{ name: 'noisy', points: [[0, 1]] as const }] }];
   const results = [{ ...run.result.results[0]!, plots }];
@@ -27,7 +27,7 @@ it('what a checker has measured is a chart too, with the names of its lines', as
   expect(charts.find(({ name }) => name === 'figure-1')?.svg).toContain('>noisy</text>');
 });
 
-it('names of a hostile system are text in them, and no paths', async () => {
+it('untrusted names stay text, and never become paths', async () => {
   const poison = '</text><script>alert(1)</script>&nbsp;\u0000\u001b/../x';
   const charts = await chartFiles(sampleRun({ valid: false, poison }));
   for (const { name, svg } of charts) {
@@ -36,7 +36,7 @@ it('names of a hostile system are text in them, and no paths', async () => {
   }
 });
 
-it('there are none where nothing happened', async () => {
+it('an empty run has no charts', async () => {
   const run = sampleRun({ valid: true });
   expect(await chartFiles({ ...run, history: new History() })).toEqual([]);
 });

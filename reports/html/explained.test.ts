@@ -34,7 +34,7 @@ describe('explanations', () => {
     expect(isCycle || wrongTexts(name).length > 0).toBe(true);
   });
 
-  it('tell a stale read from a lost write', () => {
+  it('distinguish a stale read from a lost write', () => {
     expect(explained('stale-read').headline).toContain('Stale read');
     expect(explained('lost-write').headline).toBe('Lost write');
     expect(wrongTexts('stale-read')).toEqual(['✗', 'read → 1', 'impossible: the state is 2']);
@@ -51,7 +51,7 @@ describe('explanations', () => {
     expect(wrongTexts('effect-twice')).toEqual(['2', '2']);
   });
 
-  it('tell the fate of each element once', () => {
+  it('list the history of each element once', () => {
     const { result, history } = exhibit('queue-lost');
     const [check] = result.results;
     const [anomaly] = check!.anomalies;

@@ -42,13 +42,13 @@ export type Explain = (evidence: Evidence) => Explanation;
 /** Loads all views. An anomaly that none explains is described by its type. */
 export async function loadViews(): Promise<Explain> {
   const extension = extname(fileURLToPath(import.meta.url));
-  const folder = new URL('./anomalies/', import.meta.url);
-  const files = readdirSync(folder).filter(
+  const directory = new URL('./anomalies/', import.meta.url);
+  const files = readdirSync(directory).filter(
     (file) => extname(file) === extension && !/\.(test|d)\./.test(file),
   );
-  const modules = files.map((file) => import(/* @vite-ignore */ new URL(file, folder).href));
+  const modules = files.map((file) => import(/* @vite-ignore */ new URL(file, directory).href));
   const views = (await Promise.all(modules)).map((module) => module.default as AnomalyView);
-  return (evidence) => viewFor(views, evidence)?.explain(evidence) ?? plainly(evidence.anomaly);
+  return (evidence) => viewFor(views, evidence)?.explain(evidence) ?? defaultExplanation(evidence.anomaly);
 }
 
 function viewFor(views: readonly AnomalyView[], { check, anomaly }: Evidence): AnomalyView | undefined {
@@ -57,7 +57,7 @@ function viewFor(views: readonly AnomalyView[], { check, anomaly }: Evidence): A
   return byType ?? byChecker ?? views.find((view) => view.fits?.(anomaly));
 }
 
-function plainly({ type }: Anomaly): Explanation {
+function defaultExplanation({ type }: Anomaly): Explanation {
   const words = type.replaceAll('-', ' ');
   return { headline: words.charAt(0).toUpperCase() + words.slice(1), pictures: [] };
 }

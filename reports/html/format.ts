@@ -59,7 +59,7 @@ function jsonText(value: unknown): string {
 
 /** An invocation with its result: `write 3`, `read → 1`, `cas [1,2] → ?`. */
 export function opText(history: History, invocation: number, charsMax?: number): string {
-  const { asked, got } = askedAndGot(history, invocation, charsMax);
+  const { asked, got } = argumentAndResult(history, invocation, charsMax);
   const question = asked === null ? history.fAt(invocation) : `${history.fAt(invocation)} ${asked}`;
   return got === null ? question : `${question} → ${got}`;
 }
@@ -68,12 +68,12 @@ export function opText(history: History, invocation: number, charsMax?: number):
  * The argument, and the result if it differs. An indeterminate result is a question mark, and a failed
  * operation has none.
  */
-export function askedAndGot(history: History, invocation: number, charsMax?: number) {
+export function argumentAndResult(history: History, invocation: number, charsMax?: number) {
   const value = history.valueAt(invocation);
   const outcome = history.outcomeOf(invocation);
   if (isMicroOps(value)) {
-    const told = outcome === 'ok' ? history.valueAt(history.pairOf(invocation)) : value;
-    const steps = isMicroOps(told) ? told : value;
+    const result = outcome === 'ok' ? history.valueAt(history.pairOf(invocation)) : value;
+    const steps = isMicroOps(result) ? result : value;
     const asked = clip(
       steps.map((each) => microOpText(each, history.fAt(invocation))).join(', '),
       charsMax ?? VALUE_CHARS_MAX,

@@ -49,14 +49,14 @@ describe('the page of an invalid run', () => {
     page = await pageFor({ valid: false });
   });
 
-  it('says so first, in a sentence, in words and in colour', () => {
+  it('opens with the verdict, as text and colour', () => {
     expect(page.textOf('.badge')).toContain('INVALID');
     expect(page.all('.hero.invalid')).toHaveLength(1);
     expect(page.textOf('.sentence')).toBe(page.run.result.results[0]!.anomalies[0]!.message);
     expect(page.textOf('#reproduce')).toBe(page.run.result.reproduce);
   });
 
-  it('shows the witness: its operations in order, the argument, the faults of that time', () => {
+  it('shows the witness: its operations in order, the argument and the active faults', () => {
     const { history, result } = page.run;
     const anomaly = result.results[0]!.anomalies[0]!;
     const rows = page.all('.lead .ops tbody tr');
@@ -108,7 +108,7 @@ describe('the page of an invalid run', () => {
     expect(page.textOf('#faults')).toContain('start-partition: shape leader');
   });
 
-  it('unpacks to the very operations of the history', () => {
+  it('unpacks to exactly the operations of the history', () => {
     const { ops, texts } = page.data;
     const { history } = page.run;
     let startUs = 0;
@@ -131,7 +131,7 @@ describe('the page of an invalid run', () => {
     ).toEqual(['around the witness', 'the last 200 lines']);
   });
 
-  it('is well formed, stands alone, and runs no script but its own', () => {
+  it('is well-formed and self-contained, and runs only its own script', () => {
     expect(misnested(page.text)).toBeNull();
     const links = page.all('[src], [href]').map((element) => element.getAttribute('href'));
     expect(links.filter((link) => link === null || !link.startsWith('#'))).toEqual([]);
@@ -185,7 +185,7 @@ describe('the page of other runs', () => {
     expect(page.data.bands[0]!.until).toBe(page.data.endUs);
   });
 
-  it('survives a witness whose operations are not there, never ended, or are many', async () => {
+  it('handles a witness whose operations are missing, pending or numerous', async () => {
     const run = sampleRun({ valid: false });
     const [check, ...rest] = run.result.results;
     const open = [...run.history].filter((op) => op.type === 'info' && op.process !== 'nemesis');
@@ -201,7 +201,7 @@ describe('the page of other runs', () => {
   });
 });
 
-describe('values of a hostile system', () => {
+describe('untrusted values', () => {
   const POISON = `</script><script>alert(1)</script><img src=x onerror="alert(2)">'{{title}}`;
 
   it('stay text, wherever they come from', async () => {
@@ -237,7 +237,7 @@ describe('values of a hostile system', () => {
     expect(page.textOf('#cause').length).toBeLessThan(5000);
   });
 
-  it('turn no text around them, and are cut where they are long', async () => {
+  it('cannot reorder surrounding text, and are truncated when long', async () => {
     const long = 'x'.repeat(5000);
     const page = await pageFor({ valid: false, opCount: 300, poison: `\u202eevil\u0000\u0007 שלום ${long}` });
     for (const sign of ['\u202e', '\u0000', '\u0007']) expect(page.text).not.toContain(sign);
@@ -249,7 +249,7 @@ describe('values of a hostile system', () => {
 
 if (EXHAUSTIVE) {
   describe('the page of a large run', () => {
-    it('stays small, says that it samples, and keeps what matters', async () => {
+    it('stays small, says that it samples, and keeps the witness', async () => {
       const page = await pageFor({ valid: false, opCount: 110_000, seconds: 60 });
       expect(page.text.length).toBeLessThan(7_000_000);
       const { data, run } = page;

@@ -22,7 +22,7 @@ import { heroOf } from './views/hero.ts';
 import { latenciesOf } from './views/latency.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
 import { nodeSpansOf } from './views/node-spans.ts';
-import { nodesThen } from './views/nodes-then.ts';
+import { nodesThen } from './views/node-states.ts';
 import { type Rates, ratesOf } from './views/rate.ts';
 import { lastOpMs, type Timeline, timelineOf } from './views/timeline.ts';
 import type { Witness } from './views/witness.ts';
@@ -41,7 +41,7 @@ export default html;
 export { composed } from './compose.ts';
 export { capitalised, clip, countText, durationText, longDurationText, plainText, plural } from './format.ts';
 export { scenarioFacts } from './views/facts.ts';
-export { type VerdictWords, verdictWords } from './views/hero.ts';
+export { type VerdictLabel, verdictLabel } from './views/hero.ts';
 
 async function render(input: ReportInput): Promise<string> {
   const { result, history, logs } = input;

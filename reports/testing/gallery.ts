@@ -15,7 +15,7 @@ import rateBound from '../../checkers/rate-bound/index.ts';
 import rwRegister from '../../checkers/rw-register/index.ts';
 import setFull from '../../checkers/set-full/index.ts';
 import siblings from '../../checkers/siblings/index.ts';
-import { contextOf, historyOf, lines, type Told } from '../../checkers/testing/history.ts';
+import { contextOf, historyOf, lines, type OpSpec } from '../../checkers/testing/history.ts';
 import totalQueue from '../../checkers/total-queue/index.ts';
 import watch from '../../checkers/watch/index.ts';
 import type { CheckerOptions, CheckerPlugin, ReportInput } from '../../src/index.ts';
@@ -24,18 +24,18 @@ import { sampleRun } from './sample-run.ts';
 interface Exhibit {
   readonly checker: CheckerPlugin;
   readonly options?: CheckerOptions;
-  readonly ops: readonly Told[];
+  readonly ops: readonly OpSpec[];
 }
 
-type Answer = readonly [f: string, value: unknown, gave?: unknown, outcome?: Told['outcome']];
+type ResponseValue = readonly [f: string, value: unknown, output?: unknown, outcome?: OpSpec['outcome']];
 
 /** One after another, 10 ms apart, each by the next of three processes. */
-function inTurn(answers: readonly Answer[], key?: string | number): Told[] {
-  return answers.map(([f, value, gave = value, outcome = 'ok'], i) => ({
+function inTurn(answers: readonly ResponseValue[], key?: string | number): OpSpec[] {
+  return answers.map(([f, value, output = value, outcome = 'ok'], i) => ({
     process: i % 3,
     f,
     value,
-    gave,
+    output,
     outcome,
     fromMs: 10 * i,
     toMs: 10 * i + 6,
@@ -43,8 +43,15 @@ function inTurn(answers: readonly Answer[], key?: string | number): Told[] {
   }));
 }
 
-function listRead(list: readonly number[], fromMs: number): Told {
-  return { process: 0, f: 'txn', value: [['r', 1, null]], gave: [['r', 1, list]], fromMs, toMs: fromMs + 5 };
+function listRead(list: readonly number[], fromMs: number): OpSpec {
+  return {
+    process: 0,
+    f: 'txn',
+    value: [['r', 1, null]],
+    output: [['r', 1, list]],
+    fromMs,
+    toMs: fromMs + 5,
+  };
 }
 
 const BALANCES = { 0: 10, 1: 10, 2: 10, 3: 10, 4: 10, 5: 10, 6: 10, 7: 10 };
@@ -87,7 +94,7 @@ export const GALLERY = {
           ['r', 1, null],
           ['append', 2, 20],
         ],
-        gave: [
+        output: [
           ['r', 1, []],
           ['append', 2, 20],
         ],
@@ -101,7 +108,7 @@ export const GALLERY = {
           ['r', 2, null],
           ['append', 1, 10],
         ],
-        gave: [
+        output: [
           ['r', 2, []],
           ['append', 1, 10],
         ],
@@ -115,7 +122,7 @@ export const GALLERY = {
           ['r', 1, null],
           ['r', 2, null],
         ],
-        gave: [
+        output: [
           ['r', 1, [10]],
           ['r', 2, [20]],
         ],
@@ -128,7 +135,7 @@ export const GALLERY = {
     checker: listAppend,
     ops: [
       ...[1, 2, 3].map(
-        (i): Told => ({ process: i, f: 'txn', value: [['append', 1, i]], fromMs: 0, toMs: 5 }),
+        (i): OpSpec => ({ process: i, f: 'txn', value: [['append', 1, i]], fromMs: 0, toMs: 5 }),
       ),
       listRead([1, 2], 20),
       listRead([1, 3, 2], 30),
@@ -145,7 +152,7 @@ export const GALLERY = {
           ['r', 1, null],
           ['w', 2, 5],
         ],
-        gave: [
+        output: [
           ['r', 1, null],
           ['w', 2, 5],
         ],
@@ -163,7 +170,7 @@ export const GALLERY = {
         f: 'add',
         key: 'or-set-1',
         value: i + 1,
-        gave: { replica },
+        output: { replica },
         fromMs: i,
         toMs: i + 5,
       })),
@@ -172,7 +179,7 @@ export const GALLERY = {
         f: 'read',
         key: 'or-set-1',
         value: null,
-        gave: { replica, value: i === 2 ? [1, 3] : [1, 2, 3] },
+        output: { replica, value: i === 2 ? [1, 3] : [1, 2, 3] },
         fromMs: 200 + i,
         toMs: 205 + i,
       })),
@@ -190,15 +197,29 @@ export const GALLERY = {
   'log-lost': {
     checker: log,
     ops: [
-      { process: 0, f: 'send', value: [['send', 1, 11]], gave: [['send', 1, [0, 11]]], fromMs: 0, toMs: 5 },
-      { process: 0, f: 'send', value: [['send', 1, 12]], gave: [['send', 1, [1, 12]]], fromMs: 10, toMs: 15 },
-      { process: 0, f: 'send', value: [['send', 1, 13]], gave: [['send', 1, [2, 13]]], fromMs: 20, toMs: 25 },
+      { process: 0, f: 'send', value: [['send', 1, 11]], output: [['send', 1, [0, 11]]], fromMs: 0, toMs: 5 },
+      {
+        process: 0,
+        f: 'send',
+        value: [['send', 1, 12]],
+        output: [['send', 1, [1, 12]]],
+        fromMs: 10,
+        toMs: 15,
+      },
+      {
+        process: 0,
+        f: 'send',
+        value: [['send', 1, 13]],
+        output: [['send', 1, [2, 13]]],
+        fromMs: 20,
+        toMs: 25,
+      },
       { process: 1, f: 'assign', value: [1], fromMs: 30, toMs: 31 },
       {
         process: 1,
         f: 'poll',
         value: [['poll']],
-        gave: [
+        output: [
           [
             'poll',
             {
@@ -217,8 +238,8 @@ export const GALLERY = {
   'two-holders': {
     checker: mutualExclusion,
     ops: [
-      { process: 0, f: 'acquire', value: null, gave: { token: 1 }, key: 4, fromMs: 0, toMs: 5 },
-      { process: 1, f: 'acquire', value: null, gave: { token: 2 }, key: 4, fromMs: 20, toMs: 26 },
+      { process: 0, f: 'acquire', value: null, output: { token: 1 }, key: 4, fromMs: 0, toMs: 5 },
+      { process: 1, f: 'acquire', value: null, output: { token: 2 }, key: 4, fromMs: 20, toMs: 26 },
       { process: 0, f: 'release', value: { token: 1 }, key: 4, fromMs: 50, toMs: 55 },
       { process: 1, f: 'release', value: { token: 2 }, key: 4, fromMs: 60, toMs: 65 },
     ],
@@ -230,7 +251,7 @@ export const GALLERY = {
       process: i % 3,
       f: 'take',
       value: 2,
-      gave: 2,
+      output: 2,
       key: 'tenant-1',
       fromMs,
       toMs: fromMs + 4,

@@ -82,10 +82,10 @@ class Sampler {
   #op(process: number, startNs: number): Planned {
     const random = this.#random;
     const { poison, seconds } = this.#options;
-    const hurt = this.#hurt(startNs / 1e9 / seconds);
+    const degraded = this.#isDegraded(startNs / 1e9 / seconds);
     const f = random.pick(['read', 'read', 'write', 'cas']);
-    const outcome = this.#outcome(f, hurt);
-    const slowMs = outcome === 'info' ? 1000 : 0.4 + random.exponential(hurt ? 30 : 1.2);
+    const outcome = this.#outcome(f, degraded);
+    const slowMs = outcome === 'info' ? 1000 : 0.4 + random.exponential(degraded ? 30 : 1.2);
     const next = ++this.#written;
     const value = f === 'read' ? null : f === 'write' ? next : [next - random.int(9), next];
     return {
@@ -100,13 +100,13 @@ class Sampler {
   }
 
   /** Whether a fault is on at this share of the run. */
-  #hurt(share: number): boolean {
+  #isDegraded(share: number): boolean {
     return SCHEDULE.some(({ from, until }) => share >= from && share < until);
   }
 
-  #outcome(f: string, hurt: boolean): Planned['outcome'] {
-    if (hurt && this.#random.chance(0.02)) return 'info';
-    return this.#random.chance(f === 'cas' ? 0.35 : hurt ? 0.08 : 0) ? 'fail' : 'ok';
+  #outcome(f: string, degraded: boolean): Planned['outcome'] {
+    if (degraded && this.#random.chance(0.02)) return 'info';
+    return this.#random.chance(f === 'cas' ? 0.35 : degraded ? 0.08 : 0) ? 'fail' : 'ok';
   }
 
   #events(op: Planned): NewOp[] {

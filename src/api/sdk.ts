@@ -42,6 +42,7 @@ export {
   LENGTH_NULL,
   /** @deprecated Part of the interpreter, not of the API. */
   loadMsOf,
+  METRICS,
   /** @deprecated Internal to the bundled reports and messages. */
   matrixOf,
   /** @deprecated Internal to the simulator; use the `Random` that you are given. */
@@ -52,6 +53,7 @@ export {
   numberedFile,
   /** @deprecated Internal to `Journal` and `Checkpoints`; use those, or `DurableState`. */
   numbersOf,
+  type PageLocation,
   /** @deprecated Internal to `Journal` and `Checkpoints`; use those, or `DurableState`. */
   PartStream,
   /** @deprecated Internal to `Journal` and `Checkpoints`; use those, or `DurableState`. */

@@ -21,9 +21,9 @@ export const serve: Command = async (options, session) => {
   const catalog = new Catalog();
   const index = new RunIndex(runsDirOf(options));
   const { plugin } = await catalog.find('site', 'browse');
-  const folder = options.text('export');
-  const site = new Site({ index, isStatic: folder !== undefined, nemeses: nemesesOf(catalog) });
-  if (folder !== undefined) return exported({ site, folder, render: plugin.render, session });
+  const directory = options.text('export');
+  const site = new Site({ index, isStatic: directory !== undefined, nemeses: nemesesOf(catalog) });
+  if (directory !== undefined) return exported({ site, directory, render: plugin.render, session });
   return served(new Router(site, plugin.render), { index, options, session });
 };
 
@@ -61,18 +61,18 @@ async function served(router: Router, { index, options, session }: Serving): Pro
 
 interface Exporting {
   readonly site: Site;
-  readonly folder: string;
+  readonly directory: string;
   readonly render: ConstructorParameters<typeof Router>[1];
   readonly session: Session;
 }
 
-async function exported({ site, folder, render, session }: Exporting): Promise<CommandOutcome> {
+async function exported({ site, directory, render, session }: Exporting): Promise<CommandOutcome> {
   const runs = site.index.runs().length;
   if (runs === 0)
     throw new BadInputError('no-such-run', `there are no runs in ${site.index.runsDir} to export`);
-  const damaged = await exportSite({ site, folder, render });
+  const damaged = await exportSite({ site, directory, render });
   for (const { message } of damaged) session.terminal.note(`faultline: ${message}`);
-  const page = path.join(folder, 'index.html');
+  const page = path.join(directory, 'index.html');
   session.terminal.out(labelled('site', shown(page)));
   return { exitCode: EXIT.valid, json: { site: path.resolve(page), runs, damaged } };
 }

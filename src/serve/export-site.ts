@@ -15,7 +15,7 @@ const PAGE_NAMES = /^(index|previous)\.(html|json)/;
 export interface SiteExport {
   /** Must be static. */
   readonly site: Site;
-  readonly folder: string;
+  readonly directory: string;
   readonly render: Render;
 }
 
@@ -26,16 +26,16 @@ export interface DamagedRun {
 
 /** A run that cannot be read gets an error page and is returned; it does not stop the export. */
 export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
-  const { site, folder } = request;
-  guarded({ verb: 'create', path: folder }, () => mkdirSync(folder, { recursive: true }));
+  const { site, directory } = request;
+  guarded({ verb: 'create', path: directory }, () => mkdirSync(directory, { recursive: true }));
   const runs = site.index.runs();
   const damaged: DamagedRun[] = [];
   for (const run of runs) {
-    const dir = site.index.folderOf(run);
+    const dir = site.index.directoryOf(run);
     const index = ['runs', run.name, 'index'];
     try {
       const files = listFiles(dir).filter((name) => !PAGE_NAMES.test(name));
-      copyFiles(dir, folder, path.join('runs', run.name), files);
+      copyFiles(dir, directory, path.join('runs', run.name), files);
       const page = await exportPage(request, index);
       if (page?.kind === 'trouble') damaged.push({ run: dir, message: page.sentence });
       if (previousOf(runs, run) !== null) await exportPage(request, ['runs', run.name, 'previous']);
@@ -66,8 +66,8 @@ async function exportPage(request: SiteExport, parts: readonly string[]): Promis
   return page;
 }
 
-async function writePage({ site, folder, render }: SiteExport, parts: readonly string[], page: SitePage) {
+async function writePage({ site, directory, render }: SiteExport, parts: readonly string[], page: SitePage) {
   const place = { root: '../'.repeat(parts.length - 1), isStatic: true, runsDir: site.index.runsDir };
-  writeContained(folder, `${parts.join('/')}.html`, await render(page, place));
-  writeContained(folder, `${parts.join('/')}.json`, jsonOf(page));
+  writeContained(directory, `${parts.join('/')}.html`, await render(page, place));
+  writeContained(directory, `${parts.join('/')}.json`, jsonOf(page));
 }

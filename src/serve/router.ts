@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import { isMissing } from '../store/file-errors.ts';
-import type { SitePage, SitePlace } from '../views/site.ts';
+import type { PageLocation, SitePage } from '../views/site.ts';
 import { archiveOf } from './archive.ts';
 import { fileIn } from './run-files.ts';
 import type { Site } from './site.ts';
@@ -21,7 +21,7 @@ export interface Reply {
   readonly body: string | Readable;
 }
 
-export type Render = (page: SitePage, place: SitePlace) => MaybePromise<string>;
+export type Render = (page: SitePage, place: PageLocation) => MaybePromise<string>;
 
 const PAGE = /\.(html|json)$/;
 const ARCHIVE = '.zip';
@@ -93,7 +93,7 @@ export class Router {
     const isArchive = file.length === 0 && name.endsWith(ARCHIVE);
     const run = this.#site.run(isArchive ? name.slice(0, -ARCHIVE.length) : name);
     if (run === undefined) return null;
-    const dir = this.#site.index.folderOf(run);
+    const dir = this.#site.index.directoryOf(run);
     if (isArchive)
       return { status: 200, headers: { 'content-type': TYPES[ARCHIVE]! }, body: await archiveOf(dir) };
     const found = fileIn(dir, file);

@@ -40,11 +40,11 @@ function later(): void {
 }
 
 describe('RunIndex', () => {
-  it('is empty where there are no runs, or no folder', () => {
+  it('is empty without runs or without the directory', () => {
     expect(new RunIndex(runsDir).runs()).toEqual([]);
   });
 
-  it('tells of each run what lists need, the latest first', async () => {
+  it('summarizes each run, latest first', async () => {
     await store(0);
     await store(1, { valid: false });
     const [last, first] = new RunIndex(runsDir).runs();
@@ -55,7 +55,7 @@ describe('RunIndex', () => {
     expect(last!.scenarioId).toBe(first!.scenarioId);
   });
 
-  it('sees runs that begin, end and are deleted', async () => {
+  it('notices runs that start, finish and are deleted', async () => {
     const index = new RunIndex(runsDir);
     const dir = await store(0, { isUnderWay: true });
     expect(index.runs()).toMatchObject([{ valid: null, isRunning: true }]);
@@ -70,7 +70,7 @@ describe('RunIndex', () => {
     expect(new RunIndex(runsDir).runs()).toEqual([]);
   });
 
-  it('takes a run for broken off that has written nothing for long', async () => {
+  it('treats a run that has long written nothing as aborted', async () => {
     const dir = await store(0, { isUnderWay: true });
     const old = new Date(Date.now() - HOUR_MS);
     utimesSync(path.join(dir, 'history.jsonl'), old, old);
@@ -80,7 +80,7 @@ describe('RunIndex', () => {
     expect(new RunIndex(runsDir).runs()).toMatchObject([{ isRunning: true }]);
   });
 
-  it('passes over what is no run: links, files, folders with other things in them', async () => {
+  it('skips links, files and unrelated directories', async () => {
     const dir = await store(0);
     symlinkSync('/', path.join(runsDir, 'elsewhere'));
     writeFileSync(path.join(dir, '..', 'notes.txt'), 'x');
@@ -117,7 +117,7 @@ describe('RunIndex', () => {
     expect(new RunIndex(runsDir).runs()).toEqual([run]);
   });
 
-  it('remembers what it has read, for the next start', async () => {
+  it('caches summaries for the next start', async () => {
     for (let hour = 0; hour < 100; hour++) {
       const dir = await store(hour, { opCount: 10 });
       const old = new Date(AT_MS);

@@ -66,7 +66,7 @@ export class RunIndex {
     return this.runs().find((run) => run.name === name);
   }
 
-  folderOf(run: RunSummary): string {
+  directoryOf(run: RunSummary): string {
     return path.join(this.runsDir, run.name);
   }
 

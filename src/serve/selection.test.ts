@@ -1,4 +1,4 @@
-/** Searching, filtering and ordering by the words of an address. */
+/** Searching, filtering and sorting by query parameters. */
 import { describe, expect, it } from 'vitest';
 import type { RunSummary } from '../views/run-summary.ts';
 import { alarmOf, groupsOf, previousOf } from './scenario-groups.ts';
@@ -60,7 +60,7 @@ describe('selectRuns', () => {
     expect(runs.map(({ seed }) => seed)).toEqual(days);
   });
 
-  it('offers for each filter what the others leave', () => {
+  it('offers for each filter the values that the other filters leave', () => {
     const { choices, counts, total } = selectRuns(
       RUNS,
       new URLSearchParams('target=kv&verdict=invalid'),
@@ -89,7 +89,7 @@ describe('scenarios', () => {
     expect(previousOf(RUNS, RUNS[1]!)).toBeNull();
   });
 
-  it('raise an alarm for the latest invalid run, and tell what came after it', () => {
+  it('highlight the latest invalid run, and count the runs since', () => {
     expect(alarmOf(RUNS.toReversed(), RUNS)).toMatchObject({
       run: { seed: 4 },
       since: { valid: 1, invalid: 0 },

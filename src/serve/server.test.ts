@@ -1,6 +1,6 @@
 /**
- * What the server gives, and above all what it does not: to other names, from other places, as anything
- * live.
+ * What the server serves, and what it must not: foreign host names, files outside a run, and active
+ * content.
  */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request, type Server } from 'node:http';
@@ -16,13 +16,13 @@ import { Site } from './site.ts';
 import { storedSample } from './testing/stored-sample.ts';
 
 const POISON = '"><script>alert(1)</script>';
-/** Turns what follows it. */
+/** A bidi override. */
 const TURN = '\u202e';
 
 let home: string;
 let name: string;
 let server: Server;
-const troubles: unknown[] = [];
+const errors: unknown[] = [];
 
 beforeAll(async () => {
   home = mkdtempSync(path.join(tmpdir(), 'faultline-serve-'));
@@ -48,7 +48,7 @@ beforeAll(async () => {
     router,
     host: '127.0.0.1',
     port: 0,
-    onError: (thrown) => troubles.push(thrown),
+    onError: (thrown) => errors.push(thrown),
   });
 });
 afterAll(() => {
@@ -63,7 +63,7 @@ interface Got {
   readonly text: string;
 }
 
-/** Asks for the very path: a usual client would tidy it first. */
+/** Requests the exact path, which most clients would normalize. */
 function get(path: string, { method = 'GET', host = 'localhost' } = {}): Promise<Got> {
   const { port } = server.address() as AddressInfo;
   return new Promise((resolve, reject) => {
@@ -85,7 +85,7 @@ describe('pages', () => {
     '/runs/latest/',
     '/runs/NAME/index.html',
     '/compare.html?run=NAME&run=20260101T000000.000Z-raft-register-seed7',
-  ])('%s is there, and holds nothing that a run could have put to work', async (path) => {
+  ])('%s exists, and contains no active content from a run', async (path) => {
     const { status, headers, text } = await get(path.replace('NAME', name));
     expect({ status, type: headers['content-type'] }).toEqual({
       status: 200,
@@ -96,7 +96,7 @@ describe('pages', () => {
     expect(text.match(/<script>/g)).toHaveLength(2);
   });
 
-  it('have the same for machines', async () => {
+  it('have JSON equivalents', async () => {
     const { scenarioId } = JSON.parse((await get(`/runs/${name}/index.json`)).text).run;
     const all = JSON.parse((await get('/index.json?verdict=invalid')).text);
     expect(all).toMatchObject({
@@ -113,7 +113,7 @@ describe('pages', () => {
     });
   });
 
-  it('are gone with their run', async () => {
+  it('disappear with their run', async () => {
     const startedAt = new Date(Date.UTC(2025, 0, 1));
     const dir = await storedSample({ runsDir: path.join(home, 'runs'), startedAt, valid: true });
     const page = `/runs/${path.basename(dir)}/`;
@@ -123,18 +123,18 @@ describe('pages', () => {
     expect((await get(`${page.slice(0, -1)}.zip`)).status).toBe(404);
   });
 
-  it('never fail on the way', () => expect(troubles).toEqual([]));
+  it('never cause a server error', () => expect(errors).toEqual([]));
 });
 
 describe('files of a run', () => {
-  it('are given as they are, in a sandbox', async () => {
+  it('are served unchanged, in a sandbox', async () => {
     const { text, headers } = await get(`/runs/${name}/report.html`);
     expect(text).toBe(readFileSync(path.join(home, 'runs', name, 'report.html'), 'utf8'));
     expect(headers['content-security-policy']).toMatch(/^sandbox allow-scripts(?!.*allow-same-origin)/);
     expect((await get(`/runs/${name}/history.jsonl`)).headers['content-type']).toMatch(/^text\/plain/);
   });
 
-  it('come as one archive', async () => {
+  it('can be downloaded as one archive', async () => {
     const { body, headers } = await get(`/runs/${name}.zip`);
     expect(headers['content-type']).toBe('application/zip');
     expect(body.subarray(0, 4).toString()).toBe('PK\u0003\u0004');
@@ -166,7 +166,7 @@ describe('files of a run', () => {
     '/%',
     '/.index.json',
   ];
-  it.each(OUTSIDE)('%s is none of them', async (path) => {
+  it.each(OUTSIDE)('%s is not served', async (path) => {
     const { status, text } = await get(path.replaceAll('NAME', name));
     expect([400, 404]).toContain(status);
     expect(text).not.toBe('secret');
@@ -180,26 +180,26 @@ describe('requests', () => {
     '127.0.0.1.evil.example:80',
     '[::1].evil.example',
     '[::1',
-  ])('for "%s" are for somebody else', async (host) => {
+  ])('for "%s" are rejected', async (host) => {
     const { status, text } = await get('/index.json', { host });
     expect(status).toBe(421);
     expect(text).not.toContain(name);
   });
 
   it.each(['127.0.0.1:7070', '[::1]:7070', 'LOCALHOST', '[::1]', 'a.localhost:1', '192.168.1.7'])(
-    'for %s are ours',
+    'for %s are accepted',
     async (host) => {
       expect((await get('/', { host })).status).toBe(200);
     },
   );
 
-  it('only read', async () => {
+  it('are read-only', async () => {
     expect((await get('/', { method: 'POST' })).status).toBe(405);
     expect((await get('/', { method: 'HEAD' })).body).toHaveLength(0);
     expect((await get(`/runs/${name}.zip`, { method: 'HEAD' })).status).toBe(200);
   });
 
-  it('need a port that is free', async () => {
+  it('need a free port', async () => {
     const { port } = server.address() as AddressInfo;
     const site = new Site({ index: new RunIndex(home), nemeses: async () => [] });
     const again = startServer({

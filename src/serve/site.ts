@@ -108,7 +108,7 @@ export class Site {
       scenario,
       result,
       progress: run.valid === null ? await this.#progress(run, scenario) : null,
-      files: filesOf(this.index.folderOf(run)),
+      files: filesOf(this.index.directoryOf(run)),
       previous: previousOf(this.index.runs(), run),
     };
   }
@@ -131,14 +131,14 @@ export class Site {
   }
 
   #sideOf(run: RunSummary): Side {
-    const dir = this.index.folderOf(run);
+    const dir = this.index.directoryOf(run);
     return { run, scenario: readScenario(dir), result: readResult(dir) };
   }
 
   /** Null if the run has no history yet. */
   async #progress(run: RunSummary, scenario: Scenario): Promise<RunProgress | null> {
     const nemeses = await this.#nemeses(run.nemeses);
-    const history = containedPath(this.index.folderOf(run), FILES.history);
+    const history = containedPath(this.index.directoryOf(run), FILES.history);
     const live = this.#live.get(run.name) ?? new LiveRun(history, scenario, nemeses);
     this.#live.set(run.name, live);
     try {

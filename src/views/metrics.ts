@@ -5,16 +5,16 @@
 import type { CheckResult } from '../core/verdict.ts';
 
 /** Metrics by name; those that were not measured are omitted. */
-export type Figures = Readonly<Partial<Record<FigureName, number>>>;
+export type Metrics = Readonly<Partial<Record<MetricName, number>>>;
 
-export const FIGURES = {
+export const METRICS = {
   okPerSecond: { doc: 'operations that succeeded per second', better: 'more' },
   latencyMsP50: { doc: 'latency, median, ms', better: 'less' },
   latencyMsP99: { doc: 'latency, 99th percentile, ms', better: 'less' },
   recoveryMs: { doc: 'longest time from the end of a fault to the next success, ms', better: 'less' },
 } as const satisfies Readonly<Record<string, { doc: string; better: 'more' | 'less' }>>;
-export type FigureName = keyof typeof FIGURES;
-export const FIGURE_NAMES = Object.keys(FIGURES) as readonly FigureName[];
+export type MetricName = keyof typeof METRICS;
+export const METRIC_NAMES = Object.keys(METRICS) as readonly MetricName[];
 
 /** The number of previous nights needed for a baseline. */
 const NIGHTS_MIN = 5;
@@ -25,7 +25,7 @@ const DEVIATIONS_MIN = 5 * 1.4826;
 const RATIO_MIN = 0.2;
 
 /** The metrics that the `stats` and `availability` checkers measured. */
-export function figuresOf(results: readonly CheckResult[]): Figures {
+export function metricsOf(results: readonly CheckResult[]): Metrics {
   const statsOf = (name: string) => results.find(({ checker }) => checker === name)?.stats ?? {};
   const { okPerSecond, latencyMs } = statsOf('stats') as {
     readonly okPerSecond?: unknown;
@@ -41,20 +41,20 @@ export function figuresOf(results: readonly CheckResult[]): Figures {
 }
 
 /** The median of each metric, over the entries that have it. */
-export function medians(all: readonly Figures[]): Figures {
-  const of = (name: FigureName) => all.flatMap((each) => each[name] ?? []);
+export function medians(all: readonly Metrics[]): Metrics {
+  const of = (name: MetricName) => all.flatMap((each) => each[name] ?? []);
   return Object.fromEntries(
-    FIGURE_NAMES.filter((name) => of(name).length > 0).map((name) => [name, median(of(name))]),
+    METRIC_NAMES.filter((name) => of(name).length > 0).map((name) => [name, median(of(name))]),
   );
 }
 
 /** Appends a night to the trend, and drops the oldest beyond the limit. */
-export function trendWith(trend: readonly Figures[], figures: Figures): Figures[] {
+export function trendWith(trend: readonly Metrics[], figures: Metrics): Metrics[] {
   return [...trend, figures].slice(-NIGHTS_MAX);
 }
 
-export interface FigureChange {
-  readonly name: FigureName;
+export interface MetricChange {
+  readonly name: MetricName;
   /** The baseline. */
   readonly from: number;
   readonly to: number;
@@ -62,8 +62,8 @@ export interface FigureChange {
 }
 
 /** The outliers in the last night of a trend. */
-export function changesIn(trend: readonly Figures[]): FigureChange[] {
-  return FIGURE_NAMES.flatMap((name): FigureChange[] => {
+export function changesIn(trend: readonly Metrics[]): MetricChange[] {
+  return METRIC_NAMES.flatMap((name): MetricChange[] => {
     const to = trend.at(-1)?.[name];
     const before = trend.slice(0, -1).flatMap((each) => each[name] ?? []);
     if (to === undefined || before.length < NIGHTS_MIN) return [];
@@ -71,7 +71,7 @@ export function changesIn(trend: readonly Figures[]): FigureChange[] {
     const deviation = median(before.map((value) => Math.abs(value - from)));
     const distance = Math.abs(to - from);
     if (distance <= DEVIATIONS_MIN * deviation || distance <= RATIO_MIN * Math.abs(from)) return [];
-    return [{ name, from, to, isWorse: to < from === (FIGURES[name].better === 'more') }];
+    return [{ name, from, to, isWorse: to < from === (METRICS[name].better === 'more') }];
   });
 }
 
@@ -80,3 +80,6 @@ function median(values: readonly number[]): number {
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
+
+/** @deprecated Use `METRICS`. */
+export const FIGURES = METRICS;

@@ -3,7 +3,7 @@ import type { NodeId } from '../core/node.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 /** Median and tail latency of the successful operations. */
-export interface LatencyFigures {
+export interface LatencyQuantiles {
   readonly p50: number;
   readonly p99: number;
 }
@@ -33,7 +33,7 @@ export interface RunSummary {
   readonly seed: number;
   /** Successful operations per second of run time. */
   readonly okPerSecond: number | null;
-  readonly latencyMs: LatencyFigures | null;
+  readonly latencyMs: LatencyQuantiles | null;
   /** The longest time from the end of a fault to the next success. */
   readonly recoveryMs: number | null;
   readonly durationMs: number | null;
@@ -67,3 +67,6 @@ export interface ActiveFault {
   readonly nodes: readonly NodeId[];
   readonly atMs: number;
 }
+
+/** @deprecated Use `LatencyQuantiles`. */
+export type LatencyFigures = LatencyQuantiles;

@@ -3,7 +3,7 @@ import type { AssertionSummary } from '../core/assertion.ts';
 import type { Counts, RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict.ts';
-import type { Figures } from './metrics.ts';
+import type { Metrics } from './metrics.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
@@ -28,7 +28,7 @@ export interface SeedResult {
   readonly faultCount: number;
   /** Length of the run; virtual time in the simulator. */
   readonly durationMs: number;
-  readonly figures: Figures;
+  readonly figures: Metrics;
   readonly anomalies: readonly CheckerAnomaly[];
   /** Omitted if the run reported none. */
   readonly assertions?: readonly AssertionSummary[];

@@ -118,7 +118,7 @@ export type SitePage =
   | { readonly kind: 'trouble'; readonly title: string; readonly sentence: string };
 
 /** The location of a page. */
-export interface SitePlace {
+export interface PageLocation {
   /** The path from the page to the root of the site: `` or `../../`. */
   readonly root: string;
   /** It is exported, so the page does in script what the server would do, or omits it. */
@@ -131,5 +131,8 @@ export interface SitePlace {
 export interface SitePlugin {
   readonly name: string;
   readonly summary: string;
-  render(page: SitePage, place: SitePlace): MaybePromise<string>;
+  render(page: SitePage, location: PageLocation): MaybePromise<string>;
 }
+
+/** @deprecated Use `PageLocation`. */
+export type SitePlace = PageLocation;

@@ -4,7 +4,7 @@
  */
 
 import type { Verdict } from '../core/verdict.ts';
-import type { FigureChange, Figures } from './metrics.ts';
+import type { MetricChange, Metrics } from './metrics.ts';
 
 /** Raised by any change that could break a reader of the JSON. */
 export const SUITE_VERSION = 1;
@@ -34,11 +34,11 @@ export interface CellOutcome extends SuiteCell {
   /** The `id` of the failure that ended it. */
   readonly failure: string | null;
   /** Medians over its seeds, for the previous nights and this one. */
-  readonly trend: readonly Figures[];
+  readonly trend: readonly Metrics[];
 }
 
 /** A metric of a cell that is an outlier among the previous nights. */
-export type CellChange = FigureChange & { readonly cell: string };
+export type CellChange = MetricChange & { readonly cell: string };
 
 /** Cells as a table; null if a row has no cell in a column. */
 export interface SuiteMatrix {

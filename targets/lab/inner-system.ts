@@ -3,7 +3,7 @@
  * every request, response and partition. It is linearizable unless `lies` is set, which makes the final read
  * stale.
  */
-import type { FeltFault, SeenRequest } from '../../checkers/testimony/index.ts';
+import type { ObservedFault, SeenRequest } from '../../checkers/testimony/index.ts';
 import type { Client, Completion, Invocation, NodeId, PlayTime, Random } from '../../src/index.ts';
 
 export const SERVERS = ['s1', 's2'] as const;
@@ -22,7 +22,7 @@ export interface InnerSystemOptions {
 
 export class InnerSystem {
   readonly requests: Writable<SeenRequest>[] = [];
-  readonly faults: Writable<FeltFault>[] = [];
+  readonly faults: Writable<ObservedFault>[] = [];
   readonly #options: InnerSystemOptions;
   /** Every value of each key, newest last. */
   readonly #registers = new Map<unknown, unknown[]>();
@@ -43,7 +43,7 @@ export class InnerSystem {
     return fault.lost;
   }
 
-  #faultOf(node: NodeId): Writable<FeltFault> | undefined {
+  #faultOf(node: NodeId): Writable<ObservedFault> | undefined {
     return this.faults.find((fault) => fault.node === node && fault.untilNs === null);
   }
 

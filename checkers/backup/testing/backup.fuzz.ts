@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { wrongOperations } from '../../revisions/testing/definition.ts';
 import { disagreementOn } from '../../revisions/testing/disagreement.ts';
-import { draftsOf, played } from '../../revisions/testing/draws.ts';
+import { draftsOf, execute } from '../../revisions/testing/generators.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf, historyOf } from '../../testing/history.ts';
 import { backup } from '../index.ts';
@@ -12,11 +12,11 @@ export default fuzzer({
   about: 'states by revision and key, against every pair of operations',
   cases: fc.record({
     drafts: draftsOf(['write', 'write', 'write', 'delete', 'backup']),
-    honest: fc.boolean(),
+    correct: fc.boolean(),
   }),
-  disagreement({ drafts, honest }) {
-    const history = historyOf(played(drafts, honest));
+  disagreement({ drafts, correct }) {
+    const history = historyOf(execute(drafts, correct));
     const wrong = wrongOperations(history, 0);
-    return disagreementOn({ result: backup().check(history, contextOf()), wrong, honest });
+    return disagreementOn({ result: backup().check(history, contextOf()), wrong, correct });
   },
 });

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { bank } from '../index.ts';
 
 const ACCOUNTS = ['0', '1', '2'];
@@ -46,12 +46,12 @@ const drafts = fc.array(
 );
 
 /** Each operation takes effect at its invocation; a torn read sees an earlier balance of its last account. */
-function played(list: readonly Draft[], honest: boolean): Told[] {
+function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   const balances = [10, 10, 10];
   let before = [...balances];
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
-  return inOrder.map((draft, process): Told => {
-    const kind = honest ? (draft.kind.endsWith('read') ? 'read' : 'transfer') : draft.kind;
+  return inOrder.map((draft, process): OpSpec => {
+    const kind = correct ? (draft.kind.endsWith('read') ? 'read' : 'transfer') : draft.kind;
     const { from, to, amount, startsAt, lasts, outcome } = draft;
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
     const common = { process, fromMs: startsAt, ...ends };
@@ -65,12 +65,12 @@ function played(list: readonly Draft[], honest: boolean): Told[] {
     if (kind === 'torn-read') seen[2] = before[2]!;
     if (kind === 'short-read') seen.pop();
     if (kind === 'strange-read') seen.push(0);
-    return { ...common, f: 'read', gave: Object.fromEntries(seen.map((balance, i) => [i, balance])) };
+    return { ...common, f: 'read', output: Object.fromEntries(seen.map((balance, i) => [i, balance])) };
   });
 }
 
 /** Each read's anomalies by type, computed directly from the definition. */
-function wrongs(history: History, negativeBalances: boolean): Record<string, number> {
+function violations(history: History, negativeBalances: boolean): Record<string, number> {
   const counts: Record<string, number> = {};
   const count = (type: string) => {
     counts[type] = (counts[type] ?? 0) + 1;
@@ -79,11 +79,11 @@ function wrongs(history: History, negativeBalances: boolean): Record<string, num
     if (op.type !== 'ok' || op.f !== 'read') continue;
     const read = op.value as Record<string, number>;
     const isWhole = ACCOUNTS.every((account) => account in read);
-    const isStrange = Object.keys(read).some((account) => !ACCOUNTS.includes(account));
+    const hasUnknownAccount = Object.keys(read).some((account) => !ACCOUNTS.includes(account));
     if (!isWhole) count('missing-account');
-    if (isStrange) count('unexpected-account');
+    if (hasUnknownAccount) count('unexpected-account');
     const sum = Object.values(read).reduce((a, b) => a + b, 0);
-    if (isWhole && !isStrange && sum !== TOTAL) count('wrong-total');
+    if (isWhole && !hasUnknownAccount && sum !== TOTAL) count('wrong-total');
     if (!negativeBalances && Object.values(read).some((balance) => balance < 0)) count('negative-balance');
   }
   return counts;
@@ -92,15 +92,15 @@ function wrongs(history: History, negativeBalances: boolean): Record<string, num
 export default fuzzer({
   name: 'bank',
   about: 'the bank checker against a recount of every read',
-  cases: fc.record({ drafts, honest: fc.boolean(), negativeBalances: fc.boolean() }),
-  disagreement({ drafts, honest, negativeBalances }) {
-    const history = historyOf(played(drafts, honest));
+  cases: fc.record({ drafts, correct: fc.boolean(), negativeBalances: fc.boolean() }),
+  disagreement({ drafts, correct, negativeBalances }) {
+    const history = historyOf(execute(drafts, correct));
     const options = { total: TOTAL, accounts: ACCOUNTS, negativeBalances };
     const { valid, stats } = bank(options).check(history, contextOf());
-    const expected = wrongs(history, negativeBalances);
+    const expected = violations(history, negativeBalances);
     const reads = [...history].filter((op) => op.f === 'read' && op.type === 'ok').length;
     const isWrong = Object.keys(expected).length > 0;
-    if (honest && expected['wrong-total']) return 'an honest bank has a wrong total';
+    if (correct && expected['wrong-total']) return 'an honest bank has a wrong total';
     if (valid !== (reads === 0 ? 'unknown' : !isWrong))
       return `${valid}, and the recount says ${JSON.stringify(expected)}`;
     const found = (stats?.anomalies ?? {}) as Record<string, number>;

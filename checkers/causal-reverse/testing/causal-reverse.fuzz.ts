@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { type History, NONE, type Op } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { causalReverse } from '../index.ts';
 
 interface Draft {
@@ -36,11 +36,11 @@ const drafts = fc.array(
 );
 
 /** A process runs its operations sequentially and stops after an `info`. */
-function played(list: readonly Draft[], honest: boolean): Told[] {
+function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   const values: number[] = [];
   const freeAt = new Map<number, number>();
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
-  return inOrder.flatMap((draft, i): Told[] => {
+  return inOrder.flatMap((draft, i): OpSpec[] => {
     const { process, hides, startsAt, lasts, outcome } = draft;
     if ((freeAt.get(process) ?? 0) > startsAt) return [];
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
@@ -53,7 +53,9 @@ function played(list: readonly Draft[], honest: boolean): Told[] {
       if (outcome !== 'fail') values.push(i);
       return [{ ...common, f: 'write', value: i }];
     }
-    return [{ ...common, f: 'read', gave: values.filter((_, place) => honest || !hides.includes(place)) }];
+    return [
+      { ...common, f: 'read', output: values.filter((_, position) => correct || !hides.includes(position)) },
+    ];
   });
 }
 
@@ -76,12 +78,12 @@ function hasReversal(history: History, realtime: boolean): boolean {
 export default fuzzer({
   name: 'causal-reverse',
   about: 'counting what each read must show, against every read with every pair of writes',
-  cases: fc.record({ drafts, honest: fc.boolean(), realtime: fc.boolean() }),
-  disagreement({ drafts, honest, realtime }) {
-    const history = historyOf(played(drafts, honest));
+  cases: fc.record({ drafts, correct: fc.boolean(), realtime: fc.boolean() }),
+  disagreement({ drafts, correct, realtime }) {
+    const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = causalReverse().check(history, contextOf({ realtime }));
     const reversed = hasReversal(history, realtime);
-    if (honest && reversed) return 'an honest list is reversed';
+    if (correct && reversed) return 'an honest list is reversed';
     if (!history.fs.includes('read')) return valid === 'unknown' ? undefined : `${valid} without reads`;
     const found = anomalies.some((anomaly) => anomaly.type === 'causal-reverse');
     if (found !== reversed)

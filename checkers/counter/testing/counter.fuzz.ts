@@ -5,10 +5,10 @@
 import fc from 'fast-check';
 import type { History, Op } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
 import { counter } from '../index.ts';
-import type { ReadsJudged } from '../read-judge.ts';
+import type { ReadScope } from '../read-checker.ts';
 
 const drafts = fc.array(
   fc.record({
@@ -35,13 +35,13 @@ function inTurn(list: readonly Draft[]): Draft[] {
     .sort((a, b) => a.startsAt - b.startsAt)
     .filter(({ process, startsAt, lasts, outcome }) => {
       if ((freeAt.get(process) ?? 0) > startsAt) return false;
-      const goesOn = outcome === 'ok' || outcome === 'fail';
-      freeAt.set(process, goesOn ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
+      const continues = outcome === 'ok' || outcome === 'fail';
+      freeAt.set(process, continues ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
       return true;
     });
 }
 
-function played(list: readonly Draft[], honest: boolean): Told[] {
+function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   const totals = new Map<string | undefined, number>();
   const acts = inTurn(list).map((draft) => ({
     draft,
@@ -49,13 +49,13 @@ function played(list: readonly Draft[], honest: boolean): Told[] {
   }));
   return acts
     .sort((a, b) => a.at - b.at)
-    .map(({ draft }): Told => {
+    .map(({ draft }): OpSpec => {
       const { process, key, change, startsAt, lasts, outcome } = draft;
-      const off = honest ? 0 : draft.off;
+      const off = correct ? 0 : draft.off;
       const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
       const common = { process, fromMs: startsAt, ...ends, ...(key === undefined ? {} : { key }) };
       const total = totals.get(key) ?? 0;
-      if (change === null) return { ...common, f: 'read', gave: total + off };
+      if (change === null) return { ...common, f: 'read', output: total + off };
       const isDone = outcome !== 'fail' && Math.abs(off) !== 4;
       if (isDone) totals.set(key, total + change);
       if (change === 1 && off === 1) return { ...common, f: 'increment' };
@@ -69,7 +69,7 @@ function changeBy({ f, value }: Op): number {
 }
 
 /** Counts the reads that are too low, too high, and checkable. */
-function recount(history: History, judges: ReadsJudged) {
+function recount(history: History, readScope: ReadScope) {
   const ops = [...history];
   const counts = { reads: 0, low: 0, high: 0 };
   for (const read of ops.filter(({ f, type }) => f === 'read' && type === 'ok')) {
@@ -80,7 +80,7 @@ function recount(history: History, judges: ReadsJudged) {
     );
     const isOk = (op: Op) => history.outcomeOf(op.index) === 'ok';
     const isCertain = (op: Op) => isOk(op) && history.pairOf(op.index) < begun;
-    if (judges === 'final' && adds.some((op) => isOk(op) && !isCertain(op))) continue;
+    if (readScope === 'final' && adds.some((op) => isOk(op) && !isCertain(op))) continue;
     counts.reads++;
     let sums = [0];
     for (const op of adds.filter(({ index }) => index < read.index)) {
@@ -98,15 +98,15 @@ export default fuzzer({
   about: 'bounds from running sums, against all choices of which doubtful adds each read saw',
   cases: fc.record({
     drafts,
-    honest: fc.boolean(),
-    reads: fc.constantFrom<ReadsJudged>('every', 'every', 'final'),
+    correct: fc.boolean(),
+    reads: fc.constantFrom<ReadScope>('every', 'every', 'final'),
   }),
-  disagreement({ drafts, honest, reads }) {
-    const history = historyOf(played(drafts, honest));
+  disagreement({ drafts, correct, reads }) {
+    const history = historyOf(execute(drafts, correct));
     const { valid, anomalies, stats } = counter({ reads }).check(history, contextOf());
     const expected = recount(history, reads);
     const isRight = expected.low + expected.high === 0;
-    if (honest && !isRight) return 'an honest counter is out of bounds';
+    if (correct && !isRight) return 'an honest counter is out of bounds';
     if (valid !== (expected.reads === 0 ? 'unknown' : isRight))
       return `${valid}, and the recount says ${JSON.stringify(expected)}`;
     const found = (stats?.anomalies ?? {}) as Record<string, number>;

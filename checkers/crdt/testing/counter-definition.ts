@@ -7,7 +7,7 @@ interface Seen {
 }
 
 export class CounterDefinition extends Definition {
-  judge(read: DefinedOp): void {
+  check(read: DefinedOp): void {
     const value = read.value as number;
     const may = sums(this.may(read));
     if (!this.#isWithin(read)) this.types.add('counter-out-of-bounds');
@@ -20,7 +20,7 @@ export class CounterDefinition extends Definition {
     this.addEarlier(contradicted, read);
   }
 
-  judgePair(): void {}
+  checkPair(): void {}
 
   #isWithin(read: DefinedOp): boolean {
     const [must, may] = [this.#must(read), sums(this.may(read))];

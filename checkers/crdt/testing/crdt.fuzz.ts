@@ -12,9 +12,9 @@ import { crdt } from '../index.ts';
 import { CRDT_TYPES, type CrdtType } from '../types.ts';
 import { CounterDefinition } from './counter-definition.ts';
 import type { Definition, DefinitionOptions } from './definition.ts';
-import { CONVERGENCE_MS, type Draft, type Play, playedOps } from './played-store.ts';
+import { CONVERGENCE_MS, type Draft, type ExecutionPlan, executedOps } from './execute.ts';
 import { RegisterDefinition } from './register-definition.ts';
-import { LIES } from './replicated-store.ts';
+import { DEFECTS } from './replicated-store.ts';
 import { SetDefinition } from './set-definition.ts';
 
 const draft = fc.record<Draft>({
@@ -32,23 +32,23 @@ const draft = fc.record<Draft>({
   sync: fc.constantFrom('none', 'none', 'forth', 'back'),
 });
 
-const plays = fc.record<Play>({
+const plays = fc.record<ExecutionPlan>({
   type: fc.constantFrom(...CRDT_TYPES),
   drafts: fc.oneof(
     fc.array(draft, { minLength: 1, maxLength: 6 }),
     fc.array(draft, { minLength: 6, maxLength: 14 }),
   ),
-  lie: fc.oneof(fc.constant(undefined), fc.constantFrom(...LIES)),
+  defect: fc.oneof(fc.constant(undefined), fc.constantFrom(...DEFECTS)),
   healsAt: fc.constantFrom(0, 0, 6, 12, 25),
   resetsAt: fc.nat(30),
-  tells: fc.constantFrom('nothing', 'replica', 'replica', 'seen'),
+  reveals: fc.constantFrom('nothing', 'replica', 'replica', 'seen'),
   finals: fc.boolean(),
 });
 
 function definitionOf(history: History, options: DefinitionOptions): Definition {
-  if (options.type.endsWith('counter')) return new CounterDefinition(history, options).judged();
-  if (options.type.endsWith('set')) return new SetDefinition(history, options).judged();
-  return new RegisterDefinition(history, options).judged();
+  if (options.type.endsWith('counter')) return new CounterDefinition(history, options).run();
+  if (options.type.endsWith('set')) return new SetDefinition(history, options).run();
+  return new RegisterDefinition(history, options).run();
 }
 
 function words(types: Iterable<string>): string {
@@ -65,15 +65,15 @@ export default fuzzer({
   about: 'bounds of what replicas had seen, against all pairs of operations',
   cases: plays,
   disagreement(play) {
-    const { type, healsAt, lie } = play;
-    const history = History.of(playedOps(play));
+    const { type, healsAt, defect } = play;
+    const history = History.of(executedOps(play));
     const faults = healsAt === 0 ? [] : [faultOf(0, healsAt)];
     const checker = crdt({ type, convergenceMs: CONVERGENCE_MS });
     const { valid, anomalies, stats, summary } = checker.check(history, contextOf({ faults }));
     const healedNs = healsAt === 0 ? Number.NEGATIVE_INFINITY : 1e6 * healsAt;
     const definition = definitionOf(history, { type, healedNs, convergenceNs: 1e6 * CONVERGENCE_MS });
     const there = words(definition.types);
-    if (lie === undefined && there !== '') return `an honest ${type} has ${there}`;
+    if (defect === undefined && there !== '') return `an honest ${type} has ${there}`;
     const found = words(Object.keys((stats?.anomalies ?? {}) as object));
     if (found !== there) return `finds "${found}", and there is "${there}"`;
     const { updates, reads, isAgreed } = definition;

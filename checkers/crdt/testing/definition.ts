@@ -43,11 +43,11 @@ export abstract class Definition {
   }
 
   /** Finds all anomalies. */
-  judged(): this {
+  run(): this {
     for (const read of this.reads) {
-      this.judge(read);
+      this.check(read);
       for (const other of this.reads) {
-        if (read.begin < other.begin) this.judgePair(read, other);
+        if (read.begin < other.begin) this.checkPair(read, other);
         const isSame = read.seen !== undefined && JSON.stringify(read.seen) === JSON.stringify(other.seen);
         if (isSame && this.textOf(read) !== this.textOf(other)) this.types.add('strong-convergence');
       }
@@ -55,8 +55,8 @@ export abstract class Definition {
     return this;
   }
 
-  abstract judge(read: DefinedOp): void;
-  abstract judgePair(one: DefinedOp, other: DefinedOp): void;
+  abstract check(read: DefinedOp): void;
+  abstract checkPair(one: DefinedOp, other: DefinedOp): void;
 
   textOf({ value }: DefinedOp): string {
     return JSON.stringify(Array.isArray(value) ? [...new Set(value)].sort() : value);
@@ -103,8 +103,9 @@ export abstract class Definition {
           .filter(({ replica, process }) => (replica ?? process) === reader)
           .sort((a, b) => b.begin - a.begin)[0]!,
     );
-    const isHeard = [...replicas].every((replica) => readers.has(replica)) || finals.every((r) => !r.replica);
-    return finals.length > 0 && isHeard && new Set(last.map((read) => this.textOf(read))).size === 1;
+    const isCovered =
+      [...replicas].every((replica) => readers.has(replica)) || finals.every((r) => !r.replica);
+    return finals.length > 0 && isCovered && new Set(last.map((read) => this.textOf(read))).size === 1;
   }
 }
 
@@ -115,8 +116,8 @@ function opsOf(history: History): DefinedOp[] {
   return invocations.map((op) => {
     const isOk = history.outcomeOf(op.index) === 'ok';
     const end = isOk ? history.op(history.pairOf(op.index)) : undefined;
-    const gave = end?.value as { value?: unknown; replica?: string; seen?: unknown } | null | undefined;
-    const isTold = typeof gave === 'object' && gave !== null && !Array.isArray(gave);
+    const output = end?.value as { value?: unknown; replica?: string; seen?: unknown } | null | undefined;
+    const isEnvelope = typeof output === 'object' && output !== null && !Array.isArray(output);
     return {
       f: op.f,
       begin: op.index,
@@ -126,9 +127,9 @@ function opsOf(history: History): DefinedOp[] {
       endNs: end?.timeNs ?? Number.POSITIVE_INFINITY,
       process: op.process,
       isOk,
-      replica: isTold ? gave.replica : undefined,
-      value: op.f !== 'read' ? op.value : isTold ? gave.value : gave,
-      seen: isTold ? gave.seen : undefined,
+      replica: isEnvelope ? output.replica : undefined,
+      value: op.f !== 'read' ? op.value : isEnvelope ? output.value : output,
+      seen: isEnvelope ? output.seen : undefined,
     };
   });
 }

@@ -45,17 +45,17 @@ export class RegisterDefinition extends Definition {
     });
   }
 
-  judge(read: DefinedOp): void {
+  check(read: DefinedOp): void {
     const values = this.#values(read);
-    if (values.length === 0) this.#judgeEmpty(read);
+    if (values.length === 0) this.#checkEmpty(read);
     for (const value of values) {
       if (this.#writes(value, read.end).length === 0) this.types.add('unwritten-value');
-      else if (this.#isPlain(value, read.end)) this.#judgeValue(read, value);
+      else if (this.#isPlain(value, read.end)) this.#checkValue(read, value);
     }
-    if (this.#isMulti && values.length > 0) this.#judgeLast(read);
+    if (this.#isMulti && values.length > 0) this.#checkLast(read);
   }
 
-  #judgeEmpty(read: DefinedOp): void {
+  #checkEmpty(read: DefinedOp): void {
     if (this.updates.some((write) => this.must(write, read))) this.types.add('lost-update');
     else {
       const giving = this.reads.filter((other) =>
@@ -65,7 +65,7 @@ export class RegisterDefinition extends Definition {
     }
   }
 
-  #judgeValue(read: DefinedOp, value: unknown): void {
+  #checkValue(read: DefinedOp, value: unknown): void {
     const [write] = this.#writes(value, read.end);
     const over = this.updates.filter(
       (other) => other.replica !== undefined && other.replica === write!.replica && other.begin > write!.end,
@@ -84,7 +84,7 @@ export class RegisterDefinition extends Definition {
     } else if (own.length > 0) this.types.add('non-monotonic-read');
   }
 
-  #judgeLast(read: DefinedOp): void {
+  #checkLast(read: DefinedOp): void {
     const writes = this.may(read);
     const last = writes.find((write) => writes.every((other) => other === write || other.end < write.begin));
     if (last === undefined || last.end > read.begin || this.#values(read).includes(last.value)) return;
@@ -92,7 +92,7 @@ export class RegisterDefinition extends Definition {
     if (isThere && this.#isPlain(last.value, read.end)) this.types.add('lost-update');
   }
 
-  judgePair(one: DefinedOp, other: DefinedOp): void {
+  checkPair(one: DefinedOp, other: DefinedOp): void {
     const [a, b] = [this.#values(one), this.#values(other)];
     const end = Math.max(one.end, other.end);
     if (a.length === 0 || b.length === 0 || this.textOf(one) === this.textOf(other)) return;

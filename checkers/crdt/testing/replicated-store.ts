@@ -5,7 +5,7 @@
  */
 import type { CrdtType } from '../types.ts';
 
-export const LIES = [
+export const DEFECTS = [
   'forget',
   'drop',
   'reset',
@@ -16,7 +16,7 @@ export const LIES = [
   'double',
   'prefer-first',
 ] as const;
-export type Lie = (typeof LIES)[number];
+export type Defect = (typeof DEFECTS)[number];
 
 export interface StoredUpdate {
   readonly id: number;
@@ -32,44 +32,44 @@ export type ReplicaId = (typeof REPLICAS)[number];
 
 export class ReplicatedStore {
   readonly #type: CrdtType;
-  readonly #lie: Lie | undefined;
+  readonly #defect: Defect | undefined;
   readonly #has = new Map<ReplicaId, Set<StoredUpdate>>(REPLICAS.map((id) => [id, new Set()]));
   #count = 0;
 
-  constructor(type: CrdtType, lie: Lie | undefined) {
+  constructor(type: CrdtType, defect: Defect | undefined) {
     this.#type = type;
-    this.#lie = lie;
+    this.#defect = defect;
   }
 
   update(replica: ReplicaId, { f, value, stamp }: Pick<StoredUpdate, 'f' | 'value' | 'stamp'>): void {
     const id = ++this.#count;
     const has = this.#of(replica);
-    if (this.#lie === 'forget' && id % 3 === 0) return;
+    if (this.#defect === 'forget' && id % 3 === 0) return;
     const everything = new Set(REPLICAS.flatMap((each) => [...this.#of(each)]));
-    const seen = this.#lie === 'blind-remove' && f === 'remove' ? everything : new Set(has);
+    const seen = this.#defect === 'blind-remove' && f === 'remove' ? everything : new Set(has);
     has.add({ id, f, value, stamp, seen });
-    if (this.#lie === 'double' && id % 2 === 0) has.add({ id: -id, f, value, stamp, seen });
+    if (this.#defect === 'double' && id % 2 === 0) has.add({ id: -id, f, value, stamp, seen });
   }
 
   /** Merges the updates of `from` into `to`. */
   sync(from: ReplicaId, to: ReplicaId): void {
     for (const update of this.#of(from)) {
-      if (this.#lie === 'drop' && update.id % 3 === 1) continue;
-      if (this.#lie === 'undead' && update.f === 'remove') continue;
+      if (this.#defect === 'drop' && update.id % 3 === 1) continue;
+      if (this.#defect === 'undead' && update.f === 'remove') continue;
       this.#of(to).add(update);
     }
   }
 
   reset(replica: ReplicaId): void {
-    if (this.#lie === 'reset') this.#of(replica).clear();
+    if (this.#defect === 'reset') this.#of(replica).clear();
   }
 
   read(replica: ReplicaId): unknown {
     this.#count++;
-    const isStale = this.#lie === 'stale' && this.#count % 3 === 0;
+    const isStale = this.#defect === 'stale' && this.#count % 3 === 0;
     const updates = [...this.#of(replica)].slice(0, isStale ? -1 : undefined);
     const value = this.#valueOf(updates, replica);
-    if (this.#lie !== 'phantom' || this.#count % 3 !== 0) return value;
+    if (this.#defect !== 'phantom' || this.#count % 3 !== 0) return value;
     return typeof value === 'number' ? value + 7 : Array.isArray(value) ? [...value, 99] : 99;
   }
 
@@ -103,7 +103,7 @@ export class ReplicatedStore {
         return updates.filter((update) => !isSeenBy(update, ['write'])).map(({ value }) => value);
       case 'lww-register': {
         const sorted = updates.toSorted((a, b) => a.stamp - b.stamp || a.id - b.id);
-        const isFirst = this.#lie === 'prefer-first' && replica === 'n2';
+        const isFirst = this.#defect === 'prefer-first' && replica === 'n2';
         return (isFirst ? sorted[0] : sorted.at(-1))?.value ?? null;
       }
     }

@@ -2,12 +2,12 @@
 import { type DefinedOp, Definition } from './definition.ts';
 
 export class SetDefinition extends Definition {
-  judge(read: DefinedOp): void {
-    const shown = read.value as unknown[];
-    const elements = new Set([...this.may(read).map(({ value }) => value), ...shown]);
+  check(read: DefinedOp): void {
+    const observed = read.value as unknown[];
+    const elements = new Set([...this.may(read).map(({ value }) => value), ...observed]);
     for (const element of elements) {
-      if (shown.includes(element)) this.#judgeShown(read, element);
-      else this.#judgeAbsent(read, element);
+      if (observed.includes(element)) this.#checkPresent(read, element);
+      else this.#checkAbsent(read, element);
     }
   }
 
@@ -15,7 +15,7 @@ export class SetDefinition extends Definition {
     return this.may(read).filter((update) => update.f === f && update.value === element);
   }
 
-  #judgeShown(read: DefinedOp, element: unknown): void {
+  #checkPresent(read: DefinedOp, element: unknown): void {
     const adds = this.#of(read, 'add', element);
     if (adds.length === 0) this.types.add('unwritten-value');
     const isGone = this.#of(read, 'remove', element).some(
@@ -24,7 +24,7 @@ export class SetDefinition extends Definition {
     if (adds.length > 0 && isGone) this.types.add('resurrected');
   }
 
-  #judgeAbsent(read: DefinedOp, element: unknown): void {
+  #checkAbsent(read: DefinedOp, element: unknown): void {
     const adds = this.#of(read, 'add', element);
     const removals = this.#of(read, 'remove', element);
     const isSafe = ({ begin }: DefinedOp) => removals.every(({ end }) => end < begin);
@@ -37,7 +37,7 @@ export class SetDefinition extends Definition {
     }
   }
 
-  judgePair(one: DefinedOp, other: DefinedOp): void {
+  checkPair(one: DefinedOp, other: DefinedOp): void {
     for (const element of new Set(this.updates.map(({ value }) => value))) {
       if ((one.value as unknown[]).includes(element) === (other.value as unknown[]).includes(element))
         continue;

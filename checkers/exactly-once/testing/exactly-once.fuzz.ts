@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { History, Op } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
 import { exactlyOnce } from '../index.ts';
 
@@ -38,23 +38,23 @@ const reads = fc.array(
 type Submit = typeof submits extends fc.Arbitrary<(infer D)[]> ? D : never;
 type Read = typeof reads extends fc.Arbitrary<(infer D)[]> ? D : never;
 
-function submitTold({ id, key, startsAt, lasts, outcome }: Submit, process: number): Told {
+function submitSpec({ id, key, startsAt, lasts, outcome }: Submit, process: number): OpSpec {
   const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
   const value = id % 2 === 0 ? id : { id };
   return { process, f: 'submit', value, fromMs: startsAt, ...ends, ...(key && { key }) };
 }
 
 /** A ledger read: the correct contents, or a faulty ledger's corruption of them. */
-function readTold(read: Read, process: number, all: readonly Submit[], honest: boolean): Told {
+function readSpec(read: Read, process: number, all: readonly Submit[], correct: boolean): OpSpec {
   const done = all.filter(({ key, startsAt, outcome, odd }) => {
     if (key !== read.key || startsAt > read.startsAt) return false;
-    if (outcome === 'ok') return honest || !odd;
-    return outcome === 'fail' ? !honest && odd : odd;
+    if (outcome === 'ok') return correct || !odd;
+    return outcome === 'fail' ? !correct && odd : odd;
   });
   const ids: unknown[] = [...new Set(done.map(({ id }) => id))];
-  if (!honest && read.twice !== undefined && ids.length > read.twice) ids.push([ids[read.twice], 1]);
-  if (!honest && read.strange !== undefined) ids.push(read.strange);
-  if (!honest && read.token !== undefined && typeof ids[0] === 'number' && typeof ids[1] === 'number') {
+  if (!correct && read.twice !== undefined && ids.length > read.twice) ids.push([ids[read.twice], 1]);
+  if (!correct && read.strange !== undefined) ids.push(read.strange);
+  if (!correct && read.token !== undefined && typeof ids[0] === 'number' && typeof ids[1] === 'number') {
     const [first, second, ...others] = ids;
     ids.splice(0, ids.length, { id: 0, count: 0, token: 9, resource: 'r' });
     ids.push(
@@ -68,7 +68,7 @@ function readTold(read: Read, process: number, all: readonly Submit[], honest: b
   return {
     process,
     f: 'effects',
-    gave: ids,
+    output: ids,
     fromMs: startsAt,
     toMs: startsAt + 3,
     outcome,
@@ -160,13 +160,13 @@ function sorted(counts: Counts): string {
 export default fuzzer({
   name: 'exactly-once',
   about: 'ledgers by columns of ids, against all operations for each id',
-  cases: fc.record({ submits, reads, honest: fc.boolean() }),
-  disagreement({ submits, reads, honest }) {
-    const told = [
-      ...submits.map(submitTold),
-      ...reads.map((read, i) => readTold(read, 100 + i, submits, honest)),
+  cases: fc.record({ submits, reads, correct: fc.boolean() }),
+  disagreement({ submits, reads, correct }) {
+    const specs = [
+      ...submits.map(submitSpec),
+      ...reads.map((read, i) => readSpec(read, 100 + i, submits, correct)),
     ];
-    const history = historyOf(told);
+    const history = historyOf(specs);
     const { valid, anomalies, stats } = exactlyOnce().check(history, contextOf());
     const keys = [...new Set([...history].map((op) => op.key as string | undefined))];
     const expected = keys.map((key) => expectedOf(history, key));
@@ -174,7 +174,7 @@ export default fuzzer({
     const any = [...history].some((op) => op.type === 'ok' && op.f === 'submit');
     const isUnknown = !any || expected.some(({ late }) => late);
     const verdict = Object.keys(counts).length > 0 ? false : isUnknown ? 'unknown' : true;
-    if (honest && verdict === false) return `an honest ledger has ${sorted(counts)}`;
+    if (correct && verdict === false) return `an honest ledger has ${sorted(counts)}`;
     if (valid !== verdict) return `${valid}, and by definition ${verdict}: ${sorted(counts)}`;
     const found = (stats?.anomalies ?? {}) as Counts;
     if (sorted(found) !== sorted(counts)) return `finds ${sorted(found)}, and there are ${sorted(counts)}`;

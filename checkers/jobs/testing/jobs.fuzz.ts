@@ -28,14 +28,14 @@ const draws = fc.array(
   { maxLength: 6 },
 );
 
-interface Drawn {
+interface FuzzCase {
   readonly specs: readonly (JobSpec & { readonly number: number })[];
   readonly leases: readonly LeaseRow[];
 }
 
 type Values<A> = A extends fc.Arbitrary<infer D> ? D : never;
 
-function drawnOf(given: Values<typeof specs>, list: Values<typeof draws>): Drawn {
+function caseOf(given: Values<typeof specs>, list: Values<typeof draws>): FuzzCase {
   const made = given.map(({ tenant, waits, at, ...spec }, i) => ({
     ...spec,
     id: `j${i}`,
@@ -56,7 +56,7 @@ function drawnOf(given: Values<typeof specs>, list: Values<typeof draws>): Drawn
 }
 
 /** The lease anomalies, by definition. */
-function expectedOf({ specs, leases }: Drawn): string[] {
+function expectedOf({ specs, leases }: FuzzCase): string[] {
   const specOf = (lease: LeaseRow) => specs.find(({ id }) => id === lease.job)!;
   const isAt = (lease: LeaseRow, at: number) => lease.token <= at && (lease.until ?? Infinity) > at;
   const found = new Set<string>();
@@ -100,17 +100,20 @@ export default fuzzer({
   about: 'leases in one pass over their sequence, against every pair of them',
   cases: fc.tuple(specs, draws),
   disagreement([given, list]) {
-    const drawn = drawnOf(given, list);
-    const rows = drawn.specs.map(({ id, number }) => ({ id, number, state: 'done' }));
-    const told = [
+    const sample = caseOf(given, list);
+    const rows = sample.specs.map(({ id, number }) => ({ id, number, state: 'done' }));
+    const opSpecs = [
       ...TENANTS.map((name, i) => ({ f: 'tenant', value: { name, ...QUOTA }, at: i })),
-      ...drawn.specs.map((spec, i) => ({ f: 'submit', value: spec, at: 10 + i })),
+      ...sample.specs.map((spec, i) => ({ f: 'submit', value: spec, at: 10 + i })),
     ].map(({ f, value, at }) => ({ process: 0, f, value, fromMs: 10 * at, toMs: 10 * at + 1 }));
-    const gave = { open: 0, jobs: rows, leases: drawn.leases, charged: chargesOf(drawn.leases) };
-    const history = historyOf([...told, { process: 1, f: 'ledger', gave, fromMs: 60_000, toMs: 60_001 }]);
+    const output = { open: 0, jobs: rows, leases: sample.leases, charged: chargesOf(sample.leases) };
+    const history = historyOf([
+      ...opSpecs,
+      { process: 1, f: 'ledger', output, fromMs: 60_000, toMs: 60_001 },
+    ]);
     const { stats } = jobs().check(history, contextOf());
     const found = Object.keys((stats?.anomalies ?? {}) as object).filter((type) => OF_LEASES.includes(type));
-    const expected = expectedOf(drawn).join();
+    const expected = expectedOf(sample).join();
     const same = found.sort().join() === expected;
     return same ? undefined : `finds ${found.join() || 'nothing'}, and by definition there is ${expected}`;
   },

@@ -10,7 +10,7 @@
  */
 import { isMandatory } from '../calls.ts';
 import { ValueCodes } from '../value-codes.ts';
-import { ABSENT, illegal, type Judgement, LEGAL } from './judgement.ts';
+import { ABSENT, type Decision, illegal, LEGAL } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
 interface Read {
@@ -25,13 +25,13 @@ interface ListCalls {
   readonly reads: readonly Read[];
 }
 
-export function judgeAppendList(timeline: Timeline): Judgement | undefined {
+export function checkAppendList(timeline: Timeline): Decision | undefined {
   const { init } = timeline.semantics.model;
   const isEmpty = Array.isArray(init) && init.length === 0;
   const list = isEmpty ? listCallsOf(timeline) : undefined;
   if (list === undefined) return undefined;
-  const judge = new ListJudge(timeline, list);
-  return judge.misread() ?? judge.differing() ?? judge.outOfOrder() ?? LEGAL;
+  const checker = new ListChecker(timeline, list);
+  return checker.misread() ?? checker.differing() ?? checker.outOfOrder() ?? LEGAL;
 }
 
 /** Undefined if a call is neither an append nor a read, or a value was appended twice. */
@@ -52,7 +52,7 @@ function listCallsOf(timeline: Timeline): ListCalls | undefined {
   return { codes, append, reads };
 }
 
-class ListJudge {
+class ListChecker {
   readonly #timeline: Timeline;
   readonly #list: ListCalls;
   readonly #longest: Read | undefined;
@@ -70,7 +70,7 @@ class ListJudge {
   }
 
   /** Detects a value in the longest read that was never appended or is duplicated. */
-  misread(): Judgement | undefined {
+  misread(): Decision | undefined {
     const { append } = this.#list;
     const isKnown = this.#order.every((code) => code < append.length);
     if (isKnown && new Set(this.#order).size === this.#order.length) return undefined;
@@ -78,12 +78,12 @@ class ListJudge {
   }
 
   /** Detects a read that is not a prefix of the longest read. */
-  differing(): Judgement | undefined {
-    const judged = new Set<number>();
+  differing(): Decision | undefined {
+    const scope = new Set<number>();
     for (const read of this.#list.reads) {
       const { cls } = this.#timeline.calls[read.position]!;
-      if (judged.has(cls)) continue;
-      judged.add(cls);
+      if (scope.has(cls)) continue;
+      scope.add(cls);
       const isBeginning = read.shows.every((value, i) => this.#list.codes.code(value) === this.#order[i]);
       if (!isBeginning) return illegal([...this.#withAppends(read), ...this.#withAppends(this.#longest!)]);
     }
@@ -95,7 +95,7 @@ class ListJudge {
     return [position, ...shows.map((value) => append[codes.code(value)] ?? ABSENT)];
   }
 
-  outOfOrder(): Judgement | undefined {
+  outOfOrder(): Decision | undefined {
     const { begins, returns } = this.#timeline;
     const rank = this.#ranks();
     // The latest-invoked call of each rank, then of each prefix of ranks.
@@ -129,7 +129,7 @@ class ListJudge {
   }
 
   /** `early` returned before `late` was invoked, but is ranked after it. */
-  #reversed(early: number, late: number): Judgement {
+  #reversed(early: number, late: number): Decision {
     const { reads } = this.#list;
     const own = reads.filter(({ position }) => position === early || position === late);
     // For two appends, the proof is the shortest read that contains at least the lower-ranked one.

@@ -8,16 +8,16 @@
  * An indeterminate increment has no deadline and is applied last.
  */
 import { assert } from '../../../src/index.ts';
-import { illegal, type Judgement, LEGAL } from './judgement.ts';
+import { type Decision, illegal, LEGAL } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
 const NOT_A_READ = -1;
 
-export function judgeCounter(timeline: Timeline): Judgement | undefined {
+export function checkCounter(timeline: Timeline): Decision | undefined {
   const { init } = timeline.semantics.model;
   const totals = totalsOf(timeline);
   if (totals === undefined || typeof init !== 'number') return undefined;
-  return new Sweep(timeline, totals).judge(init);
+  return new Sweep(timeline, totals).check(init);
 }
 
 /** The value each call read, or `NOT_A_READ`. Undefined if a call is neither an increment nor a read. */
@@ -50,7 +50,7 @@ class Sweep {
     this.#isCounted = new Uint8Array(timeline.calls.length);
   }
 
-  judge(init: number): Judgement {
+  check(init: number): Decision {
     this.#count = init;
     for (const event of this.#events) {
       const position = event < 0 ? ~event : event;
@@ -90,7 +90,7 @@ class Sweep {
    * counting those invoked after an earlier read returned on top of that read's value. Picks the smallest
    * witness.
    */
-  #tooSmall(read: number, init: number): Judgement {
+  #tooSmall(read: number, init: number): Decision {
     const { begins, returns } = this.#timeline;
     const total = this.#totals[read]!;
     // A value between two consecutive totals is illegal regardless of the count.

@@ -6,7 +6,7 @@
 import { type Call, isMandatory, optional } from '../calls.ts';
 import type { Semantics } from '../semantics.ts';
 import { prefixOf } from '../witness.ts';
-import { type FastVerdict, judgeFast } from './index.ts';
+import { checkFast, type FastVerdict } from './index.ts';
 
 export interface Contradiction {
   /**
@@ -25,13 +25,13 @@ export function earliestContradiction(
   let found = contradictionOf(calls, verdict);
   let legal = -1;
   // The procedure has usually found the earliest failure already, so try the preceding return first.
-  let tried = placeOf(byReturn, found.last) - 1;
+  let tried = positionOf(byReturn, found.last) - 1;
   while (tried > legal) {
     const prefix = prefixOf({ semantics, calls, last: byReturn[tried]! });
-    const verdict = judgeFast(semantics, prefix);
+    const verdict = checkFast(semantics, prefix);
     if (verdict?.culprits === undefined) legal = tried;
     else found = contradictionOf(prefix, verdict);
-    tried = (legal + placeOf(byReturn, found.last)) >> 1;
+    tried = (legal + positionOf(byReturn, found.last)) >> 1;
   }
   return found;
 }
@@ -46,7 +46,7 @@ function contradictionOf(
   return { calls: [...blamed, ...others].sort((a, b) => a.call - b.call), last };
 }
 
-function placeOf(byReturn: readonly Call[], { ret }: Call): number {
+function positionOf(byReturn: readonly Call[], { ret }: Call): number {
   let low = 0;
   let high = byReturn.length;
   while (low < high) {

@@ -5,10 +5,10 @@ import { expectAgreement } from '../../testing/agreement.ts';
 import { type Call, NEVER } from '../calls.ts';
 import { Semantics } from '../semantics.ts';
 import fuzzers from '../testing/fast.fuzz.ts';
-import { fastDisagreement, toldCalls } from '../testing/fast-twin.ts';
+import { describeCalls, fastDisagreement } from '../testing/fast-reference.ts';
 import { type Interval, intervalOrders } from '../testing/interval-orders.ts';
 import { FAST_MODELS, type FastModel, opOf, SCENES } from '../testing/unambiguous.ts';
-import { judgeFast } from './index.ts';
+import { checkFast } from './index.ts';
 
 /** `npm run fuzz` takes longer scenes, in some of their orders; up to 6 calls, all have been tried. */
 const CALLS_MAX = 4;
@@ -22,14 +22,14 @@ function callsOf(semantics: Semantics, ops: readonly ModelOp[], spans: readonly 
 }
 
 /** One after another: `put 1, put 2, take 2`; `put 1 | put 2` overlap. */
-function judged(name: FastModel, scene: string) {
+function checked(name: FastModel, script: string) {
   const semantics = new Semantics(modelByName(name));
-  const steps = scene.split(', ').map((step) => step.split(' | '));
+  const steps = script.split(', ').map((step) => step.split(' | '));
   const ops = steps.flat().map((words) => opOf(name, words));
   const spans = steps.flatMap((step, at) => {
     return step.map((_, i) => ({ call: 100 * at + i, ret: 100 * at + 50 + i }));
   });
-  const verdict = judgeFast(semantics, callsOf(semantics, ops, spans));
+  const verdict = checkFast(semantics, callsOf(semantics, ops, spans));
   if (verdict?.culprits === undefined) return verdict && `${verdict.procedure}: ${verdict.legal}`;
   return `${verdict.procedure}: ${verdict.culprits.map((position) => steps.flat()[position]).join(', ')}`;
 }
@@ -39,17 +39,17 @@ describe('fast procedures', () => {
     it(`agree on random histories: ${fuzz.about}`, () => expectAgreement(fuzz, { runs: 300 }));
   }
 
-  it.each(FAST_MODELS)('judge %s right in all orders in time of a few operations', (name) => {
+  it.each(FAST_MODELS)('decide %s correctly for every interval order of a few operations', (name) => {
     const verdicts = new Set<boolean>();
-    for (const scene of SCENES[name]) {
+    for (const script of SCENES[name]) {
       const semantics = new Semantics(modelByName(name));
-      const ops = scene.split(', ').map((words) => opOf(name, words));
+      const ops = script.split(', ').map((words) => opOf(name, words));
       if (ops.length > CALLS_MAX) continue;
       for (const order of intervalOrders(ops.length)) {
         const calls = callsOf(semantics, ops, order);
-        const trouble = fastDisagreement(semantics, calls);
-        if (trouble) expect.fail(`${scene}: ${trouble}\n${toldCalls(semantics, calls)}`);
-        const verdict = judgeFast(semantics, calls);
+        const mismatch = fastDisagreement(semantics, calls);
+        if (mismatch) expect.fail(`${script}: ${mismatch}\n${describeCalls(semantics, calls)}`);
+        const verdict = checkFast(semantics, calls);
         if (verdict) verdicts.add(verdict.legal);
       }
     }
@@ -66,8 +66,8 @@ describe('fast procedures', () => {
     ['append-list', 'put 1, put 2, list 2 1', 'append-list: put 1, put 2, list 2 1'],
     ['fifo-queue', 'put 1, take, take 1', 'fifo-queue: put 1, take, take 1'],
     ['stack', 'put 1 | put 2, take 1, take 2', 'stack: true'],
-  ])('blame few operations of %s: %s', (name, scene, told) => {
-    expect(judged(name, scene)).toBe(told);
+  ])('blame few operations of %s: %s', (name, script, specs) => {
+    expect(checked(name, script)).toBe(specs);
   });
 
   it.each<[FastModel, string]>([
@@ -78,7 +78,7 @@ describe('fast procedures', () => {
     ['set', 'put 1, take 1, put 1'],
     ['append-list', 'put 1, put 1, list 1 1'],
     ['fifo-queue', 'put 1, put 2, take 2, open take, take'],
-  ])('leave %s to the search where its data do not tell: %s', (name, scene) => {
-    expect(judged(name, scene)).toBeUndefined();
+  ])('leave %s to the search when the values are ambiguous: %s', (name, script) => {
+    expect(checked(name, script)).toBeUndefined();
   });
 });

@@ -9,18 +9,19 @@
  * An indeterminate call is dropped if nothing depends on it: a linearization of the other calls is then valid
  * for the whole history. Each procedure documents how it treats the remaining indeterminate calls.
  */
-import type { Discipline } from '../../models/model.ts';
+import type { Discipline, Role } from '../../models/model.ts';
 import type { Call } from '../calls.ts';
+import { isMandatory } from '../calls.ts';
 import type { Semantics } from '../semantics.ts';
-import { judgeAppendList } from './append-list.ts';
-import { helpersOf } from './closure.ts';
-import { judgeCounter } from './counter.ts';
-import type { Judgement } from './judgement.ts';
-import { judgePriorityQueue } from './priority-queue.ts';
-import { judgeQueue } from './queue.ts';
-import { judgeRegister } from './register.ts';
-import { judgeSet, openCallsOfSet } from './set.ts';
-import { judgeStack } from './stack.ts';
+import { ValueCodes } from '../value-codes.ts';
+import { checkAppendList } from './append-list.ts';
+import { checkCounter } from './counter.ts';
+import type { Decision } from './decision.ts';
+import { checkPriorityQueue } from './priority-queue.ts';
+import { checkQueue } from './queue.ts';
+import { checkRegister } from './register.ts';
+import { checkSet, openCallsOfSet } from './set.ts';
+import { checkStack } from './stack.ts';
 import { type Timeline, timelineOf } from './timeline.ts';
 
 export interface FastVerdict {
@@ -40,28 +41,28 @@ export interface FastVerdict {
 
 interface Procedure {
   readonly name: string;
-  judge(timeline: Timeline): Judgement | undefined;
+  decide(timeline: Timeline): Decision | undefined;
 }
 
-const REGISTER: Procedure = { name: 'register-zones', judge: judgeRegister };
+const REGISTER: Procedure = { name: 'register-zones', decide: checkRegister };
 
 const COLLECTIONS: Readonly<Record<Discipline, Procedure>> = {
-  oldest: { name: 'fifo-queue', judge: judgeQueue },
-  newest: { name: 'stack', judge: judgeStack },
-  smallest: { name: 'priority-queue', judge: judgePriorityQueue },
-  set: { name: 'set', judge: judgeSet },
-  list: { name: 'append-list', judge: judgeAppendList },
-  counter: { name: 'unit-counter', judge: judgeCounter },
+  oldest: { name: 'fifo-queue', decide: checkQueue },
+  newest: { name: 'stack', decide: checkStack },
+  smallest: { name: 'priority-queue', decide: checkPriorityQueue },
+  set: { name: 'set', decide: checkSet },
+  list: { name: 'append-list', decide: checkAppendList },
+  counter: { name: 'unit-counter', decide: checkCounter },
 };
 
 /** Checks calls given in invocation order. Undefined if no procedure applies. */
-export function judgeFast(semantics: Semantics, calls: readonly Call[]): FastVerdict | undefined {
+export function checkFast(semantics: Semantics, calls: readonly Call[]): FastVerdict | undefined {
   const { collection } = semantics.model;
-  const { name, judge } = collection ? COLLECTIONS[collection.discipline] : REGISTER;
+  const { name, decide } = collection ? COLLECTIONS[collection.discipline] : REGISTER;
   const timeline = timelineOf(semantics, calls);
-  const judgement = judge(timeline);
-  if (judgement === undefined || judgement.legal) return judgement && { procedure: name, legal: true };
-  const { culprits, isMinimal = false } = judgement;
+  const decision = decide(timeline);
+  if (decision === undefined || decision.legal) return decision && { procedure: name, legal: true };
+  const { culprits, isMinimal = false } = decision;
   return { procedure: name, legal: false, culprits, isMinimal, helpers: helpersOf(timeline, culprits) };
 }
 
@@ -80,4 +81,33 @@ export function settleParts(semantics: Semantics, calls: readonly Call[]): Settl
   if (collection?.discipline !== 'set' || footprint === undefined) return undefined;
   const open = openCallsOfSet(timelineOf(semantics, calls));
   return open && { procedure: COLLECTIONS.set.name, open };
+}
+
+/**
+ * Culprits are minimized later, and removing one can make another call relevant: an indeterminate take
+ * matters once no other call is known to have taken the value. This module finds those calls, the culprits'
+ * helpers: every call that may have affected the culprits' values before the last culprit returned.
+ */
+function helpersOf(timeline: Timeline, culprits: readonly number[]): number[] {
+  const { semantics, calls, begins, returns } = timeline;
+  const role = (position: number) => semantics.roleOf(calls[position]!.cls);
+  const values = new ValueCodes();
+  let last = 0;
+  for (const position of culprits) {
+    for (const value of valuesOf(role(position))) values.code(value);
+    if (isMandatory(calls[position]!)) last = Math.max(last, returns[position]!);
+  }
+  const blamed = values.values.length;
+  const known = new Set(culprits);
+  return [...calls.keys()].filter((position) => {
+    if (known.has(position) || begins[position]! > last || semantics.isPure(calls[position]!.cls))
+      return false;
+    const did = role(position);
+    if (did?.does === 'remove-any' || did?.does === 'increment') return true;
+    return valuesOf(did).some((value) => values.code(value) < blamed);
+  });
+}
+
+function valuesOf(role: Role | null): readonly unknown[] {
+  return role && 'value' in role ? [role.value] : [];
 }

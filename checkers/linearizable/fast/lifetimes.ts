@@ -9,7 +9,7 @@
  */
 import { isMandatory } from '../calls.ts';
 import { ValueCodes } from '../value-codes.ts';
-import { ABSENT, illegal, type Judgement } from './judgement.ts';
+import { ABSENT, type Decision, illegal } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
 /** All columns are indexed by value. */
@@ -33,7 +33,7 @@ export interface Lifetimes {
 }
 
 /** Undefined if a value was put twice or a call is unsupported. A verdict if a single value decides it. */
-export function lifetimesOf(timeline: Timeline): Lifetimes | Judgement | undefined {
+export function lifetimesOf(timeline: Timeline): Lifetimes | Decision | undefined {
   const { semantics, calls } = timeline;
   const { init } = semantics.model;
   if (!Array.isArray(init) || init.length > 0) return undefined;
@@ -41,10 +41,10 @@ export function lifetimesOf(timeline: Timeline): Lifetimes | Judgement | undefin
   for (let i = 0; i < calls.length; i++) {
     if (!isIdle(timeline, i) && !scan.add(i)) return undefined;
   }
-  return scan.judgement() ?? scan.lifetimes();
+  return scan.decision() ?? scan.lifetimes();
 }
 
-export function isLifetimes(parts: Lifetimes | Judgement): parts is Lifetimes {
+export function isLifetimes(parts: Lifetimes | Decision): parts is Lifetimes {
   return 'timeline' in parts;
 }
 
@@ -115,7 +115,7 @@ class Scan {
   }
 
   /** Detects a value that was taken twice, or before it was put. */
-  judgement(): Judgement | undefined {
+  decision(): Decision | undefined {
     const { begins, returns } = this.#timeline;
     if (this.#twice) {
       const code = this.#take.indexOf(this.#twice[0]);
@@ -133,7 +133,7 @@ class Scan {
   lifetimes(): Lifetimes {
     const kept: number[] = [];
     this.#put.forEach((put, code) => {
-      // A value that was certainly taken has a put; `judgement` has checked that.
+      // A value that was certainly taken has a put; `decision` has checked that.
       if (this.#isMandatory(put) || this.#isMandatory(this.#take[code]!)) kept.push(code);
     });
     const columns = {

@@ -4,19 +4,20 @@
  * smaller number. Numbers are processed in ascending order, removing the critical moments of each; a chain of
  * links leads from any moment to the next free one. O(n log n), for the sort.
  */
+
+import { checkCollection } from './collection.ts';
 import { criticalCover } from './cover.ts';
-import type { Judgement } from './judgement.ts';
+import type { Decision } from './decision.ts';
 import type { Lifetimes } from './lifetimes.ts';
-import { judgeTaking } from './taking.ts';
 import type { Timeline } from './timeline.ts';
 
-export function judgePriorityQueue(timeline: Timeline): Judgement | undefined {
+export function checkPriorityQueue(timeline: Timeline): Decision | undefined {
   const { semantics, calls } = timeline;
   const hasOrder = calls.every(({ cls }) => {
     const role = semantics.roleOf(cls);
     return role?.does !== 'insert' || typeof role.value === 'number';
   });
-  return hasOrder ? judgeTaking(timeline, { contradiction: jumpedAhead }) : undefined;
+  return hasOrder ? checkCollection(timeline, { contradiction: jumpedAhead }) : undefined;
 }
 
 /** Finds a number taken although a smaller one was present throughout the take. Returns it with those. */
@@ -31,7 +32,7 @@ function jumpedAhead(lives: Lifetimes): readonly number[] {
       const span = { from: takeFrom[v]!, until: takeUntil[v]! };
       return [v, ...criticalCover(lives, span, (other) => numbers[other]! < numbers[v]!)];
     }
-    moments.strike(putUntil[v]!, takeFrom[v]!);
+    moments.eliminate(putUntil[v]!, takeFrom[v]!);
   }
   return [];
 }
@@ -57,7 +58,7 @@ class FreeMoments {
     return at;
   }
 
-  strike(from: number, until: number): void {
+  eliminate(from: number, until: number): void {
     for (let at = this.next(from); at < until; at = this.next(at)) this.#onward[at] = at + 1;
   }
 }

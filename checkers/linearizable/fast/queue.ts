@@ -10,25 +10,26 @@
  * earlier deadline also meets a later one, so the k-th earliest deadline must follow the invocation of the
  * k-th take.
  */
-import { illegal, type Judgement, LEGAL } from './judgement.ts';
+
+import { callsOf, checkCollection } from './collection.ts';
+import { type Decision, illegal, LEGAL } from './decision.ts';
 import { isTakenForCertain, type Lifetimes } from './lifetimes.ts';
-import { callsOf, judgeTaking } from './taking.ts';
 import type { Timeline } from './timeline.ts';
 
-const NOBODY = -1;
+const NO_CALL = -1;
 
-export function judgeQueue(timeline: Timeline): Judgement | undefined {
-  return judgeTaking(timeline, { contradiction: overtaken, withUnknownTakes: judgeVanished });
+export function checkQueue(timeline: Timeline): Decision | undefined {
+  return checkCollection(timeline, { contradiction: overtaken, withUnknownTakes: checkVanished });
 }
 
 /** For each tick, the first value taken among those whose puts are invoked at or after it, or `NOBODY`. */
 function firstTaken({ timeline, count, putFrom, takeUntil }: Lifetimes): Int32Array {
-  const first = new Int32Array(timeline.end + 1).fill(NOBODY);
+  const first = new Int32Array(timeline.end + 1).fill(NO_CALL);
   for (let v = 0; v < count; v++) first[putFrom[v]!] = v;
   for (let tick = timeline.end - 1; tick >= 0; tick--) {
     const here = first[tick]!;
     const later = first[tick + 1]!;
-    if (here === NOBODY || (later !== NOBODY && takeUntil[later]! < takeUntil[here]!)) first[tick] = later;
+    if (here === NO_CALL || (later !== NO_CALL && takeUntil[later]! < takeUntil[here]!)) first[tick] = later;
   }
   return first;
 }
@@ -38,7 +39,7 @@ function overtaken(lives: Lifetimes): readonly number[] {
   const first = firstTaken(lives);
   for (let v = 0; v < count; v++) {
     const other = first[putUntil[v]!]!;
-    if (other !== NOBODY && takeUntil[other]! < takeFrom[v]!) return [v, other];
+    if (other !== NO_CALL && takeUntil[other]! < takeFrom[v]!) return [v, other];
   }
   return [];
 }
@@ -50,7 +51,7 @@ interface Deadline {
 }
 
 /** Values with no definite take that would be overtaken must have been removed in time by unknown takes. */
-function judgeVanished(lives: Lifetimes): Judgement | undefined {
+function checkVanished(lives: Lifetimes): Decision | undefined {
   // An empty take requires further removals at a moment of its choosing, which this procedure cannot decide.
   if (lives.empties.length > 0) return undefined;
   const { unknownTakes, timeline } = lives;
@@ -73,7 +74,7 @@ function deadlinesOf(lives: Lifetimes): Deadline[] {
   for (let value = 0; value < count; value++) {
     if (isTakenForCertain(lives, value)) continue;
     const overtaker = first[putUntil[value]!]!;
-    if (overtaker === NOBODY || takeUntil[overtaker]! >= takeFrom[value]!) continue;
+    if (overtaker === NO_CALL || takeUntil[overtaker]! >= takeFrom[value]!) continue;
     deadlines.push({ value, overtaker, until: takeUntil[overtaker]! });
   }
   return deadlines.sort((a, b) => a.until - b.until);

@@ -11,7 +11,7 @@
  * its zone ends after everything else and so lies within no other zone.
  */
 import { ILLEGAL } from '../semantics.ts';
-import { ABSENT, illegal, type Judgement, LEGAL } from './judgement.ts';
+import { ABSENT, type Decision, illegal, LEGAL } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
 /** All arrays are indexed by the value's state number and hold call positions or `ABSENT`. */
@@ -23,7 +23,7 @@ interface Clusters {
   readonly last: Int32Array;
 }
 
-export function judgeRegister(timeline: Timeline): Judgement | undefined {
+export function checkRegister(timeline: Timeline): Decision | undefined {
   const clusters = clustersOf(timeline);
   return clusters && (unwritten(timeline, clusters) ?? crossed(timeline, clusters) ?? LEGAL);
 }
@@ -65,7 +65,7 @@ function statesOf({ semantics, calls }: Timeline): number | undefined {
 }
 
 /** Detects a read of a value that had not been written yet. */
-function unwritten({ semantics, begins, returns }: Timeline, clusters: Clusters): Judgement | undefined {
+function unwritten({ semantics, begins, returns }: Timeline, clusters: Clusters): Decision | undefined {
   const { write, firstRead } = clusters;
   for (let state = 0; state < write.length; state++) {
     const read = firstRead[state]!;
@@ -77,7 +77,7 @@ function unwritten({ semantics, begins, returns }: Timeline, clusters: Clusters)
 }
 
 /** Sweeps the ticks, tracking the latest forward zone, to find a zone that overlaps it or lies within it. */
-function crossed(timeline: Timeline, clusters: Clusters): Judgement | undefined {
+function crossed(timeline: Timeline, clusters: Clusters): Decision | undefined {
   const { begins, returns, end } = timeline;
   const { first, last } = clusters;
   const { init } = timeline.semantics;

@@ -10,7 +10,7 @@
  */
 import { type Call, isMandatory } from '../calls.ts';
 import { ValueCodes } from '../value-codes.ts';
-import { ABSENT, illegal, type Judgement, LEGAL } from './judgement.ts';
+import { ABSENT, type Decision, illegal, LEGAL } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
 /** Positions of the calls on one element; `ABSENT` if there is no such call. */
@@ -35,13 +35,13 @@ interface Elements {
   readonly of: Int32Array;
 }
 
-export function judgeSet(timeline: Timeline): Judgement | undefined {
+export function checkSet(timeline: Timeline): Decision | undefined {
   const all = elementsOf(timeline);
   if (all === undefined || all.elements.some(({ isAmbiguous }) => isAmbiguous)) return undefined;
-  const judge = new ElementJudge(timeline);
+  const checker = new ElementChecker(timeline);
   for (const element of all.elements) {
-    const judgement = judge.judge(element);
-    if (!judgement.legal) return judgement;
+    const decision = checker.check(element);
+    if (!decision.legal) return decision;
   }
   return LEGAL;
 }
@@ -50,8 +50,8 @@ export function judgeSet(timeline: Timeline): Judgement | undefined {
 export function openCallsOfSet(timeline: Timeline): readonly Call[] | undefined {
   const all = elementsOf(timeline);
   if (all === undefined) return undefined;
-  const judge = new ElementJudge(timeline);
-  const isOpen = all.elements.map((element) => element.isAmbiguous || !judge.judge(element).legal);
+  const checker = new ElementChecker(timeline);
+  const isOpen = all.elements.map((element) => element.isAmbiguous || !checker.check(element).legal);
   return timeline.calls.filter((_, i) => isOpen[all.of[i]!]);
 }
 
@@ -117,14 +117,14 @@ function noteFound({ begins, returns }: Timeline, element: Element, position: nu
   if (lastFind === ABSENT || begins[position]! > begins[lastFind]!) element.lastFind = position;
 }
 
-class ElementJudge {
+class ElementChecker {
   readonly #timeline: Timeline;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
   }
 
-  judge(element: Element): Judgement {
+  check(element: Element): Decision {
     const { begins, returns } = this.#timeline;
     const { add, remove, firstFind, lastFind, secondRemove } = element;
     if (add === ABSENT) return firstFind === ABSENT ? LEGAL : illegal([firstFind]);
@@ -133,10 +133,10 @@ class ElementJudge {
       if (begins[add]! > returns[firstFind]!) return illegal([add, firstFind]);
       if (remove !== ABSENT && returns[remove]! < begins[lastFind]!) return illegal([add, remove, lastFind]);
     }
-    return this.#judgeMisses(element);
+    return this.#checkMisses(element);
   }
 
-  #judgeMisses(element: Element): Judgement {
+  #checkMisses(element: Element): Decision {
     const { calls, begins, returns, end } = this.#timeline;
     const { add, remove, openRemove, firstFind, lastFind, misses } = element;
     if (firstFind === ABSENT && !isMandatory(calls[add]!)) return LEGAL;

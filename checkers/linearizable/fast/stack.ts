@@ -10,15 +10,15 @@
  * is pending. Segment trees find both.
  */
 import { assert } from '../../../src/index.ts';
+import { checkCollection, criticalCounts } from './collection.ts';
 import { criticalCover, type Span } from './cover.ts';
-import type { Judgement } from './judgement.ts';
+import type { Decision } from './decision.ts';
 import type { Lifetimes } from './lifetimes.ts';
 import { CountTree, FirstBelow } from './segment-trees.ts';
-import { criticalCounts, judgeTaking } from './taking.ts';
 import type { Timeline } from './timeline.ts';
 
-export function judgeStack(timeline: Timeline): Judgement | undefined {
-  return judgeTaking(timeline, { contradiction: tangled });
+export function checkStack(timeline: Timeline): Decision | undefined {
+  return checkCollection(timeline, { contradiction: tangled });
 }
 
 /** A small set of values, none of which can be at the bottom while the others are present. */

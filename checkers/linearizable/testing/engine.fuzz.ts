@@ -12,7 +12,7 @@ import { randomHistory } from '../../testing/random-history.ts';
 import { search } from '../engine.ts';
 import { partsOf } from '../parts.ts';
 import { problemOf } from '../problem.ts';
-import { judgedByTwin, told, wholeOf } from './judged.ts';
+import { formatHistory, isLinearizableByReference, wholeOf } from './reference.ts';
 import { wingGong } from './wing-gong.ts';
 
 const STEPS_MAX = 1_000_000;
@@ -47,15 +47,16 @@ export default fuzzer({
   cases,
   disagreement({ model, failObserves, history }) {
     const whole = wholeOf(model, history, failObserves);
-    const twin = judgedByTwin(whole.semantics, whole.calls);
+    const reference = isLinearizableByReference(whole.semantics, whole.calls);
     const outcomes = partsOf(whole).map(({ semantics, calls }) => {
       return search(problemOf(semantics, calls), { stepsMax: STEPS_MAX }).outcome;
     });
     const engine = outcomes.every((outcome) => outcome === 'legal');
     const peer = wingGong(whole.semantics, whole.calls, { stepsMax: STEPS_MAX }).outcome;
-    const agree = engine === twin && !outcomes.includes('unknown') && peer === (twin ? 'legal' : 'illegal');
+    const agree =
+      engine === reference && !outcomes.includes('unknown') && peer === (reference ? 'legal' : 'illegal');
     if (agree) return undefined;
-    const said = `twin ${twin}, search ${outcomes}, peer ${peer}`;
-    return `${model.name}, failObserves ${failObserves}: ${said}\n${told(history)}`;
+    const summaryText = `reference ${reference}, search ${outcomes}, peer ${peer}`;
+    return `${model.name}, failObserves ${failObserves}: ${summaryText}\n${formatHistory(history)}`;
   },
 });

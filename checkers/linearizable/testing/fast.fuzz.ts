@@ -10,13 +10,13 @@ import { fuzzer } from '../../testing/fuzzer.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { type Call, isMandatory, NEVER } from '../calls.ts';
 import { search } from '../engine.ts';
-import { judgeFast } from '../fast/index.ts';
+import { checkFast } from '../fast/index.ts';
 import { partsOf } from '../parts.ts';
 import { problemOf } from '../problem.ts';
 import { Semantics } from '../semantics.ts';
 import { prefixOf } from '../witness.ts';
-import { fastDisagreement, toldCalls } from './fast-twin.ts';
-import { wholeOf } from './judged.ts';
+import { describeCalls, fastDisagreement } from './fast-reference.ts';
+import { wholeOf } from './reference.ts';
 import { FAST_MODELS, type FastModel, OBJECT_OF, opOf } from './unambiguous.ts';
 
 const STEPS_MAX = 100_000;
@@ -32,7 +32,7 @@ function simulated(opsMax: number): fc.Arbitrary<Case> {
     name: fc.constantFrom(...FAST_MODELS),
     crowded: fc.boolean(),
     certain: fc.boolean(),
-    honest: fc.boolean(),
+    correct: fc.boolean(),
     failObserves: fc.boolean(),
   };
   return fc.record(options).chain(({ name, failObserves, ...rest }) => {
@@ -64,20 +64,20 @@ function words(name: FastModel): fc.Arbitrary<string> {
   );
 }
 
-const place = fc.record({ from: fc.nat(20), lasts: fc.integer({ min: 1, max: 12 }) });
+const position = fc.record({ from: fc.nat(20), lasts: fc.integer({ min: 1, max: 12 }) });
 
 /** Each value is inserted once. All operations are randomly timed, so they usually contradict each other. */
 const scattered = fc.constantFrom(...FAST_MODELS).chain((name): fc.Arbitrary<Case> => {
-  const puts = fc.array(fc.tuple(sometimesOpen, place), { maxLength: 4 });
-  const others = fc.array(fc.tuple(words(name), place), { minLength: 1, maxLength: 7 });
+  const puts = fc.array(fc.tuple(sometimesOpen, position), { maxLength: 4 });
+  const others = fc.array(fc.tuple(words(name), position), { minLength: 1, maxLength: 7 });
   return fc.record({ puts, others }).map(({ puts, others }) => {
     const semantics = new Semantics(modelByName(name));
     const placed = [
-      ...puts.map(([open, place], i) => ({
-        ...place,
+      ...puts.map(([open, position], i) => ({
+        ...position,
         words: `${open}${name === 'counter' ? 'add' : `put ${i + 1}`}`,
       })),
-      ...others.map(([words, place]) => ({ ...place, words })),
+      ...others.map(([words, position]) => ({ ...position, words })),
     ];
     return { semantics, calls: callsOf(semantics, name, placed) };
   });
@@ -85,7 +85,7 @@ const scattered = fc.constantFrom(...FAST_MODELS).chain((name): fc.Arbitrary<Cas
 
 /** Each value is inserted once and taken once somewhat later, so violations involve several values. */
 const crossed = fc.constantFrom('fifo-queue', 'stack', 'priority-queue').chain((name): fc.Arbitrary<Case> => {
-  const life = fc.record({ put: place, take: place, late: fc.nat(6) });
+  const life = fc.record({ put: position, take: position, late: fc.nat(6) });
   return fc.array(life, { minLength: 5, maxLength: 12, size: 'max' }).map((lives) => {
     const semantics = new Semantics(modelByName(name));
     const placed = lives.flatMap(({ put, take, late }, i) => [
@@ -127,7 +127,7 @@ function aspectsOf({ semantics, calls }: Case, cutRatio: number): readonly Case[
 }
 
 function searchDisagreement({ semantics, calls }: Case): string | undefined {
-  const fast = judgeFast(semantics, calls);
+  const fast = checkFast(semantics, calls);
   if (fast === undefined) return undefined;
   const { outcome } = search(problemOf(semantics, calls), { stepsMax: STEPS_MAX });
   if (outcome === 'unknown') return undefined;
@@ -139,19 +139,19 @@ function searchDisagreement({ semantics, calls }: Case): string | undefined {
   return isLegal ? `${fast.procedure}: the culprits ${fast.culprits} alone are legal` : undefined;
 }
 
-function toldTrouble(drawn: Case, trouble: string | undefined): string | undefined {
-  return trouble && `${trouble}\n${toldCalls(drawn.semantics, drawn.calls)}`;
+function describeMismatch(sample: Case, mismatch: string | undefined): string | undefined {
+  return mismatch && `${mismatch}\n${describeCalls(sample.semantics, sample.calls)}`;
 }
 
-const twins = fuzzer({
+const differential = fuzzer({
   name: 'linearizable-fast',
   about: 'the procedures for unambiguous data, and the culprits that they name, against Wing and Gong',
   cases: fc.record({ drawn: fc.oneof(simulated(10), scattered), cutRatio: fc.double({ min: 0, max: 0.99 }) }),
-  disagreement({ drawn, cutRatio }) {
-    const troubles = aspectsOf(drawn, cutRatio).map((aspect) => {
-      return toldTrouble(aspect, fastDisagreement(aspect.semantics, aspect.calls));
+  disagreement({ drawn: sample, cutRatio }) {
+    const mismatches = aspectsOf(sample, cutRatio).map((aspect) => {
+      return describeMismatch(aspect, fastDisagreement(aspect.semantics, aspect.calls));
     });
-    return troubles.find((trouble) => trouble !== undefined);
+    return mismatches.find((mismatch) => mismatch !== undefined);
   },
 });
 
@@ -159,7 +159,7 @@ const longer = fuzzer({
   name: 'linearizable-fast-long',
   about: 'the procedures for unambiguous data, in histories of up to 80 operations, against the search',
   cases: fc.oneof(simulated(80), crossed),
-  disagreement: (drawn) => toldTrouble(drawn, searchDisagreement(drawn)),
+  disagreement: (sample) => describeMismatch(sample, searchDisagreement(sample)),
 });
 
-export default [twins, longer];
+export default [differential, longer];

@@ -7,13 +7,14 @@ import { MODELS } from '../../models/by-name.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { linearizable } from '../index.ts';
-import { judgedByTwin, told, wholeOf } from './judged.ts';
+import { formatHistory, isLinearizableByReference, wholeOf } from './reference.ts';
 
 const STEPS_MAX = 1_000_000;
 
 export default fuzzer({
   name: 'linearizable-verdict',
-  about: 'the verdict of the checker, whatever judged, against Wing and Gong on the whole history',
+  about:
+    'the verdict of the checker, whichever procedure decides, against Wing and Gong on the whole history',
   cases: fc
     .record({ model: fc.constantFrom(...MODELS), crowded: fc.boolean(), distinct: fc.boolean() })
     .chain((options) =>
@@ -23,10 +24,10 @@ export default fuzzer({
     const context = { faults: [], stepsMax: STEPS_MAX };
     const { valid, summary } = linearizable({ model, failObserves: true }).check(history, context);
     const { semantics, calls } = wholeOf(model, history, true);
-    const twin = judgedByTwin(semantics, calls);
+    const reference = isLinearizableByReference(semantics, calls);
     // The checker does not report a history as valid if no operation succeeded.
-    if (valid === twin || (valid === 'unknown' && summary.startsWith('no operation succeeded')))
+    if (valid === reference || (valid === 'unknown' && summary.startsWith('no operation succeeded')))
       return undefined;
-    return `${model.name}: twin ${twin}, checker ${valid}\n${told(history)}`;
+    return `${model.name}: reference ${reference}, checker ${valid}\n${formatHistory(history)}`;
   },
 });

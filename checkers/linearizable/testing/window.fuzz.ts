@@ -12,7 +12,7 @@ import { type Call, isMandatory, NEVER } from '../calls.ts';
 import type { Semantics } from '../semantics.ts';
 import { refute } from '../window.ts';
 import { witnessOf } from '../witness.ts';
-import { judgedByTwin, told, wholeOf } from './judged.ts';
+import { formatHistory, isLinearizableByReference, wholeOf } from './reference.ts';
 import { isLinearizable } from './wgl.ts';
 
 const STEPS_MAX = 1_000_000;
@@ -63,16 +63,18 @@ export default fuzzer({
     for (const last of calls.filter(isMandatory)) {
       if (calls.filter(({ call }) => call < last.ret).length <= size) continue;
       const options = { semantics, calls, last, stepsMax: STEPS_MAX };
-      const said = refute({ ...options, sizes: [size] }).scene !== undefined;
-      const isSo = isImpossible(semantics, history, windowOf(calls, last, size));
-      const where = `${model.name}, ${size} calls before ${last.ret}: window ${said}, twin ${isSo}`;
-      if (said !== isSo) return `${where}\n${told(history)}`;
-      if (!said) continue;
-      if (judgedByTwin(semantics, calls)) return `${where}, but the history is right\n${told(history)}`;
+      const isRefuted = refute({ ...options, sizes: [size] }).window !== undefined;
+      const expected = isImpossible(semantics, history, windowOf(calls, last, size));
+      const where = `${model.name}, ${size} calls before ${last.ret}: window ${isRefuted}, reference ${expected}`;
+      if (isRefuted !== expected) return `${where}\n${formatHistory(history)}`;
+      if (!isRefuted) continue;
+      if (isLinearizableByReference(semantics, calls))
+        return `${where}, but the history is right\n${formatHistory(history)}`;
       const witness = witnessOf({ ...options, windowSizes: [size] });
-      if (witness.since === undefined) return `${where}, but no window is the witness\n${told(history)}`;
+      if (witness.since === undefined)
+        return `${where}, but no window is the witness\n${formatHistory(history)}`;
       if (!isImpossible(semantics, history, [...witness.calls, ...witness.optional]))
-        return `${where}: ${JSON.stringify(witness.calls)} do not contradict each other\n${told(history)}`;
+        return `${where}: ${JSON.stringify(witness.calls)} do not contradict each other\n${formatHistory(history)}`;
     }
     return undefined;
   },

@@ -5,9 +5,9 @@ import fc from 'fast-check';
 import { modelByName } from '../../models/by-name.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { randomHistory } from '../../testing/random-history.ts';
-import { told } from './judged.ts';
+import { formatHistory } from './reference.ts';
 import { FAST_MODELS, OBJECT_OF } from './unambiguous.ts';
-import { checkWitness } from './witness-twin.ts';
+import { checkWitness } from './witness-reference.ts';
 
 export default fuzzer({
   name: 'linearizable-witness',
@@ -21,7 +21,7 @@ export default fuzzer({
     return histories.map((history) => ({ model, history }));
   }),
   disagreement({ model, history }) {
-    const { trouble } = checkWitness(model, history);
-    return trouble && `${model.name}: ${trouble}\n${told(history)}`;
+    const { mismatch } = checkWitness(model, history);
+    return mismatch && `${model.name}: ${mismatch}\n${formatHistory(history)}`;
   },
 });

@@ -17,7 +17,7 @@ import { readTxns } from '../../transactions/txn-table.ts';
 import { graphOf } from '../graph.ts';
 import { listAppend } from '../index.ts';
 import { listsOf } from '../lists.ts';
-import { type DrawnStore, drawnStores, historyOfStore } from './list-store.ts';
+import { historyOfStore, type StoreCase, storeCases } from './list-store.ts';
 import { type Naive, naive } from './naive.ts';
 import { hasSerialOrder } from './serial-order.ts';
 
@@ -30,7 +30,7 @@ const MODELS = [
 ];
 
 interface Case {
-  readonly store: DrawnStore;
+  readonly store: StoreCase;
   readonly realtime: boolean;
   readonly model: string;
 }
@@ -38,15 +38,15 @@ interface Case {
 export default fuzzer<Case>({
   name: 'list-append',
   about: 'dependencies, anomalies and verdicts, against definitions and all serial orders',
-  cases: fc.record({ store: drawnStores, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
+  cases: fc.record({ store: storeCases, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
   disagreement({ store, realtime, model }) {
     const history = historyOfStore(store);
-    const twin = naive(history, { realtime });
+    const reference = naive(history, { realtime });
     const wrong =
-      wrongGraph(history, twin, realtime) ??
+      wrongGraph(history, reference, realtime) ??
       wrongVerdict(
         listAppend({ consistencyModels: [model] }).check(history, contextOf({ realtime })),
-        twin,
+        reference,
         model,
       ) ??
       wrongTruth(history, store);
@@ -54,7 +54,7 @@ export default fuzzer<Case>({
   },
 });
 
-function wrongGraph(history: History, twin: Naive, realtime: boolean): string | undefined {
+function wrongGraph(history: History, reference: Naive, realtime: boolean): string | undefined {
   const table = readTxns(history);
   if ('problem' in table) return table.problem;
   const graph = graphOf(listsOf(table), { realtime });
@@ -62,7 +62,7 @@ function wrongGraph(history: History, twin: Naive, realtime: boolean): string | 
   const all = [...dependencies(graph)].filter(([, to]) => table.outcome[to] !== TYPE.fail);
   const op = (row: number) => table.invoke[row]!;
   const mine = new Set(all.map(([a, b, type]) => String([op(a), op(b), type])));
-  const theirs = new Set(twin.edges.map(String));
+  const theirs = new Set(reference.edges.map(String));
   const missed = [...theirs].find((edge) => !mine.has(edge));
   if (missed !== undefined) return `the dependency ${missed} is missed`;
   const made = [...mine].find((edge) => !theirs.has(edge));
@@ -71,12 +71,12 @@ function wrongGraph(history: History, twin: Naive, realtime: boolean): string | 
   return wrongWithCycles(cycles, all);
 }
 
-function wrongVerdict(result: CheckResult, twin: Naive, model: string): string | undefined {
+function wrongVerdict(result: CheckResult, reference: Naive, model: string): string | undefined {
   const ruledOut = anomaliesRuledOut([model]);
-  const kinds = cyclesByForce(twin.edges).flatMap((component) => [...component.kinds]);
-  const isWrong = [...twin.anomalies, ...kinds].some((type) => ruledOut.has(type));
-  const isDoubtful = twin.isAmbiguous || !twin.edges.some(([, , type]) => type <= 4);
-  const expected = isWrong ? false : isDoubtful ? 'unknown' : true;
+  const kinds = cyclesByForce(reference.edges).flatMap((component) => [...component.kinds]);
+  const isWrong = [...reference.anomalies, ...kinds].some((type) => ruledOut.has(type));
+  const isInconclusive = reference.isAmbiguous || !reference.edges.some(([, , type]) => type <= 4);
+  const expected = isWrong ? false : isInconclusive ? 'unknown' : true;
   if (result.valid !== expected)
     return `${result.valid} of ${model}, and it should be ${expected}: ${result.summary}`;
   const { allowedAnomalies, anomalyCounts } = result.stats as {
@@ -85,19 +85,19 @@ function wrongVerdict(result: CheckResult, twin: Naive, model: string): string |
   };
   const found = [...Object.keys(anomalyCounts), ...allowedAnomalies.map(({ type }) => type)];
   const single = found.filter((type) => !/^G(0|1c|-|2)/.test(type)).sort();
-  const right = [...twin.anomalies].sort();
+  const right = [...reference.anomalies].sort();
   return String(single) === String(right) ? undefined : `found ${single}, and there are ${right}`;
 }
 
 /** No false positive if a serial order exists; no false negative if the version order is fully known. */
-function wrongTruth(history: History, { mode, honest, repeats }: DrawnStore): string | undefined {
-  const twin = naive(history);
-  if (twin.isAmbiguous) return undefined;
+function wrongTruth(history: History, { mode, correct, repeats }: StoreCase): string | undefined {
+  const reference = naive(history);
+  if (reference.isAmbiguous) return undefined;
   const { valid, summary } = listAppend().check(history, contextOf());
-  const exists = hasSerialOrder(twin.txns);
-  if (!exists && mode === 'atomic' && honest && !repeats) return 'the honest store has no serial order';
+  const exists = hasSerialOrder(reference.txns);
+  if (!exists && mode === 'atomic' && correct && !repeats) return 'the honest store has no serial order';
   if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
-  if (!exists && valid !== false && twin.isOrderKnown)
+  if (!exists && valid !== false && reference.isOrderKnown)
     return `${valid}, and no serial order exists: ${summary}`;
   return undefined;
 }

@@ -4,20 +4,20 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 import { inTurn } from '../../transactions/testing/in-turn.ts';
 import type { Micro } from './naive.ts';
 
 const MODES = ['atomic', 'snapshot', 'dirty'] as const;
 const OUTCOMES = ['ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'] as const;
-const LIES = ['drop', 'swap', 'twice', 'garbage', 'late'] as const;
+const DEFECTS = ['drop', 'swap', 'twice', 'garbage', 'late'] as const;
 
 interface DraftMicro {
   readonly key: number;
   readonly isAppend: boolean;
   /** When it executes in a non-atomic transaction, as a fraction of the transaction's duration. */
   readonly atRatio: number;
-  readonly lie: (typeof LIES)[number] | undefined;
+  readonly defect: (typeof DEFECTS)[number] | undefined;
 }
 
 interface Draft {
@@ -31,10 +31,10 @@ interface Draft {
   readonly happens: boolean;
 }
 
-export interface DrawnStore {
+export interface StoreCase {
   readonly mode: (typeof MODES)[number];
   /** Failed transactions have no effect, and reads return what they saw. */
-  readonly honest: boolean;
+  readonly correct: boolean;
   /** Some elements are appended twice. */
   readonly repeats: boolean;
   readonly drafts: readonly Draft[];
@@ -46,15 +46,15 @@ const micro: fc.Arbitrary<DraftMicro> = fc.record({
   key: fc.nat(1),
   isAppend: fc.boolean(),
   atRatio: ratio,
-  lie: fc.oneof(
+  defect: fc.oneof(
     { weight: 12, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: fc.constantFrom(...LIES) },
+    { weight: 1, arbitrary: fc.constantFrom(...DEFECTS) },
   ),
 });
 
-export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
+export const storeCases: fc.Arbitrary<StoreCase> = fc.record({
   mode: fc.constantFrom(...MODES),
-  honest: fc.boolean(),
+  correct: fc.boolean(),
   repeats: fc.nat(9).map((n) => n === 0),
   drafts: fc.array(
     fc.record<Draft>({
@@ -70,22 +70,22 @@ export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
   ),
 });
 
-export function historyOfStore({ mode, honest, repeats, drafts }: DrawnStore): History {
-  const store = new Store(honest, repeats);
+export function historyOfStore({ mode, correct, repeats, drafts }: StoreCase): History {
+  const store = new Store(correct, repeats);
   const txns = inTurn(drafts).map((draft) => new Running(draft, store));
   const acts = txns.flatMap((txn) => txn.acts(mode)).sort((a, b) => a.at - b.at);
   for (const { act } of acts) act();
-  return historyOf(txns.map((txn) => txn.told()));
+  return historyOf(txns.map((txn) => txn.toSpec()));
 }
 
 class Store {
-  readonly honest: boolean;
+  readonly correct: boolean;
   readonly #repeats: boolean;
   readonly lists: number[][] = [[], []];
   readonly #last = [0, 0];
 
-  constructor(honest: boolean, repeats: boolean) {
-    this.honest = honest;
+  constructor(correct: boolean, repeats: boolean) {
+    this.correct = correct;
     this.#repeats = repeats;
   }
 
@@ -110,7 +110,7 @@ class Running {
   readonly #draft: Draft;
   readonly #store: Store;
   readonly #elements: readonly number[];
-  readonly #gave: Micro[] = [];
+  readonly #output: Micro[] = [];
 
   constructor(draft: Draft, store: Store) {
     this.#draft = draft;
@@ -120,10 +120,10 @@ class Running {
 
   get #happens(): boolean {
     const { outcome, happens } = this.#draft;
-    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.honest));
+    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.correct));
   }
 
-  acts(mode: DrawnStore['mode']): Act[] {
+  acts(mode: StoreCase['mode']): Act[] {
     const { startsAt, lasts, atRatio, micros, outcome } = this.#draft;
     const longer = outcome === 'info' || outcome === 'open' ? 2 : 1;
     const at = startsAt + 0.1 + atRatio * 0.8 * lasts * longer;
@@ -157,31 +157,32 @@ class Running {
   }
 
   #one(i: number, lists: number[][]): void {
-    const { key, isAppend, lie } = this.#draft.micros[i]!;
+    const { key, isAppend, defect } = this.#draft.micros[i]!;
     if (!isAppend) {
-      const list = lie === undefined || this.#store.honest ? [...lists[key]!] : lied(lie, lists[key]!);
-      this.#gave.push(['r', key, list.length === 0 ? null : list]);
+      const list =
+        defect === undefined || this.#store.correct ? [...lists[key]!] : corrupted(defect, lists[key]!);
+      this.#output.push(['r', key, list.length === 0 ? null : list]);
       return;
     }
     if (this.#happens) lists[key]!.push(this.#elements[i]!);
-    this.#gave.push(['append', key, this.#elements[i]!]);
+    this.#output.push(['append', key, this.#elements[i]!]);
   }
 
-  told(): Told {
+  toSpec(): OpSpec {
     const { process, startsAt, lasts, outcome, micros } = this.#draft;
     const asked = micros.map(({ key, isAppend }, i) =>
       isAppend ? ['append', key, this.#elements[i]!] : ['r', key, null],
     );
     const isOpen = outcome === 'open';
-    const gave = outcome === 'ok' ? this.#gave : asked;
+    const output = outcome === 'ok' ? this.#output : asked;
     const ends = isOpen ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, gave, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
   }
 }
 
-function lied(lie: (typeof LIES)[number], list: readonly number[]): number[] {
+function corrupted(defect: (typeof DEFECTS)[number], list: readonly number[]): number[] {
   const last = list[list.length - 1] ?? 1;
-  switch (lie) {
+  switch (defect) {
     case 'drop':
       return list.slice(0, -1);
     case 'swap':

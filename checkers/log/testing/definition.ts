@@ -4,7 +4,7 @@
  */
 import type { History, Op } from '../../../src/index.ts';
 
-interface Sight {
+interface Observation {
   readonly op: LogOp;
   /** Increases in order of arrival. */
   readonly at: number;
@@ -18,7 +18,7 @@ interface LogOp {
   readonly invocation: Op;
   readonly end: number;
   readonly outcome: 'ok' | 'fail' | 'info';
-  readonly sights: readonly Sight[];
+  readonly observations: readonly Observation[];
   readonly hasPoll: boolean;
   /** Keys whose assignment changed, each before the observations from `at` onward. */
   readonly rebalances: readonly { readonly keys: readonly string[]; readonly at: number }[];
@@ -32,20 +32,20 @@ function opOf(history: History, invocation: Op, at: number): LogOp {
   const end = pair < 0 ? Number.POSITIVE_INFINITY : pair;
   const isData = ['send', 'poll', 'txn'].includes(invocation.f);
   const micros = (isData ? value : []) as unknown[][];
-  const sights: Sight[] = [];
+  const observations: Observation[] = [];
   const rebalances: { keys: readonly string[]; at: number }[] = [];
   const hasPoll = micros.some(([f]) => f === 'poll');
-  const op: LogOp = { invocation, end, outcome, sights, hasPoll, rebalances };
+  const op: LogOp = { invocation, end, outcome, observations, hasPoll, rebalances };
   for (const [f, first, second] of micros) {
     at++;
     if (f === 'rebalance') rebalances.push({ keys: first as string[], at });
     else if (f === 'send') {
       const [offset, sent] = Array.isArray(second) ? second : [null, second];
-      sights.push({ op, at, key: first as string, value: sent, offset, isSend: true });
+      observations.push({ op, at, key: first as string, value: sent, offset, isSend: true });
     } else {
       for (const [key, pairs] of Object.entries((first ?? {}) as Record<string, [number, unknown][]>)) {
         for (const [offset, polled] of pairs)
-          sights.push({ op, at: at++, key, value: polled, offset, isSend: false });
+          observations.push({ op, at: at++, key, value: polled, offset, isSend: false });
       }
     }
   }
@@ -67,7 +67,7 @@ export class Definition {
   /** Committed messages whose loss can be neither proved nor ruled out. */
   unsure = 0;
   readonly #ops: LogOp[];
-  readonly #sights: Sight[];
+  readonly #observations: Observation[];
 
   constructor(history: History) {
     const invocations = [...history].filter((op) => op.type === 'invoke');
@@ -77,62 +77,65 @@ export class Definition {
     };
     invocations.sort((a, b) => ends(a) - ends(b));
     this.#ops = invocations.map((op, i) => opOf(history, op, STRIDE * i));
-    this.#sights = this.#ops.flatMap(({ sights }) => sights);
-    for (const key of ['a', 'b']) this.#judgeKey(key);
-    this.#judgeCycles();
+    this.#observations = this.#ops.flatMap(({ observations }) => observations);
+    for (const key of ['a', 'b']) this.#checkKey(key);
+    this.#checkCycles();
   }
 
   #writer(key: string, value: unknown): LogOp | undefined {
-    return this.#sights.find((s) => s.isSend && s.key === key && s.value === value)?.op;
+    return this.#observations.find((s) => s.isSend && s.key === key && s.value === value)?.op;
   }
 
   #wasPolled(key: string, value: unknown): boolean {
-    return this.#sights.some((s) => !s.isSend && s.key === key && s.value === value && s.op.outcome === 'ok');
+    return this.#observations.some(
+      (s) => !s.isSend && s.key === key && s.value === value && s.op.outcome === 'ok',
+    );
   }
 
   #isCommitted(key: string, value: unknown): boolean {
     const writer = this.#writer(key, value);
     if (writer === undefined || writer.outcome === 'fail') return false;
-    const shown = writer.invocation.f === 'txn' ? writer.sights.filter((s) => s.isSend) : [{ key, value }];
-    return writer.outcome === 'ok' || shown.some((s) => this.#wasPolled(s.key, s.value));
+    const observed =
+      writer.invocation.f === 'txn' ? writer.observations.filter((s) => s.isSend) : [{ key, value }];
+    return writer.outcome === 'ok' || observed.some((s) => this.#wasPolled(s.key, s.value));
   }
 
-  #judgeKey(key: string): void {
-    const here = this.#sights.filter((s) => s.key === key);
+  #checkKey(key: string): void {
+    const here = this.#observations.filter((s) => s.key === key);
     const seen = here.filter((s) => s.offset !== null && (!s.isSend || this.#isCommitted(key, s.value)));
     const offsets = [...new Set(seen.map((s) => s.offset!))].sort((a, b) => a - b);
     const positionsOf = (value: unknown) => [
       ...new Set(seen.filter((s) => s.value === value).map((s) => offsets.indexOf(s.offset!))),
     ];
-    const positionOf = (s: Sight): number | undefined => {
+    const positionOf = (s: Observation): number | undefined => {
       if (seen.includes(s)) return offsets.indexOf(s.offset!);
       const all = positionsOf(s.value);
       return all.length === 1 ? all[0] : undefined;
     };
     const valueAt = (position: number) => seen.find((s) => s.offset === offsets[position])!.value;
     const values = [...new Set(here.map((s) => s.value))];
-    this.#judgeOffsets(
+    this.#checkOffsets(
       offsets.map((offset) => seen.filter((s) => s.offset === offset)),
       values.map(positionsOf),
     );
-    this.#judgeReads(here.filter((s) => !s.isSend));
-    this.#judgeOrders(key, here, positionOf, (from, to) =>
+    this.#checkReads(here.filter((s) => !s.isSend));
+    this.#checkOrders(key, here, positionOf, (from, to) =>
       offsets.slice(from + 1, to).some((_, i) => this.#isCommitted(key, valueAt(from + 1 + i))),
     );
     for (const value of values) {
       if (this.#isCommitted(key, value) && !this.#wasPolled(key, value)) {
-        this.#judgeLoss(key, value, Math.max(-1, ...positionsOf(value)), positionOf);
+        this.#checkLoss(key, value, Math.max(-1, ...positionsOf(value)), positionOf);
       }
     }
   }
 
-  #judgeOffsets(byOffset: Sight[][], positions: number[][]): void {
+  #checkOffsets(byOffset: Observation[][], positions: number[][]): void {
     const inconsistent = byOffset.some((list) => new Set(list.map((s) => s.value)).size > 1);
     if (inconsistent) this.types.add('inconsistent-offsets');
     if (positions.some((list) => list.length > 1)) this.types.add('duplicate');
   }
 
-  #judgeReads(polls: readonly Sight[]): void {
+  #checkReads(polls: readonly Observation[]): void {
     for (const { op, key, value } of polls) {
       const writer = this.#writer(key, value);
       if (writer === op) {
@@ -146,17 +149,17 @@ export class Definition {
   }
 
   /** Checks every pair in a process that has nothing of the same kind in between. */
-  #judgeOrders(
+  #checkOrders(
     key: string,
-    here: readonly Sight[],
-    positionOf: (s: Sight) => number | undefined,
+    here: readonly Observation[],
+    positionOf: (s: Observation) => number | undefined,
     leavesOut: (from: number, to: number) => boolean,
   ): void {
     const polls = here.filter((s) => !s.isSend && s.op.outcome === 'ok');
     this.#eachNext(polls, (a, b) => {
       const [from, to] = [positionOf(a), positionOf(b)];
       if (from === undefined || to === undefined) return;
-      if (this.#startsAnew(a.op.invocation.process, key, a.at, b.at)) return;
+      if (this.#restarts(a.op.invocation.process, key, a.at, b.at)) return;
       const inner = a.op === b.op ? 'int-' : '';
       if (inner === '' && this.#assignOf(b.op)?.subscribes) return;
       if (to <= from) this.types.add(`${inner}nonmonotonic-poll`);
@@ -169,9 +172,9 @@ export class Definition {
     });
   }
 
-  #eachNext(sights: readonly Sight[], visit: (a: Sight, b: Sight) => void): void {
-    sights.forEach((b, i) => {
-      const a = sights.slice(0, i).findLast((s) => s.op.invocation.process === b.op.invocation.process);
+  #eachNext(observations: readonly Observation[], visit: (a: Observation, b: Observation) => void): void {
+    observations.forEach((b, i) => {
+      const a = observations.slice(0, i).findLast((s) => s.op.invocation.process === b.op.invocation.process);
       if (a !== undefined) visit(a, b);
     });
   }
@@ -193,7 +196,7 @@ export class Definition {
   }
 
   /** True if the process lost the key or rewound to its beginning between the two moments. */
-  #startsAnew(process: unknown, key: string, after: number, until: number): boolean {
+  #restarts(process: unknown, key: string, after: number, until: number): boolean {
     const isBetween = ({ at }: { at: number }) => at > after && at <= until;
     if (this.#rebalances(process, key).some(isBetween)) return true;
     const assigns = this.#assigns(process);
@@ -210,12 +213,17 @@ export class Definition {
   }
 
   /** True if the process held the key by explicit assignment from its first message until then. */
-  #isWhole(op: LogOp, until: number, key: string, positionOf: (s: Sight) => number | undefined): boolean {
+  #isWhole(
+    op: LogOp,
+    until: number,
+    key: string,
+    positionOf: (s: Observation) => number | undefined,
+  ): boolean {
     const { process } = op.invocation;
     const assigns = this.#assigns(process).filter(({ at }) => at < until);
     if (assigns.at(-1)?.subscribes) return false;
     const starts = [
-      ...this.#sights.filter((s) => {
+      ...this.#observations.filter((s) => {
         const isHere = !s.isSend && s.key === key && s.op.invocation.process === process;
         return isHere && s.op.outcome === 'ok' && positionOf(s) === 0;
       }),
@@ -234,19 +242,24 @@ export class Definition {
     });
   }
 
-  #judgeLoss(key: string, value: unknown, last: number, positionOf: (s: Sight) => number | undefined): void {
+  #checkLoss(
+    key: string,
+    value: unknown,
+    last: number,
+    positionOf: (s: Observation) => number | undefined,
+  ): void {
     const hasUnknown = this.#ops.some(({ outcome, hasPoll }) => outcome === 'info' && hasPoll);
-    const polls = this.#sights.filter((s) => !s.isSend && s.key === key && s.op.outcome === 'ok');
+    const polls = this.#observations.filter((s) => !s.isSend && s.key === key && s.op.outcome === 'ok');
     const after = polls.filter((s) => last >= 0 && (positionOf(s) ?? -1) > last);
     const whole = after.filter((s) => this.#isWhole(s.op, s.at, key, positionOf));
     const lastSend = Math.max(
       -1,
       ...this.#ops
-        .filter(({ sights }) => sights.some((s) => s.isSend))
+        .filter(({ observations }) => observations.some((s) => s.isSend))
         .map(({ invocation, end }) => (end === Number.POSITIVE_INFINITY ? invocation.index : end)),
     );
     const drained = this.#ops.filter((op) => {
-      if (op.outcome !== 'ok' || !op.hasPoll || op.sights.some((s) => !s.isSend)) return false;
+      if (op.outcome !== 'ok' || !op.hasPoll || op.observations.some((s) => !s.isSend)) return false;
       const assign = this.#assignOf(op);
       if (assign === undefined || assign.subscribes || !assign.keys.includes(key)) return false;
       const end = STRIDE * (this.#ops.indexOf(op) + 1) - 1;
@@ -259,13 +272,13 @@ export class Definition {
   }
 
   /** Finds the weakest kind of cycle present, by transitive closure. */
-  #judgeCycles(): void {
+  #checkCycles(): void {
     const ops = this.#ops.filter(({ outcome }) => outcome !== 'fail');
     const reads = (a: LogOp, b: LogOp) =>
       b.outcome === 'ok' &&
       a.invocation.index < b.end &&
-      (b.invocation.f === 'txn' || !b.sights.some((s) => s.isSend)) &&
-      b.sights.some((s) => !s.isSend && this.#writer(s.key, s.value) === a);
+      (b.invocation.f === 'txn' || !b.observations.some((s) => s.isSend)) &&
+      b.observations.some((s) => !s.isSend && this.#writer(s.key, s.value) === a);
     const sameProcess = (a: LogOp, b: LogOp) =>
       a.invocation.process === b.invocation.process && a.end < b.end;
     const before = (a: LogOp, b: LogOp) => a.outcome === 'ok' && a.end < b.invocation.index;

@@ -9,7 +9,7 @@ import { contextOf } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
 import { log } from '../index.ts';
 import { Definition } from './definition.ts';
-import { type Draft, LIES, playedOps } from './simulated-log.ts';
+import { DEFECTS, type Draft, executedOps } from './simulated-log.ts';
 
 const draft = fc.record<Draft>({
   thread: fc.nat(2),
@@ -20,9 +20,9 @@ const draft = fc.record<Draft>({
   lasts: fc.nat(2),
   outcome: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'fail', 'info', 'open'),
   isDone: fc.boolean(),
-  lie: fc.oneof(
+  defect: fc.oneof(
     { weight: 4, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: fc.constantFrom(...LIES) },
+    { weight: 1, arbitrary: fc.constantFrom(...DEFECTS) },
   ),
 });
 
@@ -36,7 +36,7 @@ const drafts = fc.oneof(
 function drain(seeks: boolean): readonly Draft[] {
   const fs = ['assign' as const, ...Array.from({ length: 4 }, () => 'drain' as const)];
   const common = { thread: 0, keys: ['a', 'b'], lasts: 0, outcome: 'ok', isDone: true } as const;
-  return fs.map((f) => ({ ...common, f, seeks, rebalances: false, lie: undefined }));
+  return fs.map((f) => ({ ...common, f, seeks, rebalances: false, defect: undefined }));
 }
 
 /** Weakest first; only the first one present is compared. */
@@ -58,18 +58,20 @@ export default fuzzer({
     drafts,
     drains: fc.boolean(),
     seeks: fc.boolean(),
-    honest: fc.boolean(),
+    correct: fc.boolean(),
     isGroup: fc.boolean(),
     isDirty: fc.constantFrom(false, false, true),
   }),
-  disagreement({ drafts, drains, seeks, honest, isGroup, isDirty }) {
+  disagreement({ drafts, drains, seeks, correct, isGroup, isDirty }) {
     // Exposing uncommitted messages produces cycles.
-    const played = drafts.map((each): Draft => (isDirty ? { ...each, lie: each.lie ?? 'early' } : each));
-    const all = drains ? [...played, ...drain(seeks)] : played;
-    const history = History.of(playedOps(all, { honest, isGroup }));
+    const executed = drafts.map(
+      (each): Draft => (isDirty ? { ...each, defect: each.defect ?? 'early' } : each),
+    );
+    const all = drains ? [...executed, ...drain(seeks)] : executed;
+    const history = History.of(executedOps(all, { correct, isGroup }));
     const { valid, anomalies, stats } = log().check(history, contextOf());
     const { types, unsure } = new Definition(history);
-    if (honest && types.size > 0) return `an honest log has ${comparable(types)}`;
+    if (correct && types.size > 0) return `an honest log has ${comparable(types)}`;
     const found = Object.keys((stats?.anomalies ?? {}) as object);
     if (comparable(found) !== comparable(types))
       return `finds "${comparable(found)}", and there is "${comparable(types)}"`;

@@ -1,7 +1,7 @@
 /** A small log service that executes a list of operations, correctly or with various injected faults. */
 import type { NewOp } from '../../../src/index.ts';
 
-export const LIES = [
+export const DEFECTS = [
   'lose',
   'again',
   'skip',
@@ -13,7 +13,7 @@ export const LIES = [
   'strange',
   'early',
 ] as const;
-export type Lie = (typeof LIES)[number];
+export type Defect = (typeof DEFECTS)[number];
 
 export interface Draft {
   readonly thread: number;
@@ -28,7 +28,7 @@ export interface Draft {
   readonly outcome: 'ok' | 'fail' | 'info' | 'open';
   /** An indeterminate operation takes effect. */
   readonly isDone: boolean;
-  readonly lie: Lie | undefined;
+  readonly defect: Defect | undefined;
 }
 
 type Pair = [offset: number, value: number];
@@ -64,13 +64,13 @@ export class SimulatedLog {
   }
 
   /** The value of an operation's invocation. */
-  asked({ f, keys, seeks, lie }: Draft): unknown {
+  asked({ f, keys, seeks, defect }: Draft): unknown {
     if (f === 'assign' || f === 'subscribe') return seeks ? { keys, seek: 'beginning' } : keys;
     if (f === 'drain') return [['poll']];
     return keys.map((key, i): Micro => {
       if (f === 'poll' || (f === 'txn' && i % 2 === 0)) return ['poll'];
       const micro: Micro = ['send', key, ++this.#value];
-      if (lie === 'early') this.#early.set(this.#value, this.#send(micro, lie));
+      if (defect === 'early') this.#early.set(this.#value, this.#send(micro, defect));
       return micro;
     });
   }
@@ -88,9 +88,9 @@ export class SimulatedLog {
     }
     const isMoved = draft.rebalances && consumer.isSubscribed;
     if (isMoved) consumer.next.clear();
-    const gave = this.#txn(draft, consumer, value as Micro[]);
+    const output = this.#txn(draft, consumer, value as Micro[]);
     for (const [key, next] of consumer.next) this.#committed.set(key, next);
-    return gave;
+    return output;
   }
 
   /** Applies a failed operation anyway. */
@@ -98,54 +98,55 @@ export class SimulatedLog {
     for (const micro of value as Micro[]) if (micro[0] === 'send') this.#store(micro[1], micro[2] as number);
   }
 
-  #txn({ lie, rebalances }: Draft, consumer: Consumer, micros: readonly Micro[]): Micro[] {
+  #txn({ defect, rebalances }: Draft, consumer: Consumer, micros: readonly Micro[]): Micro[] {
     const sends = micros.filter((micro) => micro[0] === 'send');
-    const inOrder = lie === 'swap' ? sends.toReversed() : sends;
-    const stored = () => inOrder.map((send) => this.#early.get(send[2] as number) ?? this.#send(send, lie));
-    const early = lie === 'own' ? stored() : undefined;
+    const inOrder = defect === 'swap' ? sends.toReversed() : sends;
+    const stored = () =>
+      inOrder.map((send) => this.#early.get(send[2] as number) ?? this.#send(send, defect));
+    const early = defect === 'own' ? stored() : undefined;
     const polls = micros.flatMap((micro, i) => {
       if (micro[0] !== 'poll') return [micro];
       const isMoved = rebalances && consumer.isSubscribed && i > 0;
       if (isMoved) consumer.next.clear();
-      const polled = this.#poll(consumer, lie);
+      const polled = this.#poll(consumer, defect);
       return isMoved ? [['rebalance', consumer.assigned] satisfies Micro, polled] : [polled];
     });
     const done = early ?? stored();
     return polls.map((micro) => done.find((send) => micro[0] === 'send' && send[2][1] === micro[2]) ?? micro);
   }
 
-  #send([, key, value]: Micro, lie: Lie | undefined): Sent {
+  #send([, key, value]: Micro, defect: Defect | undefined): Sent {
     const list = this.#logs.get(key as string)!;
     const offset = 2 * list.length;
-    if (lie !== 'lose') this.#store(key as string, value as number);
-    if (lie === 'double') this.#store(key as string, value as number);
-    return ['send', key as string, [lie === 'clash' && offset > 0 ? offset - 2 : offset, value as number]];
+    if (defect !== 'lose') this.#store(key as string, value as number);
+    if (defect === 'double') this.#store(key as string, value as number);
+    return ['send', key as string, [defect === 'clash' && offset > 0 ? offset - 2 : offset, value as number]];
   }
 
   #store(key: string, value: number): void {
     this.#logs.get(key)!.push(value);
   }
 
-  #poll(consumer: Consumer, lie: Lie | undefined): Micro {
-    const shown: Record<string, Pair[]> = {};
+  #poll(consumer: Consumer, defect: Defect | undefined): Micro {
+    const observed: Record<string, Pair[]> = {};
     for (const key of consumer.assigned) {
       const log = this.#logs.get(key)!;
-      const jump = lie === 'again' ? -1 : lie === 'skip' ? 1 : 0;
+      const jump = defect === 'again' ? -1 : defect === 'skip' ? 1 : 0;
       const start = this.#isGroup ? (this.#committed.get(key) ?? 0) : 0;
       const from = Math.max(0, (consumer.next.get(key) ?? start) + jump);
       const pairs = log.slice(from, from + POLLED_MAX).map((value, i): Pair => [2 * (from + i), value]);
-      if (lie === 'strange') pairs.push([2 * log.length + 40, 99]);
-      if (pairs.length > 0) shown[key] = pairs;
+      if (defect === 'strange') pairs.push([2 * log.length + 40, 99]);
+      if (pairs.length > 0) observed[key] = pairs;
       consumer.next.set(key, from + pairs.length);
     }
-    return ['poll', shown];
+    return ['poll', observed];
   }
 }
 
 /** Executes the drafts thread by thread; each takes effect at its completion. */
-export function playedOps(
+export function executedOps(
   drafts: readonly Draft[],
-  { isGroup, honest }: { readonly isGroup: boolean; readonly honest: boolean },
+  { isGroup, correct }: { readonly isGroup: boolean; readonly correct: boolean },
 ): NewOp[] {
   const log = new SimulatedLog({ isGroup });
   const threads = [...new Set(drafts.map(({ thread }) => thread))];
@@ -155,7 +156,7 @@ export function playedOps(
   const processes = [...threads];
   for (let timeNs = 0; queues.some((queue) => queue.length > 0); timeNs++) {
     const at = timeNs % threads.length;
-    const draft = honest && queues[at]![0] ? { ...queues[at]![0], lie: undefined } : queues[at]![0];
+    const draft = correct && queues[at]![0] ? { ...queues[at]![0], defect: undefined } : queues[at]![0];
     if (draft === undefined) continue;
     const f = draft.f === 'drain' ? 'poll' : draft.f;
     const common = { process: processes[at]!, f, timeNs: timeNs * 1e6 };
@@ -168,12 +169,12 @@ export function playedOps(
     queues[at]!.shift();
     busy[at] = { left: 0, asked: undefined };
     const { outcome } = draft;
-    if (outcome === 'fail' && draft.lie === 'abort' && !f.endsWith('e') && f !== 'assign') log.leak(value);
-    const gave =
+    if (outcome === 'fail' && draft.defect === 'abort' && !f.endsWith('e') && f !== 'assign') log.leak(value);
+    const output =
       outcome === 'ok' || (outcome !== 'fail' && draft.isDone)
         ? log.answer(draft, processes[at]!, value)
         : value;
-    if (outcome !== 'open') ops.push({ ...common, type: outcome, value: outcome === 'ok' ? gave : value });
+    if (outcome !== 'open') ops.push({ ...common, type: outcome, value: outcome === 'ok' ? output : value });
     if (outcome === 'info' || outcome === 'open') processes[at]! += 10;
   }
   return ops;

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { longFork } from '../index.ts';
 
 const KEYS = [0, 1, 2];
@@ -37,10 +37,10 @@ const drafts = fc.array(
   { minLength: 2, maxLength: 10 },
 );
 
-function played(list: readonly Draft[], honest: boolean): Told[] {
+function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   const written = new Set<number>();
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
-  return inOrder.flatMap((draft, process): Told[] => {
+  return inOrder.flatMap((draft, process): OpSpec[] => {
     const { key, misses, startsAt, lasts, outcome } = draft;
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
     const common = { process, f: 'txn', fromMs: startsAt, ...ends };
@@ -49,9 +49,9 @@ function played(list: readonly Draft[], honest: boolean): Told[] {
       if (outcome !== 'fail') written.add(key);
       return [{ ...common, value: [['w', key, 1]] }];
     }
-    const sees = (k: number) => written.has(k) && (honest || !misses || k !== key);
-    const gave = KEYS.map((k) => ['r', k, sees(k) ? 1 : null]);
-    return [{ ...common, value: KEYS.map((k) => ['r', k, null]), gave }];
+    const sees = (k: number) => written.has(k) && (correct || !misses || k !== key);
+    const output = KEYS.map((k) => ['r', k, sees(k) ? 1 : null]);
+    return [{ ...common, value: KEYS.map((k) => ['r', k, null]), output }];
   });
 }
 
@@ -69,12 +69,12 @@ function hasFork(history: History): boolean {
 export default fuzzer({
   name: 'long-fork',
   about: 'chains of reads by how much they saw, against all pairs of reads',
-  cases: fc.record({ drafts, honest: fc.boolean() }),
-  disagreement({ drafts, honest }) {
-    const history = historyOf(played(drafts, honest));
+  cases: fc.record({ drafts, correct: fc.boolean() }),
+  disagreement({ drafts, correct }) {
+    const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = longFork().check(history, contextOf());
     const forked = hasFork(history);
-    if (honest && forked) return 'one order of the writes has a fork';
+    if (correct && forked) return 'one order of the writes has a fork';
     const found = anomalies.some((anomaly) => anomaly.type === 'long-fork');
     if (valid === false && anomalies.length === 0) return 'false without an anomaly';
     if (found !== forked)

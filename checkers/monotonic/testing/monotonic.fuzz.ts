@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { History, Op } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { monotonic } from '../index.ts';
 
 interface Draft {
@@ -40,11 +40,11 @@ const drafts = fc.array(
   { minLength: 1, maxLength: 12 },
 );
 
-function played(list: readonly Draft[], honest: boolean): Told[] {
+function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   const counts = [0, 0];
   const freeAt = new Map<number, number>();
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
-  return inOrder.flatMap((draft): Told[] => {
+  return inOrder.flatMap((draft): OpSpec[] => {
     const { process, key, f, lag, startsAt, lasts, outcome } = draft;
     if ((freeAt.get(process) ?? 0) > startsAt) return [];
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
@@ -53,8 +53,8 @@ function played(list: readonly Draft[], honest: boolean): Told[] {
       outcome === 'ok' || outcome === 'fail' ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY,
     );
     if (f === 'inc' && outcome !== 'fail') counts[key]!++;
-    const gave = honest ? counts[key] : Math.max(0, counts[key]! - lag);
-    return [{ process, key, f, gave, fromMs: startsAt, ...ends }];
+    const output = correct ? counts[key] : Math.max(0, counts[key]! - lag);
+    return [{ process, key, f, output, fromMs: startsAt, ...ends }];
   });
 }
 
@@ -73,14 +73,14 @@ export default fuzzer({
   about: 'the largest number seen so far, against every pair of operations',
   cases: fc.record({
     drafts,
-    honest: fc.boolean(),
+    correct: fc.boolean(),
     order: fc.constantFrom('process' as const, 'realtime' as const),
   }),
-  disagreement({ drafts, honest, order }) {
-    const history = historyOf(played(drafts, honest));
+  disagreement({ drafts, correct, order }) {
+    const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = monotonic({ order }).check(history, contextOf());
     const expected = [...history].some((op) => op.type === 'ok') ? !goesBack(history, order) : 'unknown';
-    if (honest && expected === false) return 'an honest counter goes back';
+    if (correct && expected === false) return 'an honest counter goes back';
     if (valid !== expected) return `${valid}, and the pairs say ${expected}`;
     return anomalies.every(({ ops }) => ops.length === 2)
       ? undefined

@@ -84,17 +84,17 @@ function stampsOf(history: History, again: ReadonlySet<number>) {
 
 function definition(history: History, kind: LockKind, realtime: boolean) {
   const found = new Set<string>();
-  let isJudged = false;
+  let isChecked = false;
   /** Holds that started when all permits were taken. */
-  let crowds = 0;
+  let overlaps = 0;
   for (let i = 0; i < history.length && realtime; i++) {
     const { held } = replay(history, i, kind);
-    isJudged ||= held.length > 0;
+    isChecked ||= held.length > 0;
     for (const key of new Set(held.map(({ acquire }) => acquire.key))) {
       const own = held.filter(({ acquire }) => acquire.key === key);
       if (own.length <= kind.permits) continue;
       found.add('too-many-holders');
-      if (own.some(({ acquire }) => history.pairOf(acquire.index) === i)) crowds++;
+      if (own.some(({ acquire }) => history.pairOf(acquire.index) === i)) overlaps++;
     }
   }
   const { again } = replay(history, history.length - 1, kind);
@@ -108,20 +108,20 @@ function definition(history: History, kind: LockKind, realtime: boolean) {
   if (acquires.some(isSecond)) found.add('duplicate-token');
   if (acquires.filter((b) => !isSecond(b)).some(isInverted(acquires))) found.add('token-not-increasing');
   if (effects.some(isInverted(effects))) found.add('stale-token-accepted');
-  isJudged ||= acquires.length + effects.length > 0;
-  return { found: [...found].sort(), crowds, verdict: !isJudged ? 'unknown' : found.size === 0 };
+  isChecked ||= acquires.length + effects.length > 0;
+  return { found: [...found].sort(), crowds: overlaps, verdict: !isChecked ? 'unknown' : found.size === 0 };
 }
 
 function disagreementOn(history: History, kind: LockKind, realtime: boolean): string | undefined {
   const checker = mutualExclusion(kind);
   const context = contextOf({ realtime });
   const { valid, anomalies } = checker.check(history, context);
-  const { found, crowds, verdict } = definition(history, kind, realtime);
+  const { found, crowds: overlaps, verdict } = definition(history, kind, realtime);
   if (valid !== verdict) return `${valid}, and the definition says ${verdict}`;
   const types = [...new Set(anomalies.map(({ type }) => type))].sort();
   if (types.join() !== found.join()) return `${types}, and the definition says ${found}`;
-  const crowdCount = anomalies.filter(({ type }) => type === 'too-many-holders').length;
-  if (crowdCount !== crowds) return `${crowdCount} crowds, and the definition says ${crowds}`;
+  const overlapCount = anomalies.filter(({ type }) => type === 'too-many-holders').length;
+  if (overlapCount !== overlaps) return `${overlapCount} crowds, and the definition says ${overlaps}`;
   // For a reentrant lock, a witness would also need the release between the holder's two acquires.
   if (kind.reentrant) return undefined;
   for (const { type, ops } of anomalies) {
@@ -135,11 +135,11 @@ export default fuzzer({
   name: 'mutual-exclusion',
   about: 'intervals of certain holds and largest tokens, against a replay at every event and every pair',
   cases: randomLocks,
-  disagreement(drawn) {
-    const history = lockHistory(drawn);
-    for (const realtime of drawn.honest ? [true, false] : []) {
-      if (definition(history, drawn.kind, realtime).verdict === false) return 'an honest lock is wrong';
+  disagreement(sample) {
+    const history = lockHistory(sample);
+    for (const realtime of sample.correct ? [true, false] : []) {
+      if (definition(history, sample.kind, realtime).verdict === false) return 'an honest lock is wrong';
     }
-    return disagreementOn(history, drawn.kind, true) ?? disagreementOn(history, drawn.kind, false);
+    return disagreementOn(history, sample.kind, true) ?? disagreementOn(history, sample.kind, false);
   },
 });

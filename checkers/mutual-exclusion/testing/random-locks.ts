@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import type { History, Key } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 
 const drafts = fc.array(
   fc.record({
@@ -14,7 +14,9 @@ const drafts = fc.array(
     f: fc.constantFrom(
       ...(['acquire', 'acquire', 'acquire', 'release', 'release', 'effect', 'effect'] as const),
     ),
-    lie: fc.constantFrom(...(['none', 'none', 'grants', 'reuses', 'sinks', 'accepts', 'forgets'] as const)),
+    defect: fc.constantFrom(
+      ...(['none', 'none', 'grants', 'reuses', 'sinks', 'accepts', 'forgets'] as const),
+    ),
     actsLate: fc.boolean(),
     startsAt: fc.nat(40),
     lasts: fc.integer({ min: 1, max: 6 }),
@@ -44,14 +46,14 @@ const kinds: fc.Arbitrary<LockKind> = fc
 export interface RandomLocks {
   readonly drafts: readonly Draft[];
   readonly kind: LockKind;
-  readonly honest: boolean;
+  readonly correct: boolean;
   readonly givesTokens: boolean;
 }
 
 export const randomLocks: fc.Arbitrary<RandomLocks> = fc.record({
   drafts,
   kind: kinds,
-  honest: fc.boolean(),
+  correct: fc.boolean(),
   givesTokens: fc.boolean(),
 });
 
@@ -61,8 +63,8 @@ function inTurn(list: readonly Draft[]): Draft[] {
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
   return inOrder.filter(({ process, startsAt, lasts, outcome }) => {
     if ((freeAt.get(process) ?? 0) > startsAt) return false;
-    const goesOn = outcome === 'ok' || outcome === 'refused';
-    freeAt.set(process, goesOn ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
+    const continues = outcome === 'ok' || outcome === 'refused';
+    freeAt.set(process, continues ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
     return true;
   });
 }
@@ -85,19 +87,19 @@ class Lock {
     this.#kind = kind;
   }
 
-  acquire({ process, lie }: Draft, atMs: number): number | null {
+  acquire({ process, defect }: Draft, atMs: number): number | null {
     this.#holders = this.#holders.filter(({ untilMs }) => untilMs > atMs);
     const own = this.#holders.find((holder) => holder.process === process);
     if (this.#kind.reentrant && own !== undefined) {
       own.depth++;
       return own.token;
     }
-    if (this.#holders.length >= this.#kind.permits && lie !== 'grants') return null;
+    if (this.#holders.length >= this.#kind.permits && defect !== 'grants') return null;
     // Tokens advance by two, so that a decreased token can still be unique.
-    const next = this.#last + (lie === 'sinks' ? -1 : lie === 'reuses' ? 0 : 2);
+    const next = this.#last + (defect === 'sinks' ? -1 : defect === 'reuses' ? 0 : 2);
     const token = Math.max(1, next);
     this.#last = Math.max(this.#last, token);
-    if (lie === 'forgets') return token;
+    if (defect === 'forgets') return token;
     const untilMs = atMs + (this.#kind.leaseMs ?? Number.POSITIVE_INFINITY);
     this.#holders.push({ process, token, untilMs, depth: 1 });
     return token;
@@ -112,8 +114,8 @@ class Lock {
     return true;
   }
 
-  effect({ lie }: Draft, token: number): true | null {
-    if (token < this.#accepted && lie !== 'accepts') return null;
+  effect({ defect }: Draft, token: number): true | null {
+    if (token < this.#accepted && defect !== 'accepts') return null;
     this.#accepted = Math.max(this.#accepted, token);
     return true;
   }
@@ -125,20 +127,20 @@ class Lock {
 }
 
 class World {
-  readonly #drawn: RandomLocks;
+  readonly #sample: RandomLocks;
   readonly #locks = new Map<Key | undefined, Lock>();
   /** The tokens issued and their recipients, known from each acquire's completion onward. */
   readonly #given: { readonly draft: Draft; readonly token: number }[] = [];
 
-  constructor(drawn: RandomLocks) {
-    this.#drawn = drawn;
+  constructor(sample: RandomLocks) {
+    this.#sample = sample;
   }
 
-  play(honest: Draft, atMs: number): Told {
-    const draft = this.#drawn.honest ? { ...honest, lie: 'none' as const } : honest;
+  play(correct: Draft, atMs: number): OpSpec {
+    const draft = this.#sample.correct ? { ...correct, defect: 'none' as const } : correct;
     const { process, key, f, outcome, startsAt, lasts } = draft;
     const value = this.#valueOf(draft);
-    const gave = outcome === 'refused' ? null : this.#act(draft, value, atMs);
+    const output = outcome === 'refused' ? null : this.#act(draft, value, atMs);
     const common = { process, f, value, fromMs: startsAt, ...(key === undefined ? {} : { key }) };
     const isLost = outcome === 'open' || outcome === 'info';
     if (isLost && draft.actsLate) for (const lock of this.#locks.values()) lock.drop(process);
@@ -146,19 +148,19 @@ class World {
     const toMs = startsAt + lasts;
     if (outcome === 'info') return { ...common, toMs, outcome };
     if (outcome === 'refused') return { ...common, toMs, outcome: 'fail', error: 'unavailable' };
-    if (gave === null) return { ...common, toMs, outcome: 'fail', error: 'precondition-failed' };
+    if (output === null) return { ...common, toMs, outcome: 'fail', error: 'precondition-failed' };
     if (f !== 'acquire') return { ...common, toMs };
-    return { ...common, toMs, gave: this.#drawn.givesTokens ? gave : null };
+    return { ...common, toMs, output: this.#sample.givesTokens ? output : null };
   }
 
   #lockOf(key: Key | undefined): Lock {
-    const lock = this.#locks.get(key) ?? new Lock(this.#drawn.kind);
+    const lock = this.#locks.get(key) ?? new Lock(this.#sample.kind);
     this.#locks.set(key, lock);
     return lock;
   }
 
   #valueOf({ process, key, f, names, startsAt }: Draft): unknown {
-    if (f === 'acquire' || !this.#drawn.givesTokens) return null;
+    if (f === 'acquire' || !this.#sample.givesTokens) return null;
     const known = this.#given.filter(({ draft }) => {
       const isOwn = names === 'latest' || draft.process === process;
       return isOwn && draft.key === key && draft.outcome === 'ok' && draft.startsAt + draft.lasts < startsAt;
@@ -179,9 +181,9 @@ class World {
   }
 }
 
-export function lockHistory(drawn: RandomLocks): History {
-  const world = new World(drawn);
-  const acting = inTurn(drawn.drafts).map((draft) => ({
+export function lockHistory(sample: RandomLocks): History {
+  const world = new World(sample);
+  const acting = inTurn(sample.drafts).map((draft) => ({
     draft,
     atMs: draft.startsAt + (draft.actsLate ? draft.lasts : 0),
   }));

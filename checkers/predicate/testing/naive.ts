@@ -51,9 +51,9 @@ export class Naive {
       return [{ key, value, inserter, deleters: this.#deletersOf(key, value) }];
     });
     this.#reads = this.txns.flatMap((txn) =>
-      txn.micros.flatMap(([f, key, shown], at) =>
+      txn.micros.flatMap(([f, key, observed], at) =>
         txn.outcome === 'ok' && f === 'rp' && !this.#ambiguous.has(key)
-          ? [{ txn, at, key, shown: shown as unknown[] }]
+          ? [{ txn, at, key, shown: observed as unknown[] }]
           : [],
       ),
     );
@@ -180,9 +180,9 @@ export class Naive {
     return found;
   }
 
-  *#wrongWithRead({ txn, at, key, shown }: Read): Generator<string> {
-    if (new Set(shown).size < shown.length) yield 'duplicate-elements';
-    for (const value of shown) {
+  *#wrongWithRead({ txn, at, key, shown: observed }: Read): Generator<string> {
+    if (new Set(observed).size < observed.length) yield 'duplicate-elements';
+    for (const value of observed) {
       const inserters = this.#whoDid('i', key, value);
       if (inserters.length === 0) yield 'garbage-read';
       else if (inserters.every(({ outcome }) => outcome === 'fail')) yield 'G1a';
@@ -194,15 +194,15 @@ export class Naive {
       txn.micros.slice(from, to).some(([g, k, v]) => g === f && k === key && v === value);
     const inserted = txn.micros.filter(([f, k]) => f === 'i' && k === key).map(([, , value]) => value);
     for (const value of inserted) {
-      if (own('i', value, 0, at) && !own('d', value, 0, at) && !shown.includes(value)) yield 'internal';
-      if (own('i', value, at, txn.micros.length) && shown.includes(value)) yield 'future-read';
+      if (own('i', value, 0, at) && !own('d', value, 0, at) && !observed.includes(value)) yield 'internal';
+      if (own('i', value, at, txn.micros.length) && observed.includes(value)) yield 'future-read';
     }
-    if (shown.some((value) => own('d', value, 0, at))) yield 'internal';
+    if (observed.some((value) => own('d', value, 0, at))) yield 'internal';
     const before = this.#reads.filter((read) => read.txn === txn && read.key === key && read.at < at).at(-1);
     if (before === undefined) return;
     const differs = [
-      ...shown.filter((value) => !before.shown.includes(value)),
-      ...before.shown.filter((value) => !shown.includes(value)),
+      ...observed.filter((value) => !before.shown.includes(value)),
+      ...before.shown.filter((value) => !observed.includes(value)),
     ];
     if (differs.some((value) => !inserted.includes(value) && !own('d', value, 0, at))) yield 'phantom';
   }

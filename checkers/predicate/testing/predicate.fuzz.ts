@@ -15,16 +15,16 @@ import { wrongWithCycles } from '../../transactions/testing/cycle-claims.ts';
 import { dependencies } from '../../transactions/testing/dependencies.ts';
 import { listing } from '../../transactions/testing/plain-txns.ts';
 import { readTxns } from '../../transactions/txn-table.ts';
-import { conclusionsOf } from '../conclusions.ts';
 import { graphOf, LAYERS } from '../graph.ts';
 import { predicate } from '../index.ts';
+import { conclusionsOf } from '../inferences.ts';
 import { predicatesOf } from '../predicates.ts';
 import { Naive } from './naive.ts';
-import { type DrawnStore, drawnStores, historyOfStore } from './row-store.ts';
+import { historyOfStore, type StoreCase, storeCases } from './row-store.ts';
 import { hasSerialOrder } from './serial-order.ts';
 
 /** What a correct store guarantees in each mode. */
-const KEPT: Readonly<Record<DrawnStore['mode'], string | undefined>> = {
+const KEPT: Readonly<Record<StoreCase['mode'], string | undefined>> = {
   serial: 'strict-serializable',
   snapshot: 'snapshot-isolation',
   locking: 'repeatable-read',
@@ -43,7 +43,7 @@ const MODELS = [
 ];
 
 interface Case {
-  readonly store: DrawnStore;
+  readonly store: StoreCase;
   readonly realtime: boolean;
   readonly model: string;
 }
@@ -52,33 +52,33 @@ export default fuzzer<Case>({
   name: 'predicate',
   about:
     'dependencies, anomalies and verdicts, against definitions, all serial orders and stores of known isolation',
-  cases: fc.record({ store: drawnStores, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
+  cases: fc.record({ store: storeCases, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
   disagreement({ store, realtime, model }) {
     const history = historyOfStore(store);
-    const twin = new Naive(history, { realtime });
+    const reference = new Naive(history, { realtime });
     const result = predicate({ consistencyModels: [model] }).check(history, contextOf({ realtime }));
     const wrong =
-      wrongGraphs(history, twin, realtime) ??
-      wrongVerdict(result, twin, model) ??
+      wrongGraphs(history, reference, realtime) ??
+      wrongVerdict(result, reference, model) ??
       wrongTruth(history, store) ??
       wrongBlame(history, store);
     return wrong === undefined ? undefined : `${wrong}\n${listing(history)}`;
   },
 });
 
-function wrongGraphs(history: History, twin: Naive, realtime: boolean): string | undefined {
+function wrongGraphs(history: History, reference: Naive, realtime: boolean): string | undefined {
   const table = readTxns(history);
   if ('problem' in table) return table.problem;
   const predicates = predicatesOf(table);
   if ('problem' in predicates) return predicates.problem;
-  const conclusions = conclusionsOf(predicates, { realtime });
+  const inferences = conclusionsOf(predicates, { realtime });
   const op = (row: number) => table.invoke[row]!;
   for (const layer of LAYERS) {
-    const graph = graphOf(predicates, { realtime, layer, conclusions });
+    const graph = graphOf(predicates, { realtime, layer, inferences });
     const all = [...dependencies(graph)].filter(([, to]) => table.outcome[to] !== TYPE.fail);
     const mine = all.map(([a, b, type]): Dependency => [op(a), op(b), type]);
     const wrong =
-      wrongEdges(mine, twin.edges(layer), layer === 'realtime') ??
+      wrongEdges(mine, reference.edges(layer), layer === 'realtime') ??
       wrongWithCycles(findCycles(graph, { stepsMax: 1_000_000 }).cycles, all);
     if (wrong !== undefined) return `${layer}: ${wrong}`;
   }
@@ -106,9 +106,9 @@ function isReached(edges: readonly Dependency[], [from, to]: Dependency): boolea
 }
 
 /** What the cycles prove, layer by layer, judging by their kinds. */
-function provenBy(twin: Naive): string[] {
+function provenBy(reference: Naive): string[] {
   return LAYERS.flatMap((layer) => {
-    const kinds = cyclesByForce(twin.edges(layer)).flatMap((component) => [...component.kinds]);
+    const kinds = cyclesByForce(reference.edges(layer)).flatMap((component) => [...component.kinds]);
     if (layer === 'item') return kinds;
     const withoutItem = kinds.map((kind) => kind.replace('-item', ''));
     // Cycles with no anti-dependency belong to the previous layer, unless they need an inference.
@@ -120,11 +120,12 @@ function provenBy(twin: Naive): string[] {
   });
 }
 
-function wrongVerdict(result: CheckResult, twin: Naive, model: string): string | undefined {
+function wrongVerdict(result: CheckResult, reference: Naive, model: string): string | undefined {
   const ruledOut = anomaliesRuledOut([model]);
-  const isWrong = [...twin.anomalies(), ...provenBy(twin)].some((type) => ruledOut.has(type));
-  const isDoubtful = twin.isAmbiguous || !twin.edges('realtime').some(([, , type]) => type <= 4);
-  const expected = isWrong ? false : isDoubtful ? 'unknown' : true;
+  const isWrong = [...reference.anomalies(), ...provenBy(reference)].some((type) => ruledOut.has(type));
+  const isInconclusive =
+    reference.isAmbiguous || !reference.edges('realtime').some(([, , type]) => type <= 4);
+  const expected = isWrong ? false : isInconclusive ? 'unknown' : true;
   if (result.valid !== expected)
     return `${result.valid} of ${model}, and it should be ${expected}: ${result.summary}`;
   const { allowedAnomalies, anomalyCounts } = result.stats as {
@@ -133,29 +134,29 @@ function wrongVerdict(result: CheckResult, twin: Naive, model: string): string |
   };
   const found = [...Object.keys(anomalyCounts), ...allowedAnomalies.map(({ type }) => type)];
   const single = found.filter((type) => !/^G(0|1c|-|2)/.test(type)).sort();
-  const right = [...twin.anomalies()].sort();
+  const right = [...reference.anomalies()].sort();
   return String(single) === String(right) ? undefined : `found ${single}, and there are ${right}`;
 }
 
 /** No false positive if a serial order exists; without deletes, no false negative either. */
-function wrongTruth(history: History, { mode, honest, repeats }: DrawnStore): string | undefined {
-  const twin = new Naive(history);
-  if (twin.isAmbiguous) return undefined;
+function wrongTruth(history: History, { mode, correct, repeats }: StoreCase): string | undefined {
+  const reference = new Naive(history);
+  if (reference.isAmbiguous) return undefined;
   for (const realtime of [true, false]) {
     const consistencyModels = [realtime ? 'strict-serializable' : 'serializable'];
     const { valid, summary } = predicate({ consistencyModels }).check(history, contextOf());
-    const exists = hasSerialOrder(twin.txns, { realtime });
-    if (!exists && mode === 'serial' && honest && !repeats) return 'the honest store has no serial order';
+    const exists = hasSerialOrder(reference.txns, { realtime });
+    if (!exists && mode === 'serial' && correct && !repeats) return 'the honest store has no serial order';
     if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
-    if (!exists && valid !== false && !twin.hasDeletes)
+    if (!exists && valid !== false && !reference.hasDeletes)
       return `${valid} of ${consistencyModels}, and no serial order exists: ${summary}`;
   }
   return undefined;
 }
 
-function wrongBlame(history: History, { mode, honest, repeats }: DrawnStore): string | undefined {
+function wrongBlame(history: History, { mode, correct, repeats }: StoreCase): string | undefined {
   const model = KEPT[mode];
-  if (model === undefined || !honest || repeats) return undefined;
+  if (model === undefined || !correct || repeats) return undefined;
   const { valid, summary } = predicate({ consistencyModels: [model] }).check(history, contextOf());
   return valid === false ? `an honest store of ${model} is blamed: ${summary}` : undefined;
 }

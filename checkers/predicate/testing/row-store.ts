@@ -12,13 +12,13 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 import { inTurn } from '../../transactions/testing/in-turn.ts';
 import type { Micro } from './naive.ts';
 
 const MODES = ['serial', 'serial', 'snapshot', 'locking', 'committed', 'dirty'] as const;
 const OUTCOMES = ['ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'] as const;
-const LIES = ['drop', 'twice', 'garbage', 'again'] as const;
+const DEFECTS = ['drop', 'twice', 'garbage', 'again'] as const;
 
 interface DraftMicro {
   readonly key: number;
@@ -26,7 +26,7 @@ interface DraftMicro {
   /** Which of the previously attempted inserts it deletes. */
   readonly which: number;
   readonly atRatio: number;
-  readonly lie: (typeof LIES)[number] | undefined;
+  readonly defect: (typeof DEFECTS)[number] | undefined;
 }
 
 interface Draft {
@@ -40,10 +40,10 @@ interface Draft {
   readonly happens: boolean;
 }
 
-export interface DrawnStore {
+export interface StoreCase {
   readonly mode: (typeof MODES)[number];
   /** Failed transactions have no effect, and reads return what they saw. */
-  readonly honest: boolean;
+  readonly correct: boolean;
   /** Some rows are inserted twice. */
   readonly repeats: boolean;
   readonly deletes: boolean;
@@ -57,15 +57,15 @@ const micro: fc.Arbitrary<DraftMicro> = fc.record({
   does: fc.constantFrom('rp', 'rp', 'rp', 'i', 'i', 'd'),
   which: fc.nat(3),
   atRatio: ratio,
-  lie: fc.oneof(
+  defect: fc.oneof(
     { weight: 15, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: fc.constantFrom(...LIES) },
+    { weight: 1, arbitrary: fc.constantFrom(...DEFECTS) },
   ),
 });
 
-export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
+export const storeCases: fc.Arbitrary<StoreCase> = fc.record({
   mode: fc.constantFrom(...MODES),
-  honest: fc.boolean(),
+  correct: fc.boolean(),
   repeats: fc.nat(11).map((n) => n === 0),
   deletes: fc.nat(2).map((n) => n > 0),
   drafts: fc.array(
@@ -82,25 +82,25 @@ export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
   ),
 });
 
-export function historyOfStore(drawn: DrawnStore): History {
-  const store = new Store(drawn);
-  const txns = inTurn(drawn.drafts).map((draft) => new Running(draft, store));
+export function historyOfStore(sample: StoreCase): History {
+  const store = new Store(sample);
+  const txns = inTurn(sample.drafts).map((draft) => new Running(draft, store));
   store.running.push(...txns);
   const acts = txns.flatMap((txn) => txn.acts()).sort((a, b) => a.at - b.at);
   for (const { act } of acts) act();
-  return historyOf(txns.map((txn) => txn.told()));
+  return historyOf(txns.map((txn) => txn.toSpec()));
 }
 
 type Rows = readonly [Set<number>, Set<number>];
 
 class Store {
-  readonly drawn: DrawnStore;
+  readonly drawn: StoreCase;
   rows: Rows = [new Set(), new Set()];
   readonly running: Running[] = [];
   readonly #asked: readonly [number[], number[]] = [[], []];
 
-  constructor(drawn: DrawnStore) {
-    this.drawn = drawn;
+  constructor(sample: StoreCase) {
+    this.drawn = sample;
   }
 
   /** The row to insert (usually a new one) or delete (usually one whose insert was attempted). */
@@ -131,7 +131,7 @@ class Running {
   readonly #draft: Draft;
   readonly #store: Store;
   readonly #asks: readonly Ask[];
-  readonly #gave: Micro[] = [];
+  readonly #output: Micro[] = [];
   /** What it deleted, and by key what it read. */
   readonly #inserted: [number, number][] = [];
   readonly #deleted: [number, number][] = [];
@@ -159,7 +159,7 @@ class Running {
 
   get #happens(): boolean {
     const { outcome, happens } = this.#draft;
-    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.drawn.honest));
+    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.drawn.correct));
   }
 
   acts(): Act[] {
@@ -185,7 +185,7 @@ class Running {
   }
 
   /** Applies to the view plus the transaction's own changes or, without a view, directly to the store. */
-  #one({ key, does, value, lie }: Ask, view: Rows | undefined): void {
+  #one({ key, does, value, defect }: Ask, view: Rows | undefined): void {
     const rows = new Set((view ?? this.#store.rows)[key as 0 | 1]);
     if (view !== undefined) {
       for (const [k, row] of this.#inserted) if (k === key) rows.add(row);
@@ -194,10 +194,14 @@ class Running {
     if (does === 'rp') {
       for (const row of rows) this.#held.add(`${key} ${row}`);
       const list = [...rows];
-      this.#gave.push(['rp', key, lie === undefined || this.#store.drawn.honest ? list : lied(lie, list)]);
+      this.#output.push([
+        'rp',
+        key,
+        defect === undefined || this.#store.drawn.correct ? list : corrupted(defect, list),
+      ]);
       return;
     }
-    this.#gave.push([does, key, value]);
+    this.#output.push([does, key, value]);
     if (does === 'd' && !rows.has(value!)) this.#isRefused = true;
     (does === 'i' ? this.#inserted : this.#deleted).push([key, value!]);
     if (view !== undefined || !this.#happens) return;
@@ -207,35 +211,35 @@ class Running {
 
   #commit(): void {
     this.#isOver = true;
-    const { rows, drawn, running } = this.#store;
-    if (drawn.mode === 'dirty') return;
+    const { rows, drawn: sample, running } = this.#store;
+    if (sample.mode === 'dirty') return;
     const own = new Set(this.#inserted.map(String));
     const isHeld = ([key, row]: [number, number]) =>
       running.some((other) => other !== this && !other.#isOver && other.#held.has(`${key} ${row}`));
     for (const each of this.#deleted) {
       const isThere = rows[each[0] as 0 | 1].has(each[1]) || own.has(String(each));
-      if (!isThere || (drawn.mode === 'locking' && isHeld(each))) this.#isRefused = true;
+      if (!isThere || (sample.mode === 'locking' && isHeld(each))) this.#isRefused = true;
     }
     if (!this.#happens || this.#isRefused) return;
     for (const [key, row] of this.#inserted) rows[key as 0 | 1].add(row);
     for (const [key, row] of this.#deleted) rows[key as 0 | 1].delete(row);
   }
 
-  told(): Told {
+  toSpec(): OpSpec {
     const { process, startsAt, lasts } = this.#draft;
     const asked = this.#asks.map(({ does, key, value }): Micro => [does, key, value]);
     const isRefused = this.#isRefused && this.#draft.outcome === 'ok';
     const outcome = isRefused ? 'fail' : this.#draft.outcome;
     const isOpen = outcome === 'open';
-    const gave = outcome === 'ok' ? this.#gave : asked;
+    const output = outcome === 'ok' ? this.#output : asked;
     const ends = isOpen ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, gave, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
   }
 }
 
-function lied(lie: (typeof LIES)[number], list: readonly number[]): number[] {
+function corrupted(defect: (typeof DEFECTS)[number], list: readonly number[]): number[] {
   const most = Math.max(0, ...list);
-  switch (lie) {
+  switch (defect) {
     case 'drop':
       return list.slice(0, -1);
     case 'twice':

@@ -41,8 +41,10 @@ function applied({ micros, outcome }: Txn, state: State): State | undefined {
   return next;
 }
 
-function isSame(shown: readonly unknown[], rows: ReadonlySet<unknown>): boolean {
+function isSame(observed: readonly unknown[], rows: ReadonlySet<unknown>): boolean {
   return (
-    shown.length === rows.size && shown.every((value) => rows.has(value)) && new Set(shown).size === rows.size
+    observed.length === rows.size &&
+    observed.every((value) => rows.has(value)) &&
+    new Set(observed).size === rows.size
   );
 }

@@ -9,10 +9,10 @@ import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { queue } from '../index.ts';
 
-interface Passage {
+interface Transit {
   readonly put: Op;
   readonly takes: readonly Op[];
-  readonly places: readonly number[];
+  readonly positions: readonly number[];
 }
 
 const valuesOf = (op: Op): readonly unknown[] =>
@@ -44,7 +44,7 @@ function comesFromNowhere(history: History, realtime: boolean): boolean {
   );
 }
 
-function passages(history: History): Passage[] {
+function transits(history: History): Transit[] {
   const ops = [...history];
   const puts = ops.filter(
     (op) => op.f === 'enqueue' && op.type === 'invoke' && history.outcomeOf(op.index) !== 'fail',
@@ -53,14 +53,14 @@ function passages(history: History): Passage[] {
   const single = puts.filter((put) => puts.filter((other) => other.value === put.value).length === 1);
   return single.map((put) => {
     const found = outs.flatMap((op) =>
-      valuesOf(op).flatMap((value, place) => (value === put.value ? [{ op, place }] : [])),
+      valuesOf(op).flatMap((value, position) => (value === put.value ? [{ op, place: position }] : [])),
     );
-    return { put, takes: found.map(({ op }) => op), places: found.map(({ place }) => place) };
+    return { put, takes: found.map(({ op }) => op), positions: found.map(({ place: position }) => position) };
   });
 }
 
 function isOvertaken(history: History, realtime: boolean): boolean {
-  const all = passages(history).filter(({ takes }) => takes.length <= 1);
+  const all = transits(history).filter(({ takes }) => takes.length <= 1);
   const isUnseen = [...history].some(
     (op) => op.type === 'invoke' && op.f !== 'enqueue' && history.outcomeOf(op.index) === 'info',
   );
@@ -70,8 +70,8 @@ function isOvertaken(history: History, realtime: boolean): boolean {
 /** a was enqueued before b, and b was dequeued before a. */
 function precedes(
   history: History,
-  a: Passage,
-  b: Passage,
+  a: Transit,
+  b: Transit,
   { realtime, isUnseen }: { readonly realtime: boolean; readonly isUnseen: boolean },
 ): boolean {
   const [takeA, takeB] = [a.takes[0], b.takes[0]];
@@ -79,7 +79,7 @@ function precedes(
   if (takeB === undefined) return false;
   if (takeA === undefined) return realtime && !isUnseen;
   if (!realtime && (a.put.process !== b.put.process || takeA.process !== takeB.process)) return false;
-  if (takeA === takeB) return b.places[0]! < a.places[0]!;
+  if (takeA === takeB) return b.positions[0]! < a.positions[0]!;
   return takeB.index < history.pairOf(takeA.index);
 }
 
@@ -87,17 +87,17 @@ export default fuzzer({
   name: 'queue',
   about: 'counting along the history and one sweep, against all moments and all pairs of values',
   cases: fc.record({ drawn: queueCases, realtime: fc.boolean() }),
-  disagreement({ drawn: { history, isHonest }, realtime }) {
+  disagreement({ drawn: { history, isCorrect }, realtime }) {
     const { valid, anomalies } = queue({ order: 'fifo' }).check(history, contextOf({ realtime }));
-    if (isHonest && valid === false) return `an honest queue is wrong: ${anomalies[0]!.message}`;
+    if (isCorrect && valid === false) return `an honest queue is wrong: ${anomalies[0]!.message}`;
     const took = [...history].some((op) => op.type === 'ok' && op.f !== 'enqueue' && valuesOf(op).length > 0);
     if (!took) return valid === 'unknown' ? undefined : `${valid} although nothing came out`;
     const found = new Set(anomalies.map(({ type }) => type));
     const nowhere = comesFromNowhere(history, realtime);
     if ((found.has('unexpected') || found.has('duplicated')) !== nowhere)
-      return `from nowhere: twin ${nowhere}`;
+      return `from nowhere: reference ${nowhere}`;
     const overtaken = isOvertaken(history, realtime);
-    if (found.has('overtaken') !== overtaken) return `overtaken: twin ${overtaken}`;
+    if (found.has('overtaken') !== overtaken) return `overtaken: reference ${overtaken}`;
     return valid === !(nowhere || overtaken) ? undefined : `valid ${valid}`;
   },
 });

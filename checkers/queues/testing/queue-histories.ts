@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 
 interface Draft {
   readonly process: number;
@@ -22,7 +22,7 @@ interface Draft {
 export interface QueueCase {
   readonly history: History;
   /** The queue behaved correctly. */
-  readonly isHonest: boolean;
+  readonly isCorrect: boolean;
 }
 
 const draft = fc.record<Draft>({
@@ -42,15 +42,15 @@ const END_MS = 100;
 export const queueCases: fc.Arbitrary<QueueCase> = fc
   .record({
     drafts: fc.array(draft, { minLength: 1, maxLength: 12 }),
-    isHonest: fc.boolean(),
+    isCorrect: fc.boolean(),
     isDistinct: fc.boolean(),
     drainFault: fc.constantFrom('absent' as const, 'none' as const, 'reorders' as const),
   })
-  .map(({ drafts, isHonest, isDistinct, drainFault }) => {
+  .map(({ drafts, isCorrect, isDistinct, drainFault }) => {
     const list = ordered(drafts).map((each, i) => ({ ...each, ...(isDistinct ? { value: i } : {}) }));
     if (drainFault !== 'absent') list.push({ ...finalDrain, fault: drainFault });
-    const told = played(isHonest ? list.map((each) => ({ ...each, fault: 'none' })) : list);
-    return { history: historyOf(told), isHonest };
+    const specs = execute(isCorrect ? list.map((each) => ({ ...each, fault: 'none' })) : list);
+    return { history: historyOf(specs), isCorrect };
   });
 
 const finalDrain: Draft = {
@@ -71,20 +71,20 @@ function ordered(drafts: readonly Draft[]): Draft[] {
   const inOrder = [...drafts].sort((a, b) => a.startsAt - b.startsAt);
   return inOrder.filter(({ process, startsAt, lasts, outcome }) => {
     if ((freeAt.get(process) ?? 0) > startsAt) return false;
-    const goesOn = outcome === 'ok' || outcome === 'fail';
-    freeAt.set(process, goesOn ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
+    const continues = outcome === 'ok' || outcome === 'fail';
+    freeAt.set(process, continues ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
     return true;
   });
 }
 
-function played(drafts: readonly Draft[]): Told[] {
+function execute(drafts: readonly Draft[]): OpSpec[] {
   const inside: number[] = [];
-  const gave = new Map<Draft, unknown>();
+  const output = new Map<Draft, unknown>();
   const happens = drafts.filter(({ outcome, isDone }) => outcome === 'ok' || (outcome !== 'fail' && isDone));
   const actsAt = ({ startsAt, lasts, actsRatio, outcome }: Draft) =>
     startsAt + lasts * actsRatio * (outcome === 'ok' ? 1 : 4);
-  for (const each of [...happens].sort((a, b) => actsAt(a) - actsAt(b))) gave.set(each, act(inside, each));
-  return drafts.map((each) => toldOf(each, gave.get(each)));
+  for (const each of [...happens].sort((a, b) => actsAt(a) - actsAt(b))) output.set(each, act(inside, each));
+  return drafts.map((each) => specsOf(each, output.get(each)));
 }
 
 function act(inside: number[], { f, value, fault }: Draft): unknown {
@@ -101,14 +101,14 @@ function act(inside: number[], { f, value, fault }: Draft): unknown {
   return (fault === 'reorders' ? inside.pop() : inside.shift()) ?? null;
 }
 
-function toldOf(each: Draft, gave: unknown): Told {
+function specsOf(each: Draft, output: unknown): OpSpec {
   const { process, f, startsAt, lasts, outcome, value } = each;
-  const told = { process, f, value: f === 'enqueue' ? value : null, fromMs: startsAt };
-  if (outcome === 'open') return told;
-  const ended = { ...told, toMs: startsAt + lasts, outcome };
+  const specs = { process, f, value: f === 'enqueue' ? value : null, fromMs: startsAt };
+  if (outcome === 'open') return specs;
+  const ended = { ...specs, toMs: startsAt + lasts, outcome };
   if (outcome !== 'ok') return ended;
   // Exercise both ways of reporting an empty queue.
-  if (f === 'dequeue' && gave === null && value % 2 === 0)
+  if (f === 'dequeue' && output === null && value % 2 === 0)
     return { ...ended, outcome: 'fail', error: 'empty' };
-  return { ...ended, gave };
+  return { ...ended, output };
 }

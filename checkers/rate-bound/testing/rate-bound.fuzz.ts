@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import type { Bound } from '../bound.ts';
 import { rateBound } from '../index.ts';
 
@@ -17,7 +17,7 @@ interface Draft {
   /** When it is decided, as a fraction (0 to 1) of its duration. */
   readonly effectRatio: number;
   readonly outcome: 'ok' | 'info' | 'fail' | 'open';
-  readonly lie: 'none' | 'forgets' | 'denies';
+  readonly defect: 'none' | 'forgets' | 'denies';
 }
 
 const drafts = fc.array(
@@ -28,7 +28,7 @@ const drafts = fc.array(
     lastsMs: fc.integer({ min: 1, max: 3 }),
     effectRatio: fc.constantFrom(0, 0.5, 1),
     outcome: fc.constantFrom<Draft['outcome']>('ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'),
-    lie: fc.constantFrom<Draft['lie']>('none', 'none', 'none', 'none', 'forgets', 'denies'),
+    defect: fc.constantFrom<Draft['defect']>('none', 'none', 'none', 'none', 'forgets', 'denies'),
   }),
   { minLength: 1, maxLength: 7 },
 );
@@ -77,24 +77,24 @@ interface Request extends Draft {
 }
 
 /** The limiters' responses, in decision order. */
-function played(list: readonly Draft[], bound: Bound): Request[] {
+function execute(list: readonly Draft[], bound: Bound): Request[] {
   const decided = list.map((draft) => ({ draft, atMs: draft.fromMs + draft.effectRatio * draft.lastsMs }));
   const kept: (Grant & { key: number })[] = [];
   const granted = new Map<Draft, number>();
   for (const { draft, atMs } of decided.sort((a, b) => a.atMs - b.atMs)) {
     const own = kept.filter(({ key }) => key === draft.key);
     const isFree = draft.asked <= leftAt(bound, own, atMs);
-    const permits = isFree && draft.lie !== 'denies' && draft.outcome !== 'fail' ? draft.asked : 0;
+    const permits = isFree && draft.defect !== 'denies' && draft.outcome !== 'fail' ? draft.asked : 0;
     granted.set(draft, permits);
-    if (draft.lie !== 'forgets') kept.push({ key: draft.key, atMs, permits });
+    if (draft.defect !== 'forgets') kept.push({ key: draft.key, atMs, permits });
   }
   return list.map((draft) => ({ ...draft, granted: granted.get(draft)! }));
 }
 
-function toldOf(requests: readonly Request[]): Told[] {
-  return requests.map(({ key, asked, fromMs, lastsMs, outcome, granted }, process): Told => {
+function specsOf(requests: readonly Request[]): OpSpec[] {
+  return requests.map(({ key, asked, fromMs, lastsMs, outcome, granted }, process): OpSpec => {
     const ends = outcome === 'open' ? {} : { toMs: fromMs + lastsMs, outcome };
-    return { process, key, f: 'take', value: asked, gave: granted, fromMs, ...ends };
+    return { process, key, f: 'take', value: asked, output: granted, fromMs, ...ends };
   });
 }
 
@@ -145,20 +145,20 @@ const OTHERS_MAX = 3;
 export default fuzzer({
   name: 'rate-bound',
   about: 'trees over invocations and completions, against every span and every moment of a grant',
-  cases: fc.record({ drafts, bound: bounds, honest: fc.boolean() }),
-  disagreement({ drafts, bound, honest }) {
-    const list = honest ? drafts.map((draft) => ({ ...draft, lie: 'none' as const })) : drafts;
-    const requests = played(list, bound);
-    const history = historyOf(toldOf(requests));
+  cases: fc.record({ drafts, bound: bounds, correct: fc.boolean() }),
+  disagreement({ drafts, bound, correct }) {
+    const list = correct ? drafts.map((draft) => ({ ...draft, defect: 'none' as const })) : drafts;
+    const requests = execute(list, bound);
+    const history = historyOf(specsOf(requests));
     const { valid, anomalies } = rateBound({ bound, exact: true }).check(history, contextOf());
     const isOk = ({ outcome }: Request) => outcome === 'ok';
-    const judged = requests.filter(({ key }) => requests.some((other) => other.key === key && isOk(other)));
-    const keys = [0, 1].map((key) => judged.filter((request) => request.key === key));
+    const limiter = requests.filter(({ key }) => requests.some((other) => other.key === key && isOk(other)));
+    const keys = [0, 1].map((key) => limiter.filter((request) => request.key === key));
     const expected = keys.some((own) => exceeds(own, bound));
     const found = anomalies.some(({ type }) => type === 'over-granted');
     if (found !== expected) return `over-granted ${found}, and the spans say ${expected}`;
-    if (honest && valid === false) return 'an honest limiter is accused';
-    if (judged.length === 0 && valid !== 'unknown') return `${valid} of nothing`;
+    if (correct && valid === false) return 'an honest limiter is accused';
+    if (limiter.length === 0 && valid !== 'unknown') return `${valid} of nothing`;
     for (const anomaly of anomalies.filter(({ type }) => type === 'wrongly-denied')) {
       const process = history.processAt(anomaly.ops[0]!) as number;
       const denied = requests[process]!;

@@ -4,8 +4,8 @@
  */
 import type { History, Key } from '../../../src/index.ts';
 import {
-  type Answered,
   type Change,
+  type Completed,
   type Operations,
   operationsOf,
   type State,
@@ -19,7 +19,7 @@ interface Fact {
   readonly key: Key;
   readonly value: unknown;
   readonly update: Update;
-  readonly by: Answered;
+  readonly by: Completed;
 }
 
 /** `lost-event 12` for each type and operation; only `split-history` if nothing else can be determined. */
@@ -52,20 +52,20 @@ class Definition {
     for (const watch of watches) this.#show(watch, watch.events);
   }
 
-  #accuse(type: string, { index }: { readonly index: number }, isWrong: boolean): void {
+  #flag(type: string, { index }: { readonly index: number }, isWrong: boolean): void {
     if (isWrong) this.#wrong.add(`${type} ${index}`);
   }
 
-  #show(by: Answered, changes: readonly Change[]): void {
+  #show(by: Completed, changes: readonly Change[]): void {
     for (const change of changes) {
       const update = this.#madeBy(change, by);
-      this.#accuse('phantom-change', by, update === undefined);
+      this.#flag('phantom-change', by, update === undefined);
       for (const [key, value] of update?.pairs ?? [])
         this.#facts.push({ revision: change[0], key, value, update: update!, by });
     }
   }
 
-  #madeBy([revision, key, value]: Change, by: Answered): Update | undefined {
+  #madeBy([revision, key, value]: Change, by: Completed): Update | undefined {
     const candidates = this.#operations.updates.filter(
       ({ index, pairs }) =>
         index < by.completion && pairs.some((pair) => pair[0] === key && pair[1] === value),
@@ -83,40 +83,40 @@ class Definition {
 
   wrong(): Set<string> {
     const { watches, refused, states } = this.#operations;
-    for (const watch of watches) this.#judgeWatch(watch);
-    for (const watch of refused) this.#accuse('false-compaction', watch, watch.compacted <= watch.from);
-    this.#judgeOrder();
-    for (const state of states) this.#judgeState(state);
+    for (const watch of watches) this.#checkWatch(watch);
+    for (const watch of refused) this.#flag('false-compaction', watch, watch.compacted <= watch.from);
+    this.#checkOrder();
+    for (const state of states) this.#checkState(state);
     return this.#wrong;
   }
 
   // ---- watches ----------------------------------------------------------------------------------
 
-  #judgeWatch(watch: Watch): void {
+  #checkWatch(watch: Watch): void {
     const { from, key, next, events } = watch;
     const isKnown = (event: Change) => this.#facts.some((fact) => isOf(fact, event));
     const isRepeated = (event: Change, i: number) =>
       isKnown(event) && events.slice(0, i).some((other) => other[0] === event[0] && other[1] === event[1]);
-    this.#accuse('duplicate-event', watch, events.some(isRepeated));
+    this.#flag('duplicate-event', watch, events.some(isRepeated));
     const distinct = events.filter((event, i) => !isRepeated(event, i));
     const isAsked = (event: Change) => event[0] >= from && (key === undefined || event[1] === key);
-    this.#accuse('unasked-event', watch, !distinct.every(isAsked));
+    this.#flag('unasked-event', watch, !distinct.every(isAsked));
     const isInOrder = distinct.filter(isAsked).every((event, i, all) => {
       const before = all.slice(0, i).filter(([revision]) => revision < next);
       return event[0] < next && before.every(([revision]) => revision <= event[0]);
     });
-    this.#accuse('unordered-events', watch, !isInOrder || next < from);
+    this.#flag('unordered-events', watch, !isInOrder || next < from);
 
     const wanted = this.#facts.filter((fact) => isAsked([fact.revision, fact.key, fact.value]));
     const isGiven = (fact: Fact) => events.some((event) => isOf(fact, event));
     const isLost = wanted.some((fact) => fact.revision < next && !isGiven(fact));
-    this.#accuse('lost-event', watch, isLost);
+    this.#flag('lost-event', watch, isLost);
     const soonest = Math.min(...wanted.map(({ revision }) => revision));
     const isOld = ({ revision, by }: Fact) => revision === soonest && this.#isLongBefore(by, watch);
-    this.#accuse('stalled-watch', watch, next <= from && wanted.some(isOld));
+    this.#flag('stalled-watch', watch, next <= from && wanted.some(isOld));
   }
 
-  #isLongBefore(by: Answered, { index }: Watch): boolean {
+  #isLongBefore(by: Completed, { index }: Watch): boolean {
     return this.#history.timeNsAt(by.completion) + this.#convergenceNs <= this.#history.timeNsAt(index);
   }
 
@@ -134,31 +134,32 @@ class Definition {
     return Math.max(-1, ...seen.map(({ completion, revision }) => (completion < index ? revision : -1)));
   }
 
-  #judgeOrder(): void {
+  #checkOrder(): void {
     for (const { update, revision, value } of this.#facts) {
       const isCertain = value !== null || update.revision !== undefined;
-      this.#accuse('revision-order', update, isCertain && this.#seenBefore(update.index) >= revision);
+      this.#flag('revision-order', update, isCertain && this.#seenBefore(update.index) >= revision);
     }
   }
 
   // ---- states -----------------------------------------------------------------------------------
 
-  #judgeState(state: State): void {
-    this.#accuse('stale-state', state, this.#seenBefore(state.index) > state.revision);
+  #checkState(state: State): void {
+    this.#flag('stale-state', state, this.#seenBefore(state.index) > state.revision);
     const keys = state.items.map((item) => item[1]);
     const isWrong =
       new Set(keys).size < keys.length || this.#facts.some(({ key }) => this.#isWrong(key, state));
-    this.#accuse('wrong-state', state, isWrong);
+    this.#flag('wrong-state', state, isWrong);
   }
 
   #isWrong(key: Key, state: State): boolean {
-    const shown = state.items.findLast((item) => item[1] === key);
+    const observed = state.items.findLast((item) => item[1] === key);
     const [last] = this.#facts
       .filter((fact) => fact.key === key && fact.revision <= state.revision)
       .sort((a, b) => b.revision - a.revision);
-    if (shown === undefined) return last !== undefined && last.value !== null && !this.#mayLack(key, state);
-    if (shown[0] > state.revision) return this.#facts.some((fact) => isOf(fact, shown));
-    return last !== undefined && last.revision !== shown[0];
+    if (observed === undefined)
+      return last !== undefined && last.value !== null && !this.#mayLack(key, state);
+    if (observed[0] > state.revision) return this.#facts.some((fact) => isOf(fact, observed));
+    return last !== undefined && last.revision !== observed[0];
   }
 
   #mayLack(key: Key, state: State): boolean {

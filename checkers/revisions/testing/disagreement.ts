@@ -1,15 +1,15 @@
 /** Compares a checker's result on a history with the reference implementation's. */
 import type { CheckResult } from '../../../src/index.ts';
 
-interface Judged {
+interface Checked {
   readonly result: CheckResult;
   readonly wrong: ReadonlySet<string>;
   /** The history comes from a correct store. */
-  readonly honest: boolean;
+  readonly correct: boolean;
 }
 
-export function disagreementOn({ result, wrong, honest }: Judged): string | undefined {
-  if (honest && (wrong.size > 0 || result.valid === false))
+export function disagreementOn({ result, wrong, correct }: Checked): string | undefined {
+  if (correct && (wrong.size > 0 || result.valid === false))
     return `an honest store is accused: ${result.summary}, ${[...wrong].join(', ')}`;
   const found = new Set(
     result.anomalies.map(({ type, detail }) => `${type} ${(detail as { op: number }).op}`),

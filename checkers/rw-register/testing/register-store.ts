@@ -4,20 +4,20 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 import { inTurn } from '../../transactions/testing/in-turn.ts';
 import type { Micro } from './naive.ts';
 
 const MODES = ['atomic', 'atomic', 'snapshot', 'dirty'] as const;
 const OUTCOMES = ['ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'] as const;
-const LIES = ['stale', 'null', 'garbage', 'late', 'any'] as const;
+const DEFECTS = ['stale', 'null', 'garbage', 'late', 'any'] as const;
 
 interface DraftMicro {
   readonly key: number;
   readonly isWrite: boolean;
   /** When it executes in a non-atomic transaction, as a fraction of the transaction's duration. */
   readonly atRatio: number;
-  readonly lie: (typeof LIES)[number] | undefined;
+  readonly defect: (typeof DEFECTS)[number] | undefined;
 }
 
 interface Draft {
@@ -31,10 +31,10 @@ interface Draft {
   readonly happens: boolean;
 }
 
-export interface DrawnStore {
+export interface StoreCase {
   readonly mode: (typeof MODES)[number];
   /** Failed transactions have no effect, and reads return what they saw. */
-  readonly honest: boolean;
+  readonly correct: boolean;
   /** Some values are written twice. */
   readonly repeats: boolean;
   /** Mini-transactions: a key is read before it is written. */
@@ -48,15 +48,15 @@ const micro: fc.Arbitrary<DraftMicro> = fc.record({
   key: fc.nat(1),
   isWrite: fc.boolean(),
   atRatio: ratio,
-  lie: fc.oneof(
+  defect: fc.oneof(
     { weight: 12, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: fc.constantFrom(...LIES) },
+    { weight: 1, arbitrary: fc.constantFrom(...DEFECTS) },
   ),
 });
 
-export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
+export const storeCases: fc.Arbitrary<StoreCase> = fc.record({
   mode: fc.constantFrom(...MODES),
-  honest: fc.boolean(),
+  correct: fc.boolean(),
   repeats: fc.nat(9).map((n) => n === 0),
   mini: fc.boolean(),
   drafts: fc.array(
@@ -73,15 +73,15 @@ export const drawnStores: fc.Arbitrary<DrawnStore> = fc.record({
   ),
 });
 
-export function historyOfStore(drawn: DrawnStore): History {
-  const store = new Store(drawn);
-  const txns = inTurn(drawn.drafts).map((draft) => new Running(asMini(draft, drawn), store));
-  const acts = txns.flatMap((txn) => txn.acts(drawn.mode)).sort((a, b) => a.at - b.at);
+export function historyOfStore(sample: StoreCase): History {
+  const store = new Store(sample);
+  const txns = inTurn(sample.drafts).map((draft) => new Running(asMini(draft, sample), store));
+  const acts = txns.flatMap((txn) => txn.acts(sample.mode)).sort((a, b) => a.at - b.at);
   for (const { act } of acts) act();
-  return historyOf(txns.map((txn) => txn.told()));
+  return historyOf(txns.map((txn) => txn.toSpec()));
 }
 
-function asMini(draft: Draft, { mini }: DrawnStore): Draft {
+function asMini(draft: Draft, { mini }: StoreCase): Draft {
   return mini ? { ...draft, micros: draft.micros.flatMap(withRead) } : draft;
 }
 
@@ -92,15 +92,15 @@ function withRead(each: DraftMicro): DraftMicro[] {
 type Values = (number | null)[];
 
 class Store {
-  readonly honest: boolean;
+  readonly correct: boolean;
   readonly #repeats: boolean;
   readonly values: Values = [null, null];
   /** Every value that each key has held. */
   readonly past: Values[] = [[null], [null]];
   readonly #last = [0, 0];
 
-  constructor({ honest, repeats }: DrawnStore) {
-    this.honest = honest;
+  constructor({ correct, repeats }: StoreCase) {
+    this.correct = correct;
     this.#repeats = repeats;
   }
 
@@ -111,17 +111,17 @@ class Store {
     return isAgain ? this.#last[key]! - 1 : this.#last[key]!;
   }
 
-  lied(lie: (typeof LIES)[number], key: number): number | null {
+  lied(defect: (typeof DEFECTS)[number], key: number): number | null {
     const past = this.past[key]!;
     const last = past.at(-1) ?? 0;
-    const lies = {
+    const defects = {
       stale: past.at(-2) ?? null,
       null: null,
       garbage: 99,
       late: last + 1,
       any: past[1] ?? null,
     };
-    return lies[lie];
+    return defects[defect];
   }
 }
 
@@ -134,7 +134,7 @@ class Running {
   readonly #draft: Draft;
   readonly #store: Store;
   readonly #values: readonly number[];
-  readonly #gave: Micro[] = [];
+  readonly #output: Micro[] = [];
 
   constructor(draft: Draft, store: Store) {
     this.#draft = draft;
@@ -144,10 +144,10 @@ class Running {
 
   get #happens(): boolean {
     const { outcome, happens } = this.#draft;
-    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.honest));
+    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.correct));
   }
 
-  acts(mode: DrawnStore['mode']): Act[] {
+  acts(mode: StoreCase['mode']): Act[] {
     const { startsAt, lasts, atRatio, micros, outcome } = this.#draft;
     const longer = outcome === 'info' || outcome === 'open' ? 2 : 1;
     const at = startsAt + 0.1 + atRatio * 0.8 * lasts * longer;
@@ -179,26 +179,26 @@ class Running {
   }
 
   #one(i: number, values: Values): void {
-    const { key, isWrite, lie } = this.#draft.micros[i]!;
+    const { key, isWrite, defect } = this.#draft.micros[i]!;
     if (!isWrite) {
-      const isTrue = lie === undefined || this.#store.honest;
-      this.#gave.push(['r', key, isTrue ? values[key]! : this.#store.lied(lie, key)]);
+      const isTrue = defect === undefined || this.#store.correct;
+      this.#output.push(['r', key, isTrue ? values[key]! : this.#store.lied(defect, key)]);
       return;
     }
     if (this.#happens) {
       values[key] = this.#values[i]!;
       this.#store.past[key]!.push(this.#values[i]!);
     }
-    this.#gave.push(['w', key, this.#values[i]!]);
+    this.#output.push(['w', key, this.#values[i]!]);
   }
 
-  told(): Told {
+  toSpec(): OpSpec {
     const { process, startsAt, lasts, outcome, micros } = this.#draft;
     const asked = micros.map(({ key, isWrite }, i) =>
       isWrite ? ['w', key, this.#values[i]!] : ['r', key, null],
     );
-    const gave = outcome === 'ok' ? this.#gave : asked;
+    const output = outcome === 'ok' ? this.#output : asked;
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, gave, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
   }
 }

@@ -21,7 +21,7 @@ import { type Layers, layersOf, type Suffix } from '../layers.ts';
 import { type Registers, registersOf } from '../registers.ts';
 import type { OrderOptions } from '../version-orders.ts';
 import { Naive, type Taken } from './naive.ts';
-import { type DrawnStore, drawnStores, historyOfStore } from './register-store.ts';
+import { historyOfStore, type StoreCase, storeCases } from './register-store.ts';
 import { hasSerialOrder } from './serial-order.ts';
 
 const MODELS = [
@@ -38,7 +38,7 @@ const MODELS = [
 const STEPS_MAX = 1_000_000;
 
 interface Case {
-  readonly store: DrawnStore;
+  readonly store: StoreCase;
   readonly realtime: boolean;
   readonly model: string;
   readonly options: OrderOptions;
@@ -56,9 +56,9 @@ interface Definition {
   readonly isWhole: boolean;
 }
 
-interface Judged {
+interface Checked {
   readonly registers: Registers;
-  readonly twin: Naive;
+  readonly reference: Naive;
   readonly layers: Layers;
   /** The reference's dependencies for each layer. */
   readonly byLayer: readonly Definition[];
@@ -70,7 +70,7 @@ export default fuzzer<Case>({
   name: 'rw-register',
   about: 'dependencies, anomalies and verdicts, against definitions and all serial orders',
   cases: fc.record({
-    store: drawnStores,
+    store: storeCases,
     realtime: fc.boolean(),
     directMax: fc.constantFrom(0, 1, 8),
     model: fc.constantFrom(...MODELS),
@@ -81,9 +81,9 @@ export default fuzzer<Case>({
       orderedKeys: fc.boolean(),
     }),
   }),
-  disagreement(drawn) {
-    const history = historyOfStore(drawn.store);
-    const wrong = wrongParts(history, drawn) ?? wrongTruth(history, drawn);
+  disagreement(sample) {
+    const history = historyOfStore(sample.store);
+    const wrong = wrongParts(history, sample) ?? wrongTruth(history, sample);
     return wrong === undefined ? undefined : `${wrong}\n${listing(history)}`;
   },
 });
@@ -92,7 +92,7 @@ function wrongParts(history: History, { realtime, model, options, directMax }: C
   const table = readTxns(history);
   if ('problem' in table) return table.problem;
   const registers = registersOf(table);
-  const twin = new Naive(history);
+  const reference = new Naive(history);
   const layers = layersOf(registers, options, contextOf({ realtime }));
   const circles = layers.circles.map(({ key }) => table.keyAt(key).key);
   const asked = {
@@ -100,24 +100,24 @@ function wrongParts(history: History, { realtime, model, options, directMax }: C
     seen: options.sequentialKeys,
     time: options.linearizableKeys && realtime,
   };
-  const byKey = twin.registers.map((register) => ({ key: register.key, is: register.isCyclic(asked) }));
+  const byKey = reference.registers.map((register) => ({ key: register.key, is: register.isCyclic(asked) }));
   const odd = byKey.find(({ key, is }) => is !== undefined && is !== circles.includes(key));
   if (odd !== undefined) return `versions of ${odd.key} should${odd.is ? '' : ' not'} be in a circle`;
   const byLayer = layers.layers.map(({ suffix, hasWw }): Definition => {
     const taken = takenIn(suffix, asked, circles);
-    const edges = twin.edges(taken, { realtime });
-    const inOrder = twin.registers.every((register) => register.isCyclic(taken(register.key)) === false);
+    const edges = reference.edges(taken, { realtime });
+    const inOrder = reference.registers.every((register) => register.isCyclic(taken(register.key)) === false);
     return {
       edges: hasWw ? edges : edges.filter(([, , type]) => type !== EDGE.ww),
       isWhole: hasWw && inOrder,
     };
   });
   const moot = byKey.filter(({ is }) => is === undefined).length;
-  const judged = { registers, twin, layers, byLayer, moot };
+  const scope = { registers, reference, layers, byLayer, moot };
   const checker = rwRegister({ ...options, consistencyModels: [model] });
   return (
-    wrongGraphs(judged, { realtime, directMax }) ??
-    wrongVerdict(checker.check(history, contextOf({ realtime })), judged, model)
+    wrongGraphs(scope, { realtime, directMax }) ??
+    wrongVerdict(checker.check(history, contextOf({ realtime })), scope, model)
   );
 }
 
@@ -130,7 +130,7 @@ function takenIn(suffix: Suffix, asked: Taken, circles: readonly Key[]): (key: K
 }
 
 function wrongGraphs(
-  { registers, layers, byLayer }: Judged,
+  { registers, layers, byLayer }: Checked,
   options: Omit<GraphOptions, 'hasWw'>,
 ): string | undefined {
   const { table } = registers;
@@ -182,15 +182,18 @@ function isCovered([from, to, type]: Dependency, mine: readonly Dependency[], is
 
 function wrongVerdict(
   result: CheckResult,
-  { twin, layers, byLayer, moot }: Judged,
+  { reference, layers, byLayer, moot }: Checked,
   model: string,
 ): string | undefined {
   const kinds = byLayer.flatMap(({ edges }, i) => weakest(edges, layers.layers[i]!.suffix));
-  const single = new Set([...twin.anomalies(), ...(layers.circles.length > 0 ? ['cyclic-versions'] : [])]);
+  const single = new Set([
+    ...reference.anomalies(),
+    ...(layers.circles.length > 0 ? ['cyclic-versions'] : []),
+  ]);
   const ruledOut = anomaliesRuledOut([model]);
   const isWrong = [...single, ...kinds].some((type) => ruledOut.has(type));
   const isTested = byLayer.at(-1)!.edges.some(([, , type]) => type === EDGE.wr || type === EDGE.rw);
-  const expected = isWrong ? false : twin.isAmbiguous || !isTested ? 'unknown' : true;
+  const expected = isWrong ? false : reference.isAmbiguous || !isTested ? 'unknown' : true;
   if (result.valid !== expected && moot === 0)
     return `${result.valid} of ${model}, and it should be ${expected}: ${result.summary}`;
   const { allowedAnomalies, anomalyCounts } = result.stats as {
@@ -215,18 +218,18 @@ function weakest(edges: readonly Dependency[], suffix: string): string[] {
 
 /** No false positive if a serial order exists; no false negative for mini-transactions that are all known. */
 function wrongTruth(history: History, { store }: Case): string | undefined {
-  const twin = new Naive(history);
-  if (twin.isAmbiguous) return undefined;
-  const exists = hasSerialOrder(twin.txns);
+  const reference = new Naive(history);
+  if (reference.isAmbiguous) return undefined;
+  const exists = hasSerialOrder(reference.txns);
   const { valid, summary } = rwRegister({ sequentialKeys: true, linearizableKeys: true }).check(
     history,
     contextOf(),
   );
   if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
-  if (!exists && store.mode === 'atomic' && store.honest) return 'the honest store has no serial order';
+  if (!exists && store.mode === 'atomic' && store.correct) return 'the honest store has no serial order';
   const plain = rwRegister().check(history, contextOf());
   if (exists && plain.valid === false) return `false, and a serial order exists: ${plain.summary}`;
-  const isKnown = store.mini && twin.txns.every(({ outcome }) => outcome !== 'info');
+  const isKnown = store.mini && reference.txns.every(({ outcome }) => outcome !== 'info');
   if (!exists && isKnown && plain.valid !== false)
     return `${plain.valid}, and no serial order exists: ${plain.summary}`;
   return undefined;

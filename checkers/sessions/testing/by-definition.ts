@@ -34,10 +34,10 @@ function opOf({ index, process, outcome, micros }: SmallTxn): Op {
 /** A value's version number may be known from its readers. */
 function numbered(ops: readonly Op[]): Op[] {
   return ops.map((op) => {
-    const told = ops.find(
+    const specs = ops.find(
       ({ key, value, version }) => key === op.key && value === op.value && version !== undefined,
     );
-    return told === undefined ? op : { ...op, version: told.version! };
+    return specs === undefined ? op : { ...op, version: specs.version! };
   });
 }
 

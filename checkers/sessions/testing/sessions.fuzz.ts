@@ -37,8 +37,8 @@ function numbered(history: History, numbers: SessionsCase['numbers']): History {
 }
 
 /** The witness on its own must show the same violation. */
-function witnessTrouble(drawn: SessionsCase, history: History): string | undefined {
-  const checker = sessions(drawn);
+function witnessMismatch(sample: SessionsCase, history: History): string | undefined {
+  const checker = sessions(sample);
   for (const { type, ops, message } of checker.check(history, contextOf()).anomalies) {
     if (/undefined|NaN/.test(message)) return `${type}: ${message}`;
     const alone = checker.check(onlyOps(history, ops), contextOf());
@@ -50,21 +50,21 @@ function witnessTrouble(drawn: SessionsCase, history: History): string | undefin
   return undefined;
 }
 
-function disagreement(drawn: SessionsCase): string | undefined {
-  const plain = smallHistory(drawn.small);
-  const history = numbered(plain, drawn.numbers);
-  const { valid, summary } = sessions(drawn).check(history, contextOf());
+function disagreement(sample: SessionsCase): string | undefined {
+  const plain = smallHistory(sample.small);
+  const history = numbered(plain, sample.numbers);
+  const { valid, summary } = sessions(sample).check(history, contextOf());
   const txns = smallTxns(history);
   // A value written twice is ambiguous even if the store gave a version number to one or both writes.
   const isUnclear = isAmbiguous(smallTxns(plain));
-  const trouble = (text: string) =>
-    `${text}: ${drawn.guarantees}\n${txns.map((txn) => JSON.stringify(txn)).join('\n')}\n${summary}`;
-  const kept = keptByDefinition(txns, new Set(drawn.guarantees));
-  if (valid === false && kept) return trouble('it accuses what the definition allows');
-  if (valid === true && !kept) return trouble('it allows what the definition does not');
-  if (valid === 'unknown' && !isUnclear && !kept) return trouble('it does not know what is wrong');
-  const wrong = isUnclear ? undefined : witnessTrouble(drawn, history);
-  return wrong === undefined ? undefined : trouble(wrong);
+  const mismatch = (text: string) =>
+    `${text}: ${sample.guarantees}\n${txns.map((txn) => JSON.stringify(txn)).join('\n')}\n${summary}`;
+  const kept = keptByDefinition(txns, new Set(sample.guarantees));
+  if (valid === false && kept) return mismatch('it accuses what the definition allows');
+  if (valid === true && !kept) return mismatch('it allows what the definition does not');
+  if (valid === 'unknown' && !isUnclear && !kept) return mismatch('it does not know what is wrong');
+  const wrong = isUnclear ? undefined : witnessMismatch(sample, history);
+  return wrong === undefined ? undefined : mismatch(wrong);
 }
 
 const fuzz: Fuzzer = fuzzer({

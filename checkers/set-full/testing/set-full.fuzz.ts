@@ -11,14 +11,14 @@ import { setFull } from '../index.ts';
 
 type Kind = 'stable' | 'lost' | 'never-read';
 
-interface Fate {
+interface ElementResult {
   readonly kind: Kind;
   readonly isStale: boolean;
   readonly latencyNs: number;
 }
 
 /** Undefined if the element was never definitely present. */
-function fateOf(history: History, { adds, reads }: PlainSet, element: string): Fate | undefined {
+function resultOf(history: History, { adds, reads }: PlainSet, element: string): ElementResult | undefined {
   const own = adds.filter((add) => add.element === element);
   const showing = reads.filter(({ shows }) => shows.includes(element));
   const seen = showing.filter(({ to }) => own.some(({ from }) => from < to));
@@ -51,14 +51,16 @@ function wrongElements(sets: readonly PlainSet[]) {
 
 function definition(history: History, linearizable: boolean) {
   const sets = plainSets(history);
-  const fates = sets.flatMap((set) => set.elements.flatMap((element) => fateOf(history, set, element) ?? []));
-  const of = (kind: Kind) => fates.filter((fate) => fate.kind === kind);
-  const stale = fates.filter(({ isStale }) => isStale).length;
+  const elementResults = sets.flatMap((set) =>
+    set.elements.flatMap((element) => resultOf(history, set, element) ?? []),
+  );
+  const of = (kind: Kind) => elementResults.filter((elementResult) => elementResult.kind === kind);
+  const stale = elementResults.filter(({ isStale }) => isStale).length;
   const counts = { lost: of('lost').length, ...wrongElements(sets), stale: linearizable ? stale : 0 };
   const isWrong = Object.values(counts).some((count) => count > 0);
   const verdict: boolean | 'unknown' = isWrong ? false : of('stable').length === 0 ? 'unknown' : true;
-  const figures = {
-    known: fates.length,
+  const metrics = {
+    known: elementResults.length,
     stable: of('stable').length,
     stale,
     lost: of('lost').length,
@@ -66,17 +68,17 @@ function definition(history: History, linearizable: boolean) {
     stableLatencyMs: quantilesMs(of('stable').map(({ latencyNs }) => latencyNs)),
     lostLatencyMs: quantilesMs(of('lost').map(({ latencyNs }) => latencyNs)),
   };
-  return { counts, verdict, figures };
+  return { counts, verdict, figures: metrics };
 }
 
 function disagreementOn(history: History, linearizable: boolean): string | undefined {
   const { valid, anomalies, stats = {} } = setFull({ linearizable }).check(history, contextOf());
-  const { counts, verdict, figures } = definition(history, linearizable);
+  const { counts, verdict, figures: metrics } = definition(history, linearizable);
   if (valid !== verdict) return `${valid}, and the definition says ${verdict}`;
   const found = { lost: 0, unexpected: 0, duplicated: 0, stale: 0, ...(stats.anomalies as object) };
   if (JSON.stringify(found) !== JSON.stringify(counts))
     return `${JSON.stringify(found)}, and the definition says ${JSON.stringify(counts)}`;
-  for (const [name, figure] of Object.entries(figures)) {
+  for (const [name, figure] of Object.entries(metrics)) {
     const own = JSON.stringify(stats[name]);
     if (own !== JSON.stringify(figure))
       return `${name}: ${own}, and the definition says ${JSON.stringify(figure)}`;
@@ -86,11 +88,11 @@ function disagreementOn(history: History, linearizable: boolean): string | undef
 
 export default fuzzer({
   name: 'set-full',
-  about: 'the fate of each element from the runs of reads that show it, against all reads of all elements',
+  about: 'the outcome of each element from the runs of reads that show it, against all reads of all elements',
   cases: randomSets,
-  disagreement(drawn) {
-    const history = setHistory(drawn);
-    if (drawn.honest && definition(history, true).verdict === false) return 'an honest set is wrong';
+  disagreement(sample) {
+    const history = setHistory(sample);
+    if (sample.correct && definition(history, true).verdict === false) return 'an honest set is wrong';
     return disagreementOn(history, false) ?? disagreementOn(history, true);
   },
 });

@@ -38,11 +38,11 @@ export default fuzzer({
   name: 'set',
   about: 'the final read by numbered elements, against the definition element by element',
   cases: randomSets,
-  disagreement(drawn) {
-    const history = setHistory(drawn);
+  disagreement(sample) {
+    const history = setHistory(sample);
     const { valid, anomalies, stats } = set().check(history, contextOf());
     const { counts, verdict } = definition(history);
-    if (drawn.honest && verdict === false) return 'an honest set is wrong';
+    if (sample.correct && verdict === false) return 'an honest set is wrong';
     if (valid !== verdict) return `${valid}, and the definition says ${verdict}`;
     const found = { lost: 0, unexpected: 0, duplicated: 0, ...(stats?.anomalies as object | undefined) };
     if (JSON.stringify(found) !== JSON.stringify(counts))

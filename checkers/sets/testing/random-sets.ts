@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import type { History, Key } from '../../../src/index.ts';
-import { historyOf, type Told } from '../../testing/history.ts';
+import { historyOf, type OpSpec } from '../../testing/history.ts';
 
 /** Small numbers, and values that are equal but not identical. Earlier entries are sampled more often. */
 const ELEMENTS: readonly unknown[] = [0, 1, 2, '1', { a: 1, b: [2] }, 1e9];
@@ -16,7 +16,9 @@ const drafts = fc.array(
     isRead: fc.boolean(),
     element: fc.constantFrom(0, 0, 0, 1, 1, 2, 3, 4, 5),
     /** How a read corrupts the element, or whether the add is lost. */
-    lie: fc.constantFrom(...(['none', 'none', 'hides', 'hides', 'invents', 'doubles', 'forgets'] as const)),
+    defect: fc.constantFrom(
+      ...(['none', 'none', 'hides', 'hides', 'invents', 'doubles', 'forgets'] as const),
+    ),
     actsLate: fc.boolean(),
     startsAt: fc.nat(30),
     lasts: fc.integer({ min: 1, max: 8 }),
@@ -30,10 +32,10 @@ type Draft = typeof drafts extends fc.Arbitrary<(infer D)[]> ? D : never;
 export interface RandomSets {
   readonly drafts: readonly Draft[];
   /** If set, no read has an invalid element or misses one that was present at its invocation. */
-  readonly honest: boolean;
+  readonly correct: boolean;
 }
 
-export const randomSets: fc.Arbitrary<RandomSets> = fc.record({ drafts, honest: fc.boolean() });
+export const randomSets: fc.Arbitrary<RandomSets> = fc.record({ drafts, correct: fc.boolean() });
 
 /** A process runs its operations sequentially and stops after an indeterminate one. */
 function inTurn(list: readonly Draft[]): Draft[] {
@@ -41,36 +43,36 @@ function inTurn(list: readonly Draft[]): Draft[] {
   const inOrder = [...list].sort((a, b) => a.startsAt - b.startsAt);
   return inOrder.filter(({ process, startsAt, lasts, outcome }) => {
     if ((freeAt.get(process) ?? 0) > startsAt) return false;
-    const goesOn = outcome === 'ok' || outcome === 'fail';
-    freeAt.set(process, goesOn ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
+    const continues = outcome === 'ok' || outcome === 'fail';
+    freeAt.set(process, continues ? startsAt + lasts + 1 : Number.POSITIVE_INFINITY);
     return true;
   });
 }
 
-export function setHistory({ drafts, honest }: RandomSets): History {
+export function setHistory({ drafts, correct }: RandomSets): History {
   const sets = new Map<Key | undefined, Set<number>>();
   const acting = inTurn(drafts).map((draft) => ({
     ...draft,
-    lie: honest ? ('none' as const) : draft.lie,
+    defect: correct ? ('none' as const) : draft.defect,
     actsAt: draft.startsAt + (draft.actsLate ? draft.lasts : 0),
   }));
-  const told = acting
+  const specs = acting
     .sort((a, b) => a.actsAt - b.actsAt)
-    .map((draft): Told => {
-      const { process, key, isRead, element, lie, startsAt, lasts, outcome } = draft;
+    .map((draft): OpSpec => {
+      const { process, key, isRead, element, defect, startsAt, lasts, outcome } = draft;
       const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
       const common = { process, fromMs: startsAt, ...ends, ...(key === undefined ? {} : { key }) };
       const set = sets.get(key) ?? new Set<number>();
       sets.set(key, set);
       if (!isRead) {
-        if (outcome !== 'fail' && lie !== 'forgets') set.add(element);
+        if (outcome !== 'fail' && defect !== 'forgets') set.add(element);
         return { ...common, f: 'add', value: ELEMENTS[element] };
       }
-      const codes = [...set].filter((code) => lie !== 'hides' || code % 2 !== element % 2);
-      if (lie === 'invents' || (lie === 'doubles' && set.has(element))) codes.push(element);
-      return { ...common, f: 'read', gave: codes.map((code) => ELEMENTS[code]) };
+      const codes = [...set].filter((code) => defect !== 'hides' || code % 2 !== element % 2);
+      if (defect === 'invents' || (defect === 'doubles' && set.has(element))) codes.push(element);
+      return { ...common, f: 'read', output: codes.map((code) => ELEMENTS[code]) };
     });
-  return historyOf(told);
+  return historyOf(specs);
 }
 
 /** The history of one set, as plain data for reference implementations. */

@@ -73,16 +73,16 @@ export function wrongReads(history: History, convergenceNs: number): Set<number>
       dead.add(value);
       for (const each of below(changes.find((change) => change.value === value)!, changes)) dead.add(each);
     }
-    const isShown = (value: number | undefined) => value !== undefined && read.values.includes(value);
+    const isObserved = (value: number | undefined) => value !== undefined && read.values.includes(value);
     const lacking = known.flatMap(({ value }) =>
-      value === undefined || dead.has(value) || isShown(value) ? [] : value,
+      value === undefined || dead.has(value) || isObserved(value) ? [] : value,
     );
     const begun = changes.filter(({ index }) => index < read.completion);
     const isReplaced = (value: number): boolean =>
       begun.some(
         (change) =>
           change.over.includes(value) &&
-          (change.value === undefined || isShown(change.value) || isReplaced(change.value)),
+          (change.value === undefined || isObserved(change.value) || isReplaced(change.value)),
       );
     const writers = read.values.map((value) => begun.find((change) => change.value === value));
     const isWrong =

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { siblings } from '../index.ts';
 import { wrongReads } from './definition.ts';
 
@@ -21,7 +21,7 @@ interface Draft {
   readonly effectRatio: number;
   readonly outcome: 'ok' | 'info' | 'fail' | 'open';
   /** How a read corrupts the list that it returns. */
-  readonly lie: 'none' | 'drop' | 'old' | 'twice' | 'new';
+  readonly defect: 'none' | 'drop' | 'old' | 'twice' | 'new';
 }
 
 const drafts = fc.array(
@@ -33,7 +33,7 @@ const drafts = fc.array(
     lastsMs: fc.integer({ min: 1, max: 5 }),
     effectRatio: fc.constantFrom(0, 0.5, 1),
     outcome: fc.constantFrom<Draft['outcome']>('ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'),
-    lie: fc.constantFrom<Draft['lie']>('none', 'none', 'none', 'drop', 'old', 'twice', 'new'),
+    defect: fc.constantFrom<Draft['defect']>('none', 'none', 'none', 'drop', 'old', 'twice', 'new'),
   }),
   { minLength: 1, maxLength: 14 },
 );
@@ -44,16 +44,16 @@ interface Made {
   readonly context: ReadonlySet<Made>;
 }
 
-function shownBy(known: ReadonlySet<Made>): number[] {
+function observedBy(known: ReadonlySet<Made>): number[] {
   const isOver = (made: Made) => [...known].some(({ context }) => context.has(made));
   return [...known].flatMap((made) => (made.value === undefined || isOver(made) ? [] : made.value));
 }
 
-function lied(values: readonly number[], { lie }: Draft, written: readonly number[]): number[] {
-  if (lie === 'drop') return values.slice(1);
-  if (lie === 'old') return [...new Set([...values, ...written.slice(0, 1)])];
-  if (lie === 'twice') return [...values, ...values.slice(0, 1)];
-  return lie === 'new' ? [...values, 1000] : [...values];
+function corrupted(values: readonly number[], { defect }: Draft, written: readonly number[]): number[] {
+  if (defect === 'drop') return values.slice(1);
+  if (defect === 'old') return [...new Set([...values, ...written.slice(0, 1)])];
+  if (defect === 'twice') return [...values, ...values.slice(0, 1)];
+  return defect === 'new' ? [...values, 1000] : [...values];
 }
 
 /** A process runs its operations sequentially and stops after one that gets no response. */
@@ -68,10 +68,10 @@ function inTurn(list: readonly Draft[]): Draft[] {
     });
 }
 
-function played(list: readonly Draft[], { honest, alone }: { honest: boolean; alone: boolean }): Told[] {
+function execute(list: readonly Draft[], { correct, alone }: { correct: boolean; alone: boolean }): OpSpec[] {
   const replicas: Set<Made>[] = [new Set(), new Set()];
   const seen = new Map<number, { readonly values: readonly number[]; readonly known: ReadonlySet<Made> }>();
-  const told: Told[] = [];
+  const specs: OpSpec[] = [];
   const written: number[] = [];
   let met = 0;
   const atMs = ({ fromMs, lastsMs, effectRatio }: Draft) => fromMs + lastsMs * effectRatio;
@@ -86,38 +86,38 @@ function played(list: readonly Draft[], { honest, alone }: { honest: boolean; al
     const times = { process, f, fromMs, ...(outcome === 'open' ? {} : { toMs: fromMs + lastsMs, outcome }) };
     const before = seen.get(process) ?? { values: [], known: new Set<Made>() };
     if (f === 'read') {
-      const values = honest ? shownBy(known) : lied(shownBy(known), draft, written);
+      const values = correct ? observedBy(known) : corrupted(observedBy(known), draft, written);
       if (outcome === 'ok') seen.set(process, { values, known: new Set(known) });
-      told.push({ ...times, gave: values });
+      specs.push({ ...times, output: values });
       continue;
     }
-    const value = f === 'write' ? told.length + 1 : undefined;
+    const value = f === 'write' ? specs.length + 1 : undefined;
     if (outcome !== 'fail') {
       known.add({ value, context: before.known });
       if (value !== undefined) written.push(value);
     }
-    told.push({ ...times, value: { over: before.values, ...(value === undefined ? {} : { value }) } });
+    specs.push({ ...times, value: { over: before.values, ...(value === undefined ? {} : { value }) } });
   }
-  return told;
+  return specs;
 }
 
 export default fuzzer({
   name: 'siblings',
   about: 'what is alive and dead as time goes on, against all that each read must have seen',
-  cases: fc.record({ drafts, honest: fc.boolean(), alone: fc.boolean() }),
-  disagreement({ drafts, honest, alone }) {
-    const history: History = historyOf(played(drafts, { honest, alone }));
+  cases: fc.record({ drafts, correct: fc.boolean(), alone: fc.boolean() }),
+  disagreement({ drafts, correct, alone }) {
+    const history: History = historyOf(execute(drafts, { correct, alone }));
     const result = siblings(alone ? { fresh: true } : { convergenceMs: CONVERGENCE_MS }).check(
       history,
       contextOf(),
     );
     const wrong = wrongReads(history, alone ? 0 : CONVERGENCE_MS * 1e6);
-    if (honest && (wrong.size > 0 || result.valid === false))
+    if (correct && (wrong.size > 0 || result.valid === false))
       return `an honest store is accused: ${result.summary}`;
-    const accused = new Set(result.anomalies.map(({ detail }) => (detail as { read: number }).read));
+    const flagged = new Set(result.anomalies.map(({ detail }) => (detail as { read: number }).read));
     const differ = [...wrong]
-      .filter((read) => !accused.has(read))
-      .concat([...accused].filter((read) => !wrong.has(read)));
+      .filter((read) => !flagged.has(read))
+      .concat([...flagged].filter((read) => !wrong.has(read)));
     return differ.length === 0
       ? undefined
       : `they do not agree on the reads ${differ.join(', ')}: ${result.summary}`;

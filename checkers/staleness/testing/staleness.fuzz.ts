@@ -8,7 +8,7 @@ import type { History } from '../../../src/index.ts';
 import { isLinearizable } from '../../linearizable/testing/wgl.ts';
 import { register } from '../../models/register.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { staleness } from '../index.ts';
 
 /** The completion time of an indeterminate operation. */
@@ -37,24 +37,31 @@ const drafts = fc.array(
 );
 
 /** Version 0 is the initial state; a negative `behind` reads a future version. */
-function played(list: readonly Draft[], isHonest: boolean): Told[] {
+function execute(list: readonly Draft[], isCorrect: boolean): OpSpec[] {
   const effects = list
     .map((draft, process) => ({ draft, process, atMs: draft.fromMs + draft.effectRatio * draft.lastsMs }))
     .sort((a, b) => a.atMs - b.atMs);
   const current: (number | null)[] = [null];
-  const gave = new Map<number, number | null>();
+  const output = new Map<number, number | null>();
   const writes = effects.filter(({ draft }) => draft.f === 'write' && draft.outcome !== 'fail');
   for (const { draft, process } of effects) {
     if (draft.f === 'read') {
-      const behind = isHonest ? 0 : draft.behind;
+      const behind = isCorrect ? 0 : draft.behind;
       const future = writes.find((write) => write.process === current.length)?.process ?? null;
-      gave.set(process, behind < 0 ? future : (current[Math.max(0, current.length - 1 - behind)] ?? null));
+      output.set(process, behind < 0 ? future : (current[Math.max(0, current.length - 1 - behind)] ?? null));
     } else if (draft.outcome !== 'fail') current.push(process + 1);
   }
-  return list.map(({ f, fromMs, lastsMs, outcome }, process): Told => {
+  return list.map(({ f, fromMs, lastsMs, outcome }, process): OpSpec => {
     const value = f === 'write' ? process + 1 : null;
     const ends = outcome === 'open' ? {} : { toMs: fromMs + lastsMs, outcome };
-    return { process, f, value, gave: f === 'write' ? value : (gave.get(process) ?? null), fromMs, ...ends };
+    return {
+      process,
+      f,
+      value,
+      output: f === 'write' ? value : (output.get(process) ?? null),
+      fromMs,
+      ...ends,
+    };
   });
 }
 
@@ -108,12 +115,12 @@ export default fuzzer({
   about: 'zones and counts of versions, against every order of reads that begin earlier or may be behind',
   cases: fc.record({
     drafts,
-    honest: fc.boolean(),
+    correct: fc.boolean(),
     boundMs: fc.constantFrom(0.5, 1, 3, 6),
     versions: fc.constantFrom(1, 2),
   }),
-  disagreement({ drafts, honest, boundMs, versions }) {
-    const history = historyOf(played(drafts, honest));
+  disagreement({ drafts, correct, boundMs, versions }) {
+    const history = historyOf(execute(drafts, correct));
     const calls = callsOf(history);
     const hasReads = calls.some(({ f }) => f === 'read');
     const timed = staleness({ boundMs }).check(history, contextOf());
@@ -121,9 +128,9 @@ export default fuzzer({
     if (timed.valid !== expected)
       return `within ${boundMs} ms: ${timed.valid}, and the orders say ${expected}`;
     const counted = staleness({ versions }).check(history, contextOf());
-    if (honest && counted.valid === false) return 'an honest register is accused';
-    const isAccused = counted.anomalies.some(({ type }) => type === 'too-many-versions');
-    if (isAccused && isVersionsAtomic(calls, versions)) return `not more than ${versions} versions behind`;
+    if (correct && counted.valid === false) return 'an honest register is accused';
+    const isFlagged = counted.anomalies.some(({ type }) => type === 'too-many-versions');
+    if (isFlagged && isVersionsAtomic(calls, versions)) return `not more than ${versions} versions behind`;
     return undefined;
   },
 });

@@ -29,12 +29,12 @@ function lostByTheBook(history: History, mayTake: boolean): number | undefined {
     }, 0);
   const absent = missingOf(acknowledged);
   if (absent === 0) return 0;
-  const sight = ops.findLast(sawEmpty);
-  if (sight === undefined) return undefined;
-  if (outs.some((op) => op.index > sight.index && valuesOf(op).length > 0)) return undefined;
-  const began = history.pairOf(sight.index);
+  const finalRead = ops.findLast(sawEmpty);
+  if (finalRead === undefined) return undefined;
+  if (outs.some((op) => op.index > finalRead.index && valuesOf(op).length > 0)) return undefined;
+  const began = history.pairOf(finalRead.index);
   const unknown = ops.filter(
-    (op) => op.type === 'invoke' && op.index < sight.index && history.outcomeOf(op.index) === 'info',
+    (op) => op.type === 'invoke' && op.index < finalRead.index && history.outcomeOf(op.index) === 'info',
   );
   if (mayTake && unknown.some((op) => op.f === 'drain')) return undefined;
   const missing = missingOf(acknowledged.filter((op) => op.index < began));
@@ -47,16 +47,16 @@ export default fuzzer({
   name: 'total-queue',
   about: 'losses counted by element, against multisets written out',
   cases: fc.record({ drawn: queueCases, takesNothing: fc.boolean() }),
-  disagreement({ drawn: { history, isHonest }, takesNothing }) {
+  disagreement({ drawn: { history, isCorrect }, takesNothing }) {
     const rules = { duplicates: true, unknownDequeues: takesNothing ? 'take-nothing' : 'may-take' } as const;
     const { valid, anomalies, stats, summary } = totalQueue(rules).check(history, contextOf());
-    if (isHonest && !takesNothing && valid === false)
+    if (isCorrect && !takesNothing && valid === false)
       return `an honest queue is wrong: ${anomalies[0]!.message}`;
     if (stats === undefined) return /nothing to check$/.test(summary) ? undefined : summary;
     const isOdd = anomalies.some(({ type }) => type === 'unexpected');
     const lost = lostByTheBook(history, !takesNothing);
-    if ((lost ?? 0) !== stats.lost) return `lost ${stats.lost}, twin ${lost}`;
+    if ((lost ?? 0) !== stats.lost) return `lost ${stats.lost}, reference ${lost}`;
     const expected = isOdd || (lost ?? 0) > 0 ? false : lost === undefined ? 'unknown' : true;
-    return valid === expected ? undefined : `valid ${valid}, twin ${expected}`;
+    return valid === expected ? undefined : `valid ${valid}, reference ${expected}`;
   },
 });

@@ -44,7 +44,7 @@ function wrongWithComponent(
   if (found.length === 0) return `no cycle, and there are ${[...kinds]}`;
   const made = found.find((kind) => !kinds.has(kind));
   if (made !== undefined) return `${made} found, and there are ${[...kinds]}`;
-  const missed = [...kinds].find((kind) => !impliedBy(found).has(kind) && !isMoot(kind, found));
+  const missed = [...kinds].find((kind) => !impliedBy(found).has(kind) && !isSubsumed(kind, found));
   return missed === undefined || !isComplete ? undefined : `${missed} missed, and found ${found}`;
 }
 
@@ -52,7 +52,7 @@ function wrongWithComponent(
  * Deciding whether a simple cycle without adjacent rw edges exists is hard. If the walk that was found splits
  * into smaller cycles, a more severe one decides, and rules out everything that the other would.
  */
-function isMoot(kind: CycleKind, found: readonly CycleKind[]): boolean {
+function isSubsumed(kind: CycleKind, found: readonly CycleKind[]): boolean {
   const out = modelsRuledOut(found);
   return kind.startsWith('G-nonadjacent') && [...modelsRuledOut([kind])].every((model) => out.has(model));
 }

@@ -12,7 +12,7 @@ import { dependencies } from './dependencies.ts';
 
 const TXNS = 6;
 
-interface Drawn {
+interface FuzzCase {
   readonly edges: readonly (readonly [from: number, to: number, type: number])[];
   /** Every node in `from` precedes every node in `to`. */
   readonly relays: readonly { readonly from: number[]; readonly to: number[]; readonly type: number }[];
@@ -22,7 +22,7 @@ const txn = fc.nat(TXNS - 1);
 const type = fc.constantFrom(EDGE.ww, EDGE.wr, EDGE.rw, EDGE.rw, EDGE.process, EDGE.realtime);
 const someTxns = fc.uniqueArray(txn, { minLength: 1, maxLength: 3 });
 
-const cases: fc.Arbitrary<Drawn> = fc.record({
+const cases: fc.Arbitrary<FuzzCase> = fc.record({
   edges: fc.array(fc.tuple(txn, txn, type), { minLength: 1, maxLength: 12 }),
   relays: fc.array(fc.record({ from: someTxns, to: someTxns, type }), { maxLength: 2 }),
 });
@@ -32,7 +32,7 @@ function isAllowed(from: number, to: number, type: number): boolean {
   return isOrder ? from < to : from !== to;
 }
 
-export function graphOf({ edges, relays }: Drawn): DependencyGraph {
+export function graphOf({ edges, relays }: FuzzCase): DependencyGraph {
   const list = new EdgeList();
   for (const [from, to, type] of edges) if (isAllowed(from, to, type)) list.add(from, to, type);
   relays.forEach(({ from, to, type }, i) => {
@@ -47,12 +47,14 @@ export default fuzzer({
   name: 'cycles',
   about: 'the search for cycles of each kind, against all cycles walked one by one',
   cases,
-  disagreement(drawn) {
-    const graph = graphOf(drawn);
+  disagreement(sample) {
+    const graph = graphOf(sample);
     const all = [...dependencies(graph)];
     const complete = findCycles(graph, { stepsMax: 1_000_000 });
     if (complete.partialCount > 0) return 'gave up on a small graph';
-    const hasty = findCycles(graph, { stepsMax: 0 });
-    return wrongWithCycles(complete.cycles, all) ?? wrongWithCycles(hasty.cycles, all, { isComplete: false });
+    const unbudgeted = findCycles(graph, { stepsMax: 0 });
+    return (
+      wrongWithCycles(complete.cycles, all) ?? wrongWithCycles(unbudgeted.cycles, all, { isComplete: false })
+    );
   },
 });

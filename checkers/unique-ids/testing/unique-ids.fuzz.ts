@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { type History, NONE } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
-import { contextOf, historyOf, type Told } from '../../testing/history.ts';
+import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
 import { uniqueIds } from '../index.ts';
 
@@ -26,9 +26,9 @@ const drafts = fc.array(
 
 type Draft = typeof drafts extends fc.Arbitrary<(infer D)[]> ? D : never;
 
-function told({ id, key, startsAt, lasts, outcome }: Draft, process: number): Told {
+function specOf({ id, key, startsAt, lasts, outcome }: Draft, process: number): OpSpec {
   const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
-  const common = { process, f: 'generate', gave: id, fromMs: startsAt, ...ends };
+  const common = { process, f: 'generate', output: id, fromMs: startsAt, ...ends };
   return key === undefined ? common : { ...common, key };
 }
 
@@ -51,12 +51,12 @@ function asJson(value: unknown): unknown {
 export default fuzzer({
   name: 'unique-ids',
   about: 'ids numbered as they come, against all pairs of operations',
-  cases: fc.record({ drafts, honest: fc.boolean() }),
-  disagreement({ drafts, honest }) {
-    const history = historyOf(drafts.map((draft, i) => told(honest ? { ...draft, id: i } : draft, i)));
+  cases: fc.record({ drafts, correct: fc.boolean() }),
+  disagreement({ drafts, correct }) {
+    const history = historyOf(drafts.map((draft, i) => specOf(correct ? { ...draft, id: i } : draft, i)));
     const { valid, anomalies, stats } = uniqueIds().check(history, contextOf());
     const expected = duplicates(history);
-    if (honest && expected > 0) return 'honest ids are given twice';
+    if (correct && expected > 0) return 'honest ids are given twice';
     const any = [...history].some((op) => op.type === 'ok' && history.pairOf(op.index) !== NONE);
     if (valid !== (any ? expected === 0 : 'unknown')) return `${valid}, and ${expected} are given twice`;
     const found = (stats?.anomalies as Record<string, number> | undefined)?.['duplicate-id'] ?? 0;

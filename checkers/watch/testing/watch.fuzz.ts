@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { wrongOperations } from '../../revisions/testing/definition.ts';
 import { disagreementOn } from '../../revisions/testing/disagreement.ts';
-import { draftsOf, played } from '../../revisions/testing/draws.ts';
+import { draftsOf, execute } from '../../revisions/testing/generators.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf, historyOf } from '../../testing/history.ts';
 import { watch } from '../index.ts';
@@ -14,11 +14,11 @@ export default fuzzer({
   about: 'one history of changes with look-ups by revision, against every pair of operations',
   cases: fc.record({
     drafts: draftsOf(['write', 'write', 'write', 'delete', 'read', 'watch', 'watch', 'watch']),
-    honest: fc.boolean(),
+    correct: fc.boolean(),
   }),
-  disagreement({ drafts, honest }) {
-    const history = historyOf(played(drafts, honest));
+  disagreement({ drafts, correct }) {
+    const history = historyOf(execute(drafts, correct));
     const result = watch({ convergenceMs: CONVERGENCE_MS }).check(history, contextOf());
-    return disagreementOn({ result, wrong: wrongOperations(history, CONVERGENCE_MS * 1e6), honest });
+    return disagreementOn({ result, wrong: wrongOperations(history, CONVERGENCE_MS * 1e6), correct });
   },
 });

@@ -49,7 +49,7 @@ function readsOf(
 ): { read: Omit<Read, 'from'>; among: (SmallTxn | null)[] }[] | undefined {
   const own = new Map<string, unknown>();
   const found = [];
-  for (const [place, [f, key, value]] of reader.micros.entries()) {
+  for (const [position, [f, key, value]] of reader.micros.entries()) {
     if (f === 'w') own.set(key, value);
     else if (own.has(key)) {
       if (own.get(key) !== value) return undefined;
@@ -57,7 +57,7 @@ function readsOf(
       const writers = committed.filter((txn) => txn !== reader && finalWrites(txn).get(key) === value);
       const among = value === null ? [null] : writers;
       if (among.length === 0) return undefined;
-      found.push({ read: { reader, key, place }, among });
+      found.push({ read: { reader, key, place: position }, among });
     }
   }
   return found;
@@ -126,10 +126,10 @@ class World {
     return false;
   }
 
-  #sees(level: LevelName, before: SmallTxn, { reader, place }: Read): boolean {
+  #sees(level: LevelName, before: SmallTxn, { reader, place: position }: Read): boolean {
     if (level === 'ccv') return this.precedes(before, reader);
     if (level === 'read-atomic') return this.#directly(before, reader);
-    return this.reads.some((read) => read.reader === reader && read.place < place && read.from === before);
+    return this.reads.some((read) => read.reader === reader && read.place < position && read.from === before);
   }
 
   /** Every visible writer of the key must precede the transaction that it was read from. */

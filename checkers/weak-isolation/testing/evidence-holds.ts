@@ -31,11 +31,15 @@ function inSession(from: SmallTxn, to: SmallTxn): boolean {
 /**
  * Whether session order, reads-from and already proved edges lead from `before` to the reader in the witness.
  */
-function isSeen({ before, reader }: Forced, witness: readonly SmallTxn[], shown: readonly Forced[]): boolean {
+function isSeen(
+  { before, reader }: Forced,
+  witness: readonly SmallTxn[],
+  observed: readonly Forced[],
+): boolean {
   const past = new Set(witness.filter(({ index }) => index === reader));
   for (const txn of past) {
     for (const other of witness) {
-      const isForced = shown.some((each) => each.before === other.index && each.after === txn.index);
+      const isForced = observed.some((each) => each.before === other.index && each.after === txn.index);
       if (isForced || inSession(other, txn) || readsFrom(txn, other)) past.add(other);
     }
   }
@@ -50,7 +54,7 @@ function isOfOne(type: string, readers: readonly SmallTxn[]): boolean {
 }
 
 /** Describes the flaw in the evidence; undefined if it is valid. */
-export function evidenceTrouble(
+export function evidenceMismatch(
   history: History,
   { type, ops, edges, detail, message }: Anomaly,
 ): string | undefined {

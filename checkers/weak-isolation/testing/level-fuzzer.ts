@@ -4,7 +4,7 @@ import { type Fuzzer, fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
 import { holdsByDefinition, isAmbiguous, type LevelName, smallTxns } from './by-definition.ts';
-import { evidenceTrouble } from './evidence-holds.ts';
+import { evidenceMismatch } from './evidence-holds.ts';
 import { type SmallOptions, smallCases, smallHistory } from './small-txns.ts';
 
 export interface LevelFuzz extends SmallOptions {
@@ -18,7 +18,7 @@ export function levelFuzzer({ name, level, checker, ...size }: LevelFuzz): Fuzze
     name,
     about: `${level} by the commit order that it demands, against its definition tried over all orders`,
     cases: smallCases(size),
-    disagreement: (drawn) => disagreementOn(smallHistory(drawn), { level, checker }),
+    disagreement: (sample) => disagreementOn(smallHistory(sample), { level, checker }),
   });
 }
 
@@ -29,18 +29,18 @@ export function disagreementOn(
 ): string | undefined {
   const { valid, anomalies, summary } = checker.check(history, contextOf());
   const txns = smallTxns(history);
-  const told = () => `${txns.map((txn) => JSON.stringify(txn)).join('\n')}\n${summary}`;
+  const specs = () => `${txns.map((txn) => JSON.stringify(txn)).join('\n')}\n${summary}`;
   for (const anomaly of anomalies) {
-    const trouble = evidenceTrouble(history, anomaly);
-    if (trouble !== undefined) return `${trouble}\n${told()}`;
-    if (!isAmbiguous(txns) && !isShownAlone(onlyOps(history, anomaly.ops), anomaly.type, checker))
-      return `${anomaly.type} is not in its own witness ${anomaly.ops}\n${told()}`;
+    const mismatch = evidenceMismatch(history, anomaly);
+    if (mismatch !== undefined) return `${mismatch}\n${specs()}`;
+    if (!isAmbiguous(txns) && !reproducesAlone(onlyOps(history, anomaly.ops), anomaly.type, checker))
+      return `${anomaly.type} is not in its own witness ${anomaly.ops}\n${specs()}`;
   }
   const holds = holdsByDefinition(txns, level);
-  if (valid === false && holds) return `it accuses what the definition allows\n${told()}`;
-  if (valid === true && !holds) return `it allows what the definition does not\n${told()}`;
+  if (valid === false && holds) return `it accuses what the definition allows\n${specs()}`;
+  if (valid === true && !holds) return `it allows what the definition does not\n${specs()}`;
   if (valid !== 'unknown' || isAmbiguous(txns)) return undefined;
-  return holds ? undefined : `it does not know what is wrong\n${told()}`;
+  return holds ? undefined : `it does not know what is wrong\n${specs()}`;
 }
 
 /**
@@ -55,7 +55,7 @@ const CONTRADICTED: Readonly<Record<string, LevelName>> = {
   'happens-before-cycle': 'cm',
 };
 
-function isShownAlone(witness: History, type: string, checker: Checker): boolean {
+function reproducesAlone(witness: History, type: string, checker: Checker): boolean {
   const level = CONTRADICTED[type];
   if (level !== undefined) return !holdsByDefinition(smallTxns(witness), level);
   return checker.check(witness, contextOf()).anomalies.some((each) => each.type === type);

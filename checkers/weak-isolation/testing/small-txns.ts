@@ -81,7 +81,7 @@ type Micro = readonly ['r' | 'w', string, number | null];
 type State = Readonly<Record<string, number | null>>;
 
 /** Assigns values to transactions, in draft order. */
-class Playing {
+class Execution {
   readonly #case: SmallCase;
   readonly #log: State[] = [];
   /** Each session's replica position in the log, and its own writes since. */
@@ -89,11 +89,11 @@ class Playing {
   readonly #written = new Map<string, number[]>();
   #fresh = 1;
 
-  constructor(drawn: SmallCase) {
-    this.#case = drawn;
-    if (drawn.store !== 'anything-late') return;
+  constructor(sample: SmallCase) {
+    this.#case = sample;
+    if (sample.store !== 'anything-late') return;
     // Reads may return values written later, up to the maximum number of writes.
-    const writes = drawn.drafts.flatMap(({ micros }) => micros).filter(({ f }) => f === 'w').length;
+    const writes = sample.drafts.flatMap(({ micros }) => micros).filter(({ f }) => f === 'w').length;
     const all = Array.from({ length: writes }, (_, i) => i + 1);
     for (const key of ['x', 'y']) this.#written.set(key, all);
   }
@@ -101,7 +101,7 @@ class Playing {
   txn({ session, micros, outcome, catchesUp }: TxnDraft): Micro[] {
     const state = { ...this.#stateOf(session, catchesUp) };
     const wrote: Record<string, number> = {};
-    const played = micros.map(({ f, key, pick }): Micro => {
+    const executed = micros.map(({ f, key, pick }): Micro => {
       const name = 'xy'[key]!;
       if (f === 'w') {
         const value = this.#case.twice && pick === 0 ? 1 : this.#fresh++;
@@ -117,7 +117,7 @@ class Playing {
       const replica = this.#replicas.get(session)!;
       replica.own = { ...replica.own, ...wrote };
     }
-    return played;
+    return executed;
   }
 
   #note(name: string, value: number): void {
@@ -159,28 +159,28 @@ class Playing {
   }
 }
 
-export function smallHistory(drawn: SmallCase): History {
-  const playing = new Playing(drawn);
+export function smallHistory(sample: SmallCase): History {
+  const execution = new Execution(sample);
   const ops: NewOp[] = [];
   const processes = new Map<number, number>();
-  for (const draft of drawn.drafts) {
+  for (const draft of sample.drafts) {
     const process = processes.get(draft.session) ?? draft.session;
-    const micros = drawn.single ? draft.micros.slice(0, 1) : draft.micros;
-    const gave = playing.txn({ ...draft, micros });
-    const asked = gave.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
+    const micros = sample.single ? draft.micros.slice(0, 1) : draft.micros;
+    const output = execution.txn({ ...draft, micros });
+    const asked = output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
     const common = { process, timeNs: ops.length * 1e6 };
-    const [f, key, value] = gave[0]!;
+    const [f, key, value] = output[0]!;
     const single = { f: f === 'r' ? 'read' : 'write', key };
-    const told = (micro: unknown, all: unknown) =>
-      drawn.single ? { ...single, value: micro } : { f: 'txn', value: all };
-    ops.push({ ...common, type: 'invoke', ...told(f === 'r' ? null : value, asked) });
+    const specs = (micro: unknown, all: unknown) =>
+      sample.single ? { ...single, value: micro } : { f: 'txn', value: all };
+    ops.push({ ...common, type: 'invoke', ...specs(f === 'r' ? null : value, asked) });
     const { outcome } = draft;
     if (outcome === 'info' || outcome === 'open') processes.set(draft.session, process + 10);
     if (outcome === 'open') continue;
     ops.push({
       ...common,
       type: outcome,
-      ...(outcome === 'ok' ? told(value, gave) : told(f === 'r' ? null : value, asked)),
+      ...(outcome === 'ok' ? specs(value, output) : specs(f === 'r' ? null : value, asked)),
     });
   }
   return History.of(ops);

@@ -4,8 +4,8 @@
  */
 import type { Anomaly, History } from '../../../src/index.ts';
 import { TYPE } from '../../../src/index.ts';
+import { endedText, invokedText, positionsOf, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf, beganText, endedText, positionsOf } from '../fates.ts';
 import { opText, plural, valueText } from '../format.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 
@@ -40,8 +40,8 @@ const view: AnomalyView = {
     if (readings.length === 0) return { headline, pictures: [] };
     const isNumber = readings.every(({ value }) => typeof value === 'number') && /counter/.test(anomaly.type);
     const draw = isNumber ? numbers : matrix;
-    const told = new Map(anomaly.ops.map((op) => [op, toldOp(history, op)]));
-    return { headline, pictures: [draw({ anomaly, history, updates, readings })], told };
+    const described = new Map(anomaly.ops.map((op) => [op, describeOp(history, op)]));
+    return { headline, pictures: [draw({ anomaly, history, updates, readings })], told: described };
   },
 };
 export default view;
@@ -66,22 +66,25 @@ function storyOf({ key, ops }: Anomaly, history: History) {
 }
 
 function readingOf(history: History, op: number): Reading {
-  const answer = answerOf(history, op);
-  const told = typeof answer === 'object' && answer !== null && !Array.isArray(answer) && 'value' in answer;
-  const { value, replica } = told ? (answer as { value: unknown; replica?: unknown }) : { value: answer };
+  const answer = responseOf(history, op);
+  const described =
+    typeof answer === 'object' && answer !== null && !Array.isArray(answer) && 'value' in answer;
+  const { value, replica } = described
+    ? (answer as { value: unknown; replica?: unknown })
+    : { value: answer };
   const name = replica === undefined ? `process ${history.processAt(op)}` : String(replica);
   return { op, replica: name, value };
 }
 
 /** `add 2 at n1`, `read at n2 → [1,2]` */
-function toldOp(history: History, op: number): string {
+function describeOp(history: History, op: number): string {
   const f = history.fAt(op);
   if (history.outcomeOf(op) !== 'ok') return opText(history, op);
   if (f === 'read') {
     const { replica, value } = readingOf(history, op);
     return `read at ${replica} → ${valueText(value)}`;
   }
-  const { replica } = (answerOf(history, op) ?? {}) as { replica?: unknown };
+  const { replica } = (responseOf(history, op) ?? {}) as { replica?: unknown };
   return `${f} ${valueText(history.valueAt(op))}${replica === undefined ? '' : ` at ${replica}`}`;
 }
 
@@ -94,18 +97,18 @@ interface Story {
 
 /** One row per update and one column per replica. Updates that all replicas show are omitted first. */
 function matrix({ anomaly, history, updates, readings }: Story): Picture {
-  const isShown = ({ value }: Reading, update: Update) =>
+  const isObserved = ({ value }: Reading, update: Update) =>
     JSON.stringify(value) === JSON.stringify(update.value) || positionsOf(value, update.value).length > 0;
   const named = updates.filter(({ op }) => anomaly.ops.includes(op));
   const disputed = updates.filter(
-    (update) => !named.includes(update) && new Set(readings.map((each) => isShown(each, update))).size > 1,
+    (update) => !named.includes(update) && new Set(readings.map((each) => isObserved(each, update))).size > 1,
   );
   const shown = [...named, ...disputed].slice(0, UPDATES_MAX);
   const rows = shown.map((update) => [
-    cell(toldOp(history, update.op)),
+    cell(describeOp(history, update.op)),
     cell(endedText(history, update.op), 'faint'),
     ...readings.map((each): Cell => {
-      if (isShown(each, update)) return cell('✓ shows it', 'right');
+      if (isObserved(each, update)) return cell('✓ shows it', 'right');
       return cell('✗ does not', anomaly.ops.includes(each.op) ? 'wrong' : 'plain');
     }),
   ]);
@@ -115,7 +118,7 @@ function matrix({ anomaly, history, updates, readings }: Story): Picture {
     columns: [
       'update',
       'applied at',
-      ...readings.map(({ op, replica }) => `${replica} at ${beganText(history, op)}`),
+      ...readings.map(({ op, replica }) => `${replica} at ${invokedText(history, op)}`),
     ],
     rows,
     ...(left === 0
@@ -135,7 +138,7 @@ function numbers({ anomaly, history, updates, readings }: Story): Picture {
     const tone = anomaly.ops.includes(op) ? 'wrong' : 'plain';
     return [
       cell(replica),
-      cell(beganText(history, op)),
+      cell(invokedText(history, op)),
       cell(valueText(value), tone),
       cell(sum),
       cell(before.length, 'faint'),

@@ -49,9 +49,9 @@ const view: AnomalyView = {
       meaning: MEANINGS[edge.type] ?? 'came before',
       why: clip(edge.why, TEXT_CHARS_MAX),
     }));
-    const told = new Map(edges.map(({ from }, i) => [from, `${steps[i]!.name}: ${steps[i]!.text}`]));
+    const described = new Map(edges.map(({ from }, i) => [from, `${steps[i]!.name}: ${steps[i]!.text}`]));
     const title = 'Dependency cycle';
-    return { headline, pictures: [cycle(title, joined(steps))], told };
+    return { headline, pictures: [cycle(title, joined(steps))], told: described };
   },
 };
 export default view;

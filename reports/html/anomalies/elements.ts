@@ -1,6 +1,7 @@
 /** Lost, stale and duplicated elements of sets and queues. */
+
+import { describeLists, elementOf, elementTables } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { elementOf, fatesOf, toldLists } from '../fates.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   lost: 'Lost write: an acknowledged element is missing',
@@ -18,7 +19,11 @@ const view: AnomalyView = {
     const element = elementOf(anomaly, field);
     const headline = HEADLINES[anomaly.type] ?? 'Elements added and removed do not match';
     if (element === undefined) return { headline, pictures: [] };
-    return { headline, pictures: fatesOf(evidence, field), told: toldLists(history, anomaly.ops, element) };
+    return {
+      headline,
+      pictures: elementTables(evidence, field),
+      told: describeLists(history, anomaly.ops, element),
+    };
   },
 };
 export default view;

@@ -1,8 +1,8 @@
 /** Lost, duplicated and unexpected effects: every attempt of the request, and its entries in the ledger. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import { TYPE } from '../../../src/index.ts';
+import { describeLists, elementOf, invokedText, positionsOf, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf, beganText, elementOf, positionsOf, toldLists } from '../fates.ts';
 import { countText, valueText } from '../format.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 
@@ -22,7 +22,7 @@ const view: AnomalyView = {
     const id = elementOf(anomaly, 'id');
     if (id === undefined) return { headline, pictures: [] };
     const pictures = [attempts(anomaly, history, id), ...ledgers(anomaly, history, id)];
-    return { headline, pictures, told: toldLists(history, anomaly.ops, id) };
+    return { headline, pictures, told: describeLists(history, anomaly.ops, id) };
   },
 };
 export default view;
@@ -38,7 +38,7 @@ function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
     if (JSON.stringify(history.valueAt(i)) !== text) continue;
     const outcome = history.outcomeOf(i);
     const said = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' }[outcome];
-    rows.push([cell(`process ${history.processAt(i)}`), cell(beganText(history, i)), cell(said)]);
+    rows.push([cell(`process ${history.processAt(i)}`), cell(invokedText(history, i)), cell(said)]);
   }
   if (rows.length === 0) rows.push([cell('nobody', 'wrong'), cell(''), cell('')]);
   return table({ title: `Submissions of ${valueText(id)}`, columns: ['client', 'at', 'outcome'], rows });
@@ -47,7 +47,7 @@ function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
 /** The neighbours of each ledger entry with the id, or the end of the ledger if it is missing. */
 function ledgers({ ops }: Anomaly, history: History, id: unknown): Picture[] {
   return ops.flatMap((op) => {
-    const list = answerOf(history, op);
+    const list = responseOf(history, op);
     if (!Array.isArray(list)) return [];
     const places = positionsOf(list, id);
     const near = (place: number) => list.slice(Math.max(0, place - NEAR), place + NEAR + 1);
@@ -68,7 +68,7 @@ function ledgers({ ops }: Anomaly, history: History, id: unknown): Picture[] {
       cell(`… ${end.join(' ')}`, 'faint'),
     ];
     return table({
-      title: `The ${countText(list.length)} effects that were read at ${beganText(history, op)}`,
+      title: `The ${countText(list.length)} effects that were read at ${invokedText(history, op)}`,
       columns: ['index', 'effect', 'neighbours'],
       rows: rows.length > 0 ? rows : [missing],
     });

@@ -1,7 +1,7 @@
 /** Two reads of an append-only list, neither of which is a prefix of the other: where they diverge. */
 import type { Anomaly, History } from '../../../src/index.ts';
+import { invokedText, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf, beganText } from '../fates.ts';
 import { countText, valueText } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
@@ -15,10 +15,10 @@ const view: AnomalyView = {
   explain({ anomaly, history }) {
     const reads = readsOf(anomaly, history);
     const headline = 'Incompatible order: two reads disagree on a list';
-    const told = new Map(
+    const described = new Map(
       reads.map((read) => [read.op, `${read.name}: read ${countText(read.list.length)} elements`]),
     );
-    return { headline, pictures: parting(reads), told };
+    return { headline, pictures: divergence(reads), told: described };
   },
 };
 export default view;
@@ -33,15 +33,15 @@ interface ListRead {
 /** The longest list of the key that each transaction read. */
 function readsOf({ ops, key }: Anomaly, history: History): ListRead[] {
   return ops.flatMap((op, i) => {
-    const answer = answerOf(history, op);
+    const answer = responseOf(history, op);
     const micros = Array.isArray(answer) ? (answer as readonly unknown[][]) : [];
     const lists = micros.filter(([f, of, list]) => f === 'r' && of === key && Array.isArray(list));
     const [list] = lists.map((micro) => micro[2] as unknown[]).sort((a, b) => b.length - a.length);
-    return list === undefined ? [] : [{ name: `T${i + 1}`, op, at: beganText(history, op), list }];
+    return list === undefined ? [] : [{ name: `T${i + 1}`, op, at: invokedText(history, op), list }];
   });
 }
 
-function parting(reads: readonly ListRead[]): Picture[] {
+function divergence(reads: readonly ListRead[]): Picture[] {
   const [a, b] = reads;
   if (a === undefined || b === undefined) return [];
   const first = a.list.findIndex((element, i) => JSON.stringify(element) !== JSON.stringify(b.list[i]));

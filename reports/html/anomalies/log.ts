@@ -3,8 +3,8 @@
  * or polled them.
  */
 import type { Anomaly, History } from '../../../src/index.ts';
+import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf } from '../fates.ts';
 import { valueText } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
@@ -31,42 +31,44 @@ const view: AnomalyView = {
 export default view;
 
 /** One operation's view of the log of a key, by offset. */
-interface Told {
+interface LogActivity {
   readonly title: string;
   readonly messages: ReadonlyMap<number, unknown>;
 }
 
 function logAround({ ops, key, detail }: Anomaly, history: History): Picture[] {
-  const told = ops.map((op) => toldBy(history, op, key)).filter(({ messages }) => messages.size > 0);
+  const described = ops.map((op) => activityOf(history, op, key)).filter(({ messages }) => messages.size > 0);
   const wanted = new Set(JSON.stringify(Object.values(detail ?? {}).flat()).match(/[\w.-]+/g) ?? []);
-  const offsets = [...new Set(told.flatMap(({ messages }) => [...messages.keys()]))].sort((a, b) => a - b);
+  const offsets = [...new Set(described.flatMap(({ messages }) => [...messages.keys()]))].sort(
+    (a, b) => a - b,
+  );
   const matter = offsets.filter((offset) =>
-    told.some(({ messages }) => messages.has(offset) && wanted.has(String(messages.get(offset)))),
+    described.some(({ messages }) => messages.has(offset) && wanted.has(String(messages.get(offset)))),
   );
   const near = offsets.filter((offset) => matter.some((other) => Math.abs(other - offset) <= NEAR));
   if (near.length === 0) return [];
   const rows = near
     .slice(0, ROWS_MAX)
-    .map((offset) => [cell(offset), ...told.map(({ messages }) => cellOf(messages, offset))]);
+    .map((offset) => [cell(offset), ...described.map(({ messages }) => cellOf(messages, offset))]);
   return [
     table({
       title: `The log of key ${valueText(key)}, as each operation saw it`,
-      columns: ['offset', ...told.map(({ title }) => title)],
+      columns: ['offset', ...described.map(({ title }) => title)],
       rows,
     }),
   ];
 }
 
 /** A gap inside a poll is the anomaly. */
-function cellOf(messages: Told['messages'], offset: number) {
+function cellOf(messages: LogActivity['messages'], offset: number) {
   if (messages.has(offset)) return cell(valueText(messages.get(offset)));
   const known = [...messages.keys()];
   const isGap = offset > Math.min(...known) && offset < Math.max(...known);
   return isGap ? cell('✗ skipped', 'wrong') : cell('');
 }
 
-function toldBy(history: History, op: number, key: Anomaly['key']): Told {
-  const answer = answerOf(history, op);
+function activityOf(history: History, op: number, key: Anomaly['key']): LogActivity {
+  const answer = responseOf(history, op);
   const messages = new Map<number, unknown>();
   for (const micro of Array.isArray(answer) ? answer : []) {
     const [f, first, sent] = Array.isArray(micro) ? micro : [];

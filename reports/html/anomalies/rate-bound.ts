@@ -1,7 +1,7 @@
 /** The window that overflowed: what was granted in it, request by request, beside what the bound allows. */
 import type { Anomaly, History } from '../../../src/index.ts';
+import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf } from '../fates.ts';
 import { durationText, momentText, NS_PER_MS, plural } from '../format.ts';
 import { axisOf, barCell, cell, type Picture, table } from '../picture.ts';
 
@@ -33,7 +33,7 @@ function windowOf({ ops, detail }: Anomaly, history: History): Picture {
   const bar = axisOf([fromMs, toMs]);
   let total = 0;
   const all = ops.map((op) => {
-    const got = answerOf(history, op);
+    const got = responseOf(history, op);
     total += typeof got === 'number' ? got : got === true ? 1 : 0;
     const [from, until] = [op, history.pairOf(op)].map((i) => history.timeNsAt(i) / NS_PER_MS);
     const tone = total > allowed ? 'wrong' : 'plain';

@@ -4,8 +4,8 @@
  */
 import type { Anomaly, History } from '../../../src/index.ts';
 import { TYPE } from '../../../src/index.ts';
+import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf } from '../fates.ts';
 import { countText, opText, plural, valueText } from '../format.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 
@@ -42,24 +42,28 @@ const view: AnomalyView = {
         ? (HEADLINES[anomaly.type] ?? 'Inconsistent revision history')
         : `A ${history.fAt(op!)} ${ofState}`;
     if (op === undefined) return { headline, pictures: [] };
-    return { headline, pictures: picturesOf(anomaly, history, op), told: toldAnswers(anomaly, history) };
+    return {
+      headline,
+      pictures: picturesOf(anomaly, history, op),
+      told: describeResponses(anomaly, history),
+    };
   },
 };
 export default view;
 
 function picturesOf({ ops }: Anomaly, history: History, op: number): Picture[] {
-  const answer = (answerOf(history, op) ?? {}) as Partial<Watched & State>;
+  const answer = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
   const made = changesOf(history);
   const pairs =
     answer.events !== undefined
       ? besideWatch(history, op, made)
       : answer.items !== undefined
-        ? besideState(answer as State, { made, doubtful: doubtfulKeys(history) })
+        ? besideState(answer as State, { made, uncertain: uncertainKeys(history) })
         : [];
   const named = ops.flatMap((other) => writtenBy(history, other).map(([key]) => key));
   const wrong = pairs.filter((pair) => pair.wrong !== null);
-  const telling = wrong.filter((pair) => named.includes(changeOf(pair)[1]));
-  return differing(history.fAt(op), pairs, telling.length > 0 ? telling : wrong);
+  const relevant = wrong.filter((pair) => named.includes(changeOf(pair)[1]));
+  return differing(history.fAt(op), pairs, relevant.length > 0 ? relevant : wrong);
 }
 
 /** Keys and values that a write or a delete has changed, or tried to. */
@@ -70,7 +74,7 @@ function writtenBy(history: History, op: number): readonly (readonly [key: unkno
 }
 
 /** Keys with an indeterminate change. */
-function doubtfulKeys(history: History): ReadonlySet<unknown> {
+function uncertainKeys(history: History): ReadonlySet<unknown> {
   const { type } = history.columns();
   const keys = new Set<unknown>();
   for (let op = 0; op < history.length; op++) {
@@ -96,7 +100,7 @@ function changesOf(history: History): Change[] {
   const changes: Change[] = [];
   for (let op = 0; op < history.length; op++) {
     if (type[op] !== TYPE.invoke || !history.isClient(op)) continue;
-    const revision = answerOf(history, op);
+    const revision = responseOf(history, op);
     if (typeof revision !== 'number') continue;
     for (const [key, value] of writtenBy(history, op)) changes.push([revision, key, value]);
   }
@@ -114,7 +118,7 @@ const idOf = ([revision, key]: Change) => JSON.stringify([revision, key]);
 
 function besideWatch(history: History, op: number, made: readonly Change[]): Pair[] {
   const { from, key } = history.valueAt(op) as { from: number; key?: unknown };
-  const { events, next } = answerOf(history, op) as Watched;
+  const { events, next } = responseOf(history, op) as Watched;
   const isAsked = (change: Change) => change[0] >= from && (key === undefined || change[1] === key);
   const known = new Map(made.filter((change) => change[0] < next).map((change) => [idOf(change), change]));
   const given = new Set(events.map(idOf));
@@ -134,7 +138,7 @@ function besideWatch(history: History, op: number, made: readonly Change[]): Pai
 /** The latest change of each key at that revision. */
 function besideState(
   { revision, items }: State,
-  { made, doubtful }: { readonly made: readonly Change[]; readonly doubtful: ReadonlySet<unknown> },
+  { made, uncertain }: { readonly made: readonly Change[]; readonly uncertain: ReadonlySet<unknown> },
 ): Pair[] {
   const last = new Map<unknown, Change>();
   for (const change of made) if (change[0] <= revision) last.set(change[1], change);
@@ -142,12 +146,12 @@ function besideState(
   const keys = new Set([...last.keys(), ...given.keys()]);
   const pairs = [...keys].map((key): Pair => {
     const [was, is] = [last.get(key), given.get(key)];
-    return { made: was, given: is, wrong: doubtful.has(key) ? null : troubleOf(was, is) };
+    return { made: was, given: is, wrong: uncertain.has(key) ? null : discrepancyOf(was, is) };
   });
   return pairs.sort((a, b) => revisionOf(a) - revisionOf(b));
 }
 
-function troubleOf(was: Change | undefined, is: Change | undefined): string | null {
+function discrepancyOf(was: Change | undefined, is: Change | undefined): string | null {
   if (is === undefined) return was === undefined || was[2] === null ? null : 'missing';
   if (was === undefined || is[0] > was[0]) return null;
   if (is[0] === was[0]) return is[2] === was[2] ? null : 'different value';
@@ -163,8 +167,8 @@ function revisionOf(pair: Pair): number {
 }
 
 /** Around the pairs that matter, with their neighbours. */
-function differing(what: string, pairs: readonly Pair[], telling: readonly Pair[]): Picture[] {
-  const places = telling.map((pair) => pairs.indexOf(pair));
+function differing(what: string, pairs: readonly Pair[], relevant: readonly Pair[]): Picture[] {
+  const places = relevant.map((pair) => pairs.indexOf(pair));
   const near = pairs.filter((_, i) => places.some((place) => Math.abs(place - i) <= NEAR));
   if (near.length === 0) return [];
   const shown = near.slice(0, ROWS_MAX);
@@ -198,15 +202,15 @@ function rowOf(pair: Pair): Cell[] {
 }
 
 /** States and change lists are long, so only their size is shown. */
-function toldAnswers({ ops }: Anomaly, history: History): ReadonlyMap<number, string> {
-  const told = new Map<number, string>();
+function describeResponses({ ops }: Anomaly, history: History): ReadonlyMap<number, string> {
+  const described = new Map<number, string>();
   for (const op of ops) {
-    const { events, next, items, revision } = (answerOf(history, op) ?? {}) as Partial<Watched & State>;
+    const { events, next, items, revision } = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
     const asked = opText(history, op).split(' → ')[0]!;
     if (events !== undefined)
-      told.set(op, `${asked} → ${countText(events.length)} changes, next revision ${next}`);
+      described.set(op, `${asked} → ${countText(events.length)} changes, next revision ${next}`);
     if (items !== undefined)
-      told.set(op, `${asked} → ${countText(items.length)} keys at revision ${revision}`);
+      described.set(op, `${asked} → ${countText(items.length)} keys at revision ${revision}`);
   }
-  return told;
+  return described;
 }

@@ -4,8 +4,8 @@
  */
 import type { Anomaly, History, ProcessId } from '../../../src/index.ts';
 import { TYPE } from '../../../src/index.ts';
+import { endedText, positionsOf, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { answerOf, endedText, positionsOf } from '../fates.ts';
 import { plural, valueText } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
@@ -35,16 +35,16 @@ const view: AnomalyView = {
     const { read } = (anomaly.detail ?? {}) as { read?: number };
     const changes = changesOf(history, anomaly.key);
     const named = changes.filter(({ op }) => anomaly.ops.includes(op));
-    const told = new Map(named.map((change) => [change.op, toldChange(change)]));
-    if (read === undefined) return { headline, pictures: [], told };
+    const described = new Map(named.map((change) => [change.op, describeChange(change)]));
+    if (read === undefined) return { headline, pictures: [], told: described };
     const before = changes.filter(({ op }) => op < history.pairOf(read) && history.outcomeOf(op) !== 'fail');
-    return { headline, pictures: [versions(anomaly, history, read, before)], told };
+    return { headline, pictures: [versions(anomaly, history, read, before)], told: described };
   },
 };
 export default view;
 
 /** `write 14`, `write 15 over 2 values`, `remove 3 values` */
-function toldChange({ value, over }: Change): string {
+function describeChange({ value, over }: Change): string {
   if (value === undefined) return `remove ${plural(over.length, 'value')}`;
   return `write ${valueText(value)}${over.length === 0 ? '' : ` over ${plural(over.length, 'value')}`}`;
 }
@@ -56,7 +56,7 @@ function versions(
   read: number,
   changes: readonly Change[],
 ): Picture {
-  const shown = answerOf(history, read);
+  const shown = responseOf(history, read);
   const isThere = (value: unknown) => positionsOf(shown, value).length > 0;
   const writes = changes.filter(({ value }) => value !== undefined);
   const named = writes.filter(({ op }) => ops.includes(op));
@@ -100,7 +100,7 @@ function changesOf(history: History, key: Anomaly['key']): Change[] {
     if (history.fAt(op) !== 'read') {
       const { value, over = read.get(process) ?? [] } = (history.valueAt(op) ?? {}) as Partial<Change>;
       changes.push({ op, value, over: over as readonly unknown[], isCertain });
-    } else if (isCertain) read.set(process, answerOf(history, op));
+    } else if (isCertain) read.set(process, responseOf(history, op));
   }
   return changes;
 }

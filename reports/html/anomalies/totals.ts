@@ -1,7 +1,7 @@
 /** Numbers that do not add up: balances whose sum has changed, and counters beyond their bounds. */
 import type { Anomaly, History } from '../../../src/index.ts';
+import { invokedText, responseOf } from '../element-tables.ts';
 import type { AnomalyView, Explanation } from '../explained.ts';
-import { answerOf, beganText } from '../fates.ts';
 import { valueText } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
@@ -39,13 +39,13 @@ export default view;
 /** One row per read and one column per account, with the total that must be constant. */
 function balances({ ops }: Anomaly, history: History, expected: number): Omit<Explanation, 'headline'> {
   const reads = ops.filter((op) => history.fAt(op) === 'read' && history.outcomeOf(op) === 'ok');
-  const seen = reads.map((op) => (answerOf(history, op) ?? {}) as Readonly<Record<string, unknown>>);
+  const seen = reads.map((op) => (responseOf(history, op) ?? {}) as Readonly<Record<string, unknown>>);
   const accounts = [...new Set(seen.flatMap((each) => Object.keys(each)))];
   const sums = seen.map((each) =>
     Object.values(each).reduce<number>((sum, amount) => sum + Number(amount), 0),
   );
   const rows = seen.map((each, i) => [
-    cell(beganText(history, reads[i]!)),
+    cell(invokedText(history, reads[i]!)),
     ...accounts.map((account) => cell(valueText(each[account]))),
     cell(sums[i]!, sums[i] === expected ? 'plain' : 'wrong'),
   ]);

@@ -1,7 +1,7 @@
 /** The table of all assertions that the system reported. */
 import { assertionOutcome, type RunResult } from '../../../src/index.ts';
 import { clip } from '../format.ts';
-import { verdictWords } from './hero.ts';
+import { verdictLabel } from './hero.ts';
 
 const TEXT_CHARS_MAX = 400;
 const VERDICTS = { passed: true, failed: false, unmet: 'unknown' } as const;
@@ -12,7 +12,7 @@ export function assertionsOf({ results }: RunResult) {
   if (all.length === 0) return null;
   return {
     rows: all.map((assertion) => ({
-      verdict: verdictWords(VERDICTS[assertion.status]),
+      verdict: verdictLabel(VERDICTS[assertion.status]),
       outcome: assertionOutcome(assertion),
       kind: assertion.kind,
       message: clip(assertion.message, TEXT_CHARS_MAX),

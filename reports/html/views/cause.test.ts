@@ -17,7 +17,7 @@ const suspect = {
   source: ['isFree(): boolean {', '  return this.votes < 2 && true;', '}'],
 };
 
-it('shows suspects with their source, and nothing where nobody has looked', async () => {
+it('shows suspects with their source, and nothing if none were searched for', async () => {
   const run = sampleRun({ valid: false });
   const page = await html.render({ ...run, cause: { ...cause, suspects: [suspect] } });
   expect(page).toContain('<b>Election.isFree</b> <code>targets/x/election.ts:12</code>');

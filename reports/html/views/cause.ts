@@ -14,8 +14,8 @@ export function causeOf(cause: Cause) {
     leftOut: story.leftOut === 0 ? null : countText(story.leftOut),
     leftOutOfAll: story.leftOutOfAll ? countText(story.leftOutOfAll) : null,
     findings: findings.map((each) => clip(each, SIGNS_MAX)),
-    suspects: suspects.map(({ source, evidence, ...told }) => ({
-      ...told,
+    suspects: suspects.map(({ source, evidence, ...described }) => ({
+      ...described,
       evidence: piecesOf(evidence),
       source: source.join('\n'),
     })),

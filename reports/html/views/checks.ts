@@ -2,7 +2,7 @@
 import type { CheckResult, History, LogLine, RunResult } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import { clip, plainText } from '../format.ts';
-import { verdictWords } from './hero.ts';
+import { verdictLabel } from './hero.ts';
 import { witnessOf } from './witness.ts';
 
 /** Anomalies of one checker that are shown in full; result.json holds them all. */
@@ -20,7 +20,7 @@ export function checksOf(source: ChecksSource) {
   const { result } = source;
   return result.results.map((check) => ({
     checker: check.checker,
-    verdict: verdictWords(check.valid),
+    verdict: verdictLabel(check.valid),
     summary: clip(check.summary, SUMMARY_CHARS_MAX),
     stats: Object.entries(check.stats ?? {}).map(([name, value]) => ({ name, value: plainText(value) })),
     anomalies: anomaliesOf(check, source),

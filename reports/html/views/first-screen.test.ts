@@ -1,10 +1,10 @@
 /** What stands beside a witness: the faults of that time, who led, and the end of a node. */
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../../src/index.ts';
-import { faultsDuring } from './faults-then.ts';
+import { faultsDuring } from './active-faults.ts';
 import { nodeEndOf } from './node-end.ts';
 import type { NodeSpan } from './node-spans.ts';
-import { nodesThen } from './nodes-then.ts';
+import { nodesThen } from './node-states.ts';
 
 const fault = (nemesis: string, node: string, atMs: number, untilMs: number | null): FaultRecord => ({
   nemesis,
@@ -24,16 +24,16 @@ const leader = (node: string, term: number, fromMs: number, untilMs: number): No
   label: `leader term ${term}`,
 });
 
-describe('faults at that time', () => {
+describe('active faults', () => {
   const kills = [1, 2, 3, 4].map((second) => fault('kill', `n${second}`, second * 1000, second * 1000 + 500));
 
-  it('are told one by one while they are few, and those that were over are left out', () => {
+  it('are listed individually when few, without those already healed', () => {
     expect(faultsDuring(kills, { fromMs: 2600, untilMs: 3100 })).toEqual([
       'kill of n3 from 3.000 s, healed at 3.500 s',
     ]);
   });
 
-  it('are told by their kinds when they are many', () => {
+  it('are grouped by kind when many', () => {
     const all = [...kills, fault('partition', 'n1', 4200, null)];
     expect(faultsDuring(all, { fromMs: 0, untilMs: 9000 })).toEqual([
       'kill 4 times, the last of n4 from 4.000 s, healed at 4.500 s',
@@ -42,18 +42,18 @@ describe('faults at that time', () => {
   });
 });
 
-describe('nodes at that time', () => {
+describe('node states', () => {
   const nodes = ['n1', 'n2', 'n3'];
   const window = { fromMs: 5000, untilMs: 6000 };
 
-  it('name two leaders of one term first, also where one came after the other', () => {
+  it('list two leaders of one term first, even if they did not overlap', () => {
     const spans = [leader('n1', 4, 1000, 2000), leader('n2', 4, 3000, 5500), leader('n3', 5, 5400, 9000)];
     const { rivals, states } = nodesThen({ nodes, spans, window });
     expect(rivals).toBe('Two leaders in term 4: n1 (from 1.000 s) and n2 (from 3.000 s)');
     expect(states.at(-1)).toBe('n1 up throughout');
   });
 
-  it('name a leader that was deposed and did not know it', () => {
+  it('name a stale leader', () => {
     const spans = [leader('n2', 4, 3000, 5500), leader('n3', 5, 5400, 9000)];
     expect(nodesThen({ nodes, spans, window }).rivals).toBe(
       'Two leaders from 5.400 s: n2 (term 4) and n3 (term 5)',
@@ -62,8 +62,8 @@ describe('nodes at that time', () => {
   });
 });
 
-describe('a node that ended by itself', () => {
-  it('has the faults that had struck it, and its last words', () => {
+describe('a node that exited by itself', () => {
+  it('shows the faults that affected it, and its last log lines', () => {
     const anomaly = { type: 'node-exit', message: '', ops: [], detail: { node: 'n1', atMs: 3000 } };
     const line = (node: string, second: number, text: string) => ({ node, timeNs: second * 1e9, text });
     const found = nodeEndOf(anomaly, {

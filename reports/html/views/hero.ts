@@ -18,14 +18,14 @@ const SENTENCE_LARGE_CHARS_MAX = 170;
 const REASONS_MAX = 8;
 const TOTALS_MAX = 6;
 
-export interface VerdictWords {
+export interface VerdictLabel {
   /** For style: `valid`, `invalid`, `unknown`. */
   readonly name: string;
   readonly word: string;
   readonly sign: string;
 }
 
-export function verdictWords(verdict: Verdict): VerdictWords {
+export function verdictLabel(verdict: Verdict): VerdictLabel {
   if (verdict === true) return { name: 'valid', word: 'Valid', sign: '✓' };
   if (verdict === false) return { name: 'invalid', word: 'INVALID', sign: '✗' };
   return { name: 'unknown', word: 'Unknown', sign: '?' };
@@ -34,10 +34,10 @@ export function verdictWords(verdict: Verdict): VerdictWords {
 export function heroOf({ result, history, source }: ReportInput, witness: Witness | null) {
   const sentence = sentenceOf(result, witness);
   const headline = result.valid === false && witness !== null ? witness.headline : null;
-  const told = [sentence, ...(witness === null ? [] : [witness.message])];
-  const others = result.reasons.filter((reason) => !told.some((text) => reason.includes(text)));
+  const described = [sentence, ...(witness === null ? [] : [witness.message])];
+  const others = result.reasons.filter((reason) => !described.some((text) => reason.includes(text)));
   return {
-    verdict: verdictWords(result.valid),
+    verdict: verdictLabel(result.valid),
     headline,
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
     longSentence: sentence.length > SENTENCE_LARGE_CHARS_MAX,
@@ -48,8 +48,8 @@ export function heroOf({ result, history, source }: ReportInput, witness: Witnes
     what: source === undefined ? whatOf(result) : whatOfFile(source, result),
     words: result.reproduce.split(' '),
     checks: result.results.map(checkLine),
-    struck: struckOf(result),
-    figures: figuresOf(result, history),
+    struck: injectedOf(result),
+    figures: metricsOf(result, history),
   };
 }
 
@@ -59,8 +59,8 @@ function sentenceOf(result: RunResult, witness: Witness | null): string {
   if (result.valid !== true && reason !== undefined) return reason;
   const { ok, fail, info } = result.counts;
   const done = plural(ok + fail + info, 'operation');
-  const struck = result.faults.filter((fault) => fault.effectCount > 0).length;
-  const under = struck === 0 ? 'without faults' : `under ${plural(struck, 'fault')}`;
+  const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
+  const under = injected === 0 ? 'without faults' : `under ${plural(injected, 'fault')}`;
   return result.valid === true
     ? `All checks pass: ${done} ${under}, and no anomaly.`
     : `The run is inconclusive: ${done} ${under}.`;
@@ -90,13 +90,13 @@ function whatOfFile({ file }: HistorySource, { provenance }: RunResult) {
 function checkLine(check: CheckResult) {
   return {
     checker: check.checker,
-    verdict: verdictWords(check.valid),
+    verdict: verdictLabel(check.valid),
     summary: clip(check.summary, SENTENCE_CHARS_MAX),
   };
 }
 
 /** What each nemesis did, all its faults taken together. */
-function struckOf(result: RunResult) {
+function injectedOf(result: RunResult) {
   return nemesesOf(result).map((nemesis, i) => {
     const faults = result.faults.filter((fault) => fault.nemesis === nemesis);
     const effective = faults.filter((fault) => fault.effectCount > 0);
@@ -121,15 +121,15 @@ function seenText(faults: readonly FaultRecord[]): string {
   return totals.map(({ what, value, unit }) => `${what} ${countText(value)}${unit && ` ${unit}`}`).join(', ');
 }
 
-function figuresOf(result: RunResult, history: History) {
+function metricsOf(result: RunResult, history: History) {
   const { ok, fail, info } = result.counts;
-  const struck = result.faults.filter((fault) => fault.effectCount > 0).length;
+  const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
   return [
     { name: 'operations', value: countText(invocationCount(history)), kind: '' },
     { name: 'ok', value: countText(ok), kind: 'ok' },
     { name: 'fail', value: countText(fail), kind: 'fail' },
     { name: 'info', value: countText(info), kind: 'info' },
-    { name: 'faults that took effect', value: `${struck} of ${result.faults.length}`, kind: '' },
+    { name: 'faults that took effect', value: `${injected} of ${result.faults.length}`, kind: '' },
     { name: 'length of the run', value: durationText(result.durationMs), kind: '' },
   ];
 }

@@ -9,7 +9,7 @@ function historyBy(...processes: (number | 'nemesis')[]): History {
 }
 
 describe('rows of the timeline', () => {
-  it('are the threads of a run: a process that crashed goes on in its row', () => {
+  it('are the threads of a run: a crashed process continues in its row', () => {
     const lanes = lanesOf(historyBy(0, 4, 'nemesis', 1), 3);
     expect(lanes).toMatchObject({ count: 3, noun: 'thread', numbers: [0, 1, 2] });
     expect([0, 1, 4].map(lanes.of)).toEqual([0, 1, 1]);
@@ -21,13 +21,13 @@ describe('rows of the timeline', () => {
     expect([7, 1002].map(lanes.of)).toEqual([0, 1]);
   });
 
-  it('are shared where a page has no room for all', () => {
+  it('are shared when there are too many', () => {
     const lanes = lanesOf(historyBy(...Array.from({ length: 300 }, (_, i) => 2 * i)), 0);
     expect(lanes.count).toBe(256);
     expect([0, 512, 514].map(lanes.of)).toEqual([0, 0, 1]);
   });
 
-  it('are none where nobody did anything', () => {
+  it('are empty without client operations', () => {
     expect(lanesOf(historyBy(), 0).count).toBe(0);
   });
 });

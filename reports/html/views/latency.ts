@@ -4,8 +4,8 @@
  */
 import type { History } from '../../../src/index.ts';
 import { NEMESIS_PROCESS, NONE, TYPE } from '../../../src/index.ts';
+import { downsample } from '../downsample.ts';
 import { NS_PER_MS } from '../format.ts';
-import { thin } from '../thin.ts';
 
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 export type Outcome = (typeof OUTCOMES)[number];
@@ -150,7 +150,7 @@ class PanelBuilder {
       if (top !== undefined) slowest.push(top);
       others.push(...filled);
     }
-    return [...slowest, ...thin(others, DOTS_MAX - slowest.length)].map((cell) => this.#middle(cell));
+    return [...slowest, ...downsample(others, DOTS_MAX - slowest.length)].map((cell) => this.#middle(cell));
   }
 
   #middle(cell: number): Dot {

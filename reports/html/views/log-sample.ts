@@ -1,7 +1,7 @@
 /** Log lines for the time axis: those around the witness, and an even share of the rest. */
 import type { LogLine } from '../../../src/index.ts';
+import { downsample } from '../downsample.ts';
 import { clip } from '../format.ts';
-import { thin } from '../thin.ts';
 import type { Witness } from './witness.ts';
 
 const LINES_MAX = 4000;
@@ -14,8 +14,8 @@ export function sampleLogs(logs: readonly LogLine[], window: Witness['window']):
     window !== null &&
     timeNs >= (window.fromMs - NEAR_MS) * 1e6 &&
     timeNs <= (window.untilMs + NEAR_MS) * 1e6;
-  const near = thin(logs.filter(isNear), LINES_MAX * NEAR_SHARE);
-  const rest = thin(
+  const near = downsample(logs.filter(isNear), LINES_MAX * NEAR_SHARE);
+  const rest = downsample(
     logs.filter((line) => !isNear(line)),
     LINES_MAX - near.length,
   );

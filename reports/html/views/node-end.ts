@@ -4,7 +4,7 @@
  */
 import type { Anomaly, FaultRecord, LogLine } from '../../../src/index.ts';
 import { logText } from '../format.ts';
-import { faultText } from './faults-then.ts';
+import { faultText } from './active-faults.ts';
 
 const FAULTS_MAX = 3;
 const LINES_MAX = 8;
@@ -25,12 +25,12 @@ interface Sources {
 export function nodeEndOf({ type, detail }: Anomaly, { faults, logs }: Sources): NodeEnd | null {
   const { node, atMs } = (detail ?? {}) as Partial<NodeEnd>;
   if (type !== 'node-exit' || node === undefined || atMs === undefined) return null;
-  const struck = faults.filter((fault) => fault.nodes.includes(node) && fault.atMs <= atMs);
+  const injected = faults.filter((fault) => fault.nodes.includes(node) && fault.atMs <= atMs);
   const said = logs.filter((line) => line.node === node && line.timeNs <= atMs * 1e6);
   return {
     node,
     atMs,
-    faults: struck.slice(-FAULTS_MAX).map(faultText),
+    faults: injected.slice(-FAULTS_MAX).map(faultText),
     lines: logText(said.slice(-LINES_MAX)),
   };
 }

@@ -4,8 +4,8 @@
  * node's next role, or when it goes down.
  */
 import type { FaultRecord, LogLine } from '../../../src/index.ts';
+import { downsample } from '../downsample.ts';
 import { clip } from '../format.ts';
-import { thin } from '../thin.ts';
 
 export type NodeSpanKind = 'leader' | 'candidate' | 'down' | 'paused' | 'clock';
 
@@ -36,7 +36,7 @@ export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
   const downs = faults.filter(({ kind }) => kind === 'down');
   const roles = rolesOf(sources).map((role) => cutShort(role, downs));
   const all = [...roles, ...faults].sort((a, b) => a.fromMs - b.fromMs);
-  return [...thin(all, SPANS_MAX)];
+  return [...downsample(all, SPANS_MAX)];
 }
 
 function faultSpans(fault: FaultRecord, endMs: number): NodeSpan[] {

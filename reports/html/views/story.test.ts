@@ -18,7 +18,7 @@ const cause: Cause = {
   twin: { partsMs: 4, sentences: ['It passes.'], rows: PASSING },
 };
 
-it('forks where the two part, and marks the answers that are others', () => {
+it('forks where the runs diverge, and marks the responses that differ', () => {
   const { rows, fork } = storyOf(cause);
   expect(rows.map(({ text }) => text)).toEqual(['write 1', 'leads']);
   expect(fork!.rows.map(({ side, text, isOther }) => [side, text, isOther])).toEqual([
@@ -31,7 +31,7 @@ it('forks where the two part, and marks the answers that are others', () => {
   ]);
 });
 
-it('shows an operation under way until its answer, on both sides', () => {
+it('shows an operation as pending until its response, on both sides', () => {
   const isBusy = storyOf(cause).fork!.rows.map(({ strokes }) => strokes.some(({ name }) => name === 'busy'));
   expect(isBusy).toEqual([true, true, true, true, false, false]);
 });
@@ -51,13 +51,13 @@ it('draws a fault as a band from its row to the one that ends it', () => {
   ]);
 });
 
-it('puts rows beside each other only where one zoom shows both', () => {
+it('aligns rows only if one zoom level shows both', () => {
   const rows = [{ ...row('message', 5, 'n1', 'vote'), detail: 'all' as const }];
   const { fork } = storyOf({ ...cause, twin: { ...cause.twin!, rows } });
   expect(fork!.rows.map(({ detail }) => detail).join(' ')).toBe('outline outline all all outline outline');
 });
 
-it('is one column where no twin is known', () => {
+it('is one column without a passing run', () => {
   const { twin: _, ...alone } = cause;
   expect(storyOf(alone)).toMatchObject({ fork: null, twin: [] });
   expect(storyOf(alone).rows).toHaveLength(4);

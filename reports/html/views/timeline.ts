@@ -4,7 +4,7 @@
  */
 import type { History, LogLine, RunResult } from '../../../src/index.ts';
 import { NONE, nodeIds } from '../../../src/index.ts';
-import { askedAndGot, NS_PER_MS, plainText } from '../format.ts';
+import { argumentAndResult, NS_PER_MS, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
 import { sampleLogs } from './log-sample.ts';
@@ -140,7 +140,7 @@ interface Encoding {
 function columnsOf(chosen: readonly number[], { history, texts, laneOf }: Encoding) {
   const process = (index: number) => history.processAt(index) as number;
   const pair = (index: number) => history.pairOf(index);
-  const values = chosen.map((index) => askedAndGot(history, index, VALUE_CHARS_MAX));
+  const values = chosen.map((index) => argumentAndResult(history, index, VALUE_CHARS_MAX));
   const keys = chosen.map((index) => history.keyAt(index));
   return {
     index: chosen,

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, type RunResult } from '../../../src/index.ts';
 import { sampleRun } from '../../testing/sample-run.ts';
+import { downsample } from '../downsample.ts';
 import { durationText, opText, plural, valueText } from '../format.ts';
-import { thin } from '../thin.ts';
 import { bandsOf, stackBands } from './bands.ts';
 import { latenciesOf } from './latency.ts';
 import { ratesOf } from './rate.ts';
@@ -21,7 +21,7 @@ function clientOps(history: History) {
 }
 
 describe('latencies', () => {
-  it('have the quantiles that sorting gives, but for the width of a bin', () => {
+  it('have the exact quantiles, to within the width of a bin', () => {
     const { panels } = latenciesOf(RUN.history, END_MS);
     const reads = panels.find((panel) => panel.f === 'read')!;
     const stretchMs = END_MS / 60;
@@ -49,13 +49,13 @@ describe('latencies', () => {
     expect(compared).toBeGreaterThan(40);
   });
 
-  it('count every operation that ended, once', () => {
+  it('count every completed operation once', () => {
     const latencies = latenciesOf(RUN.history, END_MS);
     const counted = latencies.panels.reduce((sum, panel) => sum + panel.count, latencies.endlessCount);
     expect(counted).toBe(clientOps(RUN.history).length);
   });
 
-  it('share a panel where there are many functions', () => {
+  it('share a panel when there are many functions', () => {
     const ops = Array.from({ length: 20 }, (_, i) => i).flatMap((i) => [
       { type: 'invoke' as const, process: i, f: `f${i}`, value: null, timeNs: i * 10 },
       { type: 'ok' as const, process: i, f: `f${i}`, value: null, timeNs: i * 10 + 5 },
@@ -67,7 +67,7 @@ describe('latencies', () => {
 });
 
 describe('rates', () => {
-  it('add up to the operations that ended', () => {
+  it('add up to the completed operations', () => {
     const { steps, stepMs } = ratesOf(RUN.history, END_MS);
     for (const outcome of ['ok', 'fail', 'info'] as const) {
       const total = steps[outcome].reduce((sum, { atMs, perSecond }, i) => {
@@ -80,7 +80,7 @@ describe('rates', () => {
 });
 
 describe('sampling', () => {
-  it('keeps the marks and never more than asked, in order', () => {
+  it('keeps the marked operations, in order and within the limit', () => {
     const marks = [clientOps(RUN.history)[3]!.index, clientOps(RUN.history)[1700]!.index];
     for (const max of [50, 500, 1999]) {
       const { chosen, total } = sampleOps(RUN.history, { marks, faults: RUN.result.faults, max });
@@ -91,7 +91,7 @@ describe('sampling', () => {
     }
   });
 
-  it('says how many each one stands for, and prefers no thread, though they take turns', () => {
+  it('reports the weight of each sample, and favours no thread', () => {
     const threads = 10;
     const ops = Array.from({ length: 5000 }, (_, i) => i).flatMap((i) => [
       { type: 'invoke' as const, process: i % threads, f: 'read', value: null, timeNs: i * 10 },
@@ -107,15 +107,15 @@ describe('sampling', () => {
     expect(estimates.reduce((a, b) => a + b)).toBeCloseTo(5000);
   });
 
-  it('thins evenly', () => {
+  it('downsamples evenly', () => {
     const some = fc.array(fc.nat(), { maxLength: 300 });
     fc.assert(
       fc.property(some, fc.integer({ min: 1, max: 50 }), (items, max) => {
-        const thinned = thin(items, max);
+        const thinned = downsample(items, max);
         expect(thinned).toHaveLength(Math.min(items.length, max));
       }),
     );
-    expect(thin([1, 2, 3, 4, 5, 6, 7, 8], 4)).toEqual([2, 4, 6, 8]);
+    expect(downsample([1, 2, 3, 4, 5, 6, 7, 8], 4)).toEqual([2, 4, 6, 8]);
   });
 });
 
@@ -127,7 +127,7 @@ describe('bands', () => {
       faults: spans.map(([atMs, untilMs]) => ({ ...fault, atMs, untilMs })),
     }) satisfies RunResult;
 
-  it('take the first row that is free, so that none hides another', () => {
+  it('take the first free row, so that none overlap', () => {
     const bands = bandsOf(
       resultOf([
         [0, 10],
@@ -145,7 +145,7 @@ describe('bands', () => {
     });
   });
 
-  it('keep the longest where there are too many', () => {
+  it('keep the longest when there are too many', () => {
     const many = Array.from({ length: 1000 }, (_, i) => [i, i + (i === 500 ? 90 : 1)] as const);
     const bands = bandsOf(resultOf(many), 2000);
     expect(bands.length).toBeLessThan(1000);
@@ -155,7 +155,7 @@ describe('bands', () => {
 });
 
 describe('a witness', () => {
-  it('spaces its bars by the order of events, and leaves open what never ended', () => {
+  it('spaces its bars by event order, and leaves pending operations open', () => {
     const history = History.of([
       { type: 'invoke', process: 0, f: 'write', value: 1, timeNs: 0 },
       { type: 'invoke', process: 1, f: 'write', value: 2, timeNs: 1 },
@@ -180,7 +180,7 @@ describe('a witness', () => {
 });
 
 describe('words', () => {
-  it('are what a person reads', () => {
+  it('are formatted for reading', () => {
     expect([0.34, 1.2, 34.56, 2050, 123_456].map(durationText)).toEqual([
       '340 µs',
       '1.20 ms',

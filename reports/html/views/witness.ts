@@ -8,7 +8,7 @@ import { NONE } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import { capitalised, clip, durationText, momentText, NS_PER_MS, opText, plainText } from '../format.ts';
 import type { Picture } from '../picture.ts';
-import { faultsDuring } from './faults-then.ts';
+import { faultsDuring } from './active-faults.ts';
 import { type NodeEnd, nodeEndOf } from './node-end.ts';
 
 interface WitnessRow {
@@ -71,7 +71,7 @@ export function witnessOf(
   anomaly: Anomaly,
   { history, faults, logs, check, explain }: WitnessSource,
 ): Witness {
-  const { headline, pictures, told } = explain({ anomaly, check, history });
+  const { headline, pictures, told: described } = explain({ anomaly, check, history });
   const invocations = invocationsOf(anomaly, history);
   const shown = invocations.slice(0, ROWS_MAX);
   const nodeEnd = nodeEndOf(anomaly, { faults, logs });
@@ -89,7 +89,7 @@ export function witnessOf(
     rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
     steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
     foldsArgument: pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
-    rows: rowsOf(shown, history, told),
+    rows: rowsOf(shown, history, described),
     hiddenRowCount: invocations.length - shown.length,
     faults: window === null || nodeEnd !== null ? [] : faultsDuring(faults, window),
     nodeEnd,
@@ -118,7 +118,7 @@ function windowOf(invocations: readonly number[], history: History): Witness['wi
 function rowsOf(
   invocations: readonly number[],
   history: History,
-  told: ReadonlyMap<number, string> = new Map(),
+  described: ReadonlyMap<number, string> = new Map(),
 ): WitnessRow[] {
   const place = spacing(invocations, history);
   return invocations.map((index, i) => {
@@ -132,7 +132,7 @@ function rowsOf(
       number: i + 1,
       index,
       process: String(history.processAt(index)),
-      text: told.get(index) ?? opText(history, index),
+      text: described.get(index) ?? opText(history, index),
       outcome,
       error: errorOf(history, pair),
       at: momentText(history.timeNsAt(index) / NS_PER_MS),

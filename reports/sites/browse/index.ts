@@ -2,7 +2,7 @@
  * Pages about many runs: the run list, a scenario over time, one run, a comparison, and a suite. They share
  * their components with the run report and work without JavaScript.
  */
-import type { SitePage, SitePlace, SitePlugin } from '../../../src/index.ts';
+import type { PageLocation, SitePage, SitePlugin } from '../../../src/index.ts';
 import { composed } from '../../html/index.ts';
 import { comparisonView } from './views/comparison.ts';
 import { linksFrom } from './views/links.ts';
@@ -39,23 +39,23 @@ const FILES = {
   styles: ['page/base.css', 'page/first.css', 'page/charts.css', `${PAGE}/site.css`],
 };
 
-async function render(page: SitePage, place: SitePlace): Promise<string> {
-  const scripts = ['page/page.js', `${PAGE}/${place.isStatic ? 'select.js' : 'live.js'}`];
+async function render(page: SitePage, location: PageLocation): Promise<string> {
+  const scripts = ['page/page.js', `${PAGE}/${location.isStatic ? 'select.js' : 'live.js'}`];
   // A page opened from disk has no origin for `'self'` to match.
-  const rules = place.isStatic ? [] : ["form-action 'self'", "connect-src 'self'"];
-  const view = viewOf(page, place);
+  const rules = location.isStatic ? [] : ["form-action 'self'", "connect-src 'self'"];
+  const view = viewOf(page, location);
   const frame = {
-    ...place,
+    ...location,
     kind: page.kind,
     isStandalone: page.kind === 'suite',
     title: view.title,
-    isLive: isLive(page) && !place.isStatic,
+    isLive: isLive(page) && !location.isStatic,
   };
   return composed({ ...FILES, scripts, rules }, { ...frame, view });
 }
 
-function viewOf(page: SitePage, place: SitePlace) {
-  const links = linksFrom(place);
+function viewOf(page: SitePage, location: PageLocation) {
+  const links = linksFrom(location);
   switch (page.kind) {
     case 'runs':
       return runsView(page, links);

@@ -1,5 +1,5 @@
 /** Turns the short form of a model, an initial state and a step function, into a complete `Model`. */
-import { type Model, type ModelOp, shown, type Wording } from '../../../checkers/models/model.ts';
+import { formatValue, type Model, type ModelOp, type Wording } from '../../../checkers/models/model.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { nonJsonPart } from './json-value.ts';
 
@@ -43,7 +43,7 @@ export function defineModel<State>(definition: ModelDefinition<State>): Model {
     summary: 'a user-defined model',
     kind: () => 'strict',
     describe,
-    describeState: shown,
+    describeState: formatValue,
     ...(definition as Partial<Model>),
     name,
     init: validated(init, 'init'),
@@ -52,8 +52,9 @@ export function defineModel<State>(definition: ModelDefinition<State>): Model {
 }
 
 function describe({ f, value, output, outcome }: ModelOp): Wording {
-  const call = `${f}(${value === null || value === undefined ? '' : shown(value)})`;
-  const isEcho = output === null || output === undefined || shown(output) === shown(value);
-  const noun = outcome !== 'ok' || (isEcho && !call.endsWith('()')) ? call : `${call} → ${shown(output)}`;
+  const call = `${f}(${value === null || value === undefined ? '' : formatValue(value)})`;
+  const isEcho = output === null || output === undefined || formatValue(output) === formatValue(value);
+  const noun =
+    outcome !== 'ok' || (isEcho && !call.endsWith('()')) ? call : `${call} → ${formatValue(output)}`;
   return { noun, did: `called ${noun}` };
 }

@@ -5,7 +5,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
-import { figuresOf } from '../../views/metrics.ts';
+import { metricsOf } from '../../views/metrics.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
 import { swarm } from './swarm.ts';
@@ -58,7 +58,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     counts: outcome.counts,
     faultCount: outcome.faults.length,
     durationMs: outcome.durationMs,
-    figures: figuresOf(results),
+    figures: metricsOf(results),
     anomalies: anomaliesOf(results),
     ...(assertions.length > 0 && { assertions }),
     verified: replayed?.same === true,

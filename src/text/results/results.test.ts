@@ -22,7 +22,7 @@ const BAD: Case = {
   reasons: ['stale read', 'and more'],
   report: 'runs/x/report.html',
 };
-const DOUBTFUL: Case = {
+const UNKNOWN: Case = {
   ...GOOD,
   name: 'seed 3',
   valid: 'unknown',
@@ -41,7 +41,7 @@ const HOSTILE: Case = {
 
 describe('JUnit XML', () => {
   it('has a suite for each subject, a failure for invalid and an error for unknown', () => {
-    const xml = junitOf([GOOD, BAD, DOUBTFUL, { ...GOOD, subject: 'kv set on sim' }]);
+    const xml = junitOf([GOOD, BAD, UNKNOWN, { ...GOOD, subject: 'kv set on sim' }]);
     expect(xml).toContain('<testsuites name="faultline" tests="4" failures="1" errors="1" time="120.000">');
     expect(xml.match(/<testsuite /g)).toHaveLength(2);
     expect(xml).toContain('name="seed 1" time="30.000"/>');
@@ -51,7 +51,7 @@ describe('JUnit XML', () => {
     expect(xml).toContain('<error type="unknown" message="no fault took effect">');
   });
 
-  it('holds any text', () => {
+  it('escapes any text', () => {
     const xml = junitOf([HOSTILE]);
     expect(xml).toContain('classname="&lt;b&gt;&quot;x&quot; &amp; \ufffd\ufffd[31m\ufffd"');
     expect(xml.match(/<[/?]?[a-z]+/g)).toEqual([
@@ -69,8 +69,8 @@ describe('JUnit XML', () => {
 });
 
 describe('Markdown', () => {
-  it('begins with what failed, and how to see it again', () => {
-    const [title, sum, story, command] = markdownOf([GOOD, DOUBTFUL, BAD]).split('\n\n');
+  it('starts with the failures, and how to reproduce them', () => {
+    const [title, sum, story, command] = markdownOf([GOOD, UNKNOWN, BAD]).split('\n\n');
     expect(title).toBe('### ❌ INVALID: raft register on sim');
     expect(sum).toBe('3 runs: 1 invalid, 1 unknown, 1 valid');
     expect(story).toBe('❌ **seed 2**: stale read');
@@ -79,13 +79,13 @@ describe('Markdown', () => {
     expect(markdownOf(Array(25).fill(BAD))).toContain('and 15 more');
   });
 
-  it('gives no sign of a value a meaning', () => {
+  it('escapes every special character of a value', () => {
     const text = markdownOf([HOSTILE]);
     expect(text).not.toMatch(/<|(?<!\\)\[|^# |^::/m);
     expect(text).toContain("````sh\nnpx faultline test 'a```b'\n````");
   });
 
-  it('shows what is hidden, turns no text, and keeps long values short', () => {
+  it('reveals hidden characters, neutralizes bidi controls, and truncates long values', () => {
     const reasons = [`\u202eevil\u0007${'x'.repeat(100_000)}`];
     const texts = [markdownOf([{ ...HOSTILE, reasons }]), ...annotationsOf([{ ...HOSTILE, reasons }])];
     for (const text of texts) {
@@ -98,14 +98,14 @@ describe('Markdown', () => {
 
 describe('annotations', () => {
   it('are one line each, errors before warnings', () => {
-    expect(annotationsOf([GOOD, DOUBTFUL, BAD])).toEqual([
+    expect(annotationsOf([GOOD, UNKNOWN, BAD])).toEqual([
       '::error title=raft register on sim%2C seed 2 is invalid::stale read%0Aand more' +
         '%0Areproduce: npx faultline test raft --seed 1%0Areport: runs/x/report.html',
       '::warning title=raft register on sim%2C seed 3 is unknown::no fault took effect',
     ]);
   });
 
-  it('cannot be made up by a value', () => {
+  it('cannot be forged by a value', () => {
     const [line, ...more] = annotationsOf([HOSTILE]);
     expect(more).toEqual([]);
     expect(line).not.toMatch(/[\r\n]/);

@@ -1,7 +1,7 @@
 /**
  * Test fixture: the bundled Kubernetes in the simulator, with an admin client. The database is named `db`.
  */
-import { TrailJudge } from '../../../checkers/rollout/trail.ts';
+import { ActionChecker } from '../../../checkers/rollout/actions.ts';
 import type { Invocation, Settings, Target } from '../../../src/index.ts';
 import { commandStep, type StoreOperation, type StoreStep, storeClient } from '../../raft/index.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
@@ -154,11 +154,11 @@ export class TestKubernetes extends TestCluster {
 
   /** Safety violations in the audit log, and the reasons for any node exits. */
   async violations(): Promise<readonly string[]> {
-    const checker = new TrailJudge();
+    const checker = new ActionChecker();
     const { steps } = (await this.#call('query', { kind: 'trail' })) as { steps: readonly AuditEntry[] };
     for (const step of steps) checker.take(step);
     return [
-      ...checker.misdeeds.map(({ message }) => message),
+      ...checker.violations.map(({ message }) => message),
       ...this.cluster.exits.map(({ reason }) => reason),
     ];
   }

@@ -1,6 +1,6 @@
 /** Two runs side by side: verdicts, differences in their scenarios, and metrics with their change. */
 import type { Difference, RunComparison, RunSummary, Verdict } from '../../../../src/index.ts';
-import { clip, countText, plainText, verdictWords } from '../../../html/index.ts';
+import { clip, countText, plainText, verdictLabel } from '../../../html/index.ts';
 import { introOf, rateText, reasonText, subjectOf, timeText } from './labels.ts';
 import type { Links } from './links.ts';
 import { commandView } from './runs.ts';
@@ -60,5 +60,5 @@ function changeText(from: number, to: number): string {
 }
 
 function verdictView(verdict: Verdict | null) {
-  return verdict === null ? null : verdictWords(verdict);
+  return verdict === null ? null : verdictLabel(verdict);
 }

@@ -5,15 +5,15 @@ import {
   countText,
   durationText,
   plural,
-  type VerdictWords,
-  verdictWords,
+  type VerdictLabel,
+  verdictLabel,
 } from '../../../html/index.ts';
 
 /** Shown for a missing measurement. */
 const NO_VALUE = '–';
 
-export function statusOf({ valid, isRunning }: Pick<RunSummary, 'valid' | 'isRunning'>): VerdictWords {
-  if (valid !== null) return verdictWords(valid);
+export function statusOf({ valid, isRunning }: Pick<RunSummary, 'valid' | 'isRunning'>): VerdictLabel {
+  if (valid !== null) return verdictLabel(valid);
   if (isRunning) return { name: 'running', word: 'Running', sign: '…' };
   return { name: 'unfinished', word: 'Unfinished', sign: '–' };
 }

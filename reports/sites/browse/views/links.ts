@@ -1,5 +1,5 @@
 /** URLs relative to the page being rendered, so that they work on the server and on disk. */
-import type { RunSummary, SitePlace } from '../../../../src/index.ts';
+import type { PageLocation, RunSummary } from '../../../../src/index.ts';
 
 export interface Links {
   readonly isStatic: boolean;
@@ -13,7 +13,7 @@ export interface Links {
   runs(query: Readonly<Record<string, string>>): string;
 }
 
-export function linksFrom({ root, isStatic }: SitePlace): Links {
+export function linksFrom({ root, isStatic }: PageLocation): Links {
   const file = (run: RunSummary, path: string) =>
     `${root}runs/${[run.name, ...path.split(/[\\/]/)].map(encodeURIComponent).join('/')}`;
   return {

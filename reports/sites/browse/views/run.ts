@@ -6,7 +6,7 @@ import {
   durationText,
   plural,
   scenarioFacts,
-  verdictWords,
+  verdictLabel,
 } from '../../../html/index.ts';
 import { introOf, rateText, reasonText, statusOf, subjectOf, timeText } from './labels.ts';
 import type { Links } from './links.ts';
@@ -26,7 +26,7 @@ export function runView(page: Extract<SitePage, { kind: 'run' }>, links: Links) 
     command: commandView(run),
     figures: run.valid === null ? [] : metricsOf(page),
     checks: (result?.results ?? []).map(({ checker, valid, summary }) => ({
-      verdict: verdictWords(valid),
+      verdict: verdictLabel(valid),
       checker,
       summary,
     })),

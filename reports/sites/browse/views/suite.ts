@@ -2,12 +2,12 @@
 import {
   type CellChange,
   type CellOutcome,
-  FIGURES,
+  METRICS,
   matrixOf,
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../../../src/index.ts';
-import { capitalised, countText, longDurationText, plural, verdictWords } from '../../../html/index.ts';
+import { capitalised, countText, longDurationText, plural, verdictLabel } from '../../../html/index.ts';
 import { countsText, dateText } from './labels.ts';
 
 /** Size of a sparkline; must match the template. */
@@ -18,7 +18,7 @@ export function suiteView(outcome: SuiteOutcome) {
   const ids = new Map(failures.map(({ id, report }) => [id, report]));
   const { columns, rows } = matrixOf(cells);
   const cellView = (cell: CellOutcome) => ({
-    status: verdictWords(cell.valid),
+    status: verdictLabel(cell.valid),
     ran: countText(cell.ran),
     reason: cell.reason,
     row: cell.row,
@@ -27,7 +27,7 @@ export function suiteView(outcome: SuiteOutcome) {
   });
   return {
     title: `Suite ${name}`,
-    status: verdictWords(valid),
+    status: verdictLabel(valid),
     sentence: headlineOf(outcome),
     name,
     night,
@@ -81,7 +81,7 @@ function changeView({ cell, name, from, to, isWorse }: CellChange, { cells }: Su
   const y = (value: number) => (SPARK.height * (1 - value / most)).toFixed(1);
   return {
     cell,
-    what: FIGURES[name].doc,
+    what: METRICS[name].doc,
     from: countText(from),
     to: countText(to),
     word: isWorse ? 'worse' : 'better',

@@ -1,0 +1,106 @@
+/** Follows a history in event order and checks each read against its bounds when it completes. */
+import type { History, Key } from '../../src/index.ts';
+import { eachClientOp } from '../shared/client-ops.ts';
+import { Findings } from '../shared/findings.ts';
+import { changeOf } from './changes.ts';
+import { explainRead } from './explain.ts';
+import { type Bounds, type Certain, Sums } from './sums.ts';
+
+export type ReadScope = 'every' | 'final';
+
+interface Counter {
+  readonly sums: Sums;
+  /** Number of adds that eventually succeed. */
+  addCount: number;
+}
+
+export class ReadChecker {
+  readonly findings = new Findings();
+  readonly #history: History;
+  readonly #readScope: ReadScope;
+  readonly #counters = new Map<Key | undefined, Counter>();
+  /** By process: what its in-flight read must see. */
+  readonly #reading = new Map<number, Certain>();
+  #reads = 0;
+  #exactReads = 0;
+  #last: (Bounds & { readonly read: number }) | null = null;
+
+  constructor(history: History, readScope: ReadScope) {
+    this.#history = history;
+    this.#readScope = readScope;
+    eachClientOp(history, ({ index, outcome }) => {
+      if (outcome === 'ok' && history.fAt(index) !== 'read') this.#counterOf(index).addCount++;
+    });
+  }
+
+  /** Handles an invocation. */
+  begin(index: number): void {
+    const history = this.#history;
+    const outcome = history.outcomeOf(index);
+    if (outcome === 'fail') return;
+    const { sums } = this.#counterOf(index);
+    const change = changeOf(history, index);
+    if (change !== undefined) sums.begin(change);
+    else if (outcome === 'ok') this.#reading.set(history.processAt(index) as number, sums.certain());
+  }
+
+  /** Handles an `ok` completion. */
+  end(index: number, completion: number): void {
+    const { sums, addCount } = this.#counterOf(index);
+    const change = changeOf(this.#history, index);
+    if (change !== undefined) {
+      sums.succeed(change);
+      return;
+    }
+    const certain = this.#reading.get(this.#history.processAt(index) as number)!;
+    if (this.#readScope === 'final' && certain.count < addCount) return;
+    const bounds = sums.boundsSince(certain);
+    this.#check({
+      index,
+      read: this.#history.valueAt(completion) as number,
+      bounds,
+      rounding: sums.rounding(),
+    });
+  }
+
+  #check({ index, read, bounds, rounding }: BoundedRead): void {
+    this.#reads++;
+    if (bounds.low === bounds.high) this.#exactReads++;
+    this.#last = { ...bounds, read };
+    const history = this.#history;
+    if (read < bounds.low - rounding) {
+      this.findings.add('read-too-low', () => explainRead({ history, index, read, bounds, isLow: true }));
+    } else if (read > bounds.high + rounding) {
+      this.findings.add('read-too-high', () => explainRead({ history, index, read, bounds, isLow: false }));
+    }
+  }
+
+  get stats() {
+    const counters = [...this.#counters.values()];
+    return {
+      counters: counters.length,
+      adds: counters.reduce((sum, { addCount }) => sum + addCount, 0),
+      reads: this.#reads,
+      /** Reads whose lower and upper bounds are equal. */
+      exactReads: this.#exactReads,
+      last: this.#last,
+    };
+  }
+
+  #counterOf(index: number): Counter {
+    const key = this.#history.keyAt(index);
+    let counter = this.#counters.get(key);
+    if (counter === undefined) {
+      counter = { sums: new Sums(), addCount: 0 };
+      this.#counters.set(key, counter);
+    }
+    return counter;
+  }
+}
+
+interface BoundedRead {
+  readonly index: number;
+  readonly read: number;
+  readonly bounds: Bounds;
+  readonly rounding: number;
+}

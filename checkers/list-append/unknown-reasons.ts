@@ -1,0 +1,42 @@
+/** Reasons for an unknown verdict on a history with no anomalies. */
+import { counted } from '../shared/wording.ts';
+import type { Cycles } from '../transactions/cycles.ts';
+import { keyText, wordText } from '../transactions/txn-text.ts';
+import type { Lists } from './lists.ts';
+
+/** Statistics of the dependency graph. */
+export interface Graphed {
+  readonly nodes: number;
+  readonly edges: number;
+  /** Edges inferred from values. */
+  readonly dataEdges: number;
+  readonly cycles: Cycles;
+}
+
+/** Returns messages without a trailing period. */
+export function unknownReasonsOf(lists: Lists, { dataEdges, cycles }: Graphed): string[] {
+  const unknownReasons: string[] = [];
+  const ambiguity = ambiguityOf(lists);
+  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
+  if (dataEdges === 0) {
+    unknownReasons.push(
+      'no transaction read or appended to what another one had appended, so nothing was tested',
+    );
+  }
+  if (cycles.partialCount > 0) {
+    unknownReasons.push(
+      `the search for cycles ran out of steps in ${counted(cycles.partialCount, 'component')}`,
+    );
+  }
+  return unknownReasons;
+}
+
+function ambiguityOf({ table, appends: { ambiguous } }: Lists): string | undefined {
+  const [first] = ambiguous.values();
+  if (first === undefined) return undefined;
+  const [one, other] = first.rows.map((row) => table.invoke[row]!);
+  const who = one === other ? `operation ${one} appended` : `operations ${one} and ${other} both appended`;
+  const twice = one === other ? ' twice' : '';
+  const more = ambiguous.size > 1 ? `, and ${counted(ambiguous.size - 1, 'other key')} likewise` : '';
+  return `${keyText(table, first.key)} is not checked because ${who} ${wordText(table, first.word)} to it${twice}${more}`;
+}

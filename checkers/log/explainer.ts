@@ -1,0 +1,62 @@
+/** Formats operations and messages for the checker's explanations, and builds its anomalies. */
+import type { Anomaly, History } from '../../src/index.ts';
+import { describeOp, inOrder } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
+import type { LogTable, MessageRows } from './log-table.ts';
+
+export type Evidence = Omit<Anomaly, 'type'>;
+
+export interface Argument {
+  /** A message that identifies the finding's key. */
+  readonly message: number;
+  /** Operations of the table. */
+  readonly ops: readonly number[];
+  /** The explanation, without the key, which is prepended. */
+  readonly claim: string;
+  readonly steps: readonly string[];
+  readonly rulesOut?: readonly string[];
+  readonly detail: object;
+}
+
+export class Explainer {
+  readonly #history: History;
+  readonly #table: LogTable;
+
+  constructor(history: History, table: LogTable) {
+    this.#history = history;
+    this.#table = table;
+  }
+
+  /** `process 0's poll, operation 4,` */
+  op(op: number): string {
+    return describeOp(this.#history, this.#table.index.at(op));
+  }
+
+  /** `operation 4` */
+  operation(op: number): string {
+    return `operation ${this.#table.index.at(op)}`;
+  }
+
+  value(message: number): string {
+    return formatValue(this.#table.messages.valueOf(message));
+  }
+
+  /** `7 at offset 3`, or only the value. */
+  at(rows: MessageRows, row: number): string {
+    const offset = rows.offset.at(row);
+    const value = this.value(rows.message.at(row));
+    return offset < 0 ? value : `${value} at offset ${offset}`;
+  }
+
+  evidence({ message, ops, claim: text, steps, rulesOut, detail }: Argument): Evidence {
+    const key = this.#table.messages.keyNameOf(message);
+    return {
+      message: `key ${key}: ${text}`,
+      steps,
+      ops: inOrder(ops.map((op) => this.#table.index.at(op))),
+      key,
+      ...(rulesOut === undefined ? {} : { rulesOut }),
+      detail,
+    };
+  }
+}

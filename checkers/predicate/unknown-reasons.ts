@@ -1,0 +1,47 @@
+/** Reasons for an unknown verdict on a history with no anomalies. */
+import { counted } from '../shared/wording.ts';
+import { keyText, wordText } from '../transactions/txn-text.ts';
+import type { Pairs } from './pairs.ts';
+import type { Predicates } from './predicates.ts';
+
+/** Statistics of the dependency graph. */
+export interface Graphed {
+  readonly nodes: number;
+  readonly edges: number;
+  /** Edges inferred from values. */
+  readonly dataEdges: number;
+  readonly componentCount: number;
+  /** Number of transactions in the largest component. */
+  readonly largest: number;
+  readonly partialCount: number;
+}
+
+/** Returns messages without a trailing period. */
+export function unknownReasonsOf(
+  predicates: Predicates,
+  { dataEdges, partialCount }: Graphed,
+  { contested, inserts }: Pairs,
+): string[] {
+  const unknownReasons: string[] = [];
+  const ambiguity = ambiguityOf(predicates);
+  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
+  if (dataEdges === 0 && contested === 0) {
+    const nothing = 'no transaction saw or missed what another one had inserted';
+    const noPair = 'no key had two insert attempts of which one succeeded';
+    unknownReasons.push(`${inserts > 0 ? noPair : nothing}, so nothing was tested`);
+  }
+  if (partialCount > 0) {
+    unknownReasons.push(`the search for cycles ran out of steps in ${counted(partialCount, 'component')}`);
+  }
+  return unknownReasons;
+}
+
+function ambiguityOf({ table, records: { ambiguous } }: Predicates): string | undefined {
+  const [first] = ambiguous.values();
+  if (first === undefined) return undefined;
+  const [one, other] = first.txns.map((txn) => table.invoke[txn]!);
+  const who = one === other ? `operation ${one} inserted` : `operations ${one} and ${other} both inserted`;
+  const twice = one === other ? ' twice' : '';
+  const more = ambiguous.size > 1 ? `, and ${counted(ambiguous.size - 1, 'other key')} likewise` : '';
+  return `${keyText(table, first.key)} is not checked because ${who} ${wordText(table, first.word)} into it${twice}${more}`;
+}

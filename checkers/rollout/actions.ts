@@ -1,0 +1,105 @@
+/**
+ * Checks the actions taken on members, step by step. Each step records the other members' state at that
+ * moment, so the operator is blamed only for its own actions and not for crashed nodes.
+ */
+import { listed } from '../shared/wording.ts';
+
+/** One entry of the result of `trail`. */
+export interface Step {
+  /** Increases with each step. */
+  readonly revision: number;
+  /** The actor; an operator's name starts with `operator`. */
+  readonly by: string;
+  readonly did: 'add' | 'remove' | 'add-volume' | 'remove-volume' | 'say-added' | 'say-removed' | 'lead';
+  readonly member: string;
+  /** The other members that were ready, and the voters, as far as known. */
+  readonly ready: readonly string[];
+  readonly voters: readonly string[];
+  /** The member had already given up its vote. */
+  readonly isRetired: boolean;
+  /** The member's program failed to start. */
+  readonly isFailing?: boolean;
+}
+
+export interface Violation {
+  readonly type: 'below-quorum' | 'doubled-member' | 'lost-volume' | 'two-operators' | 'untrue-event';
+  readonly message: string;
+  readonly step: Step;
+}
+
+export function isActionLog(value: unknown): value is readonly Step[] {
+  if (!Array.isArray(value)) return false;
+  return value.every((step) => Array.isArray(step?.ready) && Array.isArray(step?.voters));
+}
+
+export class ActionChecker {
+  readonly violations: Violation[] = [];
+  #leader: string | undefined;
+  /** Members that are running or should be. */
+  readonly #there = new Set<string>();
+  /** Members that may return and need their data. */
+  readonly #away = new Set<string>();
+  /** Members removed permanently. The database's own voter list takes a moment to reflect this. */
+  readonly #retired = new Set<string>();
+  /** Every action taken so far, with its member. */
+  readonly #actions = new Set<string>();
+
+  take(step: Step): void {
+    const { by, did, member } = step;
+    if (did === 'lead') this.#leader = member;
+    else if (by.startsWith('operator') && by !== this.#leader)
+      this.#find(
+        'two-operators',
+        step,
+        `${by} acts (${did} ${member}), though the lease is with ${this.#leader ?? 'nobody'}`,
+      );
+    this.#actions.add(`${did} ${member}`);
+    const claimed = { 'say-added': 'add', 'say-removed': 'remove' }[did as string];
+    if (claimed !== undefined && !this.#actions.has(`${claimed} ${member}`))
+      this.#find(
+        'untrue-event',
+        step,
+        `an event says that ${member} was ${did.slice('say-'.length)}, which did not happen`,
+      );
+    if (did === 'add') this.#add(step);
+    if (did === 'remove') this.#remove(step);
+    // Deleting the whole cluster is exempt.
+    const isNeeded = this.#there.has(member) || (this.#away.has(member) && !step.isRetired);
+    if (did === 'remove-volume' && isNeeded && by.startsWith('operator'))
+      this.#find(
+        'lost-volume',
+        step,
+        `the volume of ${member} was deleted, although the member was not decommissioned`,
+      );
+  }
+
+  #add(step: Step): void {
+    const { member } = step;
+    if (this.#there.has(member))
+      this.#find('doubled-member', step, `${member} was added, but already exists`);
+    this.#there.add(member);
+    this.#away.delete(member);
+    this.#retired.delete(member);
+  }
+
+  #remove(step: Step): void {
+    const { member, isRetired, by } = step;
+    const voters = step.voters.filter((each) => !this.#retired.has(each));
+    this.#there.delete(member);
+    (isRetired ? this.#retired : this.#away).add(member);
+    const ready = step.ready.filter((each) => voters.includes(each));
+    // Removing a non-voter or a failing member is harmless, and a single voter leaves no majority anyway.
+    const isMissed = !isRetired && !step.isFailing && voters.length > 1 && by.startsWith('operator');
+    if (!isMissed || 2 * ready.length > voters.length) return;
+    const left = ready.length === 0 ? 'none of the others was' : `only ${listed(ready)} of the others were`;
+    this.#find(
+      'below-quorum',
+      step,
+      `${by} removed ${member}, and ${left} ready, of ${voters.length} members`,
+    );
+  }
+
+  #find(type: Violation['type'], step: Step, message: string): void {
+    this.violations.push({ type, message: `revision ${step.revision}: ${message}`, step });
+  }
+}

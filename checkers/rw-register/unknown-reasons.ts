@@ -1,0 +1,40 @@
+/** Reasons for an unknown verdict on a history with no anomalies. */
+import { counted } from '../shared/wording.ts';
+import type { DependencyGraph } from '../transactions/dependency-graph.ts';
+import { EDGE } from '../transactions/edge-types.ts';
+import { keyText, wordText } from '../transactions/txn-text.ts';
+import type { Registers } from './registers.ts';
+
+/** Statistics of the graph that includes every version order. */
+export interface Graphed {
+  readonly graph: DependencyGraph;
+  /** Components in which the search budget ran out, over all graphs. */
+  readonly partialCount: number;
+  readonly componentCount: number;
+  readonly largest: number;
+}
+
+/** Returns messages without a trailing period. */
+export function unknownReasonsOf(registers: Registers, { graph, partialCount }: Graphed): string[] {
+  const unknownReasons: string[] = [];
+  const ambiguity = ambiguityOf(registers);
+  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
+  if (!graph.types.some((type) => type === EDGE.wr || type === EDGE.rw)) {
+    unknownReasons.push(
+      'no transaction read what another one wrote before or after it, so nothing was tested',
+    );
+  }
+  if (partialCount > 0) {
+    unknownReasons.push(`the search for cycles ran out of steps in ${counted(partialCount, 'component')}`);
+  }
+  return unknownReasons;
+}
+
+function ambiguityOf({ table, writes: { ambiguous } }: Registers): string | undefined {
+  const [first] = ambiguous.values();
+  if (first === undefined) return undefined;
+  const [one, other] = first.rows.map((row) => table.invoke[row]!);
+  const more = ambiguous.size > 1 ? `, and ${counted(ambiguous.size - 1, 'other key')} likewise` : '';
+  const value = wordText(table, first.word);
+  return `${keyText(table, first.key)} is not checked because operations ${one} and ${other} both wrote ${value} to it${more}`;
+}

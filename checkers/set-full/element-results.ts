@@ -1,0 +1,122 @@
+/** Computes each element's stable or lost latency, and explains its anomalies. */
+import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
+import { formatValue } from '../shared/findings.ts';
+import { msOf } from '../shared/wording.ts';
+import type { ElementResult } from './timelines.ts';
+
+/** True if a read invoked after the element was known missed it, but later reads contain it. */
+export function isStale({ kind, absent }: ElementResult): boolean {
+  return kind === 'stable' && absent !== NONE;
+}
+
+/**
+ * Nanoseconds from when the element became known to the last read that missed it (stable) or contained it
+ * (lost). 0 if all reads since then contain it, or none does.
+ */
+export function latencyNs(history: History, { kind, proof, absent, present }: ElementResult): number {
+  const end = kind === 'lost' ? present : absent;
+  if (end === NONE) return 0;
+  return Math.max(0, history.timeNsAt(end) - history.timeNsAt(history.pairOf(proof)));
+}
+
+type Explained = Omit<Anomaly, 'type'>;
+
+export function lostElement(history: History, elementResult: ElementResult): Explained {
+  const { proof, absent, present } = elementResult;
+  const describer = new ElementDescriber(history, elementResult);
+  const seen = present === NONE ? 'no read shows it' : `no read after operation ${present} shows it`;
+  const last =
+    present === NONE || present === proof
+      ? []
+      : [`Operation ${present} is the latest read that shows it; it began at ${describer.at(present)}.`];
+  return {
+    message: `${describer.known()}, but ${seen}: it is missing from the latest read, operation ${absent}`,
+    steps: [
+      describer.proven(),
+      ...last,
+      `The latest read, operation ${absent}, began at ${describer.at(absent)}, and does not show it. Elements are never removed.`,
+    ],
+    ops: inOrder([proof, absent, ...(present === NONE ? [] : [present])]),
+    ...describer.key(),
+    edges: describer.edges(),
+    detail: { element: describer.value, lostLatencyMs: msOf(latencyNs(history, elementResult)) },
+  };
+}
+
+export function staleElement(history: History, elementResult: ElementResult): Explained {
+  const { proof, absent, present } = elementResult;
+  const describer = new ElementDescriber(history, elementResult);
+  return {
+    message: `${describer.known()}, and ${describeOp(history, absent)} began after that, at ${describer.at(absent)}, and does not show it`,
+    steps: [
+      describer.proven(),
+      `Operation ${absent}, a read, began at ${describer.at(absent)}, and does not show it.`,
+      `Operation ${present}, a read that began at ${describer.at(present)}, shows it: it was hidden, not lost.`,
+    ],
+    ops: inOrder([proof, absent]),
+    ...describer.key(),
+    edges: describer.edges(),
+    rulesOut: ['linearizable'],
+    detail: { element: describer.value, staleMs: msOf(latencyNs(history, elementResult)) },
+  };
+}
+
+/** Wording shared by both anomaly types. */
+class ElementDescriber {
+  readonly value: unknown;
+  readonly at: (index: number) => string;
+  readonly #history: History;
+  readonly #result: ElementResult;
+
+  constructor(history: History, elementResult: ElementResult) {
+    const { part, code, proof, absent, present } = elementResult;
+    this.#history = history;
+    this.#result = elementResult;
+    this.value = part.elements.values[code];
+    const events = [history.pairOf(proof), absent, ...(present === NONE ? [] : [present])];
+    this.at = timesOf(history, events);
+  }
+
+  #provenAt(): string {
+    return this.at(this.#history.pairOf(this.#result.proof));
+  }
+
+  #isAdded(): boolean {
+    return this.#history.fAt(this.#result.proof) === 'add';
+  }
+
+  known(): string {
+    const { part, proof } = this.#result;
+    const how = this.#isAdded() ? 'added' : 'showed';
+    return `${keyPrefix(part.key)}${describeOp(this.#history, proof)} ${how} ${formatValue(this.value)} by ${this.#provenAt()}`;
+  }
+
+  proven(): string {
+    const { proof } = this.#result;
+    const what = this.#isAdded() ? 'the add of it, completed' : 'a read that shows it, completed';
+    return `Operation ${proof}, ${what} at ${this.#provenAt()}, so ${formatValue(this.value)} was in the set from then on.`;
+  }
+
+  key() {
+    const { key } = this.#result.part;
+    return key === undefined ? {} : { key };
+  }
+
+  /** The read that missed the element follows the proof in real time, but precedes it by its contents. */
+  edges(): AnomalyEdge[] {
+    const { proof, absent } = this.#result;
+    const text = formatValue(this.value);
+    const inTime = `operation ${proof} completed at ${this.#provenAt()}, before operation ${absent} began at ${this.at(absent)}`;
+    return [
+      { from: proof, to: absent, type: 'realtime', why: inTime, ...this.key() },
+      {
+        from: absent,
+        to: proof,
+        type: 'rw',
+        why: `operation ${absent} does not show ${text}`,
+        ...this.key(),
+      },
+    ];
+  }
+}

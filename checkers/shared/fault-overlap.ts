@@ -1,0 +1,20 @@
+/** Whether an operation overlapped a fault. */
+import { type FaultRecord, type History, NONE } from '../../src/index.ts';
+import type { ClientOp } from './client-ops.ts';
+
+const NS_PER_MS = 1e6;
+
+interface Span {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** An operation that never ended lasted until the end of the history. */
+export function spanOf(history: History, { index, completion }: ClientOp): Span {
+  const end = completion === NONE ? history.length - 1 : completion;
+  return { fromMs: history.timeNsAt(index) / NS_PER_MS, untilMs: history.timeNsAt(end) / NS_PER_MS };
+}
+
+export function overlapsFault({ atMs, untilMs }: FaultRecord, span: Span, graceMs: number): boolean {
+  return atMs <= span.untilMs && (untilMs ?? Number.POSITIVE_INFINITY) + graceMs >= span.fromMs;
+}
