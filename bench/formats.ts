@@ -34,7 +34,7 @@ interface Call {
 type Lines = (call: Call) => string;
 
 /** How each format writes the beginning of an operation, and its end; sessions have one text for both. */
-const TEXTS: Readonly<Record<FormatName, readonly [invoked: Lines, ended: Lines]>> = {
+const TEXTS: Readonly<Partial<Record<FormatName, readonly [invoked: Lines, ended: Lines]>>> = {
   jsonl: [(call) => ourLine('invoke', call), (call) => ourLine('ok', call)],
   'elle-json': [(call) => elleLine('invoke', call), (call) => elleLine('ok', call)],
   plume: [
@@ -74,7 +74,7 @@ function ednLine(type: string, { process, key, value, index }: Call): string {
 /** Writes so many operations, and gives the size of the file. */
 function write(file: string, format: FormatName, count: number): number {
   const fd = openSync(file, 'w');
-  const [invoked, ended] = TEXTS[format];
+  const [invoked, ended] = TEXTS[format]!;
   for (let value = 0; value < count; value += PROCESSES) {
     const callsFrom = (index: number) =>
       Array.from({ length: PROCESSES }, (_, process) => ({
@@ -137,7 +137,7 @@ function historyOf(parsed: readonly Parsed[]): History {
 
 function rowsOf(folder: string, size: Size): Row[] {
   const { count } = size;
-  return FORMAT_NAMES.flatMap((format) => {
+  return FORMAT_NAMES.filter((format) => format in TEXTS).flatMap((format) => {
     const file = path.join(folder, format);
     const fileBytesPerOp = write(file, format, count) / count;
     const row = (what: string, read: () => unknown): Row => ({

@@ -1,25 +1,90 @@
 /** `faultline check`: checks a stored run again, or a history written by any tool. */
 import path from 'node:path';
+import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/shell-word.ts';
-import { exitCodeOf } from '../core/verdict.ts';
+import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../core/verdict.ts';
 import { type CheckVerdict, check as checkHistory } from '../engine/check/check-verdict.ts';
-import { writeCheckReport } from '../engine/check/report.ts';
+import { notesOf, writeCheckReport } from '../engine/check/report.ts';
 import type { LoadedHistory } from '../engine/history-source.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { duration, labelled, plural, shown, verdictWord } from '../text/format.ts';
 import { type Case, caseOf } from '../text/results/case.ts';
 import { checkLines, reasonLines } from '../text/run.ts';
 import { anomaliesOf } from '../views/seed.ts';
-import type { Command } from './command.ts';
+import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { historyOf } from './history-input.ts';
 import { runsDirOf, withModules } from './inputs.ts';
 import type { Options } from './option.ts';
 
+/** The first of these that occurs gives the exit code for several histories. */
+const OUTCOMES = [
+  ['invalid', EXIT.invalid],
+  ['rejected', EXIT.badArguments],
+  ['unknown', EXIT.unknown],
+  ['valid', EXIT.valid],
+] as const;
+
 export const check: Command = async (options, session) => {
+  const names = options.list('history') ?? [];
+  return names.length > 1 ? checkAll(names, options, session) : checkOne(names[0], options, session);
+};
+
+/** Checks each history on its own. One that cannot be read does not stop the others. */
+async function checkAll(
+  names: readonly string[],
+  options: Options,
+  session: Session,
+): Promise<CommandOutcome> {
+  if (options.has('out'))
+    throw new BadInputError('bad-option', '--out takes the report of one history, not of several');
+  const { terminal } = session;
+  const outcomes: CommandOutcome[] = [];
+  for (const name of names) {
+    try {
+      outcomes.push(await checkOne(name, options, session, reportStem(name, names)));
+    } catch (thrown) {
+      if (!(thrown instanceof BadInputError)) throw thrown;
+      const { code, message } = thrown;
+      terminal.note(`faultline: ${message.includes(name) ? '' : `${name}: `}${message}`);
+      const rejected = { valid: 'unknown', reasons: [message], durationMs: 0 } as const;
+      outcomes.push({
+        exitCode: EXIT.badArguments,
+        json: { valid: 'unknown', error: { code, message } },
+        cases: [{ subject: 'history', name, ...rejected, reproduce: null, run: null, report: null }],
+      });
+    }
+  }
+  const counts = OUTCOMES.map(([word, exitCode]) => {
+    return { word, exitCode, count: outcomes.filter((each) => each.exitCode === exitCode).length };
+  }).filter(({ count }) => count > 0);
+  terminal.out(labelled('histories', counts.map(({ word, count }) => `${count} ${word}`).join(', ')));
+  return {
+    exitCode: counts[0]!.exitCode,
+    json: {
+      valid: mergeVerdicts(outcomes.map(({ json }) => json.valid as Verdict)),
+      histories: outcomes.map(({ json }, i) => ({ history: names[i], ...json })),
+    },
+    cases: outcomes.flatMap(({ cases }) => cases ?? []),
+  };
+}
+
+/** Jepsen calls every history `history.edn`, so reports of namesakes are numbered. */
+function reportStem(name: string, names: readonly string[]): string {
+  const stemOf = (each: string) => (each === '-' ? 'stdin' : path.basename(path.resolve(each)));
+  const namesakes = names.filter((each) => stemOf(each) === stemOf(name));
+  return namesakes.length > 1 ? `${stemOf(name)}-${namesakes.indexOf(name) + 1}` : stemOf(name);
+}
+
+async function checkOne(
+  name: string | undefined,
+  options: Options,
+  session: Session,
+  stem = reportStem(name ?? '', []),
+): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
-  const subject = historyOf(options, { command: 'check', formatOption: 'format' });
+  const subject = historyOf(options, { command: 'check', formatOption: 'format' }, name);
   const request = {
     checkers: options.list('checker'),
     model: options.text('model'),
@@ -32,7 +97,7 @@ export const check: Command = async (options, session) => {
   const found = await checkHistory({ ...subject, ...(run && { run }) }, request, context);
   const elapsedMs = Math.round(performance.now() - startMs);
   const { valid, results, reasons } = found;
-  const destination = { runsDir: runsDirOf(options), out: options.text('out') };
+  const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.name, options);
   const report = options.flag('no-report')
     ? null
@@ -41,6 +106,7 @@ export const check: Command = async (options, session) => {
     `${terminal.paint.verdict(verdictWord(valid), valid)}  ${subject.name}`,
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
+    ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
     labelled('checked', `${plural(subject.history.length, 'line')} in ${duration(elapsedMs)}`),
     ...(report === null ? [] : [labelled('report', quoted(shown(report)))]),
   ]);
@@ -56,13 +122,13 @@ export const check: Command = async (options, session) => {
       run: subject.run === undefined ? null : path.resolve(subject.run.dir),
       format: subject.format ?? null,
       report: report === null ? null : path.resolve(report),
-      notes: [...subject.notes, ...(found.note === undefined ? [] : [found.note])],
+      notes: notesOf({ subject, found }),
       lines: subject.history.length,
       complete: subject.complete,
     },
     cases: [checkCase(subject, found, report)],
   };
-};
+}
 
 function checkCase(subject: LoadedHistory, { valid, reasons }: CheckVerdict, report: string | null): Case {
   const { name, run, history } = subject;
@@ -75,9 +141,18 @@ function checkCase(subject: LoadedHistory, { valid, reasons }: CheckVerdict, rep
 
 function commandOf(file: string, options: Options): string {
   const argv = ['npx', 'faultline', 'check', quoted(file)];
-  for (const name of ['format', 'key-tuples', 'checker', 'model', 'consistency-models', 'checker-option']) {
+  for (const name of [
+    'format',
+    'fields',
+    'key-tuples',
+    'time-unit',
+    'checker',
+    'model',
+    'consistency-models',
+    'checker-option',
+  ]) {
     if (options.has(name)) argv.push(`--${name}`, quoted(options.text(name)!));
   }
-  if (options.flag('ignore-times')) argv.push('--ignore-times');
+  for (const name of ['ignore-times', 'sort-by-time']) if (options.flag(name)) argv.push(`--${name}`);
   return argv.join(' ');
 }

@@ -35,6 +35,8 @@ export interface CommandSpec {
   readonly isOptional?: true;
   /** The single argument may be repeated, and is read as a list. */
   readonly takesMany?: true;
+  /** The last argument takes all remaining words, also those after `--`, quoted as for a shell. */
+  readonly takesRest?: true;
   /** It reacts to `Session.interrupt`. Any other command is ended at once by a signal. */
   readonly stopsGracefully?: true;
   readonly summary: string;

@@ -14,13 +14,21 @@ import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.
 import { merge, suite } from './suite-commands.ts';
 
 /** How a history file is read. */
-const FORMAT_DOC = 'jsonl, edn, elle-json, jepsen-log, porcupine-kv, plume or awdit';
+const FORMAT_DOC =
+  'jsonl, edn, elle-json, jepsen-log, csv, porcupine-json, porcupine-kv, etcd, plume or awdit';
 const READING_OPTIONS = {
+  fields: {
+    list: true,
+    takes: 'FIELD=NAME',
+    doc: "The file's names for type, process, f, value, output, key, time, index, error, start and end",
+  },
   'key-tuples': {
     takes: 'auto|yes|no',
     doc: 'Whether values are [key value] tuples (default: auto, if that is unambiguous)',
   },
+  'time-unit': { takes: 'ns|us|ms|s', doc: 'The unit of numeric times (default: inferred)' },
   'ignore-times': { doc: 'Use the order of the operations and ignore their times' },
+  'sort-by-time': { doc: 'Use the times of the operations and ignore their order' },
 } as const satisfies OptionSpecs;
 
 const TARGET_DOC = 'Name of a system to test (faultline list), or the path of your own module';
@@ -197,7 +205,10 @@ ${EXIT_CODES}`,
 
 const check: CommandSpec = {
   name: 'check',
-  positionals: { history: 'A history file, or a stored run: directory, name, or "latest"' },
+  positionals: {
+    history: 'A history file or directory, - for standard input, or a stored run: name or "latest"',
+  },
+  takesMany: true,
   summary: 'Check a stored run again, or a history from another tool',
   groups: {
     'Check:': {
@@ -237,6 +248,8 @@ const check: CommandSpec = {
       each line: {"type":"invoke","process":0,"f":"write","value":1,"time":12345}
   faultline check store/latest/history.edn
       a Jepsen history; the checkers are inferred from its operations
+  faultline check ops.csv --fields process=session,key=account
+      columns with other names
   faultline check history.txt --format plume --consistency-models causal
       sessions of transactions, without times
   faultline check latest

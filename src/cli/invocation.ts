@@ -93,6 +93,8 @@ export class Invocation {
 function pageFor(argv: readonly string[], columns: number): string | null {
   if (argv[0] === '--version') return faultlineVersion();
   if (argv[0] !== 'help' && !argv.includes('--help') && !argv.includes('-h')) return null;
-  const spec = COMMANDS.find(({ name }) => argv.includes(name));
+  const spec = argv
+    .map((word) => COMMANDS.find(({ name }) => name === word))
+    .find((each) => each !== undefined);
   return spec === undefined ? overview(columns) : helpOf(spec, columns);
 }

@@ -20,6 +20,8 @@ export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
 export interface GivenValue {
   readonly text: string | true;
   readonly where: string;
+  /** Repeated arguments, which may contain commas. */
+  readonly items?: readonly string[];
 }
 
 export class Options {
@@ -68,6 +70,8 @@ export class Options {
   }
 
   list(name: string): string[] | undefined {
+    const given = this.#values.get(name)?.items;
+    if (given !== undefined) return [...given];
     const items = this.text(name)
       ?.split(',')
       .map((item) => item.trim());

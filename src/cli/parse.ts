@@ -1,17 +1,19 @@
 /**
- * Parses argv into a command and its options. yargs tokenizes; the errors are ours, one line with the nearest
- * name and never a page of help.
+ * Parses argv into a command and its options. yargs-parser tokenizes; the errors are ours, one line with the
+ * nearest name and never a page of help.
  */
-import yargs from 'yargs';
+import { existsSync } from 'node:fs';
+import yargsParser from 'yargs-parser';
 import { BadInputError } from '../core/errors.ts';
 import { nearest } from '../core/nearest.ts';
+import { quoted } from '../core/shell-word.ts';
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { type GivenValue, type OptionSpecs, Options } from './option.ts';
 
 const HELP_HINT = '"faultline --help" lists the commands';
 
-/** The output of yargs: positional arguments under `_`, everything else by name. */
+/** The output of yargs-parser: positional arguments under `_`, everything else by name. */
 interface Tokens {
   readonly _: readonly (string | number)[];
   readonly [name: string]: unknown;
@@ -24,39 +26,36 @@ export interface Parsed {
 
 /** Throws `BadInputError`. */
 export async function parse(words: readonly string[]): Promise<Parsed> {
-  const argv = await tokenize(words);
-  const [name, ...positionals] = argv._.map(String);
+  // Options may precede the command, so a first pass with the options of all commands finds it.
+  const [first] = COMMANDS.some(({ name }) => name === words[0]) ? words : tokenize(words, COMMANDS)._;
+  const name = first === undefined ? undefined : String(first);
   const spec = COMMANDS.find((each) => each.name === name);
   if (spec === undefined) throw notACommand(name);
-  const options = new Options([...positionalsFrom(positionals, spec), ...optionsFrom(argv, spec)]);
+  const argv = tokenize(words, [spec]);
+  // Options first: the value of an unknown one may look like a surplus argument.
+  const named = optionsFrom(argv, spec);
+  const options = new Options([...positionalsFrom(argv._.slice(1).map(String), spec), ...named]);
   return { spec, options };
 }
 
-/** An option has the same type in every command, so argv can be tokenized before the command is known. */
-async function tokenize(words: readonly string[]): Promise<Tokens> {
-  const all = COMMANDS.flatMap((spec) => Object.entries(optionsOf(spec)));
-  const parser = yargs()
-    .locale('en')
-    .help(false)
-    .version(false)
-    .fail((message, error) => {
-      throw new BadInputError('bad-option', message ?? error.message, error);
-    })
-    .parserConfiguration({
+function tokenize(words: readonly string[], commands: readonly CommandSpec[]): Tokens {
+  const own = commands.flatMap((spec) => Object.entries(optionsOf(spec)));
+  const { argv, error } = yargsParser.detailed([...words], {
+    alias: Object.fromEntries(
+      own.flatMap(([name, { short }]) => (short === undefined ? [] : [[name, short]])),
+    ),
+    boolean: own.filter(([, { takes }]) => takes === undefined).map(([name]) => name),
+    configuration: {
       'camel-case-expansion': false,
       'boolean-negation': false,
       'dot-notation': false,
       'parse-numbers': false,
       'parse-positional-numbers': false,
       'strip-aliased': true,
-    });
-  for (const [name, { short, takes }] of all) {
-    parser.option(name, {
-      ...(short === undefined ? {} : { alias: short }),
-      ...(takes === undefined ? { boolean: true } : {}),
-    });
-  }
-  return (await parser.parse([...words])) as Tokens;
+    },
+  });
+  if (error !== null) throw new BadInputError('bad-option', error.message, error);
+  return argv;
 }
 
 function notACommand(word: string | undefined): BadInputError {
@@ -68,10 +67,25 @@ function notACommand(word: string | undefined): BadInputError {
 function positionalsFrom(words: readonly string[], spec: CommandSpec): [string, GivenValue][] {
   const names = Object.keys(spec.positionals);
   if (spec.takesMany === true && words.length > 0)
-    return [[names[0]!, { text: words.join(','), where: names[0]!.toUpperCase() }]];
+    return [
+      [names[0]!, { text: words.join(','), items: words.flatMap(itemsOf), where: names[0]!.toUpperCase() }],
+    ];
+  if (spec.takesRest === true && words.length >= names.length) {
+    const rest = words
+      .slice(names.length - 1)
+      .map((word) => quoted(word))
+      .join(' ');
+    const texts = [...words.slice(0, names.length - 1), rest];
+    return texts.map((text, i) => [names[i]!, { text, where: names[i]!.toUpperCase() }]);
+  }
   const extra = words[names.length];
   if (extra !== undefined) throw unexpected(extra, spec);
   return words.map((text, i) => [names[i]!, { text, where: names[i]!.toUpperCase() }]);
+}
+
+/** A comma separates names, unless it is part of the name of a file. */
+function itemsOf(word: string): string[] {
+  return existsSync(word) ? [word] : word.split(',');
 }
 
 function unexpected(word: string, spec: CommandSpec): BadInputError {

@@ -78,5 +78,16 @@ export interface CheckerPlugin {
    * checker. Without this method, the checker runs only when named. With `realtime: false`, a checker that
    * needs an order across processes must suggest options that do without it, or nothing.
    */
-  suggest?(history: History, known?: Pick<CheckContext, 'realtime'>): CheckerOptions | undefined;
+  suggest?(history: History, known?: HistoryTraits): CheckerOptions | undefined;
+  /**
+   * True if the verdict with these options depends on durations, and not only on the order of events. Such a
+   * checker does not run on a file that has no times, or times in an unknown unit.
+   */
+  measuresDurations?(options: CheckerOptions): boolean;
+}
+
+/** What a history file says besides its operations. */
+export interface HistoryTraits extends Pick<CheckContext, 'realtime'> {
+  /** The index of the first read that is marked as final. */
+  readonly finalReadsFrom?: number;
 }

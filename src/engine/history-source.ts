@@ -1,13 +1,13 @@
 /** Loads the history that `check` and `export` work on: a stored run, or a file written by any tool. */
 import { existsSync, statSync } from 'node:fs';
-import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history.ts';
 import { unknownName } from '../core/nearest.ts';
-import { quoted } from '../core/shell-word.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import { FORMATS, type FormatName, formatNamed, readHistory } from '../formats/read.ts';
+import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
+import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
 import { shown } from '../text/format.ts';
 import { incompleteness } from './stored-run.ts';
 
@@ -23,22 +23,28 @@ export interface LoadedHistory {
   readonly complete: boolean;
   /** False if only the order within a process means something. */
   readonly realtime: boolean;
+  /** Whether its durations are real. */
+  readonly durations: Durations;
+  /** The index of the first read that a file marks as final. */
+  readonly finalReadsFrom?: number;
   /** What was assumed when it was read, or is missing. */
   readonly notes: readonly string[];
 }
 
 export interface HistoryRequest {
-  /** A file, a run directory, the name of a run, or `latest`. */
+  /** A file, `-`, the directory of a run of faultline or another tool, the name of a run, or `latest`. */
   readonly name: string;
   readonly runsDir: string;
   readonly format?: string | undefined;
   readonly keyTuples?: string | undefined;
+  readonly fields?: Readonly<Record<string, string>> | undefined;
+  readonly timeUnit?: string | undefined;
   readonly ignoreTimes?: boolean;
+  readonly sortByTime?: boolean;
   /** The first of the options above that was given, as the user typed it; a stored run takes none. */
   readonly fileOption?: string | undefined;
 }
 
-const JEPSEN_HISTORY = 'history.edn';
 const KEY_TUPLES: readonly KeyTuplesOption[] = ['auto', 'yes', 'no'];
 
 /** Throws `BadInputError`. */
@@ -46,6 +52,7 @@ export function loadHistory(request: HistoryRequest): LoadedHistory {
   const { name, runsDir, fileOption: given } = request;
   if (isFile(name)) return loadFile(request);
   const run = runNamed(name, runsDir);
+  if (run === undefined) return loadFile(request);
   if (given !== undefined) {
     const message = `${given} is for history files, and ${shown(run.dir)} is a stored run`;
     throw new BadInputError('bad-option', message);
@@ -58,12 +65,13 @@ export function loadHistory(request: HistoryRequest): LoadedHistory {
     run,
     complete: note === undefined,
     realtime: true,
+    durations: 'known',
     notes,
   };
 }
 
-/** A Jepsen user may name the directory of a test, or a file that does not exist. */
-function runNamed(name: string, runsDir: string): StoredRun {
+/** Undefined for a directory that holds the history of another tool. */
+function runNamed(name: string, runsDir: string): StoredRun | undefined {
   try {
     return readRun(name, runsDir);
   } catch (thrown) {
@@ -71,38 +79,42 @@ function runNamed(name: string, runsDir: string): StoredRun {
     if (!existsSync(name)) {
       throw new BadInputError(thrown.code, `there is no file ${name}, and ${thrown.message}`, thrown);
     }
-    const history = path.join(name, JEPSEN_HISTORY);
-    if (!existsSync(history)) throw thrown;
-    const message = `${name} is not a run of faultline; its history is ${quoted(shown(history))}`;
-    throw new BadInputError(thrown.code, message, thrown);
+    if (historyFilesIn(name).length > 0) return undefined;
+    throw new BadInputError(thrown.code, `${thrown.message}, and no history.edn of another tool`, thrown);
   }
 }
 
 /** A missing path with the extension of a history is meant as a file. */
 function isFile(name: string): boolean {
+  if (name === STANDARD_INPUT) return true;
   const stats = statSync(name, { throwIfNoEntry: false });
-  return stats === undefined ? /\.(jsonl?|edn|log|txt)$/.test(name) : !stats.isDirectory();
+  return stats === undefined ? /\.(jsonl?|edn|log|txt|[ct]sv|gz)$/.test(name) : !stats.isDirectory();
 }
 
-function loadFile({ name, format, keyTuples, ignoreTimes = false }: HistoryRequest): LoadedHistory {
+function loadFile(request: HistoryRequest): LoadedHistory {
+  const {
+    name,
+    format,
+    fields = {},
+    keyTuples = 'auto',
+    timeUnit,
+    ignoreTimes = false,
+    sortByTime = false,
+  } = request;
   const read = readHistory(name, {
     ...(format === undefined ? {} : { format: formatNamed(format) }),
-    keyTuples: keyTuplesOf(keyTuples),
+    ...(timeUnit === undefined ? {} : { timeUnit: choiceOf('--time-unit', timeUnit, TIME_UNITS) }),
+    keyTuples: choiceOf('--key-tuples', keyTuples, KEY_TUPLES),
+    fields,
     ignoreTimes,
+    sortByTime,
   });
-  return {
-    name,
-    history: read.history,
-    format: read.format,
-    complete: true,
-    realtime: read.realtime,
-    notes: [`read as ${FORMATS[read.format].title} (${read.format})`, ...read.notes],
-  };
+  const notes = [`read as ${FORMATS[read.format].title} (${read.format})`, ...read.notes];
+  return { ...read, name, complete: true, notes };
 }
 
-function keyTuplesOf(text: string | undefined): KeyTuplesOption {
-  const known = KEY_TUPLES.find((each) => each === (text ?? 'auto'));
+function choiceOf<T extends string>(option: string, text: string, choices: readonly T[]): T {
+  const known = choices.find((each) => each === text);
   if (known !== undefined) return known;
-  const message = unknownName('value of --key-tuples', text!, KEY_TUPLES);
-  throw new BadInputError('bad-option', message);
+  throw new BadInputError('bad-option', unknownName(`value of ${option}`, text, choices));
 }

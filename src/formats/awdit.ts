@@ -21,7 +21,7 @@ export const awdit: HistoryFormat = {
     return /^\s*([rw][ \t]+\d+[ \t]+\d+|-+|=+)[ \t]*\r?(\n|$)/.test(head);
   },
 
-  read(window, intake) {
+  read(window, sink) {
     const sessions = new Sessions();
     let session = 0;
     let micros: MicroOp[] = [];
@@ -37,8 +37,8 @@ export const awdit: HistoryFormat = {
       } else micros.push(microOpOf(line));
     });
     endTxn();
-    sessions.giveTo(intake);
-    if (window.isUnended) intake.note(UNENDED);
+    sessions.giveTo(sink);
+    if (window.isUnended) sink.note(UNENDED);
   },
 };
 

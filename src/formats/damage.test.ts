@@ -91,7 +91,7 @@ function readOptions({ isFormatGiven, keyTuples, ignoreTimes }: Chosen, format: 
 }
 
 const AT_A_LINE = /, line \d+: ./;
-const NO_TEXT_OF_OURS = /(is not text|looks like none of the formats)/;
+const NO_TEXT_OF_OURS = /(is not text|damaged gzip|looks like none of the formats)/;
 
 /** The operations in words, or the sentence with which they are refused; anything else fails the test. */
 function outcome(file: string, readOptions: ReadOptions): string {

@@ -4,8 +4,8 @@
  * when there is more text, so the reader itself is a plain recursive descent over characters.
  *
  * Keywords and symbols become their name, with the namespace and without the colon; lists and vectors become
- * lists, sets sorted lists, maps objects; tags and metadata are overlooked. docs/guides/checking-histories.md
- * has it all.
+ * lists, sets sorted lists, maps objects; tags and metadata are overlooked. See
+ * docs/reference/history-formats.md.
  */
 import { DEPTH_MAX, LineError, shown } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
@@ -312,7 +312,8 @@ export class EdnReader {
     return token === 'false' ? false : token;
   }
 
-  #string(): string {
+  /** A string, or the source of a regular expression, whose backslashes are kept. */
+  #string({ isPattern } = { isPattern: false }): string {
     const text = this.#text;
     const from = this.#at + 1;
     let at = from;
@@ -323,7 +324,7 @@ export class EdnReader {
       if (code === QUOTE) break;
       if (at >= text.length) this.#runOut('a string');
       if (code === BACKSLASH) {
-        isPlain = false;
+        isPlain = isPattern;
         at++;
       }
       hash = (hash * 31 + code) | 0;
@@ -379,7 +380,7 @@ export class EdnReader {
     }
     if (code === QUOTE) {
       this.#at++;
-      return this.#string();
+      return this.#string({ isPattern: true });
     }
     if (code === COLON) return this.#namespacedMap();
     if (!this.#isTagOrMetadata()) throw new LineError(`not EDN: #${String.fromCharCode(code)}`);

@@ -21,8 +21,8 @@ export const edn: HistoryFormat = {
     return /^[[({#^]|^$/.test(withoutComments(head));
   },
 
-  read(window, intake) {
-    readEdnItems(window, (fields) => intake.addFields(fields));
+  read(window, sink) {
+    readEdnItems(window, (fields) => sink.add(fields));
   },
 };
 

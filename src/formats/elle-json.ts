@@ -3,8 +3,9 @@
  * as is `f` for transactions; keywords may keep their colon.
  */
 import type { OpFields } from '../store/op-parser.ts';
+import { fieldNamed } from './field-names.ts';
 import type { HistoryFormat } from './format.ts';
-import { readJsonItems } from './json-items.ts';
+import { firstJsonObject, readJsonItems } from './json-items.ts';
 
 export const elleJson: HistoryFormat = {
   title: 'Jepsen operations as JSON',
@@ -17,8 +18,20 @@ export const elleJson: HistoryFormat = {
     return /^\s*(\[\s*\]\s*$|(\[\s*)?\{\s*"(?:[^"\\]|\\.)*"\s*:)/.test(head);
   },
 
-  read(window, intake) {
-    readJsonItems(window, (fields) => intake.addFields(withoutColons(fields)));
+  read(window, sink) {
+    readJsonItems(window, (fields) => sink.add(withoutColons(fields)));
+  },
+};
+
+export const porcupineJson: HistoryFormat = {
+  ...elleJson,
+  title: 'call/return records',
+  about: "JSON call/return records, as Porcupine's Operation: ClientId, Input, Call, Output, Return",
+  extensions: [],
+
+  detect(head) {
+    const fields = Object.keys(firstJsonObject(head.replace(/^\s*\[/, '')) ?? {}).map(fieldNamed);
+    return fields.includes('start') && fields.includes('end') && !fields.includes('time');
   },
 };
 
@@ -28,14 +41,10 @@ function withoutColons(fields: OpFields): OpFields {
   // There is usually none, and checking is cheaper than copying.
   const isPlain = ![type, process, f, error].some(hasColon) && !hasMicroOpWithColon(value);
   if (isPlain) return fields;
-  return {
-    ...fields,
-    type: nameOf(type),
-    process: nameOf(process),
-    f: nameOf(f),
-    value: Array.isArray(value) ? value.map(microOpOf) : value,
-    error: nameOf(error),
-  };
+  const plain: Record<string, unknown> = { ...fields };
+  for (const name of ['type', 'process', 'f', 'error']) if (name in plain) plain[name] = nameOf(plain[name]);
+  if (Array.isArray(value)) plain.value = value.map(microOpOf);
+  return plain;
 }
 
 function hasColon(name: unknown): name is string {
@@ -52,5 +61,5 @@ function nameOf(name: unknown): unknown {
 
 /** `[":append", 1, 2]` */
 function microOpOf(micro: unknown): unknown {
-  return Array.isArray(micro) && micro.length === 3 ? [nameOf(micro[0]), micro[1], micro[2]] : micro;
+  return Array.isArray(micro) && micro.length >= 2 ? [nameOf(micro[0]), ...micro.slice(1)] : micro;
 }

@@ -1,9 +1,21 @@
 /** The interface of a history format: detection and parsing. */
+import type { OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
-import type { Intake } from './intake.ts';
 
 /** For formats in which a truncated line can look complete. */
 export const UNENDED = 'the last line has no end: if the file was cut off there, its value may be too';
+
+/** Takes the records of a file. Its methods throw `LineError`. */
+export interface RecordSink {
+  /** A record with any field names. */
+  add(record: OpFields): void;
+  /** A record that has only `type`, `process`, `f`, `value`, `key`, `time`, `index` and `error`. */
+  addStandard(fields: OpFields): void;
+  /** The records that follow are final reads, made after the system had time to converge. */
+  startFinalPhase(): void;
+  /** Reports an assumption. */
+  note(sentence: string): void;
+}
 
 export interface HistoryFormat {
   /** Its name in a sentence, as in "read as Jepsen's EDN". */
@@ -18,6 +30,6 @@ export interface HistoryFormat {
   readonly isInOrder?: boolean;
   /** Whether a text with this prefix has the format. Formats are tried in table order. */
   detect(head: string): boolean;
-  /** Passes every operation to the intake. Throws `LineError`; `window.line` is the position. */
-  read(window: TextWindow, intake: Intake): void;
+  /** Passes every operation to the sink. Throws `LineError`; `window.line` is the position. */
+  read(window: TextWindow, sink: RecordSink): void;
 }

@@ -95,14 +95,15 @@ describe('times', () => {
     const { history, notes } = texts.read(ednOf(...READ));
     expect([...history].map(({ timeNs }) => timeNs)).toEqual([1000, 1000, 1200]);
     expect(notes).toEqual([
-      'times that lie before the one above: 1, by 0.001 ms at most; the order of the operations counts, as in Jepsen',
+      'times earlier than the line above: 1, by at most 0.001 ms; the order of the lines counts, as in Jepsen',
     ]);
   });
 
   it('that lag by more are of another order', () => {
     const far = ednOf('0 invoke read nil @100000402', '1 invoke read nil @401');
     expect(texts.complaintOf(far)).toBe(
-      'line 2: time runs backwards: 401 comes after 100000402 (--ignore-times takes the order of the lines instead)',
+      'line 2: time runs backwards: 401 comes after 100000402 ' +
+        '(--ignore-times takes the order of the lines, --sort-by-time that of the times)',
     );
     expect(texts.read(far.replace('402', '401')).history.length).toBe(2);
     expect([...texts.read(far, { ignoreTimes: true }).history].map(({ timeNs }) => timeNs)).toEqual([0, 1e6]);
@@ -139,17 +140,15 @@ describe('a process that is nobody', () => {
       ednOf('nil invoke write 1', 'nil invoke write 2', '0 invoke read nil'),
     );
     expect(told(history)).toEqual(['0 invoke read null']);
-    expect(notes).toContain(
-      "invocations without a process, which are no client's, as in Jepsen, and left out: 2",
-    );
+    expect(notes).toContain('invocations whose process is null are skipped, as in Jepsen: 2');
   });
 
   it('ends nothing', () => {
     expect(texts.complaintOf(ednOf('nil invoke write 1', 'nil ok write 1'))).toBe(
       'line 2: "process" is null; it must be an integer from 0 or "nemesis"',
     );
-    expect(texts.complaintOf('{:type :invoke, :f :read, :value nil}')).toMatch(
-      /^line 1: "process" is missing/,
+    expect(texts.complaintOf(`${ednOf('0 invoke read nil')}{:type :ok, :f :read}`)).toMatch(
+      /^line 2: "process" is missing/,
     );
   });
 });

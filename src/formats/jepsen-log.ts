@@ -1,81 +1,150 @@
 /**
- * Jepsen's log format: tab-separated process, type, function and value, either after a logger prefix (`INFO
- * jepsen.util - `, as in Porcupine's etcd logs) or bare (history.txt). Other lines are skipped and counted.
+ * Operations as Jepsen and Maelstrom print them: process, type, function and value, either bare (history.txt)
+ * or after a logger's prefix (jepsen.log, console output, Porcupine's etcd logs). Columns are separated by
+ * tabs or, once copied from a terminal, by spaces. Other lines are skipped and counted, unless they show that
+ * operations are missing.
  */
 import { LineError, shown } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
-import type { OpFields } from '../store/op-parser.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
-import { type HistoryFormat, UNENDED } from './format.ts';
+import { type HistoryFormat, type RecordSink, UNENDED } from './format.ts';
+import { isoTimeNs } from './times.ts';
 
-const OPERATION_BEGINS = /(?:^\s*|jepsen\.util(?: -|:)\s+):?(\d+|nemesis)\t/;
-const OPERATION = /(?:^\s*|jepsen\.util(?: -|:)\s+):?(\d+|nemesis) *\t\s*:(\w+) *\t\s*:?(\S+) *\t\s*(\S.*)$/;
+/** The prefix ends with the name of a logger; it is bounded so that matching a long line stays linear. */
+const PREFIX = String.raw`^(?:(.{0,200}?\bjepsen\.[\w.-]+)(?: -|:)?\s+)?`;
+const PROCESS = String.raw`:?(\d+|nemesis[\w-]*|(?!type\b)[a-zA-Z][\w-]{0,40}(?=[ \t]))`;
+const OPERATION = new RegExp(String.raw`${PREFIX}${PROCESS}\s*:(invoke|ok|fail|info)\s+(\S.*)$`, 's');
+/** What only an operation, whole or damaged, looks like. */
+const LIKE_OPERATION = new RegExp(
+  String.raw`${PREFIX}:?(?:\d+|nemesis)(?:\t|\s*:[a-z]+\s+:)|^[^{]{0,200}?\s\d+\s+:(?:invoke|ok|fail|info)\s+:`,
+);
+const TIMESTAMP = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[.,]\d+/;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal colours start with an escape character
+const COLOURS = /\x1B\[[\d;]*m/g;
+const ELLIPSIS = /^[[(]?(?:\.{3,}|…)[\])]?$/;
+const ELIDED_VALUE = /(?:\s|^)(?:\.{3}|…)\s*(?:[\])}]|$)/;
+const TEST_STARTS = /jepsen\.core\W+(?:Running test|Relative time begins now)/;
+const TEST_ENDS = /jepsen\.core\W+(?:Run complete|Analyzing)|^Everything looks good|^Analysis invalid/;
+/** Jepsen does not print `:final?`, but Maelstrom logs this before its final reads. */
+const FINAL_PHASE = /jepsen\.generator\.interpreter\W+Waiting for recovery/;
 /** The placeholder that the etcd test client logged instead of a value on a timeout. */
 const TIMED_OUT = 'timed-out';
-/** A cas that failed without an error found a different value. */
-const REFUSED = 'precondition-failed';
+/** The error of a failed cas that has none. `failObserves` counts it as a mismatch, as Porcupine does. */
+const NO_REASON = 'no-reason';
 
 export const jepsenLog: HistoryFormat = {
   title: "Jepsen's log",
-  about: "Lines of Jepsen's log or history.txt: process, :type, :f and value, with tabs between",
+  about: "Jepsen's or Maelstrom's log, console output or history.txt: process, :type, :f and value",
   extensions: ['.log'],
   realtime: true,
   isInOrder: true,
 
   detect(head) {
-    return head.split('\n').some((line) => OPERATION.test(line.trimEnd()));
+    if (/^\s*[[({;#](?!\d{4}-|[A-Z]{4})/.test(head) && !/\bjepsen\.(?:util|print)\b/.test(head)) return false;
+    const lines = head.replace(COLOURS, '').split('\n');
+    return lines.some((line) => OPERATION.test(line.trim()) || TEST_STARTS.test(line));
   },
 
-  read(window, intake) {
-    let passed = 0;
-    let refused = 0;
-    let taken = 0;
-    const names = new NameTable();
-    window.eachTrimmedLine((line) => {
-      if (!OPERATION_BEGINS.test(line)) {
-        if (window.isUnended) throw new LineError(`the last line was cut off: ${shown(line)}`);
-        passed++;
-        return;
-      }
-      const fields = fieldsOf(line, names);
-      if (fields.error === REFUSED) refused++;
-      intake.addFields(fields);
-      taken++;
-    });
-    if (taken === 0 && passed > 0) {
-      throw new LineError('no line up to here holds an operation: process, :type, :f and value, with tabs');
-    }
-    if (refused > 0)
-      intake.note(`a failed cas is taken to have found another value than expected: ${refused}`);
-    if (passed > 0) intake.note(`lines without an operation were passed over: ${passed}`);
-    if (window.isUnended) intake.note(UNENDED);
+  read(window, sink) {
+    const log = new Log(sink);
+    window.eachTrimmedLine((line) =>
+      log.add(line.includes('\x1B') ? line.replace(COLOURS, '') : line, window),
+    );
+    log.finish(window);
   },
 };
 
-function fieldsOf(line: string, names: NameTable): OpFields {
-  const match = OPERATION.exec(line);
-  if (match === null) throw new LineError(`no whole operation: ${shown(line)}`);
-  const [, process, type, f, rest] = match;
-  const { value, error } = valueAndError(rest!, names);
-  return {
-    type,
-    process: process === 'nemesis' ? process : Number(process),
-    f,
-    value: value === TIMED_OUT ? null : value,
-    error: error ?? (value === TIMED_OUT ? TIMED_OUT : type === 'fail' && f === 'cas' ? REFUSED : undefined),
-  };
+class Log {
+  readonly #sink: RecordSink;
+  readonly #names = new NameTable();
+  #skipped = 0;
+  #failedCas = 0;
+  /** The last line that held an operation. */
+  #last: string | undefined;
+  /** Why no further operation may follow. */
+  #gap: string | undefined;
+  #hasEnded = false;
+  #isMaelstrom = false;
+  /** Undefined if the first operation has no timestamp. */
+  #timeNs: number | undefined;
+
+  constructor(sink: RecordSink) {
+    this.#sink = sink;
+  }
+
+  add(line: string, window: TextWindow): void {
+    const match = OPERATION.exec(line);
+    if (match === null) {
+      this.#skip(line, window);
+      return;
+    }
+    if (this.#gap !== undefined) throw new LineError(this.#gap);
+    const [, prefix = '', process, type, rest] = match;
+    const { f, value, error } = columnsOf(rest!, this.#names);
+    const isTimedOut = value === TIMED_OUT && type !== 'invoke' && type !== 'ok';
+    const lacksReason = type === 'fail' && f === 'cas' && error === undefined && !isTimedOut;
+    if (lacksReason) this.#failedCas++;
+    this.#sink.addStandard({
+      type,
+      process,
+      f,
+      value: isTimedOut ? null : value,
+      error: error ?? (isTimedOut ? TIMED_OUT : lacksReason ? NO_REASON : undefined),
+      time: this.#timeOf(prefix),
+    });
+    this.#last = line;
+  }
+
+  /** A logger's clock only labels the lines; their order is that of the events. */
+  #timeOf(prefix: string): string | undefined {
+    if (this.#last !== undefined && this.#timeNs === undefined) return undefined;
+    const timeNs = isoTimeNs(TIMESTAMP.exec(prefix)?.[0] ?? '') ?? this.#timeNs;
+    if (timeNs === undefined) return undefined;
+    this.#timeNs = Math.max(timeNs, this.#timeNs ?? 0);
+    return new Date(Math.round(this.#timeNs / 1e6)).toISOString();
+  }
+
+  #skip(line: string, window: TextWindow): void {
+    const last = this.#last;
+    if (!this.#hasEnded && LIKE_OPERATION.test(line))
+      throw new LineError(`not a whole operation (process, :type, :f and value): ${shown(line)}`);
+    this.#hasEnded ||= TEST_ENDS.test(line);
+    this.#isMaelstrom ||= line.includes(' maelstrom.');
+    this.#skipped++;
+    if (last === undefined) return;
+    if (window.isUnended && !this.#hasEnded && (line[0] === last[0] || /^\d/.test(line)))
+      throw new LineError(`the last line was cut off: ${shown(line)}`);
+    if (ELLIPSIS.test(line)) this.#gap ??= `operations are missing: line ${window.line} is "${shown(line)}"`;
+    if (TEST_STARTS.test(line))
+      this.#gap ??= `another test starts at line ${window.line}; check each on its own`;
+    if (this.#isMaelstrom && FINAL_PHASE.test(line)) this.#sink.startFinalPhase();
+  }
+
+  finish(window: TextWindow): void {
+    if (this.#last === undefined && this.#skipped > 0)
+      throw new LineError('no line up to here holds an operation: process, :type, :f and value');
+    if (this.#failedCas > 0)
+      this.#sink.note(
+        'a failed cas only had no effect; with -o failObserves=true it also found another value',
+      );
+    if (this.#skipped > 0) this.#sink.note(`lines without an operation were skipped: ${this.#skipped}`);
+    if (window.isUnended && !this.#hasEnded) this.#sink.note(UNENDED);
+  }
 }
 
-/** The value, and the rest of the line as the error. */
-function valueAndError(text: string, names: NameTable): { value: unknown; error?: unknown } {
+/** The function, the value, and the rest of the line as the error. */
+function columnsOf(text: string, names: NameTable): { f: unknown; value: unknown; error?: unknown } {
   const window = new TextWindow([text]);
   const reader = new EdnReader(window, names);
+  const f = reader.next();
+  const valueStart = window.at;
   const value = reader.next();
   if (value === NOTHING) throw new LineError('the operation has no value: where there is none, it is nil');
+  if (typeof value !== 'string' && ELIDED_VALUE.test(window.text.slice(valueStart, window.at)))
+    throw new LineError('the value was abbreviated with "..."; use history.edn');
   const rest = window.text.slice(window.at).trim();
-  if (rest === '') return { value };
-  return { value, error: errorOf(rest) };
+  return rest === '' ? { f, value } : { f, value, error: errorOf(rest) };
 }
 
 function errorOf(text: string): unknown {

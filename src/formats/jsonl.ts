@@ -13,17 +13,22 @@ export const jsonl: HistoryFormat = {
   extensions: ['.jsonl'],
   realtime: true,
 
-  /** Objects without times, or with `:keyword`s, are those of other tools. */
+  /** Objects without times, with `:keyword`s or on several lines are those of other tools. */
   detect(head) {
     const first = firstJsonObject(head);
-    return typeof first?.time === 'number' && !String(first.type).startsWith(':');
+    return (
+      first?.time !== undefined &&
+      !String(first.type).startsWith(':') &&
+      /^\s*\{.*\}[ \t\r]*(\n|$)/.test(head)
+    );
   },
 
-  read(window, intake) {
+  read(window, sink) {
     readOpLines(
       window,
-      (op) => intake.add(op),
-      (line) => intake.addFields(objectOf(line)),
+      ({ index, type, process, f, value, key, error, timeNs }) =>
+        sink.addStandard({ index, type, process, f, value, key, error, time: timeNs }),
+      (line) => sink.add(objectOf(line)),
     );
   },
 };

@@ -2,13 +2,14 @@
  * Extracts independent keys from values. Jepsen prints a tuple as a plain `[key value]`, which looks like any
  * other pair: a cas from 1 to 2 is also `[1 2]`. Values are therefore split only if all are pairs, each
  * completion has its invocation's key, and there is positive evidence: a read invoked as `[key nil]`, or a
- * pair with a list, as in `[key [old new]]`. The user can override this.
+ * pair with a list, as in `[key [old new]]`. The user can override this. A cas may also be `[key old new]`,
+ * and any value a record `{key, value}`.
  */
 import { History } from '../core/history.ts';
 import type { Key } from '../core/op.ts';
 import type { HistoryBuilder } from '../store/history-builder.ts';
 import { LineError, shown } from '../store/line-error.ts';
-import type { ParsedOp } from '../store/op-parser.ts';
+import { isRecord, type OpFields, type ParsedOp } from '../store/op-parser.ts';
 
 export type KeyTuplesOption = 'auto' | 'yes' | 'no';
 
@@ -38,23 +39,23 @@ export class KeyTuples {
     const open = op.type === 'invoke' ? undefined : builder.underWay(op.process);
     const openKey = open === undefined ? undefined : builder.history.keyAt(open);
     if (op.value === null && openKey !== undefined) return { ...op, key: openKey };
-    if (!isTuple(op.value)) {
+    const tuple = tupleOf(op.f, op.value);
+    if (tuple === undefined) {
       const text = shown(JSON.stringify(op.value));
       throw new LineError(`the value of ${op.f} is ${text}, and not a [key value] tuple`);
     }
     this.#count++;
-    return { ...op, key: op.value[0], value: op.value[1] };
+    return { ...op, key: tuple[0], value: tuple[1] };
   }
 
-  #look({ type, process, key, value }: ParsedOp, builder: HistoryBuilder): void {
+  #look({ type, process, f, key, value }: ParsedOp, builder: HistoryBuilder): void {
     const open = type === 'invoke' ? undefined : builder.underWay(process);
-    const openValue = open === undefined ? undefined : builder.history.valueAt(open);
     if (open !== undefined && value === null) return;
-    this.#fits =
-      key === undefined && isTuple(value) && (openValue === undefined || sameKey(value, openValue));
-    if (!this.#fits) return;
-    const second = (value as Tuple)[1];
-    if (Array.isArray(second) || (type === 'invoke' && second === null)) this.#isShown = true;
+    const tuple = key === undefined ? tupleOf(f, value) : undefined;
+    const invoked = open === undefined ? tuple : tupleOf(f, builder.history.valueAt(open));
+    this.#fits = tuple !== undefined && tuple[0] === invoked?.[0];
+    if (tuple === undefined || !this.#fits) return;
+    if (Array.isArray(tuple[1]) || (type === 'invoke' && tuple[1] === null)) this.#isShown = true;
     this.#count++;
   }
 
@@ -76,20 +77,30 @@ export class KeyTuples {
   }
 }
 
-function isTuple(value: unknown): value is Tuple {
-  if (!Array.isArray(value) || value.length !== 2) return false;
-  return typeof value[0] === 'string' || typeof value[0] === 'number';
+function tupleOf(f: string, value: unknown): Tuple | undefined {
+  const parts = isRecord(value) ? partsOf(value) : value;
+  if (!Array.isArray(parts) || (typeof parts[0] !== 'string' && typeof parts[0] !== 'number'))
+    return undefined;
+  if (parts.length === 2) return parts as unknown as Tuple;
+  return parts.length === 3 && f === 'cas' ? [parts[0], parts.slice(1)] : undefined;
 }
 
-function sameKey(value: Tuple, openValue: unknown): boolean {
-  return isTuple(openValue) && openValue[0] === value[0];
+/** `{key, value}` as a pair, and `{key, from, to}` as a triple. */
+function partsOf(record: OpFields): unknown[] | undefined {
+  const { key, ...rest } = record;
+  if (key === undefined) return undefined;
+  const names = Object.keys(rest).sort().join();
+  if (names === '' || names === 'value' || names === 'val') return [key, Object.values(rest)[0] ?? null];
+  if (names === 'from,to') return [key, rest.from, rest.to];
+  return names === 'new,old' ? [key, rest.old, rest.new] : undefined;
 }
 
 function splitHistory(history: History): History {
   const split = new History();
   for (const op of history) {
+    const tuple = tupleOf(op.f, op.value);
     if (op.process === 'nemesis') split.append(op);
-    else if (isTuple(op.value)) split.append({ ...op, key: op.value[0], value: op.value[1] });
+    else if (tuple !== undefined) split.append({ ...op, key: tuple[0], value: tuple[1] });
     else split.append({ ...op, key: split.keyAt(history.pairOf(op.index))! });
   }
   return split;

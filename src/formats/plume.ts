@@ -6,8 +6,7 @@
 import type { Key } from '../core/op.ts';
 import { LineError, shown } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
-import type { HistoryFormat } from './format.ts';
-import type { Intake } from './intake.ts';
+import type { HistoryFormat, RecordSink } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 
 const MICRO_OP = /^([rw])\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(\d+)\s*,\s*(-1|\d+)\s*\)$/;
@@ -24,10 +23,10 @@ export const plume: HistoryFormat = {
     return /^\s*[rw]\(\s*\d+\s*,\s*\d+\s*,\s*\d+\s*,\s*-?\d+\s*\)/.test(head);
   },
 
-  read(window, intake) {
+  read(window, sink) {
     const reading = new Reading();
     window.eachTrimmedLine((line) => reading.add(line));
-    reading.giveTo(intake);
+    reading.giveTo(sink);
   },
 };
 
@@ -62,23 +61,23 @@ class Reading {
     else open.micros.push(micro);
   }
 
-  giveTo(intake: Intake): void {
+  giveTo(sink: RecordSink): void {
     const sessions = new Sessions();
     for (const [name, { session, micros }] of this.#txns) {
       sessions.add(session, micros, { aborted: name.startsWith('aborted') });
     }
     this.#txns.clear();
     let initialReads = 0;
-    sessions.giveTo(intake, (micro) => {
+    sessions.giveTo(sink, (micro) => {
       const isInitial = micro[0] === 'r' && micro[2] === INITIAL && !this.#initialWritten.has(micro[1]);
       if (!isInitial) return micro;
       initialReads++;
       return ['r', micro[1], null];
     });
-    if (initialReads > 0) intake.note('a read of 0 where nobody wrote 0 has read the initial state: null');
+    if (initialReads > 0) sink.note('a read of 0 where nobody wrote 0 has read the initial state: null');
     if (this.#aborted > 0) {
       const how = 'each taken as a transaction of its own that failed';
-      intake.note(`aborted operations (transaction -1), ${how}: ${this.#aborted}`);
+      sink.note(`aborted operations (transaction -1), ${how}: ${this.#aborted}`);
     }
   }
 }

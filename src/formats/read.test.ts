@@ -9,7 +9,7 @@ afterAll(() => texts.remove());
 
 describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   const text = SAMPLES[name];
-  const { history, notes, realtime } = texts.read(text);
+  const { history, notes, realtime, durations } = texts.read(text);
 
   it('is recognized by its content, whatever the ends of lines, blanks and a byte order mark', () => {
     expect(texts.read(text).format).toBe(name);
@@ -22,7 +22,7 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   });
 
   it('reads the same in chunks of any size', () => {
-    const whole = { history: [...history], notes, realtime, format: name };
+    const whole = { history: [...history], notes, realtime, durations, format: name };
     for (let chunkBytes = 1; chunkBytes <= Buffer.byteLength(text) + 1; chunkBytes++) {
       const read = texts.read(text, { chunkBytes });
       expect({ ...read, history: [...read.history] }).toEqual(whole);
@@ -31,6 +31,10 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
 
   it('is read as what the user says that it is', () => {
     expect(texts.read(text, { format: name }).format).toBe(name);
+    if (name === 'etcd' || name === 'porcupine-json') {
+      expect(texts.complaintOf(text, { ignoreTimes: true })).toMatch(/ordered only by their times/);
+      return;
+    }
     expect([...texts.read(text, { ignoreTimes: true }).history].map(({ timeNs }) => timeNs)).toEqual(
       [...history].map((_, i) => i * 1e6),
     );
@@ -89,12 +93,14 @@ describe('what comes out', () => {
       '0 ok write 4',
       '1 invoke cas [4,1]',
       'nemesis invoke start "cut [ü]"',
-      '1 fail cas [4,1] error precondition-failed',
+      '1 fail cas [4,1] error no-reason',
       '2 invoke read null',
       '2 info read null error timed-out',
     ]);
-    expect(notes).toContain('a failed cas is taken to have found another value than expected: 1');
-    expect(notes).toContain('lines without an operation were passed over: 1');
+    expect(notes).toContain(
+      'a failed cas only had no effect; with -o failObserves=true it also found another value',
+    );
+    expect(notes).toContain('lines without an operation were skipped: 1');
   });
 
   it("of Porcupine's text has keys", () => {
@@ -164,7 +170,7 @@ describe('recognition', () => {
     );
     expect(texts.complaintOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 1, 2))).toBe('FILE is not text');
     expect(texts.complaintOf('JEPSEN\0\0\0')).toBe(
-      'FILE is not text but a store of Jepsen; beside it is history.edn',
+      "FILE is not text but a binary file of Jepsen's store; check the history.edn beside it",
     );
   });
 

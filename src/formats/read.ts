@@ -5,29 +5,37 @@
 import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history.ts';
 import { unknownName } from '../core/nearest.ts';
-import { fileChunks } from '../store/file-chunks.ts';
 import { inputError } from '../store/history-file.ts';
-import { BackwardsTimeError, LineError } from '../store/line-error.ts';
+import { LineError } from '../store/line-error.ts';
+import { historyFiles, openSource, type Source } from '../store/text-source.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { awdit } from './awdit.ts';
+import { csv } from './csv.ts';
 import { edn, porcupineKv } from './edn.ts';
-import { elleJson } from './elle-json.ts';
+import { elleJson, porcupineJson } from './elle-json.ts';
+import { etcd } from './etcd.ts';
+import { type FieldMapping, fieldMappingOf } from './field-names.ts';
 import type { HistoryFormat } from './format.ts';
-import { Intake } from './intake.ts';
 import { jepsenLog } from './jepsen-log.ts';
 import { jsonl } from './jsonl.ts';
 import type { KeyTuplesOption } from './key-tuples.ts';
+import { EarlierLineError } from './line-order.ts';
 import { plume } from './plume.ts';
+import { type RecordOptions, Records } from './records.ts';
+import type { Durations, TimeUnit } from './times.ts';
 
 export type { HistoryFormat } from './format.ts';
 
 /** All formats by name, in detection order. */
 export const FORMATS = {
+  etcd,
+  'porcupine-json': porcupineJson,
   jsonl,
   'elle-json': elleJson,
   plume,
   awdit,
   'jepsen-log': jepsenLog,
+  csv,
   'porcupine-kv': porcupineKv,
   edn,
 } as const satisfies Readonly<Record<string, HistoryFormat>>;
@@ -46,6 +54,12 @@ export interface ReadOptions {
   readonly keyTuples?: KeyTuplesOption;
   /** Use the order of operations as time; by default, only if there are no times. */
   readonly ignoreTimes?: boolean;
+  /** Order events by their times, whatever the order of the lines. */
+  readonly sortByTime?: boolean;
+  /** The unit of numeric times; inferred by default. */
+  readonly timeUnit?: TimeUnit;
+  /** The file's names for fields, such as `{ value: 'val', key: 'request.id' }`. */
+  readonly fields?: FieldMapping;
   /** Bytes that are read at a time. */
   readonly chunkBytes?: number;
 }
@@ -57,25 +71,69 @@ export interface ReadHistory {
   readonly notes: readonly string[];
   /** False if only the order within a process is meaningful. */
   readonly realtime: boolean;
+  /** Whether durations are real. Checkers with time bounds need `known`. */
+  readonly durations: Durations;
+  /** The index of the first read that the file marks as final. */
+  readonly finalReadsFrom?: number;
 }
 
-/** Throws `BadInputError`: `malformed-history` with file and line, or `no-such-file`. */
+/**
+ * Reads a file, a gzip file, the directory of a Jepsen, Maelstrom or etcd run, or standard input (`-`).
+ * Throws `BadInputError`: `malformed-history` with file and line, or `no-such-file`.
+ */
 export function readHistory(path: string, options: ReadOptions = {}): ReadHistory {
-  const chunks = new Peeked(fileChunks(path, options.chunkBytes));
-  const window = new TextWindow(chunks);
-  const { keyTuples = 'auto', ignoreTimes = false } = options;
-  let head = '';
+  if (options.ignoreTimes && options.sortByTime)
+    throw new BadInputError('bad-option', '--ignore-times and --sort-by-time exclude each other');
+  const sources = historyFiles(path).map((file) => {
+    try {
+      return openSource(file, options.chunkBytes);
+    } catch (thrown) {
+      throw inputError(thrown, { path: file, line: 1 });
+    }
+  });
+  const order = options.ignoreTimes ? 'lines' : options.sortByTime ? 'times' : 'both';
+  return readPass(sources, options, order) ?? readPass(sources, options, 'times')!;
+}
+
+/** Undefined if the lines turn out to need sorting. */
+function readPass(
+  sources: readonly Source[],
+  options: ReadOptions,
+  order: RecordOptions['order'],
+): ReadHistory | undefined {
+  const { keyTuples = 'auto', timeUnit } = options;
+  const fields = fieldMappingOf(options.fields ?? {});
+  let { format } = options;
+  let records: Records | undefined;
+  let [path, head, window] = ['', '', new TextWindow([])];
   try {
-    head = chunks.head();
-    const format = options.format ?? recognized(head, path);
-    const { isInOrder = false, realtime, read }: HistoryFormat = FORMATS[format];
-    const intake = new Intake({ keyTuples, ignoreTimes, isInOrder, realtime });
-    read(window, intake);
-    return { ...intake.finish(), format, realtime };
+    for (const source of sources) {
+      const chunks = new Peeked(source.chunks());
+      [path, window] = [source.name, new TextWindow(chunks)];
+      try {
+        head = chunks.head();
+        format ??= recognized(head, path);
+        const { isInOrder: isJepsen = false, realtime, read }: HistoryFormat = FORMATS[format];
+        records ??= new Records({
+          fields,
+          keyTuples,
+          order,
+          timeUnit,
+          isJepsen,
+          realtime,
+          line: () => window.line,
+        });
+        read(window, records);
+      } finally {
+        chunks.close();
+      }
+    }
+    if (records!.needsSorting) return undefined;
+    const { finalReadsFrom, ...read } = records!.finish();
+    return { ...read, format: format!, ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }) };
   } catch (thrown) {
-    throw inputError(withHint(thrown, head, options.format), { path, line: window.line });
-  } finally {
-    chunks.close();
+    const line = thrown instanceof EarlierLineError ? thrown.line : window.line;
+    throw inputError(withHint(thrown, head, options.format), { path, line });
   }
 }
 
@@ -117,9 +175,11 @@ class Peeked implements Iterable<string> {
 }
 
 function recognized(head: string, path: string): FormatName {
-  const byName = FORMAT_NAMES.find((name) => FORMATS[name].extensions.some((each) => path.endsWith(each)));
+  const byName = FORMAT_NAMES.find((name) =>
+    FORMATS[name].extensions.some((each) => path.replace(/\.gz$/, '').endsWith(each)),
+  );
   if (head.trim() === '') return byName ?? 'jsonl';
-  if (!isText(head)) throw notRecognized(`${path} is not text${butWhat(head)}`);
+  if (!isText(head)) throw notRecognized(`${path} is not text${binaryKind(head, path)}`);
   const name = formatOf(head) ?? byName;
   if (name !== undefined) return name;
   const formats = `${FORMAT_NAMES.join(', ')}; --format says which it is`;
@@ -139,30 +199,24 @@ function isText(head: string): boolean {
   return !head.includes(NUL) && notDecoded <= head.length * NOT_DECODED_RATIO_MAX;
 }
 
-/** Magic bytes of binary files, as UTF-8 decodes them. */
-const BEGINNINGS: Readonly<Record<string, string>> = {
-  JEPSEN: 'a store of Jepsen; beside it is history.edn',
-  '\x1F\uFFFD': 'compressed; unpack it first',
-  '\uFFFD\uFFFD': 'UTF-16, perhaps; save it as UTF-8',
-};
+/** Compressed formats by their magic bytes, as UTF-8 decodes them. */
+const ARCHIVE = /^(?:PK|BZh|\uFFFD7zXZ|\(\uFFFD\/\uFFFD)/;
 
-function butWhat(head: string): string {
-  const beginning = Object.keys(BEGINNINGS).find((each) => head.startsWith(each));
-  return beginning === undefined ? '' : ` but ${BEGINNINGS[beginning]}`;
+function binaryKind(head: string, path: string): string {
+  if (head.startsWith('JEPSEN') || /\.(?:fressian|jepsen)$/.test(path))
+    return " but a binary file of Jepsen's store; check the history.edn beside it";
+  if (ARCHIVE.test(head) || head.startsWith('ustar', 257)) return ' but an archive; unpack it first';
+  return /^(?:[ -~]\0|\0[ -~]){4}/.test(head) ? ' in UTF-8; it may be UTF-16 without a byte order mark' : '';
 }
 
 function notRecognized(sentence: string): BadInputError {
   return new BadInputError('malformed-history', sentence);
 }
 
-/** The advice for the user. */
+/** Points out that the text looks like another format than the given one. */
 function withHint(thrown: unknown, head: string, given: FormatName | undefined): unknown {
-  if (!(thrown instanceof LineError)) return thrown;
-  const hints: string[] = [];
-  if (thrown instanceof BackwardsTimeError) hints.push('--ignore-times takes the order of the lines instead');
-  const likely = given === undefined ? undefined : formatOf(head);
-  if (given !== undefined && likely !== undefined && FORMATS[likely].read !== FORMATS[given].read) {
-    hints.push(`not ${given}? the text looks like ${likely}`);
-  }
-  return hints.length === 0 ? thrown : new LineError(`${thrown.message} (${hints.join('; ')})`);
+  if (!(thrown instanceof LineError) || given === undefined) return thrown;
+  const likely = formatOf(head);
+  if (likely === undefined || FORMATS[likely].read === FORMATS[given].read) return thrown;
+  return new LineError(`${thrown.message} (not ${given}? the text looks like ${likely})`);
 }

@@ -6,7 +6,7 @@
 import { NONE } from '../core/history.ts';
 import type { Key } from '../core/op.ts';
 import { TxnPacker } from '../core/packed-txns.ts';
-import type { Intake } from './intake.ts';
+import type { RecordSink } from './format.ts';
 
 export type MicroOp = readonly [f: 'r' | 'w', key: Key, value: number | string | null];
 
@@ -28,23 +28,23 @@ export class Sessions {
     session.push({ aborted, at: at === NONE ? micros : at });
   }
 
-  /** Interleaves the sessions; `mended` may rewrite a read's result. */
-  giveTo(intake: Intake, mended: (micro: MicroOp) => MicroOp = (micro) => micro): void {
+  /** Interleaves the sessions; `corrected` may rewrite a read's result. */
+  giveTo(sink: RecordSink, corrected: (micro: MicroOp) => MicroOp = (micro) => micro): void {
     let running = [...this.#sessions];
     for (let round = 0; running.length > 0; round++) {
       for (const [process, session] of running) {
         const value = this.#microsOf(session[round]!).map(invoked);
-        intake.addFields({ type: 'invoke', process, f: 'txn', value });
+        sink.addStandard({ type: 'invoke', process, f: 'txn', value });
       }
       for (const [process, session] of running) {
         const txn = session[round]!;
-        const value = this.#microsOf(txn).map(txn.aborted ? invoked : mended);
-        intake.addFields({ type: txn.aborted ? 'fail' : 'ok', process, f: 'txn', value });
+        const value = this.#microsOf(txn).map(txn.aborted ? invoked : corrected);
+        sink.addStandard({ type: txn.aborted ? 'fail' : 'ok', process, f: 'txn', value });
       }
       running = running.filter(([, session]) => session.length > round + 1);
     }
     const count = this.#sessions.size;
-    intake.note(`sessions, each taken as a process: ${count}; between them the order means nothing`);
+    sink.note(`sessions, each taken as a process: ${count}; between them the order means nothing`);
   }
 
   #microsOf({ at }: Txn): readonly MicroOp[] {

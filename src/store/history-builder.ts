@@ -4,7 +4,7 @@
  */
 import { History } from '../core/history.ts';
 import type { OpType, ProcessId } from '../core/op.ts';
-import { BackwardsTimeError, LineError } from './line-error.ts';
+import { LineError } from './line-error.ts';
 import type { ParsedOp } from './op-parser.ts';
 
 const IDLE = -1;
@@ -43,7 +43,7 @@ export class HistoryBuilder {
       throw new LineError(`"index" ${index} comes after ${this.#lastIndex}; indices must rise`);
     }
     if (timeNs < this.#lastTimeNs) {
-      throw new BackwardsTimeError(`time runs backwards: ${timeNs} comes after ${this.#lastTimeNs}`);
+      throw new LineError(`time runs backwards: ${timeNs} comes after ${this.#lastTimeNs}`);
     }
     this.#lastIndex = index ?? this.#lastIndex;
     this.#lastTimeNs = timeNs;

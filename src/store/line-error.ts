@@ -14,9 +14,6 @@ export class LineError extends Error {
 /** Invalid JSON: the only error that is tolerated in a torn last line. */
 export class NotJsonError extends LineError {}
 
-/** An operation's time is earlier than its predecessor's. */
-export class BackwardsTimeError extends LineError {}
-
 /** Nesting limit for values, low enough for any recursive walk over them. */
 export const DEPTH_MAX = 200;
 

@@ -19,6 +19,9 @@ export class TextWindow {
   readonly #chunks: Iterator<string>;
   /** Line of the window's first character. */
   #line = 1;
+  /** Line feeds before an offset, so that asking for the line of every item stays linear. */
+  #counted = 0;
+  #countedTo = 0;
 
   readonly #itemCharsMax: number;
 
@@ -38,6 +41,7 @@ export class TextWindow {
       throw new LineError(`one operation, or one line, is longer than ${this.#itemCharsMax} characters`);
     }
     this.#line = this.lineAt(this.at);
+    [this.#countedTo, this.#counted] = [0, 0];
     const parts = [this.text.slice(this.at)];
     let added = 0;
     do {
@@ -98,9 +102,12 @@ export class TextWindow {
 
   /** The 1-based number of the line that contains the offset. */
   lineAt(offset: number): number {
-    let line = this.#line;
-    for (let i = this.text.indexOf('\n'); i >= 0 && i < offset; i = this.text.indexOf('\n', i + 1)) line++;
-    return line;
+    if (offset < this.#countedTo) [this.#countedTo, this.#counted] = [0, 0];
+    const { text } = this;
+    for (let i = text.indexOf('\n', this.#countedTo); i >= 0 && i < offset; i = text.indexOf('\n', i + 1))
+      this.#counted++;
+    this.#countedTo = offset;
+    return this.#line + this.#counted;
   }
 
   /** Line number of the current item. */

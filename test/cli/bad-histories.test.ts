@@ -24,7 +24,7 @@ const CRASHED = lines(INVOKE, op({ type: 'info' }), INVOKE);
 const OTHER_KEY = lines(op({ type: 'invoke', key: 'x' }), op({ type: 'ok', key: 'y' }));
 const HALF_CHARACTER = Buffer.from(lines(INVOKE) + op({ type: 'ok', value: 'ä' })).subarray(0, -11);
 const NAME_TWICE = `${op({ type: 'invoke' }).slice(0, -1)},"type":"ok"}`;
-const UTF_16 = Buffer.from(`\ufeff${INVOKE}`, 'utf16le');
+const UTF_16 = Buffer.from(INVOKE, 'utf16le');
 
 const REFUSED: Readonly<Record<string, Wrong>> = {
   'cut off in a map': {
@@ -46,7 +46,10 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
     text: lines(OK, INVOKE),
     says: /line 1: process 0 ends write .*, which it never invoked/,
   },
-  'with indices that fall': { text: INDICES, says: /line 2: "index" 6 comes after 7; indices must rise/ },
+  'with indices that fall': {
+    text: INDICES,
+    says: /line 2: "index" 6 comes after 7; sort the lines, or ignore indices/,
+  },
   'with times that fall': {
     text: BACKWARDS,
     says: /line 2: time runs backwards: 2 comes after 9 \(--ignore-/,
@@ -74,8 +77,8 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   },
   'of no type': { text: op({}), says: /line 1: "type" is missing; it must be one of invoke, ok, fail, info/ },
   'of an odd process': {
-    text: op({ type: 'invoke', process: 'a' }),
-    says: /line 1: "process" is "a"; it must be/,
+    text: op({ type: 'invoke', process: 1.5 }),
+    says: /line 1: "process" is 1.5; it must be/,
   },
   'of a huge process': {
     text: op({ type: 'invoke', process: 1e99 }),
@@ -114,7 +117,7 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   'that is prose': {
     file: 'a',
     text: 'once upon a time',
-    says: /a looks like none of the formats that are read: js/,
+    says: /a looks like none of the formats that are read: etcd/,
   },
   'that is another log': {
     file: 'a.log',
@@ -124,12 +127,12 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   'that is an image': { text: Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 1), says: /a\.jsonl is not text$/ },
   'that is compressed': {
     text: Uint8Array.of(0x1f, 0x8b, 8, 0),
-    says: /is not text but compressed; unpack it first/,
+    says: /is a damaged gzip file/,
   },
-  'that is UTF-16': { text: UTF_16, says: /is not text but UTF-16, perhaps; save it as UTF-8/ },
+  'that is UTF-16': { text: UTF_16, says: /it may be UTF-16 without a byte order mark/ },
   'of a strange function': {
     text: pair({ f: 'dance' }),
-    says: /no checker is known .* operations dance; name one/,
+    says: /no checker is known .* operations dance with values such as dance 1; name one/,
   },
   'in another format': {
     text: INVOKE,

@@ -20,7 +20,8 @@ const user = new InProcessUser({
   'twice.yaml': 'nodes: 3\nseed: 1\nnodes: 4\n',
   'history.jsonl': '{"type":"invoke","process":0,"f":"read","time":0}\nnonsense\n',
   'good.jsonl': '{"type":"invoke","process":0,"f":"read","time":0}\n',
-  'order.jsonl': '{"type":"ok","process":0,"f":"read","value":1,"time":0}\n',
+  'order.jsonl':
+    '{"type":"ok","process":0,"f":"read","value":1,"time":0}\n{"type":"invoke","process":0,"f":"read","time":1}\n',
 });
 
 const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [

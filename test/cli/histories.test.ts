@@ -50,19 +50,37 @@ describe.concurrent('a name that is no history file', () => {
     expect(exitCode).toBe(254);
   });
 
-  it("of a folder of Jepsen's leads to the file", async () => {
+  it("of a folder of Jepsen's is read", async () => {
     const user = new InProcessUser();
     mkdirSync(path.join(user.dir, 'store'));
     user.write('store/history.edn', EDN);
-    const { exitCode, stderr } = await user.types('check store');
-    expect(stderr).toBe('faultline: store is not a run of faultline; its history is store/history.edn');
-    expect(exitCode).toBe(254);
+    expect(await user.asks('check store --no-report')).toMatchObject({ format: 'edn', run: null });
   });
 
   it('of a folder of anything else is refused', async () => {
     const { exitCode, stderr } = await new InProcessUser().types('check .');
     expect(stderr).toMatch(/\. is not a run: it has no scenario\.json/);
     expect(exitCode).toBe(254);
+  });
+});
+
+describe('several histories', () => {
+  it('are all checked, although one is rejected, and each gets its own report', async () => {
+    const user = new InProcessUser({ 'a,b.log': LOG, 'bad.edn': '{:type', 'history.txt': LOG });
+    mkdirSync(path.join(user.dir, 'other'));
+    user.write('other/history.txt', LOG);
+    const answer = await user.asks('check bad.edn a,b.log history.txt other/history.txt');
+    expect(answer).toMatchObject({
+      exitCode: 254,
+      valid: 'unknown',
+      histories: [
+        { history: 'bad.edn', error: { code: 'malformed-history' } },
+        ...Array(3).fill({ valid: true }),
+      ],
+    });
+    expect(user.runs()).toEqual(
+      ['a,b.log', 'history.txt-1', 'history.txt-2'].map((stem) => `${stem}.report.html`),
+    );
   });
 });
 

@@ -61,12 +61,11 @@ export function toHistory(operations: Operations): History {
   const events = items.some((item) => 'type' in item)
     ? items.map((item, index): IndexedEvent => [item as HistoryEvent, index])
     : eventsOf(items as readonly TimedOperation[]);
-  const intake = new Intake({ keyTuples: 'no', ignoreTimes: false, isInOrder: false, realtime: true });
+  const intake = new Intake({ keyTuples: 'no' });
   for (const [{ type, process, f, value, key, error, time, timeNs }, index] of events) {
-    // A file may hold invocations with a null process, which are skipped. Here that would lose an operation.
     if (process === null) throw malformed(index, '"process" is null');
     try {
-      intake.addFields({ type, process, f, value, key, error, time: time ?? timeNs });
+      intake.add({ type, process, f, value, key, error, time: time ?? timeNs });
     } catch (thrown) {
       throw thrown instanceof LineError ? malformed(index, thrown.message) : thrown;
     }

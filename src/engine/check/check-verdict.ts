@@ -5,6 +5,7 @@ import { type FaultRecord, faultsOf } from '../../core/faults.ts';
 import type { History } from '../../core/history.ts';
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts';
 import { checkSafely, STEPS_MAX } from '../../run/judge.ts';
+import { shown } from '../../store/line-error.ts';
 import { shownName } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
@@ -16,6 +17,7 @@ import {
   clientFs,
   FS_SHOWN_MAX,
 } from './checker-selection.ts';
+import { initialValueHint } from './initial-value.ts';
 
 export interface CheckVerdict {
   readonly valid: Verdict;
@@ -24,14 +26,18 @@ export interface CheckVerdict {
   readonly faults: readonly FaultRecord[];
   /** How the checkers were chosen, if the user did not name them. */
   readonly note?: string;
+  /** An assumption on which an invalid verdict depends, and the option that changes it. */
+  readonly hint?: string;
 }
+
+const EXAMPLES_MAX = 3;
 
 export async function check(
   subject: LoadedHistory,
   request: CheckerRequest,
   { catalog, observer }: Context,
 ): Promise<CheckVerdict> {
-  const { history, run, realtime } = subject;
+  const { history, run, realtime, durations, finalReadsFrom } = subject;
   if (run !== undefined && request.checkers === undefined) {
     if (request.model !== undefined) throw optionWithoutChecker('model');
     if (request.checkerOptions !== undefined) throw optionWithoutChecker('checker-option');
@@ -40,7 +46,8 @@ export async function check(
     return recheck(run, catalog);
   }
   const faults = run === undefined ? [] : faultsOf(history, await nemesesOf(run.scenario, catalog));
-  const choices = await choicesFor({ history, realtime }, request, catalog);
+  const traits = { realtime, ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }) };
+  const choices = await choicesFor({ history, durations, ...traits }, request, catalog);
   for (const each of subject.notes) observer.note(each);
   if (choices === undefined) return nothingFits(history, faults);
   if (choices.note !== undefined) observer.note(choices.note);
@@ -57,7 +64,8 @@ function nothingFits(history: History, faults: readonly FaultRecord[]): CheckVer
   const fs = clientFs(history);
   if (fs.length > 0) {
     const shownFs = fs.slice(0, FS_SHOWN_MAX).map(shownName).join(', ');
-    const message = `no checker is known to be made for the operations ${shownFs}`;
+    const examples = fs.slice(0, EXAMPLES_MAX).map((f) => exampleOf(history, f));
+    const message = `no checker is known to fit the operations ${shownFs} with values such as ${examples.join(', ')}`;
     throw new BadInputError(
       'no-checker',
       `${message}; name one with --checker (see "faultline list checkers")`,
@@ -65,6 +73,17 @@ function nothingFits(history: History, faults: readonly FaultRecord[]): CheckVer
   }
   const reason = 'the history has no client operations, so there is nothing to check';
   return { valid: 'unknown', results: [], reasons: [reason], faults };
+}
+
+/** The function with the value of its first success, or else of its first invocation. */
+function exampleOf(history: History, f: string): string {
+  let example = -1;
+  for (let i = 0; i < history.length; i++) {
+    if (history.fAt(i) !== f || (example >= 0 && history.typeAt(i) !== 'ok')) continue;
+    example = i;
+    if (history.typeAt(i) === 'ok') break;
+  }
+  return `${shownName(f)} ${shown(JSON.stringify(history.valueAt(example)))}`;
 }
 
 function checkWith(
@@ -76,7 +95,17 @@ function checkWith(
   const context = { ...known, stepsMax: STEPS_MAX };
   const results = choices.map(({ checker }) => checkSafely(checker, () => checker.check(history, context)));
   const valid = mergeVerdicts(results.map(({ valid }) => valid));
-  return { valid, results, reasons: results.map(reasonOf), faults, ...(note === undefined ? {} : { note }) };
+  const [hint] = choices.flatMap(
+    (choice, i) => initialValueHint(choice, results[i]!, history, context) ?? [],
+  );
+  return {
+    valid,
+    results,
+    reasons: results.map(reasonOf),
+    faults,
+    ...(note && { note }),
+    ...(hint && { hint }),
+  };
 }
 
 function reasonOf({ checker, summary, anomalies }: CheckResult): string {

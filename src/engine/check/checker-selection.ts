@@ -7,10 +7,12 @@ import {
   type Checker,
   type CheckerOptions,
   type CheckerPlugin,
+  type HistoryTraits,
   parseCheckerOption,
 } from '../../core/checker.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history.ts';
+import type { Durations } from '../../formats/times.ts';
 import { shownName } from '../../text/format.ts';
 
 /** What the user specified; the rest is inferred. */
@@ -28,10 +30,9 @@ export interface Choice {
   readonly options: CheckerOptions;
 }
 
-export interface CheckedHistory {
+export interface CheckedHistory extends HistoryTraits {
   readonly history: History;
-  /** False where only the order within a process means something. */
-  readonly realtime: boolean;
+  readonly durations: Durations;
 }
 
 export interface Choices {
@@ -50,7 +51,7 @@ export async function choicesFor(
   request: CheckerRequest,
   catalog: Catalog,
 ): Promise<Choices | undefined> {
-  const { history, realtime } = checked;
+  const { history, durations, ...traits } = checked;
   const named = request.checkers ?? (request.model !== undefined ? [MODEL_CHECKER] : undefined);
   const given = new GivenOptions(request);
   if (named !== undefined) {
@@ -61,13 +62,13 @@ export async function choicesFor(
     return namedChoices(plugins, checked, given);
   }
   const fitting = (await catalog.all('checker')).flatMap((plugin) => {
-    const suggested = plugin.suggest?.(history, { realtime });
+    const suggested = plugin.suggest?.(history, traits);
     return suggested === undefined ? [] : [{ plugin, suggested }];
   });
   if (fitting.length === 0) return undefined;
   given.checkFor(fitting.map(({ plugin }) => plugin.name));
   const choices = fitting.map(({ plugin, suggested }) =>
-    create(plugin, { ...suggested, ...given.of(plugin.name) }),
+    create(plugin, { ...suggested, ...given.of(plugin.name) }, durations),
   );
   return { choices, note: noteOf(choices, history) };
 }
@@ -78,14 +79,14 @@ function namedChoices(
   checked: CheckedHistory,
   given: GivenOptions,
 ): Choices {
-  const { history, realtime } = checked;
+  const { history, durations, ...traits } = checked;
   const choices = plugins.map((plugin) => {
     const own = given.of(plugin.name);
-    const suggested = Object.entries(plugin.suggest?.(history, { realtime }) ?? {}).filter(
+    const suggested = Object.entries(plugin.suggest?.(history, traits) ?? {}).filter(
       ([name]) => !(name in own),
     );
     const options = Object.fromEntries(suggested);
-    return { ...create(plugin, { ...options, ...own }), suggested: options };
+    return { ...create(plugin, { ...options, ...own }, durations), suggested: options };
   });
   const open = choices.filter(({ suggested }) => Object.keys(suggested).length > 0);
   if (open.length === 0) return { choices };
@@ -93,8 +94,14 @@ function namedChoices(
   return { choices, note: `the operations suggest: ${taken.join(', ')}` };
 }
 
-function create(plugin: CheckerPlugin, options: CheckerOptions): Choice {
-  return { checker: plugin.create(options), options };
+function create(plugin: CheckerPlugin, options: CheckerOptions, durations: Durations): Choice {
+  const checker = plugin.create(options);
+  if (durations === 'known' || plugin.measuresDurations?.(options) !== true) return { checker, options };
+  const problem =
+    durations === 'absent'
+      ? 'the history has no times'
+      : 'the unit of the times is not certain; give it with --time-unit ns, us, ms or s';
+  throw new BadInputError('bad-option', `the checker ${plugin.name} measures durations, but ${problem}`);
 }
 
 function noteOf(choices: readonly Choice[], history: History): string {

@@ -21,6 +21,8 @@ export interface CheckReportRequest {
   readonly elapsedMs: number;
   readonly runsDir: string;
   readonly out?: string | undefined;
+  /** The name of the report in `runsDir`, without its extension. */
+  readonly stem: string;
   /** The command that repeats the check. */
   readonly reproduce: string;
 }
@@ -36,7 +38,7 @@ export async function writeCheckReport(
   const input = { result, history: subject.history, logs: subject.run?.logs ?? [] };
   const source = subject.run === undefined ? { source: { file: subject.name, notes: notesOf(checked) } } : {};
   const { text } = await renderReport({ ...input, ...source }, catalog);
-  const file = out ?? path.join(runsDir, `${path.basename(subject.name)}.report.html`);
+  const file = out ?? path.join(runsDir, `${checked.stem}.report.html`);
   guarded({ verb: 'write', path: file }, () => {
     if (out === undefined) mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, text);
@@ -44,8 +46,9 @@ export async function writeCheckReport(
   return file;
 }
 
-function notesOf({ subject, found }: CheckReportRequest): string[] {
-  return [...subject.notes, ...(found.note === undefined ? [] : [found.note])];
+/** Everything that was assumed about the history, in reading it and in checking it. */
+export function notesOf({ subject, found }: Pick<CheckReportRequest, 'subject' | 'found'>): string[] {
+  return [...subject.notes, ...[found.note, found.hint].filter((note) => note !== undefined)];
 }
 
 async function resultOf({ subject, found, reproduce, elapsedMs }: CheckReportRequest): Promise<RunResult> {

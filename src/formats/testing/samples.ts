@@ -37,6 +37,20 @@ INFO  jepsen.util - 2\t:info\t:read\t:timed-out
 {:process 1, :type :invoke, :f :get, :key "7", :value nil}
 {:process 1, :type :ok, :f :get, :key "7", :value "x 0 \u00f8 y"}
 `,
+  csv: `type,process,f,value,time
+invoke,0,cas,"[1,""\u00e4""]",10
+ok,0,cas,"[1,""\u00e4""]",20
+`,
+  'porcupine-json': `{"ClientId":0,"Input":{"Op":"put","Key":"k","Value":"v"},"Call":10,"Output":{},"Return":30}
+{"ClientId":1,"Input":{"Op":"get","Key":"k"},"Call":20,"Output":{"Value":"v"},"Return":40}
+`,
+  etcd: `{"ClientId":1,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation",
+  "Put":{"Key":"a","Value":{"Value":"7"}}}]}},"Call":10,"Output":{"Txn":{"Results":[{}]},"Error":""},"Return":30}
+{"ClientId":2,"Input":{"Type":"range","Range":{"Start":"a","End":"","Revision":0}},"Call":20,
+  "Output":{"Range":{"KVs":[{"Key":"a","Value":{"Value":"7"}}]},"Revision":2},"Return":40}
+{"ClientId":3,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"delete-operation",
+  "Delete":{"Key":"a"}}]}},"Call":50,"Output":{"Error":"deadline exceeded"},"Return":60}
+`,
   plume: `w(1,5,0,0)
 r(2,0,0,0)
 w(1,6,1,1)

@@ -1,0 +1,149 @@
+/**
+ * CSV (RFC 4180) with a header row, separated by commas, semicolons or tabs. A cell is read as JSON if it is
+ * JSON, and otherwise as text. Rows are split here because the libraries for it neither stream synchronously
+ * nor report lines.
+ */
+import { exactJson } from '../store/exact-json.ts';
+import { LineError, shown } from '../store/line-error.ts';
+import { TextWindow } from '../store/text-window.ts';
+import { EdnReader, NOTHING } from './edn-reader.ts';
+import { fieldNamed } from './field-names.ts';
+import { type HistoryFormat, UNENDED } from './format.ts';
+
+const DELIMITERS = [',', ';', '\t', '|'] as const;
+/** A row is the header if it names this many fields of an operation. */
+const KNOWN_COLUMNS_MIN = 2;
+const TITLE_LINES_MAX = 10;
+const WORDS: ReadonlyMap<string, unknown> = new Map([
+  ...['', 'nil', 'null', 'NULL', 'None'].map((word) => [word, null] as const),
+  ...['true', 'True', 'TRUE'].map((word) => [word, true] as const),
+  ...['false', 'False', 'FALSE'].map((word) => [word, false] as const),
+] as [string, unknown][]);
+
+interface Header {
+  readonly delimiter: string;
+  readonly names: readonly string[];
+  /** The number of lines above it. */
+  readonly line: number;
+}
+
+export const csv: HistoryFormat = {
+  title: 'CSV',
+  about: 'CSV with a header row, such as type,process,f,value,time',
+  extensions: ['.csv', '.tsv'],
+  realtime: true,
+
+  detect(head) {
+    return !/^\s*[[({]/.test(head) && knownHeader(head) !== undefined;
+  },
+
+  read(window, sink) {
+    while (window.text.split('\n', TITLE_LINES_MAX + 1).length <= TITLE_LINES_MAX && window.more());
+    const header = knownHeader(window.text) ?? firstHeader(window.text);
+    if (header === undefined) return;
+    const { delimiter, names } = header;
+    for (let line = 0; line <= header.line; line++) nextLine(window);
+    const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
+    if (twice !== undefined) throw new LineError(`the header has the column "${shown(twice)}" twice`);
+    for (let row = nextRow(window, delimiter); row !== undefined; row = nextRow(window, delimiter)) {
+      if (row.every((cell) => cell === '') || row.every((cell, i) => cell === names[i])) continue;
+      if (row.length < names.length || row.slice(names.length).some((cell) => cell !== '')) {
+        const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
+        throw new LineError(`the row has ${row.length} cells, and the header ${names.length}${hint}`);
+      }
+      sink.add(
+        Object.fromEntries(names.flatMap((name, i) => (name === '' ? [] : [[name, cellValue(row[i]!)]]))),
+      );
+    }
+    if (header.line > 0) sink.note(`lines above the header were skipped: ${header.line}`);
+    if (window.text !== '' && !/[\r\n]$/.test(window.text)) sink.note(UNENDED);
+  },
+};
+
+function headersIn(text: string): Header[] {
+  return text
+    .split('\n', TITLE_LINES_MAX)
+    .flatMap((row, line) =>
+      row.trim() === ''
+        ? []
+        : DELIMITERS.map((delimiter) => ({ delimiter, line, names: cellsOf(row, delimiter) ?? [] })),
+    );
+}
+
+function knownHeader(text: string): Header | undefined {
+  const knownIn = ({ names }: Header) => new Set(names.flatMap((name) => fieldNamed(name) ?? [])).size;
+  return headersIn(text).find((header) => knownIn(header) >= KNOWN_COLUMNS_MIN);
+}
+
+/** For columns that only `--fields` identifies: the first line, split into as many cells as possible. */
+function firstHeader(text: string): Header | undefined {
+  const [widest] = headersIn(text)
+    .slice(0, DELIMITERS.length)
+    .sort((a, b) => b.names.length - a.names.length);
+  return widest;
+}
+
+function nextLine(window: TextWindow): string | undefined {
+  const end = window.lineEnd();
+  if (window.isWhole && window.at >= window.text.length) return undefined;
+  const line = window.text.slice(window.at, end);
+  window.mark = window.at;
+  window.at = Math.min(end + 1, window.text.length);
+  return line;
+}
+
+/** A quoted cell may span lines. */
+function nextRow(window: TextWindow, delimiter: string): string[] | undefined {
+  let text = nextLine(window);
+  if (text === undefined) return undefined;
+  let cells = cellsOf(text, delimiter);
+  while (cells === undefined) {
+    let line: string | undefined;
+    do {
+      line = nextLine(window);
+      if (line === undefined) throw new LineError('the text ends inside a quoted cell');
+      text += `\n${line}`;
+    } while (!line.replaceAll('""', '').includes('"'));
+    cells = cellsOf(text, delimiter);
+  }
+  return cells;
+}
+
+/** Undefined if the text ends inside quotes. */
+function cellsOf(row: string, delimiter: string): string[] | undefined {
+  const cells: string[] = [];
+  for (let at = 0; ; at++) {
+    while (row[at] === ' ') at++;
+    let quoted = '';
+    if (row[at] === '"') {
+      let close = row.indexOf('"', at + 1);
+      while (close >= 0 && row[close + 1] === '"') close = row.indexOf('"', close + 2);
+      if (close < 0) return undefined;
+      quoted = row.slice(at + 1, close).replaceAll('""', '"');
+      at = close + 1;
+    }
+    const end = row.indexOf(delimiter, at);
+    cells.push((quoted + row.slice(at, end < 0 ? row.length : end)).trim());
+    if (end < 0) return cells;
+    at = end;
+  }
+}
+
+function cellValue(cell: string): unknown {
+  if (WORDS.has(cell)) return WORDS.get(cell);
+  if (!/^[-\d[{"(]/.test(cell)) return cell;
+  try {
+    return exactJson(cell);
+  } catch (thrown) {
+    if (thrown instanceof LineError) throw thrown;
+    return /^[[(]/.test(cell) ? listOf(cell) : cell;
+  }
+}
+
+/** A list as Clojure or Go prints it: `[1 2]`. */
+function listOf(cell: string): unknown {
+  const reader = new EdnReader(new TextWindow([cell]));
+  const list = reader.next();
+  if (reader.next() === NOTHING && !/\b(?:None|null)\b/.test(cell)) return list;
+  throw new LineError(`a cell is neither JSON nor EDN: ${shown(cell)}`);
+}

@@ -1,0 +1,124 @@
+/**
+ * Compares the order of a file's lines with its times and indices. Where they disagree, one of them must be
+ * shown to be the order of events; otherwise the file is rejected.
+ */
+import { LineError } from '../store/line-error.ts';
+
+/** Jepsen takes a timestamp slightly before it records the operation. */
+const LAG_NS_MAX = 1e8;
+
+/** An error about a line other than the one that the reader has reached. */
+export class EarlierLineError extends LineError {
+  readonly line: number;
+
+  constructor(message: string, line: number) {
+    super(message);
+    this.line = line;
+  }
+}
+
+interface Inversion {
+  readonly time: number;
+  readonly after: number;
+  readonly line: number;
+}
+
+export class LineOrder {
+  readonly #line: () => number;
+  #latest = 0;
+  #inversions = 0;
+  #worst: Inversion | undefined;
+  #worstCompletion: Inversion | undefined;
+  /** The process of the last client line, if that was an invocation, and its time. */
+  #invoker: unknown;
+  #invokedAt = 0;
+  #isPaired = true;
+  #pairs = 0;
+  /** The first and last index of each run of consecutive indices. */
+  readonly #runs: [first: number, last: number][] = [];
+  #run: [first: number, last: number] | undefined;
+  #firstFall: EarlierLineError | undefined;
+
+  constructor(line: () => number) {
+    this.#line = line;
+  }
+
+  /** Returns the time, raised to that of the lines above. */
+  monotonic(time: number, isCompletion: boolean): number {
+    if (time >= this.#latest) {
+      this.#latest = time;
+      return time;
+    }
+    this.#inversions++;
+    const lag = this.#latest - time;
+    if (lag > lagOf(isCompletion ? this.#worstCompletion : this.#worst)) {
+      const inversion = { time, after: this.#latest, line: this.#line() };
+      if (lag > lagOf(this.#worst)) this.#worst = inversion;
+      if (isCompletion) this.#worstCompletion = inversion;
+    }
+    return this.#latest;
+  }
+
+  addClientEvent(process: unknown, isCompletion: boolean, time: number): void {
+    if (!this.#isPaired) return;
+    if (isCompletion) {
+      this.#isPaired = process === this.#invoker && time >= this.#invokedAt;
+      this.#pairs++;
+    } else if (this.#invoker !== undefined && this.#pairs === 0) this.#isPaired = false;
+    this.#invoker = isCompletion ? undefined : process;
+    this.#invokedAt = time;
+  }
+
+  addIndex(index: number): void {
+    const run = this.#run;
+    if (run !== undefined && index === run[1] + 1) {
+      run[1] = index;
+      return;
+    }
+    if (run !== undefined && index <= run[1]) {
+      const message = `"index" ${index} comes after ${run[1]}; sort the lines, or ignore indices with --fields index=`;
+      this.#firstFall ??= new EarlierLineError(message, this.#line());
+    }
+    this.#run = [index, index];
+    this.#runs.push(this.#run);
+  }
+
+  /**
+   * Times overlap although each completion directly follows its invocation: the lines of an operation were
+   * written together, so their order says nothing about concurrency.
+   */
+  get needsSorting(): boolean {
+    return this.#inversions > 0 && this.#isPaired && this.#pairs > 0;
+  }
+
+  /** Accepts the order of the lines and returns what to report, or throws `LineError`. */
+  accept({ isJepsen, unitNs }: { readonly isJepsen: boolean; readonly unitNs: number }): string[] {
+    const notes = this.#acceptIndices();
+    if (this.#worst === undefined) return notes;
+    // In an indexed Jepsen history, an invocation has the time for which the generator scheduled it.
+    const isIndexed = isJepsen && this.#run !== undefined && this.#firstFall === undefined;
+    const decisive = isIndexed ? this.#worstCompletion : this.#worst;
+    if (decisive !== undefined && (!isJepsen || lagOf(decisive) * unitNs > LAG_NS_MAX)) {
+      const choice = '--ignore-times takes the order of the lines, --sort-by-time that of the times';
+      const message = `time runs backwards: ${decisive.time} comes after ${decisive.after} (${choice})`;
+      throw new EarlierLineError(message, decisive.line);
+    }
+    const lagMs = ((lagOf(this.#worst) * unitNs) / 1e6).toFixed(3);
+    const lag = `times earlier than the line above: ${this.#inversions}, by at most ${lagMs} ms`;
+    return [...notes, `${lag}; the order of the lines counts, as in Jepsen`];
+  }
+
+  /** Indices that repeat are labels. Distinct ones are positions, so they must rise. */
+  #acceptIndices(): string[] {
+    const runs = this.#runs.toSorted(([a], [b]) => a - b);
+    const gaps = runs.slice(1).map(([first], i) => first - runs[i]![1] - 1);
+    if (gaps.some((gap) => gap < 0)) return ['indices repeat, so they are ignored'];
+    if (this.#firstFall !== undefined) throw this.#firstFall;
+    const missing = gaps.reduce((sum, gap) => sum + gap, 0);
+    return missing === 0 ? [] : [`indices have gaps, so lines may be missing: ${missing}`];
+  }
+}
+
+function lagOf(inversion: Inversion | undefined): number {
+  return inversion === undefined ? 0 : inversion.after - inversion.time;
+}

@@ -1,0 +1,72 @@
+/** Gives every client a process number, whether the file has numbers, names or no processes at all. */
+import type { OpType, ProcessId } from '../core/op.ts';
+import { LineError, shown } from '../store/line-error.ts';
+import { PROCESS_MAX, processField } from '../store/op-parser.ts';
+
+const NAMES_SHOWN_MAX = 8;
+
+type Style = 'number' | 'name' | 'absent';
+
+export class Processes {
+  #style: Style | undefined;
+  #highest = -1;
+  readonly #numbers = new Map<string, number>();
+  readonly #names = new Map<number, string>();
+
+  get areAbsent(): boolean {
+    return this.#style === 'absent';
+  }
+
+  /** Throws `LineError`. */
+  idOf(process: unknown, type: OpType): ProcessId {
+    if (typeof process === 'string' && !/^\d+$/.test(process)) return this.#named(process, type);
+    if (process === undefined && this.#adopt('absent')) return this.#named('', type);
+    const id = processField(typeof process === 'string' ? Number(process) : process) as number;
+    if (!this.#adopt('number')) throw this.#mixed(process);
+    if (id > this.#highest) this.#highest = id;
+    return id;
+  }
+
+  /** A number that no process has had. With numbered processes, call it only after the last `idOf`. */
+  fresh(): number {
+    if (this.#highest === PROCESS_MAX) throw new LineError(`process numbers exceed ${PROCESS_MAX}`);
+    return ++this.#highest;
+  }
+
+  #adopt(style: Style): boolean {
+    this.#style ??= style;
+    return this.#style === style;
+  }
+
+  #named(name: string, type: OpType): ProcessId {
+    if (/nemesis/i.test(name)) return 'nemesis';
+    // In Jepsen, a named process among numbered ones is not a client.
+    if (this.#style === 'number' && type === 'info') return 'nemesis';
+    if (!(this.areAbsent && name === '') && !this.#adopt('name')) throw this.#mixed(name);
+    const id = this.#numbers.get(name) ?? this.#numberFor(name);
+    // The operation may still take effect, so the client continues as a new process.
+    if (type === 'info') this.#numbers.delete(name);
+    return id;
+  }
+
+  /** `worker-3` is process 3 if that is free. */
+  #numberFor(name: string): number {
+    const suffix = Number(/(?<!\d)\d{1,4}$/.exec(name)?.[0]);
+    const id = Number.isNaN(suffix) || this.#names.has(suffix) ? this.fresh() : suffix;
+    this.#highest = Math.max(this.#highest, id);
+    this.#numbers.set(name, id);
+    this.#names.set(id, name);
+    return id;
+  }
+
+  #mixed(process: unknown): LineError {
+    const above = { number: 'have numbers', name: 'have names', absent: 'have none' }[this.#style!];
+    return new LineError(`"process" is ${shown(JSON.stringify(process))}, but the clients above ${above}`);
+  }
+
+  notes(): string[] {
+    if (this.#style !== 'name') return [];
+    const pairs = [...this.#names].slice(0, NAMES_SHOWN_MAX).map(([id, name]) => `${shown(name)} is ${id}`);
+    return [`processes are numbered: ${pairs.join(', ')}${this.#names.size > NAMES_SHOWN_MAX ? ', …' : ''}`];
+  }
+}

@@ -1,0 +1,359 @@
+/**
+ * Turns the records of a file into well-formed events, whatever its format. A record is an event (an
+ * invocation or a completion), a completion without its invocation, or a whole call with its two times. Each
+ * assumption is reported, and a record that could mean two things is rejected.
+ */
+import type { History } from '../core/history.ts';
+import type { OpType, ProcessId } from '../core/op.ts';
+import { LineError, shown } from '../store/line-error.ts';
+import { indexField, isRecord, type OpFields } from '../store/op-parser.ts';
+import { type FieldMapping, FieldNames, missingField, type NamedFields } from './field-names.ts';
+import type { RecordSink } from './format.ts';
+import { Intake } from './intake.ts';
+import { callOf } from './intervals.ts';
+import type { KeyTuplesOption } from './key-tuples.ts';
+import { EarlierLineError, LineOrder } from './line-order.ts';
+import { Processes } from './processes.ts';
+import { inTimeOrder } from './time-order.ts';
+import { type Durations, rescale, Times, type TimeUnit, unitNs } from './times.ts';
+import { checkFlags, checkSuccess, functionOf, isRead, typeNamed, typeOf } from './vocabulary.ts';
+
+export interface RecordOptions {
+  readonly fields: FieldMapping;
+  readonly keyTuples: KeyTuplesOption;
+  /** What decides the order of events: the lines and their times together, only the lines, or only times. */
+  readonly order: 'both' | 'lines' | 'times';
+  readonly timeUnit: TimeUnit | undefined;
+  /** Lines are in the order of events even if their times lag. */
+  readonly isJepsen: boolean;
+  readonly realtime: boolean;
+  /** The line of the current record. */
+  line(): number;
+}
+
+export interface RecordedHistory {
+  readonly history: History;
+  readonly notes: string[];
+  readonly realtime: boolean;
+  readonly durations: Durations;
+  readonly finalReadsFrom: number | undefined;
+}
+
+interface Event {
+  readonly type: OpType;
+  process: ProcessId;
+  readonly f: unknown;
+  readonly value: unknown;
+  readonly key: unknown;
+  readonly error: unknown;
+  time: number;
+  /** Set only on events that wait to be sorted. */
+  line?: number;
+  isFinal?: boolean;
+}
+
+/** A record that only wraps the history has one of these fields. */
+const WRAPPERS: readonly string[] = ['history', 'operations', 'ops', 'events'];
+/** Go programs give an operation that never returned the largest int64 as its end. */
+const NEVER = 9e18;
+
+export class Records implements RecordSink {
+  readonly #options: RecordOptions;
+  readonly #names: FieldNames;
+  readonly #processes = new Processes();
+  readonly #times = new Times();
+  readonly #order: LineOrder;
+  readonly #intake: Intake;
+  readonly #notes: string[] = [];
+  /** Decided by the first client record. */
+  #shape: 'events' | 'completions' | 'calls' | undefined;
+  #hasTimes: boolean | undefined;
+  /** For a file that seems to have only completions: the error to raise if it has an invocation after all. */
+  #orphan: LineError | undefined;
+  readonly #unsorted: Event[] = [];
+  readonly #calls: (readonly [invocation: Event, completion: Event | undefined])[] = [];
+  #isFinalPhase = false;
+  #finalReadsFrom: number | undefined;
+  #withoutProcess = 0;
+  #hasValues = false;
+  #readsWithResult = 0;
+  #readsWithoutResult = 0;
+
+  constructor(options: RecordOptions) {
+    this.#options = options;
+    this.#names = new FieldNames(options.fields);
+    this.#order = new LineOrder(options.line);
+    this.#intake = new Intake({ keyTuples: options.keyTuples });
+  }
+
+  note(sentence: string): void {
+    if (!this.#notes.includes(sentence)) this.#notes.push(sentence);
+  }
+
+  startFinalPhase(): void {
+    this.#isFinalPhase = true;
+  }
+
+  addStandard(fields: OpFields): void {
+    if (this.#names.isMapped || this.#shape === 'calls') this.add(fields);
+    else this.#addEvent(fields, undefined);
+  }
+
+  add(record: OpFields): void {
+    const fields = this.#names.resolve(record);
+    if (this.#shape === undefined && fields.type === undefined && fields.start === undefined) {
+      const wrapped = wrappedRecords(record);
+      if (wrapped !== undefined) {
+        this.#names.forget();
+        for (const each of wrapped) this.add(each);
+        return;
+      }
+    }
+    if (this.#shape === undefined && isCall(fields)) this.#shape = 'calls';
+    if (this.#shape === 'calls') this.#addCall(fields, record);
+    else this.#addEvent(fields, record);
+  }
+
+  /** `record` is the original, unless that has only standard names. */
+  #addEvent(fields: NamedFields, record: OpFields | undefined): void {
+    if (fields.type === undefined)
+      throw missingField('type', 'one of invoke, ok, fail, info', record ?? fields);
+    const type = typeOf(fields.type, fields.error);
+    const { index } = fields;
+    if (index !== undefined && index !== null && index !== -1) this.#order.addIndex(indexField(index)!);
+    // In Jepsen, only operations with a numeric process are client operations.
+    if (fields.process === null && type === 'invoke') {
+      this.#withoutProcess++;
+      return;
+    }
+    if (fields.process === undefined && this.#shape !== undefined && !this.#processes.areAbsent)
+      throw missingField('process', 'a number or a name', record ?? fields);
+    const process = this.#processes.idOf(fields.process, type);
+    const f = process === 'nemesis' ? faultName(fields.f) : functionOf(fields.f);
+    const event: Event = {
+      type,
+      process,
+      f,
+      value: record === undefined ? fields.value : this.#valueOf(fields, record, type),
+      key: fields.key,
+      error: fields.error,
+      time: this.#timeOf(fields.time),
+    };
+    if (record?.['final?'] === true || this.#isFinalPhase) event.isFinal = true;
+    if (process !== 'nemesis') this.#inspect(event, fields, record);
+    if (this.#options.order === 'times') {
+      event.line = this.#options.line();
+      this.#unsorted.push(event);
+    } else this.#addInLineOrder(event);
+  }
+
+  #valueOf({ value, output }: NamedFields, record: OpFields, type: OpType): unknown {
+    // Jepsen's Kafka workload keeps this argument beside the value.
+    if (record['seek-to-beginning?'] === true && Array.isArray(value))
+      return { keys: value, seek: 'beginning' };
+    if (type !== 'ok' || output === undefined) return value;
+    return this.#names.isGiven('output') ? output : (value ?? output);
+  }
+
+  /** Looks for signs that a client's record does not mean what it seems to. */
+  #inspect({ type, process, f, value }: Event, fields: NamedFields, record: OpFields | undefined): void {
+    const isSorted = this.#options.order === 'times';
+    if (this.#shape === undefined) {
+      this.#shape = type === 'invoke' || isSorted ? 'events' : 'completions';
+      const message = `process ${process} ends ${shown(String(f ?? 'txn'))} (${type}), which it never invoked`;
+      if (this.#shape === 'completions') this.#orphan = new EarlierLineError(message, this.#options.line());
+    }
+    if (value !== undefined) this.#hasValues = true;
+    if (type === 'invoke') {
+      if (this.#orphan !== undefined) throw this.#orphan;
+      if (fields.process === undefined && this.#intake.pending(process) !== undefined)
+        throw missingField('process', 'given where operations overlap', record ?? fields);
+      if (f === undefined && !Array.isArray(value))
+        throw missingField('f', 'the name of a function', record ?? fields);
+    } else if (type === 'ok') {
+      if (isRead(f)) value === undefined ? this.#readsWithoutResult++ : this.#readsWithResult++;
+      if (record !== undefined) checkFlags(f, fields.output, record);
+    }
+  }
+
+  #timeOf(time: unknown): number {
+    const { order } = this.#options;
+    const parsed = order === 'lines' || this.#hasTimes === false ? undefined : this.#times.parse(time);
+    this.#hasTimes ??= parsed !== undefined || order === 'times';
+    if (parsed !== undefined || !this.#hasTimes) return parsed ?? Number.NaN;
+    const why =
+      order === 'times'
+        ? '--sort-by-time needs it'
+        : 'the lines above have one (--ignore-times takes the order of the lines instead)';
+    throw new LineError(`"time" is missing, and ${why}`);
+  }
+
+  #addInLineOrder(event: Event): void {
+    const { type, process, time } = event;
+    if (this.#shape === 'completions' && process !== 'nemesis') {
+      // Without invocations, times order nothing.
+      const own = this.#processes.areAbsent ? this.#processes.fresh() : process;
+      const whole = { ...event, process: own, time: Number.NaN };
+      this.#accept({ ...whole, type: 'invoke', value: argumentOf(event), error: undefined });
+      this.#accept(whole);
+      return;
+    }
+    if (this.#hasTimes) {
+      if (process !== 'nemesis') this.#order.addClientEvent(process, type !== 'invoke', time);
+      event.time = this.#order.monotonic(time, process !== 'nemesis' && type !== 'invoke');
+    }
+    this.#accept(event);
+  }
+
+  #accept(event: Event): void {
+    const intake = this.#intake;
+    if (event.type === 'ok' && (event.value === false || isRecord(event.value))) {
+      const invocation = intake.pending(event.process);
+      if (invocation !== undefined) checkSuccess(invocation.f, invocation.value, event.value);
+    }
+    if (event.isFinal && event.type === 'invoke' && isRead(event.f)) this.#finalReadsFrom ??= intake.length;
+    intake.add(event);
+  }
+
+  #addCall(fields: NamedFields, record: OpFields): void {
+    if (this.#options.order === 'lines')
+      throw new LineError(
+        'call/return records are ordered only by their times, so --ignore-times does not apply',
+      );
+    const start = this.#times.parse(fields.start, 'start');
+    if (start === undefined) throw missingField('start', 'the time of the call', record);
+    const isOpen = fields.end === 0 ? start > 0 : Number(fields.end) >= NEVER;
+    const end = isOpen ? undefined : this.#times.parse(fields.end, 'end');
+    if (end !== undefined && end < start)
+      throw new LineError(`the call starts at ${start} and ends earlier, at ${end}`);
+    const { f, key, argument, outcome, result, error } = callOf(fields, record, this.#names);
+    const process = this.#processes.idOf(fields.process ?? undefined, 'invoke');
+    const line = this.#options.line();
+    const invocation: Event = {
+      type: 'invoke',
+      process,
+      f,
+      key,
+      value: argument,
+      error: undefined,
+      time: start,
+      line,
+    };
+    const completion = { ...invocation, type: outcome, value: result, error, time: end! };
+    this.#calls.push([invocation, end === undefined ? undefined : completion]);
+    if (argument !== null || (result ?? null) !== null) this.#hasValues = true;
+    if (isRead(f) && outcome === 'ok')
+      result === undefined ? this.#readsWithoutResult++ : this.#readsWithResult++;
+  }
+
+  /** True if the file must be read again in the order of its times. */
+  get needsSorting(): boolean {
+    return this.#order.needsSorting;
+  }
+
+  /** Throws `LineError`. */
+  finish(): RecordedHistory {
+    this.#checkFields();
+    this.#addSorted();
+    const { order, timeUnit, isJepsen } = this.#options;
+    const hasOnlyCompletions = this.#shape === 'completions';
+    const realtime = this.#options.realtime && !hasOnlyCompletions;
+    const times = hasOnlyCompletions ? new Times() : this.#times;
+    const scale = times.scale(timeUnit ?? (this.#names.timeUnit as TimeUnit | undefined));
+    const orderNotes = order === 'times' ? [] : this.#order.accept({ isJepsen, unitNs: unitNs(scale.unit) });
+    const { history, notes } = this.#intake.finish();
+    const assumed = [
+      ...this.#notes,
+      ...this.#names.notes(),
+      ...this.#processes.notes(),
+      ...this.#shapeNotes(),
+    ];
+    if (scale.durations === 'absent' && realtime && history.length > 0) {
+      const why = order === 'lines' ? 'recorded times are ignored' : 'there are no times';
+      assumed.push(`${why}: the order of the operations is taken as time, 1 ms each`);
+    }
+    assumed.push(...rescale(history, scale), ...orderNotes, ...notes);
+    return {
+      history,
+      notes: assumed,
+      realtime,
+      durations: scale.durations,
+      finalReadsFrom: this.#finalReadsFrom,
+    };
+  }
+
+  /** A value under an unknown name would be read as null, and a history of nulls is valid. */
+  #checkFields(): void {
+    if (this.#shape === undefined) return;
+    this.#names.checkAllSeen();
+    const { ignored } = this.#names;
+    const reject = (what: string, field: string) => {
+      const others = ignored === '' ? '' : `; the other fields are ${ignored}`;
+      throw new EarlierLineError(`${what}${others}: map one with --fields ${field}=NAME`, 1);
+    };
+    if (this.#shape === 'calls' && this.#calls.every(([, completion]) => completion === undefined))
+      reject('no call/return record has an "end"', 'end');
+    if (ignored === '' || this.#names.isGiven('value')) return;
+    if (!this.#hasValues)
+      reject('no operation has a "value" (if that is right, pass --fields value=)', 'value');
+    if (this.#readsWithoutResult > 0 && this.#readsWithResult === 0) reject('no read has a result', 'output');
+  }
+
+  #addSorted(): void {
+    const fresh = () => this.#processes.fresh();
+    // Porcupine allows calls of one client to overlap, and to follow one whose outcome is unknown.
+    const clients = new Map<ProcessId, { readonly id: ProcessId; readonly idleFrom: number }>();
+    for (const [invocation, completion] of this.#calls.sort(([a], [b]) => a.time - b.time)) {
+      const { process, time } = invocation;
+      const client = clients.get(process) ?? { id: process, idleFrom: 0 };
+      const isIdle = client.idleFrom <= time && !this.#processes.areAbsent;
+      const id = isIdle || process === 'nemesis' ? client.id : fresh();
+      const isDefinite = completion !== undefined && completion.type !== 'info';
+      clients.set(process, { id, idleFrom: isDefinite ? completion.time : Number.POSITIVE_INFINITY });
+      for (const event of [invocation, completion]) if (event) this.#unsorted.push({ ...event, process: id });
+    }
+    for (const event of inTimeOrder(this.#unsorted, fresh)) {
+      try {
+        this.#accept(event);
+      } catch (thrown) {
+        throw thrown instanceof LineError ? new EarlierLineError(thrown.message, event.line!) : thrown;
+      }
+    }
+  }
+
+  #shapeNotes(): string[] {
+    const notes: string[] = [];
+    if (this.#shape === 'completions')
+      notes.push('there are only completions, so there is no real-time order between processes');
+    else if (this.#shape === 'calls')
+      notes.push('each record is a call with its start and end; calls that touch are concurrent');
+    else if (this.#options.order === 'times') notes.push('the lines are sorted by their times');
+    if (this.#shape === 'events' && this.#processes.areAbsent)
+      notes.push('there are no processes, and no operations overlap: they are taken as those of one client');
+    if (this.#withoutProcess > 0)
+      notes.push(`invocations whose process is null are skipped, as in Jepsen: ${this.#withoutProcess}`);
+    return notes;
+  }
+}
+
+function isCall({ type, start, time, end }: NamedFields): boolean {
+  if (typeNamed(type) === 'invoke') return false;
+  return start !== undefined && (time === undefined || end !== undefined);
+}
+
+function wrappedRecords(record: OpFields): readonly OpFields[] | undefined {
+  const [, list] = Object.entries(record).find(([name]) => WRAPPERS.includes(name.toLowerCase())) ?? [];
+  return Array.isArray(list) && list.every(isRecord) ? list : undefined;
+}
+
+/** A composed nemesis has a vector as its function, such as `[:db :pause]`. */
+function faultName(f: unknown): unknown {
+  if (Array.isArray(f)) return f.flat(2).join('-');
+  return isRecord(f) ? JSON.stringify(f) : f;
+}
+
+/** What the invocation of a completion had as its value. */
+function argumentOf({ f, value }: Event): unknown {
+  if (!Array.isArray(value) || !value.every(Array.isArray)) return isRead(f) ? null : value;
+  return value.map((micro) => (micro[0] === 'r' ? ['r', micro[1], null] : micro));
+}

@@ -1,0 +1,47 @@
+/** Orders events by their timestamps, without inventing an order between events that have the same time. */
+import type { OpType } from '../core/op.ts';
+
+export interface TimedEvent {
+  readonly type: OpType;
+  process: number | 'nemesis';
+  readonly time: number;
+}
+
+/**
+ * Sorts the events; those of one process with the same time must already be in order. At equal times,
+ * invocations come first, so operations that touch are concurrent. If a process completes and invokes at the
+ * same time, that cannot hold for both operations. One such process per instant keeps its order; any other
+ * continues under a new number from `freshProcess`.
+ */
+export function inTimeOrder<Event extends TimedEvent>(events: Event[], freshProcess: () => number): Event[] {
+  events.sort((a, b) => a.time - b.time);
+  const renumbered = new Map<TimedEvent['process'], number>();
+  const ordered: Event[] = [];
+  for (let from = 0, to = 0; from < events.length; from = to) {
+    while (to < events.length && events[to]!.time === events[from]!.time) to++;
+    const completed = new Set<TimedEvent['process']>();
+    const [first, middle, last]: [Event[], Event[], Event[]] = [[], [], []];
+    const instant = events.slice(from, to);
+    const kept = firstTouching(instant);
+    for (const event of instant) {
+      const { process, type } = event;
+      const keepsOrder = process === kept || process === 'nemesis';
+      if (type !== 'invoke') completed.add(process);
+      else if (!keepsOrder && completed.has(process)) renumbered.set(process, freshProcess());
+      event.process = renumbered.get(process) ?? process;
+      (keepsOrder ? middle : type === 'invoke' ? first : last).push(event);
+    }
+    for (const part of [first, middle, last]) for (const event of part) ordered.push(event);
+  }
+  return ordered;
+}
+
+function firstTouching(instant: readonly TimedEvent[]): TimedEvent['process'] | undefined {
+  const completed = new Set<TimedEvent['process']>();
+  for (const { process, type } of instant) {
+    if (process === 'nemesis') continue;
+    if (type !== 'invoke') completed.add(process);
+    else if (completed.has(process)) return process;
+  }
+  return undefined;
+}

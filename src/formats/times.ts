@@ -1,0 +1,106 @@
+/**
+ * Timestamps as other tools write them, and their unit. Most checkers need only the order of times, so a unit
+ * that cannot be inferred is not an error here; it is reported to the checkers that measure durations.
+ */
+import type { History } from '../core/history.ts';
+import { LineError, shown } from '../store/line-error.ts';
+
+const UNITS = {
+  ns: { ns: 1, name: 'nanoseconds' },
+  us: { ns: 1e3, name: 'microseconds' },
+  ms: { ns: 1e6, name: 'milliseconds' },
+  s: { ns: 1e9, name: 'seconds' },
+} as const;
+
+export type TimeUnit = keyof typeof UNITS;
+export const TIME_UNITS = Object.keys(UNITS) as readonly TimeUnit[];
+
+/** Whether the durations in a history are real: the file has times, and their unit is known. */
+export type Durations = 'known' | 'unit-unknown' | 'absent';
+
+const DECIMAL = /^\d+(?:\.\d+)?$/;
+const ISO = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|UTC|[-+]\d\d:?\d\d)?$/;
+/** Unix times from 2014 to 2039, in seconds. */
+const EPOCH_S = { min: 1.4e9, max: 2.2e9 } as const;
+/** Read as nanoseconds, a history that is both this short and this dense is probably in a larger unit. */
+const DOUBTFUL = { spanNs: 1e8, gapNs: 1e6 } as const;
+
+export interface TimeScale {
+  readonly unit: TimeUnit;
+  readonly durations: Durations;
+  /** The times count from 1970. */
+  readonly isEpoch: boolean;
+}
+
+/** Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone. */
+export function isoTimeNs(text: string): number | undefined {
+  const [, date, clock, fraction = '0', zone = 'Z'] = ISO.exec(text) ?? [];
+  const ms = Date.parse(`${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`);
+  return ms >= 0 ? ms * 1e6 + Number(`0.${fraction}`) * 1e9 : undefined;
+}
+
+export class Times {
+  #kind: 'number' | 'date' | undefined;
+  #hasFractions = false;
+  #min = Number.POSITIVE_INFINITY;
+  #max = 0;
+  #count = 0;
+
+  /** The time as a number in the unit of the file; undefined if there is none. Throws `LineError`. */
+  parse(time: unknown, field = 'time'): number | undefined {
+    // Jepsen writes -1 for a missing time.
+    if (time === undefined || time === null || time === -1) return undefined;
+    const isNumber = typeof time !== 'string' || DECIMAL.test(time);
+    const number = typeof time !== 'string' ? time : isNumber ? Number(time) : isoTimeNs(time);
+    const kind = isNumber ? 'number' : 'date';
+    if (typeof number !== 'number' || !(number >= 0 && number < Number.POSITIVE_INFINITY))
+      throw badTime(field, time, 'a number from 0 or an ISO 8601 time');
+    this.#kind ??= kind;
+    if (kind !== this.#kind) throw badTime(field, time, `a ${this.#kind}, like the times above it`);
+    if (!Number.isInteger(number)) this.#hasFractions = true;
+    if (number < this.#min) this.#min = number;
+    if (number > this.#max) this.#max = number;
+    this.#count++;
+    return number;
+  }
+
+  /** Infers the unit from all times that were parsed, unless it is given. */
+  scale(given: TimeUnit | undefined): TimeScale {
+    if (this.#count === 0) return { unit: 'ns', durations: 'absent', isEpoch: false };
+    if (this.#kind === 'date') return { unit: 'ns', durations: 'known', isEpoch: true };
+    const epochUnit = TIME_UNITS.find((unit) => {
+      const seconds = (this.#min * UNITS[unit].ns) / 1e9;
+      return seconds >= EPOCH_S.min && seconds <= EPOCH_S.max;
+    });
+    if (given !== undefined) return { unit: given, durations: 'known', isEpoch: given === epochUnit };
+    const span = this.#max - this.#min;
+    const isDense = span / Math.max(1, this.#count - 1) < DOUBTFUL.gapNs;
+    if (epochUnit === 'ns' || (epochUnit !== undefined && this.#hasFractions && isDense))
+      return { unit: epochUnit, durations: 'known', isEpoch: true };
+    // A monotonic clock in nanoseconds passes through the same ranges as Unix times in larger units.
+    if (epochUnit !== undefined && isDense && (epochUnit !== 's' || span < DOUBTFUL.gapNs))
+      return { unit: epochUnit, durations: 'unit-unknown', isEpoch: true };
+    const isDoubtful = isDense && span < DOUBTFUL.spanNs;
+    return { unit: 'ns', durations: isDoubtful ? 'unit-unknown' : 'known', isEpoch: false };
+  }
+}
+
+function badTime(field: string, time: unknown, expected: string): LineError {
+  const hint = field === 'time' ? ' (--ignore-times takes the order of the lines instead)' : '';
+  return new LineError(`"${field}" is ${shown(JSON.stringify(time))}; it must be ${expected}${hint}`);
+}
+
+export function unitNs(unit: TimeUnit): number {
+  return UNITS[unit].ns;
+}
+
+/** Converts the history's times in place to nanoseconds since its start. Returns what to report. */
+export function rescale(history: History, { unit, isEpoch }: TimeScale): string[] {
+  if (unit === 'ns' && !isEpoch) return [];
+  const { timeNs } = history.columns();
+  const origin = isEpoch ? (timeNs[0] ?? 0) : 0;
+  const { ns, name } = UNITS[unit];
+  for (let i = 0; i < timeNs.length; i++) timeNs[i] = Math.round((timeNs[i]! - origin) * ns);
+  if (unit === 'ns') return ['times are counted from the first operation'];
+  return [`times are read as ${name}${isEpoch ? ' since 1970' : ''} (--time-unit ${unit})`];
+}
