@@ -43,6 +43,7 @@ const plugin: CheckerPlugin = {
   anomalies: {
     interrupted: 'An operation did not succeed although only tolerated faults were active.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['faults', 'graceMs']);
     return unbroken({

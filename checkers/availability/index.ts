@@ -49,6 +49,7 @@ const plugin: CheckerPlugin = {
     'partly-unavailable':
       'A function that worked before got no response within the bound, although no fault was active.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return availability({

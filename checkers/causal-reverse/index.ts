@@ -41,13 +41,14 @@ export default plugin;
 
 const LOOKED_AT_MAX = 1000;
 
-/** True if there is a successful read and all those sampled return lists. */
+/** True if there is a successful read and all those sampled return lists of single values. */
 function readsGiveLists(history: History): boolean {
   let reads = 0;
   const end = Math.min(history.length, LOOKED_AT_MAX);
   for (let i = 0; i < end; i++) {
     if (history.typeAt(i) !== 'ok' || history.fAt(i) !== 'read') continue;
-    if (!Array.isArray(history.valueAt(i))) return false;
+    const read = history.valueAt(i);
+    if (!Array.isArray(read) || read.some((element) => typeof element === 'object')) return false;
     reads++;
   }
   return reads > 0;

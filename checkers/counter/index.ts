@@ -22,7 +22,7 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
 import { unknownResult } from '../shared/findings.ts';
-import { choiceOption, onlyOptions } from '../shared/options.ts';
+import { choiceOption, integerOption, onlyOptions } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
 import { changeOf, inputErrorIn } from './changes.ts';
 import { ReadChecker, type ReadScope } from './read-checker.ts';
@@ -37,14 +37,16 @@ export interface CounterOptions {
    * allows stale reads is valid if its final reads lie within the bounds.
    */
   readonly reads?: ReadScope;
+  /** Reads invoked before this history index are not checked, as where a history marks its final reads. */
+  readonly fromIndex?: number;
 }
 
 export function counter(options: CounterOptions = {}): Checker {
-  const { reads = 'every' } = options;
+  const { reads = 'every', fromIndex = 0 } = options;
   return {
     name: NAME,
     ...configurable(counter, options),
-    check: (history, context) => check(history, context, reads),
+    check: (history, context) => check(history, context, { reads, fromIndex }),
   };
 }
 
@@ -56,11 +58,16 @@ const plugin: CheckerPlugin = {
     'read-too-high': 'A read returned more than the sum of the adds invoked before it completed.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['reads']);
+    onlyOptions(NAME, options, ['reads', 'fromIndex']);
     const reads = choiceOption({ checker: NAME, name: 'reads', options, fallback: 'every', among: READS });
-    return counter({ reads });
+    const fromIndex =
+      options.fromIndex === 0 ? 0 : integerOption({ checker: NAME, name: 'fromIndex', options, fallback: 0 });
+    return counter({ reads, ...(fromIndex > 0 && { fromIndex }) });
   },
-  suggest: (history) => (isOfCounters(history) ? {} : undefined),
+  suggest(history, { finalReadsFrom } = {}) {
+    if (!isOfCounters(history)) return undefined;
+    return finalReadsFrom === undefined ? {} : { fromIndex: finalReadsFrom };
+  },
 };
 export default plugin;
 
@@ -85,7 +92,11 @@ function isOfCounters(history: History): boolean {
   return reads > 0;
 }
 
-function check(history: History, { realtime = true }: CheckContext, reads: ReadScope): CheckResult {
+function check(
+  history: History,
+  { realtime = true }: CheckContext,
+  { reads, fromIndex }: Required<CounterOptions>,
+): CheckResult {
   const inputError = inputErrorIn(history);
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (!realtime) {
@@ -95,6 +106,8 @@ function check(history: History, { realtime = true }: CheckContext, reads: ReadS
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
     if (!history.isClient(i)) continue;
+    const invocation = type[i] === TYPE.invoke ? i : history.pairOf(i);
+    if (invocation < fromIndex && history.fAt(i) === 'read') continue;
     if (type[i] === TYPE.invoke) checker.begin(i);
     else if (type[i] === TYPE.ok) checker.end(history.pairOf(i), i);
   }

@@ -72,6 +72,7 @@ const plugin: CheckerPlugin = {
     divergent: 'Replicas differ, long after all updates and faults.',
     'strong-convergence': 'Two reads had seen the same updates but returned different values.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['type', 'convergenceMs']);
     const fallback = CONVERGENCE_MS;

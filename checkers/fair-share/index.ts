@@ -54,6 +54,7 @@ const plugin: CheckerPlugin = {
     'unfair-share':
       'A tenant with pending jobs stayed below its share for too long while others exceeded theirs.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return fairShare({

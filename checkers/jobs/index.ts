@@ -64,6 +64,7 @@ const plugin: CheckerPlugin = {
     'over-quota': 'The running jobs of a tenant exceeded its quota.',
     'wrong-account': 'The charge to a tenant differs from the usage of its jobs.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['boundMs']);
     return jobs({

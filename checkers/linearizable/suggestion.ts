@@ -34,12 +34,20 @@ export function suggestedModel(history: History): CheckerOptions | undefined {
   if (kind.model !== 'cas-register') return { model: kind.model };
   // Lists belong to checkers such as `causal-reverse`, and maps are multi-registers.
   if (seen.readsLists) return undefined;
+  // A read that is invoked with a value in its map names a key there; the map is not one of registers.
+  if (seen.mapsRegisters && seen.readsByRecord) return undefined;
   if (seen.mapsRegisters) return { model: 'multi-register' };
   return { model: kind.model, ...(seen.hasRefusals ? { failObserves: true } : {}) };
 }
 
 function looked(history: History) {
-  const seen = { readsLists: false, mapsRegisters: false, hasTokens: false, hasRefusals: false };
+  const seen = {
+    readsLists: false,
+    mapsRegisters: false,
+    readsByRecord: false,
+    hasTokens: false,
+    hasRefusals: false,
+  };
   const end = Math.min(history.length, LOOKED_AT_MAX);
   for (let i = 0; i < end; i++) {
     if (!history.isClient(i)) continue;
@@ -47,6 +55,8 @@ function looked(history: History) {
     const value = history.valueAt(i);
     const type = history.typeAt(i);
     if (f === 'read' && type === 'ok' && Array.isArray(value)) seen.readsLists = true;
+    if (f === 'read' && type === 'invoke' && isMap(value))
+      seen.readsByRecord ||= Object.values(value as object).some((each) => each !== null);
     if (f === 'write' && isMap(value)) seen.mapsRegisters = true;
     if (f === 'acquire' && type === 'ok' && (typeof value === 'number' || isMap(value)))
       seen.hasTokens = true;

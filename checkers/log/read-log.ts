@@ -49,7 +49,9 @@ interface Reading extends LogOp {
 function readOp({ history, table, index, outcome }: Reading): string | undefined {
   const f = history.fAt(index);
   const asked = history.valueAt(index);
-  table.beginOp({ index, outcome, isTxn: f === 'txn' });
+  const isUnrecorded =
+    outcome === 'ok' && f === 'poll' && lacksResult(history.valueAt(history.pairOf(index)));
+  table.beginOp({ index, outcome: isUnrecorded ? 'info' : outcome, isTxn: f === 'txn' });
   if (ASSIGNING_FS.has(f)) {
     const keys = isKeyList(asked) ? asked : (asked as { keys?: unknown } | null)?.keys;
     if (!isKeyList(keys))
@@ -63,4 +65,9 @@ function readOp({ history, table, index, outcome }: Reading): string | undefined
   const output = completion === NONE ? null : history.valueAt(completion);
   // Failed and indeterminate operations often complete with no value.
   return eachMicroOp(outcome === 'ok' || Array.isArray(output) ? output : asked, table);
+}
+
+/** A poll that completes as `["poll"]` may have received anything; an empty one is `["poll", {}]`. */
+function lacksResult(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 1 && Array.isArray(value[0]) && value[0].length === 1;
 }

@@ -131,7 +131,10 @@ export function formatValue(value: unknown): string {
   return JSON.stringify(value ?? null) ?? canonicalText(value);
 }
 
+/** `no-reason` marks a failed cas in a Jepsen log, whose clients record no error for a mismatch. */
+const REFUSALS: readonly unknown[] = ['precondition-failed', 'empty', 'no-reason'];
+
 /** True if the operation was rejected because of the current state, which makes it an observation. */
 export function isRefusal(op: ModelOp): boolean {
-  return op.outcome === 'fail' && (op.error === 'precondition-failed' || op.error === 'empty');
+  return op.outcome === 'fail' && REFUSALS.includes(op.error);
 }

@@ -58,6 +58,7 @@ const plugin: CheckerPlugin = {
     'token-not-increasing': 'An acquire got a smaller token than one that had completed before it began.',
     'stale-token-accepted': 'The resource accepted a token although it had accepted a larger one before.',
   },
+  measuresDurations: ({ leaseMs }) => leaseMs !== undefined,
   create(options) {
     onlyOptions(NAME, options, ['permits', 'reentrant', 'leaseMs']);
     const leaseMs = optionalPositiveOption({ checker: NAME, name: 'leaseMs', options });

@@ -61,6 +61,7 @@ const plugin: CheckerPlugin = {
       'A request was denied although permits were certainly left (where denials must be exact).',
     'more-than-asked': 'A request was granted more permits than it asked for.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, [...BOUND_FIELDS, 'exact', 'toleranceRatio']);
     const bound = boundOption(options);

@@ -60,6 +60,7 @@ const plugin: CheckerPlugin = {
     'lost-volume': 'The volume of a member was deleted although the member had not been decommissioned.',
     'two-operators': 'An operator acted while another held the leader lease.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['convergenceMs']);
     const fallback = CONVERGENCE_MS;

@@ -83,7 +83,7 @@ class ElementDescriber {
   }
 
   #isAdded(): boolean {
-    return this.#history.fAt(this.#result.proof) === 'add';
+    return this.#history.fAt(this.#result.proof) !== 'read';
   }
 
   known(): string {

@@ -40,7 +40,8 @@ const plugin: CheckerPlugin = {
     onlyOptions(NAME, options, []);
     return set();
   },
-  suggest: (history) => (isOfSets(history) ? {} : undefined),
+  // Broadcast is eventually consistent, which only `set-full` allows for.
+  suggest: (history) => (isOfSets(history) && history.fs.includes('add') ? {} : undefined),
 };
 export default plugin;
 

@@ -64,6 +64,11 @@ function count(indices: readonly number[]): number {
   return indices.reduce((sum, index) => (index === NONE ? sum : sum + 1), 0);
 }
 
+/** Maelstrom's broadcast workload is a set whose adds are called `broadcast`. */
+export function isAdd(f: string): boolean {
+  return f === 'add' || f === 'broadcast';
+}
+
 /** All sets in order of appearance, or an error message if the history cannot be checked. */
 export function setsOf(history: History): readonly SetPart[] | string {
   const parts = new Map<number, SetPart>();
@@ -72,13 +77,13 @@ export function setsOf(history: History): readonly SetPart[] | string {
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
     inputError ??= inputErrorOf(history, { index, f, completion, outcome });
-    if (inputError !== undefined || (f !== 'add' && f !== 'read')) return;
+    if (inputError !== undefined || (!isAdd(f) && f !== 'read')) return;
     let part = parts.get(keys[index]!);
     if (part === undefined) {
       part = new SetPart(history.keyAt(index));
       parts.set(keys[index]!, part);
     }
-    if (f === 'add') part.add(history, index);
+    if (isAdd(f)) part.add(history, index);
     else if (outcome === 'ok') part.reads.push(index);
   });
   return inputError ?? [...parts.values()];
@@ -93,7 +98,7 @@ interface SetOp {
 
 function inputErrorOf(history: History, op: SetOp): string | undefined {
   const { index, f, completion, outcome } = op;
-  if (f === 'add') {
+  if (isAdd(f)) {
     const value = history.valueAt(index) ?? null;
     return value === null ? malformed(op, 'names no element') : undefined;
   }

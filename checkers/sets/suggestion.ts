@@ -1,12 +1,13 @@
 /** Detects grow-only set histories: clients add elements and read the full list. */
 import { type History, TYPE } from '../../src/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
+import { isAdd } from './set-part.ts';
 
 const LOOKED_AT_MAX = 1000;
 
 export function isOfSets(history: History): boolean {
   const fs = clientFs(history);
-  if (fs.size !== 2 || !fs.has('add') || !fs.has('read')) return false;
+  if (fs.size !== 2 || ![...fs].some(isAdd) || !fs.has('read')) return false;
   const { type } = history.columns();
   const end = Math.min(history.length, LOOKED_AT_MAX);
   let reads = 0;

@@ -61,6 +61,7 @@ const plugin: CheckerPlugin = {
     'lost-update': 'A read lacks a value that its replica must have had, and that was not replaced.',
     resurrected: 'A read shows a value that its replica must have seen replaced.',
   },
+  measuresDurations: () => true,
   create(options) {
     onlyOptions(NAME, options, ['convergenceMs', 'fresh']);
     const convergenceMs = positiveOption({

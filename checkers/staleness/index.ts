@@ -52,6 +52,7 @@ const plugin: CheckerPlugin = {
     'too-many-versions': 'A read was more versions behind than the bound allows.',
     'unwritten-value': 'A read returned a value whose write failed or had not been invoked.',
   },
+  measuresDurations: ({ boundMs }) => boundMs !== undefined,
   create(options) {
     onlyOptions(NAME, options, ['boundMs', 'versions']);
     const boundMs = optionalPositiveOption({ checker: NAME, name: 'boundMs', options });

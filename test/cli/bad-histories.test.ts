@@ -134,6 +134,20 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
     text: pair({ f: 'dance' }),
     says: /no checker is known .* operations dance with values such as dance 1; name one/,
   },
+  'in an uncertain unit, for a checker with a time bound': {
+    text: lines(INVOKE, OK),
+    words: '--checker staleness -o boundMs=5',
+    says: /staleness measures durations, but the unit of the times is not certain; give it with --time-unit/,
+  },
+  'without times, for such a checker': {
+    text: LOG,
+    words: '--checker staleness -o boundMs=5',
+    says: /staleness measures durations, but the history has no times/,
+  },
+  'of records that name a key under an unknown name': {
+    text: pair({ value: { id: 'a', n: 1 } }) + op({ type: 'invoke', f: 'read', value: { id: 'a' }, time: 3 }),
+    says: /no checker is known to fit the operations write, read with values such as write \{"id"/,
+  },
   'in another format': {
     text: INVOKE,
     words: '--format edn',

@@ -64,6 +64,15 @@ describe.concurrent('a name that is no history file', () => {
   });
 });
 
+describe('a failed cas in a log', () => {
+  it('is an observation only on request', async () => {
+    const text = ['invoke :write 6', 'ok :write 6', 'invoke :cas [6 7]', 'fail :cas [6 7]'];
+    const user = new InProcessUser({ 'a.log': text.map((line) => `0 :${line}\n`).join('') });
+    expect((await user.types('check a.log --no-report')).exitCode).toBe(0);
+    expect((await user.types('check a.log --no-report -o failObserves=true')).exitCode).toBe(1);
+  });
+});
+
 describe('several histories', () => {
   it('are all checked, although one is rejected, and each gets its own report', async () => {
     const user = new InProcessUser({ 'a,b.log': LOG, 'bad.edn': '{:type', 'history.txt': LOG });
