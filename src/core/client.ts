@@ -1,4 +1,5 @@
 /** Performs the operations of one process against the system under test. */
+import type { NodeId } from './node.ts';
 import type { Completion, Invocation } from './op.ts';
 
 export interface Client {
@@ -9,10 +10,17 @@ export interface Client {
   invoke(op: Invocation, done: (completion: Completion) => void): void;
   /** Closes the client: its process has crashed or the run is over. */
   close(): void;
+  /**
+   * The node that responded to the current operation or, without a response, the last one that it was sent
+   * to. Read when the operation completes, and recorded for reports; no checker depends on it.
+   */
+  readonly servingNode?: NodeId | undefined;
 }
 
 /** A promise-based client, for external systems; a rejection becomes `info`. */
 export interface AsyncClient {
   invoke(op: Invocation): Promise<Completion>;
   close?(): void | Promise<void>;
+  /** For a client that routes requests itself: the node of the current one. Default: the node it was opened for. */
+  readonly servingNode?: NodeId | undefined;
 }

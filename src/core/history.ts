@@ -35,6 +35,7 @@ export class History {
   #f = new Int32Array(256);
   #key = new Int32Array(256);
   #error = new Int32Array(256);
+  #node = new Int32Array(256);
   #pair = new Int32Array(256);
   #timeNs = new Float64Array(256);
   #packedAt = new Int32Array(256);
@@ -46,6 +47,7 @@ export class History {
   readonly #fs = new Interner<string>();
   readonly #keys = new Interner<Key>();
   readonly #errors = new Interner<string>();
+  readonly #nodes = new Interner<string>();
   /** The pending invocation of each process. */
   readonly #open = new Map<number, number>();
 
@@ -69,6 +71,7 @@ export class History {
     this.#f[index] = this.#fs.code(op.f);
     this.#key[index] = op.key === undefined ? NONE : this.#keys.code(op.key);
     this.#error[index] = op.error === undefined ? NONE : this.#errors.code(op.error);
+    this.#node[index] = op.node === undefined ? NONE : this.#nodes.code(op.node);
     this.#timeNs[index] = op.timeNs;
     const packedAt = this.#packer.pack(op.value);
     this.#packedAt[index] = packedAt;
@@ -100,6 +103,7 @@ export class History {
     this.#f = grown(this.#f);
     this.#key = grown(this.#key);
     this.#error = grown(this.#error);
+    this.#node = grown(this.#node);
     this.#pair = grown(this.#pair);
     this.#timeNs = grown(this.#timeNs);
     this.#packedAt = grown(this.#packedAt);
@@ -146,6 +150,18 @@ export class History {
     return code === NONE ? undefined : this.#errors.values[code];
   }
 
+  /** The node that served the operation, given either of its events; undefined if it was not recorded. */
+  nodeOf(index: number): string | undefined {
+    const pair = this.#pair[index]!;
+    const later = this.#nodeAt(Math.max(index, pair));
+    return later ?? (pair === NONE ? undefined : this.#nodeAt(Math.min(index, pair)));
+  }
+
+  #nodeAt(index: number): string | undefined {
+    const code = this.#node[index]!;
+    return code === NONE ? undefined : this.#nodes.values[code];
+  }
+
   timeNsAt(index: number): number {
     return this.#timeNs[index]!;
   }
@@ -189,6 +205,7 @@ export class History {
     assert(index >= 0 && index < this.#length, `no operation ${index} in a history of ${this.#length}`);
     const key = this.keyAt(index);
     const error = this.errorAt(index);
+    const node = this.#nodeAt(index);
     return {
       index,
       type: this.typeAt(index),
@@ -197,6 +214,7 @@ export class History {
       value: this.valueAt(index),
       ...(key === undefined ? {} : { key }),
       ...(error === undefined ? {} : { error }),
+      ...(node === undefined ? {} : { node }),
       timeNs: this.#timeNs[index]!,
     };
   }

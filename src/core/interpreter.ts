@@ -300,6 +300,9 @@ export class Interpreter {
         ? { index: -1, type, process: open.process, f, value, timeNs }
         : { index: -1, type, process: open.process, f, value, key, timeNs };
     if (error !== undefined) op.error = error;
+    const node =
+      type === 'invoke' || thread === NEMESIS_THREAD ? undefined : this.#clients.servingNodeOf(thread);
+    if (node !== undefined) op.node = node;
     this.#isRecording = true;
     op.index = this.#options.record(op);
     this.#isRecording = false;

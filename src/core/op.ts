@@ -37,6 +37,8 @@ export interface Op {
   readonly value: unknown;
   readonly key?: Key;
   readonly error?: string;
+  /** The node that served the operation, if known; see `Client.servingNode`. Recorded on the completion. */
+  readonly node?: string;
   /** Nanoseconds since the start of the run. */
   readonly timeNs: number;
 }

@@ -11,14 +11,15 @@ const WHOLE = /^(?:0|-?[1-9]\d{0,14})$/;
 
 /** The line, including its newline. */
 export function ednLine(op: Op): string {
-  const { index, type, process, f, key, value, error, timeNs } = op;
+  const { index, type, process, f, key, value, error, node, timeNs } = op;
   const isNemesis = process === 'nemesis';
   const shownType = isNemesis && type === 'invoke' ? 'info' : type;
   const who = isNemesis ? ':nemesis' : process;
   const shownValue = key === undefined ? valueText(value) : `[${ednText(key)} ${valueText(value)}]`;
   const why = error === undefined ? '' : `, :error ${nameText(error)}`;
+  const where = node === undefined ? '' : `, :node ${ednText(node)}`;
   const head = `{:index ${index}, :type :${shownType}, :process ${who}, :f ${nameText(f)}`;
-  return `${head}, :value ${shownValue}, :time ${Math.round(timeNs)}${why}}\n`;
+  return `${head}, :value ${shownValue}, :time ${Math.round(timeNs)}${why}${where}}\n`;
 }
 
 /** An operation's value; micro-operation names, as in `[[:append 1 2]]`, are keywords. */

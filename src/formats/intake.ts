@@ -9,6 +9,7 @@ import { HistoryBuilder } from '../store/history-builder.ts';
 import {
   keyFields,
   nameField,
+  nodeFields,
   type ParsedOp,
   processField,
   timeField,
@@ -28,6 +29,7 @@ export interface EventFields {
   readonly key: unknown;
   /** Of any type. */
   readonly error: unknown;
+  readonly node?: unknown;
   /** On all events or on none; NaN counts as absent. */
   readonly time: unknown;
 }
@@ -64,8 +66,10 @@ export class Intake {
     const f = nameField(fields.f ?? this.#impliedName(type, process, value));
     const plain: ParsedOp = { index: undefined, type, process, f, value, timeNs: this.#timeOf(fields.time) };
     const key = fields.key ?? this.#impliedKey(type, process);
-    const isPlain = (key ?? fields.error ?? null) === null;
-    const op = isPlain ? plain : { ...plain, ...keyFields(key), ...errorFields(fields.error) };
+    const isPlain = (key ?? fields.error ?? fields.node ?? null) === null;
+    const op = isPlain
+      ? plain
+      : { ...plain, ...keyFields(key), ...errorFields(fields.error), ...nodeFields(fields.node) };
     if (process === 'nemesis') this.#addFault(op);
     else this.#builder.add(this.#tuples.seen(op, this.#builder));
   }

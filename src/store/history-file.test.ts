@@ -27,7 +27,7 @@ function read(...lines: string[]) {
 
 describe('readHistoryFile', () => {
   it('reads what is there, whatever the line ends, and overlooks what it does not know', () => {
-    const history = readHistoryFile(fileOf(`${INVOKE}\r\n\n{"node":"n1",${OK.slice(1)}\r\n`));
+    const history = readHistoryFile(fileOf(`${INVOKE}\r\n\n{"host":"n1",${OK.slice(1)}\r\n`));
     expect([...history]).toEqual([
       { index: 0, type: 'invoke', process: 0, f: 'read', value: null, timeNs: 5 },
       { index: 1, type: 'ok', process: 0, f: 'read', value: 1, timeNs: 6 },

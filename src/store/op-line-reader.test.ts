@@ -38,6 +38,7 @@ const someFields = fc.oneof(
     {
       ...fields,
       key: mostly(fc.oneof(fc.nat(9), fc.string()), fc.constant(null)),
+      node: mostly(fc.string(), fc.constantFrom(null, 7)),
       error: mostly(fc.string(), fc.constantFrom(null, 7)),
     },
     { requiredKeys: ['type', 'process', 'f', 'time'] },

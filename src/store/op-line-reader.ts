@@ -22,6 +22,7 @@ const LETTER_E = 101;
 const LETTER_F = 102;
 const LETTER_I = 105;
 const LETTER_K = 107;
+const LETTER_N = 110;
 const LETTER_P = 112;
 const LETTER_T = 116;
 const LETTER_V = 118;
@@ -49,6 +50,7 @@ export class OpLineReader {
   #key: unknown;
   #value: unknown;
   #error: unknown;
+  #node: unknown;
 
   /** The operation in `text.slice(start, end)`, or undefined if the fast path cannot parse it. */
   read(text: string, start: number, end: number): ParsedOp | undefined {
@@ -56,7 +58,7 @@ export class OpLineReader {
     this.#at = start;
     this.#end = end;
     this.#stackEnd = 0;
-    this.#index = this.#key = this.#error = undefined;
+    this.#index = this.#key = this.#error = this.#node = undefined;
     this.#time = this.#type = this.#process = this.#f = undefined;
     this.#value = null;
     this.#seen = 0;
@@ -79,6 +81,7 @@ export class OpLineReader {
     else if (letter === LETTER_I && this.#named('"index":', 32)) this.#index = this.#any(0);
     else if (letter === LETTER_K && this.#named('"key":', 64)) this.#key = this.#any(0);
     else if (letter === LETTER_E && this.#named('"error":', 128)) this.#error = this.#any(0);
+    else if (letter === LETTER_N && this.#named('"node":', 256)) this.#node = this.#any(0);
     else return false;
     return true;
   }
@@ -101,13 +104,16 @@ export class OpLineReader {
     if (value === GIVEN_UP || !isType(type) || !isProcess(process) || typeof f !== 'string') return undefined;
     if (f === '' || !isCount(timeNs) || !(index === undefined || isCount(index))) return undefined;
     if (!isKey(key) || !(error === undefined || typeof error === 'string')) return undefined;
+    const node = this.#node;
+    if (!(node === undefined || typeof node === 'string')) return undefined;
     // No object spread: it would cost more than parsing the whole line.
-    if (error === undefined) {
-      if (key === undefined) return { index, type, process, f, value, timeNs };
-      return { index, type, process, f, value, timeNs, key };
-    }
-    if (key === undefined) return { index, type, process, f, value, timeNs, error };
-    return { index, type, process, f, value, timeNs, key, error };
+    const op: { -readonly [K in keyof ParsedOp]: ParsedOp[K] } =
+      key === undefined
+        ? { index, type, process, f, value, timeNs }
+        : { index, type, process, f, value, timeNs, key };
+    if (error !== undefined) op.error = error;
+    if (node !== undefined) op.node = node;
+    return op;
   }
 
   /** Skips the character if it comes next. */

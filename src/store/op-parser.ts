@@ -34,6 +34,7 @@ export function opOf(fields: OpFields): ParsedOp {
     timeNs: timeField(fields.time),
     ...keyFields(fields.key),
     ...(error === undefined || error === null ? {} : { error: errorField(error) }),
+    ...nodeFields(fields.node),
   };
 }
 
@@ -91,6 +92,11 @@ export function keyFields(key: unknown): { readonly key?: Key } {
   if (key === undefined || key === null) return {};
   if (typeof key === 'string' || typeof key === 'number') return { key };
   throw wrong('key', key, 'a string or a number');
+}
+
+/** Other tools use this field freely, so anything but a name is ignored. */
+export function nodeFields(node: unknown): { readonly node?: string } {
+  return typeof node === 'string' ? { node } : {};
 }
 
 function errorField(error: unknown): string {

@@ -7,6 +7,7 @@ import type { Client } from '../client.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ThreadId } from '../context.ts';
 import { assert } from '../errors.ts';
+import type { NodeId } from '../node.ts';
 
 export class ClientPool {
   readonly #cluster: Cluster;
@@ -30,6 +31,10 @@ export class ClientPool {
       this.#clients[thread] = client;
     }
     return client;
+  }
+
+  servingNodeOf(thread: ThreadId): NodeId | undefined {
+    return this.#clients[thread]?.servingNode;
   }
 
   retire(thread: ThreadId): void {

@@ -1,4 +1,5 @@
 /** Clients for programs on `Env`. They run in the control process and connect to the nodes directly. */
+
 import type { Client } from '../../core/client.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Completion } from '../../core/op.ts';
@@ -7,6 +8,7 @@ import type { LogEvent } from '../../env/env.ts';
 import type { AddressBook } from '../../env/real/dialler.ts';
 import { RealEnv } from '../../env/real/real-env.ts';
 import { programTarget } from '../../env/server-target.ts';
+import { ServingNodeTracker } from '../../env/serving-node.ts';
 import type { ClientFactory } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 
@@ -52,7 +54,8 @@ export function makeClient<M>(host: ClientHost, { id, factory, node }: ClientToM
     },
   });
   const program = asProgram(env.assertionSink, () => factory(env, node));
-  env.attach(program);
+  const tracker = new ServingNodeTracker(env, program);
+  env.attach(tracker);
   let closed: Promise<void> | null = null;
   const end = (): Promise<void> => {
     complete = null;
@@ -68,7 +71,11 @@ export function makeClient<M>(host: ClientHost, { id, factory, node }: ClientToM
         host.onDone();
       };
       const current = complete;
+      tracker.reset();
       asProgram(env.assertionSink, () => program.invoke(op, current));
+    },
+    get servingNode() {
+      return tracker.node;
     },
     close() {
       closed ??= end();

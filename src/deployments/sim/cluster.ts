@@ -9,6 +9,7 @@ import type { CheckResult } from '../../core/verdict.ts';
 import { asProgram } from '../../env/assertions/ambient.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { programTarget } from '../../env/server-target.ts';
+import { ServingNodeTracker } from '../../env/serving-node.ts';
 import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
 import { SimEnv } from '../../env/sim/sim-env.ts';
 import { KIND } from '../../env/sim/trace.ts';
@@ -120,13 +121,18 @@ export class SimCluster implements Cluster {
     const running = this.world.spawn(this.world.addMachine(id, label, null));
     const env = new SimEnv<M>(this.world, running, this.#target.protocol);
     const program = asProgram(running.assertionSink, () => factory(env, node));
-    running.handler = program;
+    const tracker = new ServingNodeTracker(env, program);
+    running.handler = tracker;
     let current: ((completion: Completion) => void) | null = null;
     running.onExit = () => current?.({ type: 'info', error: 'client-error' });
     return {
       invoke: (op: Invocation, done: (completion: Completion) => void) => {
         current = done;
+        tracker.reset();
         asProgram(running.assertionSink, () => program.invoke(op, done));
+      },
+      get servingNode() {
+        return tracker.node;
       },
       close: () => {
         program.close();

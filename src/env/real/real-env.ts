@@ -65,6 +65,8 @@ export function drawSeed(): number {
 const NO_TIMER: Timer = Object.freeze({ cancel() {} });
 
 export class RealEnv<M> implements Env<M> {
+  /** The recipient of the latest `send`. */
+  lastRecipient: NodeId | undefined;
   readonly id: NodeId;
   readonly nodes: readonly NodeId[];
   readonly peers: readonly NodeId[];
@@ -169,6 +171,7 @@ export class RealEnv<M> implements Env<M> {
   }
 
   send(to: NodeId, message: M): void {
+    this.lastRecipient = to;
     if (this.#stopped) return;
     if (to === this.id) this.#loopback.send(message, this.#encode);
     else if (this.#sendAway(to, message)) this.counters.sent++;

@@ -16,6 +16,8 @@ import type { SimWorld } from './world.ts';
 const NO_TIMER: Timer = Object.freeze({ cancel() {} });
 
 export class SimEnv<M> implements Env<M> {
+  /** The recipient of the latest `send`. */
+  lastRecipient: NodeId | undefined;
   readonly id: NodeId;
   readonly nodes: readonly NodeId[];
   readonly peers: readonly NodeId[];
@@ -73,6 +75,7 @@ export class SimEnv<M> implements Env<M> {
   }
 
   send(to: NodeId, message: M): void {
+    this.lastRecipient = to;
     if (this.#world.live(this.#process)) this.#world.send(this.#process, to, message, this.#protocol);
   }
 

@@ -78,6 +78,7 @@ export class ServerAccess {
     const open = (): AsyncClient | Promise<AsyncClient> =>
       typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId);
     return new ServerClientProcess({
+      node: nodeId,
       open,
       errors: target.errors ?? {},
       onDone,

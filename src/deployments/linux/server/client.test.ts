@@ -4,7 +4,7 @@ import type { Completion } from '../../../core/op.ts';
 import { ServerClientProcess } from './client.ts';
 
 function completionOf(open: () => AsyncClient, errors = {}) {
-  const client = new ServerClientProcess({ open, errors, onError() {}, onDone() {} });
+  const client = new ServerClientProcess({ node: 'n1', open, errors, onError() {}, onDone() {} });
   return new Promise<Completion>((done) => client.invoke({ f: 'write', key: 1, value: 2 }, done));
 }
 
@@ -32,4 +32,14 @@ describe('an error thrown by a client', () => {
     });
     expect(completion).toEqual({ type: 'fail', error: 'connection-refused' });
   });
+});
+
+it.each([
+  [undefined, 'n1'],
+  ['n3', 'n3'],
+])('a client whose servingNode is %s is recorded as served by %s', async (servingNode, expected) => {
+  const open = (): AsyncClient => ({ servingNode, invoke: async () => ({ type: 'ok' }) });
+  const client = new ServerClientProcess({ node: 'n1', open, errors: {}, onError() {}, onDone() {} });
+  await new Promise((done) => client.invoke({ f: 'read' }, done));
+  expect(client.servingNode).toBe(expected);
 });

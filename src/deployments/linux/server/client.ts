@@ -7,10 +7,13 @@
  */
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import { messageOf } from '../../../core/errors.ts';
+import type { NodeId } from '../../../core/node.ts';
 import type { Completion, Invocation } from '../../../core/op.ts';
 import { formatFrame, framesOf } from '../../../core/stack.ts';
 
 export interface ServerClientOptions {
+  /** The node that the client is opened for. */
+  readonly node: NodeId;
   readonly open: () => AsyncClient | Promise<AsyncClient>;
   readonly errors: Readonly<Record<string, string>>;
   /** Receives a description of each failed connection and each undeclared error. */
@@ -23,10 +26,16 @@ const CAUSES_MAX = 10;
 export class ServerClientProcess implements Client {
   readonly #options: ServerClientOptions;
   #client: Promise<AsyncClient> | null = null;
+  /** The client of the current operation, once it has connected. */
+  #connected: AsyncClient | undefined;
   #isClosed = false;
 
   constructor(options: ServerClientOptions) {
     this.#options = options;
+  }
+
+  get servingNode(): NodeId {
+    return this.#connected?.servingNode ?? this.#options.node;
   }
 
   invoke(op: Invocation, done: (completion: Completion) => void): void {
@@ -52,9 +61,11 @@ export class ServerClientProcess implements Client {
 
   async #completionOf(op: Invocation): Promise<Completion> {
     let client: AsyncClient;
+    this.#connected = undefined;
     try {
       this.#client ??= Promise.resolve(this.#options.open());
       client = await this.#client;
+      this.#connected = client;
     } catch (error) {
       this.#client = null;
       this.#options.onError(`no connection: ${describeError(error)}`);
