@@ -5,9 +5,10 @@ import { describe, expect, it } from 'vitest';
 import type { Target } from '../../src/index.ts';
 import { TestCluster, type TestClusterOptions } from '../shared/testing/test-cluster.ts';
 import crdt from './index.ts';
-import type { Message, PeerItem } from './messages.ts';
+import type { Message } from './messages.ts';
 import { CrdtNode } from './node.ts';
-import { Replica } from './replica/replica.ts';
+import type { Batch } from './replica/batch.ts';
+import { Broadcast } from './replica/broadcast.ts';
 import { RawClient } from './testing/raw-client.ts';
 
 const YEAR_MS = 365 * 24 * 3600_000;
@@ -85,18 +86,17 @@ it('a node whose clock is years ahead caps its timestamps, and reports the skew'
 });
 
 /** Its first batches are truncated in transit. */
-class Damaging extends Replica {
+class CorruptingBroadcast extends Broadcast {
   #count = 0;
 
-  protected override sayDurable(to: number, item: PeerItem): void {
-    if (item.kind !== 'batch' || ++this.#count > 10) super.sayDurable(to, item);
-    else super.sayDurable(to, { ...item, changes: item.changes.slice(0, -1) });
+  protected override sendBatch(to: number, batch: Batch): void {
+    super.sendBatch(to, ++this.#count > 10 ? batch : { ...batch, changes: batch.changes.slice(0, -1) });
   }
 }
 
 it('rejects a corrupt batch as a whole, logs the reason, and pulls it again', async () => {
   const program: Target<Message>['program'] = (env) =>
-    new CrdtNode(env, (own) => (env.id === 'n1' ? new Damaging(own) : new Replica(own)));
+    new CrdtNode(env, env.id === 'n1' ? { Broadcast: CorruptingBroadcast } : {});
   const { sim, call } = await open({}, { program });
   const set = { type: 'or-set' };
   for (let i = 0; i < 5; i++) await call('n1', 'add', 'k', { ...set, at: String(i) });

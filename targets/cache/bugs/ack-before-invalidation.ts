@@ -2,10 +2,10 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
-import { BackingStore } from '../store/backing-store.ts';
+import { Locks } from '../store/locks.ts';
 
-class DoesNotWait extends BackingStore {
-  protected override waitingFor() {
+class DoesNotWait extends Locks {
+  protected override mustConfirm() {
     return [];
   }
 }
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
     'cache.',
   caughtBy: 'linearizable',
   seeds: 100,
-  program: (env) => programOf(env, { store: (e) => new DoesNotWait(e) }),
+  program: (env) => programOf(env, { Locks: DoesNotWait }),
 };
 
 export default bug;

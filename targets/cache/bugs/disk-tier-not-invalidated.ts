@@ -1,11 +1,11 @@
 /** An invalidation skips the disk tier, which then serves the stale entry. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
+import { Entries } from '../caching/entries.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 
-class ForgetsTheDisk extends Cache {
-  protected override dropFromDisk(): void {}
+class SkipsDiskTier extends Entries {
+  protected override invalidateOnDisk(): void {}
 }
 
 const bug: Bug<Message> = {
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 100,
   soak: { set: 'diskBytes=1048576' },
-  program: (env) => programOf(env, { cache: (e) => new ForgetsTheDisk(e) }),
+  program: (env) => programOf(env, { Entries: SkipsDiskTier }),
 };
 
 export default bug;

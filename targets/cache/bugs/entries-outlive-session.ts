@@ -1,11 +1,10 @@
 /** Entries from an expired session become valid again, although they may have missed invalidations. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
-import { NO_LEASE } from '../caching/core.ts';
+import { NO_LEASE, Stores } from '../caching/stores.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 
-class ReusesLease extends Cache {
+class ReusesLease extends Stores {
   protected override newLease(before: number): number {
     return before === NO_LEASE ? super.newLease(before) : before;
   }
@@ -19,7 +18,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { nemesis: 'partition,pause' },
-  program: (env) => programOf(env, { cache: (e) => new ReusesLease(e) }),
+  program: (env) => programOf(env, { Stores: ReusesLease }),
 };
 
 export default bug;

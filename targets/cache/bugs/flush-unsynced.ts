@@ -2,9 +2,9 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
-import { BackingStore } from '../store/backing-store.ts';
+import { Ownership } from '../store/ownership.ts';
 
-class ConfirmsUnsynced extends BackingStore {
+class AcksUnsynced extends Ownership {
   protected override safePosition(): number {
     return Number.POSITIVE_INFINITY;
   }
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'writes=behind,stores=1', nemesis: 'power,crash-point' },
-  program: (env) => programOf(env, { store: (e) => new ConfirmsUnsynced(e) }),
+  program: (env) => programOf(env, { Ownership: AcksUnsynced }),
 };
 
 export default bug;

@@ -1,17 +1,20 @@
 /** The store invalidates only the key's owner on the ring. */
-import type { Bug } from '../../../src/index.ts';
+import type { Bug, Env } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 import { Ring } from '../ring/ring.ts';
 import { rolesOf } from '../settings.ts';
-import { BackingStore } from '../store/backing-store.ts';
+import { Directory } from '../store/directory.ts';
 import type { Session } from '../store/session.ts';
 
-class InvalidatesOwnerOnly extends BackingStore {
-  protected override holdersOf(key: string): readonly Session[] {
-    const [owner] = new Ring(rolesOf(this.env).caches, this.env.nodes).nodesFor(key);
-    return super.holdersOf(key).filter(({ cache }) => cache === owner);
-  }
+function ownerOnlyDirectory(env: Env<Message>): typeof Directory {
+  const ring = new Ring(rolesOf(env).caches, env.nodes);
+  return class extends Directory {
+    override take(key: string): readonly Session[] {
+      const [owner] = ring.nodesFor(key);
+      return super.take(key).filter(({ cache }) => cache === owner);
+    }
+  };
 }
 
 const bug: Bug<Message> = {
@@ -25,7 +28,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { nemesis: 'partition,kill' },
-  program: (env) => programOf(env, { store: (e) => new InvalidatesOwnerOnly(e) }),
+  program: (env) => programOf(env, { Directory: ownerOnlyDirectory(env) }),
 };
 
 export default bug;

@@ -1,8 +1,7 @@
 /** A cache measures leases and entry ages with the wall clock. */
 import { type Bug, scopedEnv } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
 import type { Message } from '../messages.ts';
-import { programOf } from '../node.ts';
+import { isStore, programOf } from '../node.ts';
 
 const bug: Bug<Message> = {
   name: 'lease-by-wall-clock',
@@ -11,13 +10,11 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { nemesis: 'partition,clock' },
-  program: (env) =>
-    programOf(env, {
-      cache: (e) => {
-        const same = scopedEnv(e, { files: '', wrap: (message: Message) => message });
-        return new Cache({ ...same, monotonic: () => e.now() });
-      },
-    }),
+  program(env) {
+    if (isStore(env)) return programOf(env);
+    const same = scopedEnv(env, { files: '', wrap: (message: Message) => message });
+    return programOf({ ...same, monotonic: () => env.now() });
+  },
 };
 
 export default bug;

@@ -2,13 +2,12 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
-import { BackingStore } from '../store/backing-store.ts';
-import type { Item } from '../store/records.ts';
+import { Directory } from '../store/directory.ts';
 import type { Session } from '../store/session.ts';
 
-class UntrackedMisses extends BackingStore {
-  protected override trackHolder(key: string, session: Session, item: Item | undefined): void {
-    if (item !== undefined) super.trackHolder(key, session, item);
+class IgnoresMisses extends Directory {
+  override addReader(key: string, session: Session, exists: boolean): void {
+    if (exists) super.addReader(key, session, exists);
   }
 }
 
@@ -21,7 +20,7 @@ const bug: Bug<Message> = {
     '(negative caching, RFC 2308).',
   caughtBy: 'linearizable',
   seeds: 100,
-  program: (env) => programOf(env, { store: (e) => new UntrackedMisses(e) }),
+  program: (env) => programOf(env, { Directory: IgnoresMisses }),
 };
 
 export default bug;

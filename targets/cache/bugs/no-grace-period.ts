@@ -2,13 +2,6 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
-import { BackingStore } from '../store/backing-store.ts';
-
-class WithoutGrace extends BackingStore {
-  protected override gracePeriodMs(): number {
-    return 0;
-  }
-}
 
 const bug: Bug<Message> = {
   name: 'no-grace-period',
@@ -21,7 +14,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { nemesis: 'kill' },
-  program: (env) => programOf(env, { store: (e) => new WithoutGrace(e) }),
+  program: (env) => programOf(env, { gracePeriodMs: () => 0 }),
 };
 
 export default bug;

@@ -1,10 +1,10 @@
 /** A fill is cached even if an invalidation overtook it. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
+import { Loads } from '../caching/loads.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 
-class KeepsStaleFill extends Cache {
+class KeepsStaleFill extends Loads {
   protected override isOvertaken(): boolean {
     return false;
   }
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
     'leases were introduced to prevent.',
   caughtBy: 'linearizable',
   seeds: 100,
-  program: (env) => programOf(env, { cache: (e) => new KeepsStaleFill(e) }),
+  program: (env) => programOf(env, { Loads: KeepsStaleFill }),
 };
 
 export default bug;

@@ -1,10 +1,10 @@
 /** Each miss starts its own load. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
+import { Loads } from '../caching/loads.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 
-class LoadsForEach extends Cache {
+class NeverCoalesces extends Loads {
   protected override joinable(): undefined {
     return undefined;
   }
@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'shared-loads',
   seeds: 100,
   soak: { workload: 'hot-reads', set: 'lookupMs=30,writes=through' },
-  program: (env) => programOf(env, { cache: (e) => new LoadsForEach(e) }),
+  program: (env) => programOf(env, { Loads: NeverCoalesces }),
 };
 
 export default bug;

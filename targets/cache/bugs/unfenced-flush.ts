@@ -2,9 +2,9 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
-import { BackingStore } from '../store/backing-store.ts';
+import { Ownership } from '../store/ownership.ts';
 
-class TakesAnyFlush extends BackingStore {
+class AcceptsAnyFlush extends Ownership {
   protected override isOwner(): boolean {
     return true;
   }
@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'writes=behind', nemesis: 'kill,partition,pause' },
-  program: (env) => programOf(env, { store: (e) => new TakesAnyFlush(e) }),
+  program: (env) => programOf(env, { Ownership: AcceptsAnyFlush }),
 };
 
 export default bug;

@@ -1,10 +1,10 @@
 /** Write-behind updates count as durable before fsync. */
 import type { Bug } from '../../../src/index.ts';
-import { Cache } from '../caching/cache.ts';
+import { WriteBehind } from '../caching/write-behind.ts';
 import type { Message } from '../messages.ts';
 import { programOf } from '../node.ts';
 
-class WaitsInMemory extends Cache {
+class AcksUnsynced extends WriteBehind {
   protected override safePosition(): number {
     return Number.POSITIVE_INFINITY;
   }
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'writes=behind', nemesis: 'power,crash-point' },
-  program: (env) => programOf(env, { cache: (e) => new WaitsInMemory(e) }),
+  program: (env) => programOf(env, { WriteBehind: AcksUnsynced }),
 };
 
 export default bug;

@@ -1,21 +1,43 @@
-/** A cache node: serves client requests and gossips about membership. */
-import { type Env, MalformedError, type NodeId, Reader } from '../../../src/index.ts';
+/** A cache node: its components, the fast path for hits, and gossip about membership. */
+import {
+  type DiskError,
+  type Env,
+  MalformedError,
+  type NodeId,
+  type NodeProgram,
+  Reader,
+} from '../../../src/index.ts';
 import { HotKeys } from '../hot/hot-keys.ts';
 import type { Message, ToCache } from '../messages.ts';
 import { F, KEY_BYTES_MAX, readChange, STATUS, VALUE_BYTES_MAX } from '../requests.ts';
-import { type MemberInfo, Members } from '../ring/members.ts';
+import { Members } from '../ring/members.ts';
 import { digestOf } from '../ring/ring.ts';
-import { rolesOf, TICK_MS } from '../settings.ts';
+import { rolesOf, settingsOf, TICK_MS } from '../settings.ts';
 import { NONE } from '../tiers/slot-lists.ts';
-import type { Requester } from './core.ts';
+import { Entries } from './entries.ts';
+import { Loads, type Waiter } from './loads.ts';
+import { type ReadRequester, ReplyBuffer } from './reply-buffer.ts';
+import { Stores } from './stores.ts';
 import { WriteBehind } from './write-behind.ts';
+import { WriteThrough } from './write-through.ts';
 
 type Requests = Extract<Message, { kind: 'requests' }>;
 
 /** The number of peers gossiped to on each tick. */
 const GOSSIP_FANOUT = 2;
 
-export class Cache extends WriteBehind {
+/** The classes of the components that planted bugs replace. */
+const PARTS = { Stores, Entries, Loads, WriteBehind } as const;
+export type CacheParts = typeof PARTS;
+
+export class Cache implements NodeProgram<Message> {
+  readonly #env: Env<Message>;
+  readonly #stores: Stores;
+  readonly #entries: Entries;
+  readonly #replies = new ReplyBuffer();
+  readonly #loads: Loads;
+  readonly #writeThrough: WriteThrough;
+  readonly #writeBehind: WriteBehind;
   readonly #members: Members;
   readonly #others: readonly NodeId[];
   readonly #utf8 = new TextDecoder();
@@ -31,51 +53,83 @@ export class Cache extends WriteBehind {
   #hits = 0;
   #misses = 0;
 
-  constructor(env: Env<Message>) {
-    super(env);
+  constructor(env: Env<Message>, overrides: Partial<CacheParts> = {}) {
+    const parts = { ...PARTS, ...overrides };
+    this.#env = env;
+    this.#stores = new parts.Stores(env);
+    this.#entries = new parts.Entries(env, this.#stores);
+    const context = { env, stores: this.#stores, entries: this.#entries, replies: this.#replies };
+    this.#loads = new parts.Loads(context);
+    this.#writeThrough = new WriteThrough(context);
+    this.#writeBehind = new parts.WriteBehind(context, {
+      timeoutMs: this.#writeThrough.timeoutMs,
+      onDiskError: (operation, error) => this.#onDiskError(operation, error),
+    });
     const me = env.nodes.indexOf(env.id);
     const { caches } = rolesOf(env);
     this.#members = new Members(me, caches);
-    this.#hot = new HotKeys({ perS: this.settings.hotPerS, caches: caches.length });
+    this.#hot = new HotKeys({ perS: settingsOf(env).hotPerS, caches: caches.length });
     this.#others = caches.filter((cache) => cache !== me).map((cache) => env.nodes[cache]!);
   }
 
-  /** Starts serving once the unflushed writes have been recovered. */
-  start(): void {
-    this.recover(() => {
-      this.#isRunning = true;
-      this.#tick();
-    });
+  /** Starts serving once the unflushed writes and the disk tier have been recovered. */
+  onStart(): void {
+    this.#writeBehind.recover(() =>
+      this.#entries.recover(() => {
+        this.#isRunning = true;
+        this.#tick();
+      }),
+    );
   }
 
-  /** Fail-stop: the node sends nothing more. A restart recovers whatever reached the disk. */
-  protected override stop(): void {
+  /** Fail-stop: the node handles nothing more. A restart recovers whatever reached the disk. */
+  #onDiskError(operation: string, error: DiskError): void {
+    this.#env.log({ name: 'disk-failed', operation, error });
     this.#isRunning = false;
   }
 
   readonly #tick = (): void => {
     if (!this.#isRunning) return;
-    this.onTick();
-    this.env.after(TICK_MS, this.#tick);
+    this.#stores.tick();
+    this.#loads.tick();
+    this.#writeThrough.tick();
+    this.#writeBehind.tick();
+    this.#hot.tick(this.#env.monotonic());
+    this.#gossip();
+    this.#env.after(TICK_MS, this.#tick);
   };
+
+  onMessage(from: NodeId, message: Message): void {
+    if (!this.#isRunning) return;
+    if (message.kind === 'requests') this.#onRequests(from, message);
+    else if (message.kind === 'to-cache') this.#onFrame(from, message);
+    else if (message.kind === 'gossip') this.#members.merge(message.members, this.#env.monotonic());
+  }
+
+  onTurnEnd(): void {
+    this.#writeBehind.endTurn();
+    this.#entries.disk.flush();
+    this.#stores.endTurn();
+    this.#replies.flush((client, body) => this.#env.send(client, { kind: 'replies', body }));
+  }
 
   // ---- requests ---------------------------------------------------------------------------------
 
-  onRequests(client: NodeId, { incarnation, number, ring, body }: Requests): void {
-    if (!this.#isRunning || !this.#isNew(client, incarnation, number)) return;
-    if (ring !== this.#digest) this.env.send(client, { kind: 'members', alive: this.#alive });
+  #onRequests(client: NodeId, { incarnation, number, ring, body }: Requests): void {
+    if (!this.#isNew(client, incarnation, number)) return;
+    if (ring !== this.#digest) this.#env.send(client, { kind: 'members', alive: this.#alive });
     try {
       this.#serve(client, body);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       // Earlier requests in the batch were served. The rest cannot be parsed.
-      this.env.log({ name: 'malformed-request', client, problem: error.message });
+      this.#env.log({ name: 'malformed-request', client, problem: error.message });
     }
   }
 
   #serve(client: NodeId, body: Uint8Array): void {
     const from = this.#reader.reset(body);
-    const nowMs = this.env.monotonic();
+    const nowMs = this.#env.monotonic();
     this.#key.bytes = body;
     while (from.remaining > 0) {
       const f = from.u8();
@@ -99,41 +153,49 @@ export class Cache extends WriteBehind {
 
   #get(client: NodeId, get: { id: number; staleMs: number; nowMs: number }): void {
     const { id, staleMs, nowMs } = get;
-    const { memory } = this;
+    const { memory } = this.#entries;
     const slot = memory.find(this.#key);
-    if (slot === NONE || !this.isUsable(slot, staleMs, nowMs)) {
-      this.#misses++;
-      this.load(this.#keyText(), { client, id, isTraced: false, staleMs, sinceMs: nowMs });
+    if (slot === NONE || !this.#entries.isUsable(slot, staleMs, nowMs)) {
+      this.#onMiss({ client, id, isTraced: false, staleMs, sinceMs: nowMs });
       return;
     }
     this.#hits++;
     memory.touch(slot);
     const exists = !memory.isAbsent(slot);
     const replicas = this.#hot.read(memory.hashOf(slot));
-    const to = this.outgoing.to(client).varint(id).u8(STATUS.ok).u8(replicas).bool(exists);
+    const to = this.#replies.to(client).varint(id).u8(STATUS.ok).u8(replicas).bool(exists);
     if (exists) memory.writeValue(slot, to);
   }
 
   /** Like `#get`, but reports which load fetched the value. Not on the fast path. */
-  #trace(requester: Requester, staleMs: number, nowMs: number): void {
-    const { memory } = this;
+  #trace(requester: ReadRequester, staleMs: number, nowMs: number): void {
+    const { memory } = this.#entries;
     const slot = memory.find(this.#key);
-    if (slot === NONE || !this.isUsable(slot, staleMs, nowMs)) {
-      this.#misses++;
-      this.load(this.#keyText(), { ...requester, staleMs, sinceMs: nowMs });
+    if (slot === NONE || !this.#entries.isUsable(slot, staleMs, nowMs)) {
+      this.#onMiss({ ...requester, staleMs, sinceMs: nowMs });
       return;
     }
     this.#hits++;
     memory.touch(slot);
-    this.respond(requester, memory.isAbsent(slot) ? null : memory.valueOf(slot), memory.loadOf(slot));
+    this.#replies.value(requester, this.#entries.valueAt(slot), memory.loadOf(slot));
+  }
+
+  #onMiss(waiter: Waiter): void {
+    this.#misses++;
+    const key = this.#keyText();
+    if (!this.#writeBehind.tryRead(key, waiter)) this.#loads.load(key, waiter);
   }
 
   #change(client: NodeId, f: number, id: number): void {
-    const parts = readChange(f, this.#reader);
+    const change = readChange(f, this.#reader);
     const { start, end } = this.#key;
-    if (end - start > KEY_BYTES_MAX || parts.value.length > VALUE_BYTES_MAX)
-      this.reply(client, { id, status: STATUS.tooLarge, value: null, replicas: 1 });
-    else this.change(client, { id, key: this.#keyText(), staleMs: 0, ...parts });
+    if (end - start > KEY_BYTES_MAX || change.value.length > VALUE_BYTES_MAX) {
+      this.#replies.status({ client, id }, STATUS.tooLarge);
+      return;
+    }
+    const request = { id, key: this.#keyText(), staleMs: 0, ...change };
+    if (!request.isBehind || !this.#writeBehind.tryWrite(client, request))
+      this.#writeThrough.write(client, request);
   }
 
   /** The current request's key as a string. */
@@ -144,65 +206,64 @@ export class Cache extends WriteBehind {
 
   // ---- stores and peers -------------------------------------------------------------------------
 
-  onFrame(from: NodeId, frame: Extract<Message, { kind: 'to-cache' }>): void {
-    const store = this.indexOfStore(from);
-    if (store < 0 || !this.#isRunning) return;
-    for (const item of this.links[store]!.accept(frame)) this.#onItem(store, item);
+  #onFrame(from: NodeId, frame: Extract<Message, { kind: 'to-cache' }>): void {
+    const store = this.#stores.indexOf(from);
+    if (store < 0) return;
+    for (const item of this.#stores.accept(store, frame)) this.#onItem(store, item);
   }
 
   #onItem(store: number, item: ToCache): void {
     switch (item.kind) {
       case 'renewed':
-        this.onRenewed(store, item);
+        this.#stores.onRenewed(store, item);
         return;
       case 'loaded':
-        this.onLoaded(store, item);
+        this.#loads.onLoaded(store, item);
         return;
       case 'changed':
-        this.onChanged(store, item);
+        this.#writeThrough.onChanged(store, item);
         return;
       case 'owned':
-        this.onOwned(store, item);
+        this.#writeBehind.onOwned(store, item);
         return;
       case 'recall':
-        this.onRecall(store, item.key, item.epoch);
+        this.#writeBehind.onRecall(store, item.key, item.epoch);
         return;
       case 'flushed':
-        this.onFlushed(item.key, item.epoch, item.count);
+        this.#writeBehind.onFlushed(item.key, item.epoch, item.count);
         return;
       case 'drop':
-        this.drop(store, item.key, item.version);
+        this.#entries.invalidate(item.key, item.version);
+        this.#loads.onInvalidated(item.key, item.version);
+        this.#stores.send(store, { kind: 'dropped', key: item.key, version: item.version });
     }
   }
 
-  onGossip(infos: readonly MemberInfo[]): void {
-    if (!this.#isRunning) return;
-    this.#members.merge(infos, this.env.monotonic());
-  }
-
   /** A cache without leases from all stores stops its heartbeat, so that clients route around it. */
-  protected override onTick(): void {
-    super.onTick();
-    const nowMs = this.env.monotonic();
-    this.#hot.tick(nowMs);
-    if (this.links.every((_, store) => this.isLeased(store))) this.#members.heartbeat(nowMs);
+  #gossip(): void {
+    const nowMs = this.#env.monotonic();
+    if (this.#stores.areAllLeased) this.#members.heartbeat(nowMs);
     this.#alive = this.#members.alive(nowMs);
     this.#digest = digestOf(this.#alive);
     const members = this.#members.infos();
-    for (const other of this.env.random.shuffle(this.#others).slice(0, GOSSIP_FANOUT))
-      this.env.send(other, { kind: 'gossip', members });
+    for (const other of this.#env.random.shuffle(this.#others).slice(0, GOSSIP_FANOUT))
+      this.#env.send(other, { kind: 'gossip', members });
+  }
+
+  role(): string {
+    return 'cache';
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
     return {
-      copies: this.memory.size,
-      bytes: this.memory.bytes,
-      disk: this.disk.size,
+      copies: this.#entries.memory.size,
+      bytes: this.#entries.memory.bytes,
+      disk: this.#entries.disk.size,
       hot: this.#hot.size,
       hits: this.#hits,
       misses: this.#misses,
-      loads: this.loadCount,
-      unflushed: this.unflushed.size,
+      loads: this.#loads.sentCount,
+      unflushed: this.#writeBehind.unflushedCount,
       members: this.#alive.length,
     };
   }

@@ -4,14 +4,16 @@
  * the key: all other entries are invalidated, and other caches wait until it is returned. The cost is that
  * the key is unavailable while its owner is down.
  */
-import type { DiskError, Env, NodeId } from '../../../src/index.ts';
+import { assert, type DiskError, type Env, type NodeId } from '../../../src/index.ts';
 import type { Message, ToCache } from '../messages.ts';
 import { F, type Request, STATUS } from '../requests.ts';
 import { isSameValue } from '../same-value.ts';
-import { wholeOf } from './core.ts';
+import { type CacheSettings, settingsOf } from '../settings.ts';
+import type { CacheContext } from './context.ts';
 import type { Waiter } from './loads.ts';
+import type { ReplyBuffer } from './reply-buffer.ts';
+import type { Stores } from './stores.ts';
 import { UnflushedKeys } from './unflushed.ts';
-import { WriteThrough } from './write-through.ts';
 
 type Owned = Extract<ToCache, { kind: 'owned' }>;
 
@@ -40,11 +42,11 @@ interface OwnKey {
   flushedMs: number;
 }
 
-/** A request waiting for ownership of a key. `refuse` is called on timeout. */
+/** A request waiting for ownership of a key. `reject` is called on timeout. */
 interface KeyWaiter {
   readonly sinceMs: number;
   readonly use: (own: OwnKey) => void;
-  readonly refuse: () => void;
+  readonly reject: () => void;
 }
 
 interface OwnershipRequest {
@@ -54,83 +56,91 @@ interface OwnershipRequest {
   waiters: KeyWaiter[];
 }
 
-export abstract class WriteBehind extends WriteThrough {
-  protected readonly unflushed: UnflushedKeys;
+export interface WriteBehindOptions {
+  /** How long a request may wait for ownership of its key. */
+  readonly timeoutMs: number;
+  onDiskError(operation: string, error: DiskError): void;
+}
+
+export class WriteBehind {
+  readonly #env: Env<Message>;
+  readonly #settings: CacheSettings;
+  readonly #stores: Stores;
+  readonly #replies: ReplyBuffer;
+  readonly #timeoutMs: number;
+  readonly #unflushed: UnflushedKeys;
   readonly #own = new Map<string, OwnKey>();
-  readonly #wanted = new Map<string, OwnershipRequest>();
+  readonly #acquiring = new Map<string, OwnershipRequest>();
   /** Replies held until the journal is durable up to their position. */
   #held: { readonly position: number; readonly send: () => void }[] = [];
   #bytes = 0;
 
-  constructor(env: Env<Message>) {
-    super(env);
-    const onDurable = () => this.#onDurable();
-    this.unflushed = new UnflushedKeys(env, {
-      onDurable,
-      onDiskError: (...error) => this.#onDiskError(...error),
-    });
+  constructor({ env, stores, replies }: CacheContext, { timeoutMs, onDiskError }: WriteBehindOptions) {
+    this.#env = env;
+    this.#settings = settingsOf(env);
+    this.#stores = stores;
+    this.#replies = replies;
+    this.#timeoutMs = timeoutMs;
+    this.#unflushed = new UnflushedKeys(env, { onDurable: () => this.#onDurable(), onDiskError });
   }
 
-  /**
-   * Returns the keys owned before the restart, with their updates. Reloads the entries of the disk tier,
-   * which must be revalidated before use.
-   */
-  protected recover(done: () => void): void {
-    this.unflushed.recover(() => {
-      for (const [key, { epoch, count, value }] of this.unflushed.entries()) {
-        const own = this.#adopt(key, { store: this.storeOf(key), epoch, value });
+  /** The number of keys with updates that their store has not acknowledged. */
+  get unflushedCount(): number {
+    return this.#unflushed.size;
+  }
+
+  /** Recovers the keys owned before the restart, which are then returned with their updates. */
+  recover(done: () => void): void {
+    this.#unflushed.recover(() => {
+      for (const [key, { epoch, count, value }] of this.#unflushed.entries()) {
+        const own = this.#adopt(key, { store: this.#stores.storeOf(key), epoch, value });
         own.count = count;
         own.isLeaving = true;
       }
-      this.disk.recover(
-        (key, entry) => this.memory.put(this.keyRange(key), wholeOf(entry.value), entry.info),
-        done,
-      );
+      done();
     });
   }
 
-  #onDiskError(operation: string, error: DiskError): void {
-    this.env.log({ name: 'disk-failed', operation, error });
-    this.stop();
-  }
-
-  protected abstract stop(): void;
-
   // ---- requests ---------------------------------------------------------------------------------
 
-  protected override change(client: NodeId, request: Request): void {
+  /** Returns false if there is no room to own another key. The write must then go through to the store. */
+  tryWrite(client: NodeId, request: Request): boolean {
     const own = this.#ownKey(request.key);
-    if (!request.isBehind || (own === undefined && this.#isFull())) super.change(client, request);
-    else if (own !== undefined) this.#applyWrite(client, request, own);
+    if (own !== undefined) this.#applyWrite(client, request, own);
+    else if (this.#isFull()) return false;
     else {
-      const refuse = () =>
-        this.reply(client, { id: request.id, status: STATUS.rejected, value: null, replicas: 1 });
-      this.#acquire(request.key, { refuse, use: (key) => this.#applyWrite(client, request, key) });
+      const reject = () => this.#replies.status({ client, id: request.id }, STATUS.rejected);
+      this.#acquire(request.key, { reject, use: (key) => this.#applyWrite(client, request, key) });
     }
+    return true;
   }
 
   #applyWrite(client: NodeId, { id, f, key, value, expected }: Request, own: OwnKey): void {
+    assert(!own.isLeaving, 'a key that is being returned must not be written');
     const isApplied = f !== F.compareAndSet || isSameValue(own.value, expected);
-    own.usedMs = this.env.monotonic();
+    own.usedMs = this.#env.monotonic();
     if (isApplied) {
       own.value = f === F.remove ? null : value;
       own.count++;
-      own.position = this.unflushed.set(key, { epoch: own.epoch, count: own.count, value: own.value });
+      own.position = this.#unflushed.set(key, { epoch: own.epoch, count: own.count, value: own.value });
     }
     const status = isApplied ? STATUS.ok : STATUS.mismatch;
-    this.#whenDurable(own, () => this.reply(client, { id, status, value: null, replicas: 1 }));
+    this.#whenDurable(own, () => this.#replies.status({ client, id }, status));
   }
 
-  protected override load(key: string, waiter: Waiter): void {
+  /** Returns false if this cache neither owns nor is acquiring the key. It must then be loaded. */
+  tryRead(key: string, waiter: Waiter): boolean {
     const read = (own: OwnKey) => {
       const { value } = own;
-      own.usedMs = this.env.monotonic();
-      this.#whenDurable(own, () => this.respond(waiter, value, own.epoch));
+      own.usedMs = this.#env.monotonic();
+      this.#whenDurable(own, () => this.#replies.value(waiter, value, own.epoch));
     };
     const own = this.#ownKey(key);
     if (own !== undefined) read(own);
-    else if (this.#wanted.has(key)) this.#acquire(key, { use: read, refuse: () => this.reject(waiter) });
-    else super.load(key, waiter);
+    else if (this.#acquiring.has(key))
+      this.#acquire(key, { use: read, reject: () => this.#replies.status(waiter, STATUS.rejected) });
+    else return false;
+    return true;
   }
 
   /** Replies, including mismatches, must not reveal a value that a crash could undo. */
@@ -141,7 +151,7 @@ export abstract class WriteBehind extends WriteThrough {
 
   /** The journal position up to which updates are durable. */
   protected safePosition(): number {
-    return this.unflushed.durable;
+    return this.#unflushed.durable;
   }
 
   #onDurable(): void {
@@ -151,9 +161,8 @@ export abstract class WriteBehind extends WriteThrough {
     for (const { send } of due) send();
   }
 
-  override endTurn(): void {
-    this.unflushed.flush();
-    super.endTurn();
+  endTurn(): void {
+    this.#unflushed.flush();
   }
 
   // ---- acquiring and returning keys -------------------------------------------------------------
@@ -164,102 +173,107 @@ export abstract class WriteBehind extends WriteThrough {
   }
 
   #isFull(): boolean {
-    return this.#bytes > SHARE * this.settings.memoryBytes;
+    return this.#bytes > SHARE * this.#settings.memoryBytes;
   }
 
   #acquire(key: string, waiter: Omit<KeyWaiter, 'sinceMs'>): void {
-    let wanted = this.#wanted.get(key);
-    if (wanted === undefined) {
-      wanted = { store: this.storeOf(key), id: this.nextId(), requestedMs: 0, waiters: [] };
-      this.#wanted.set(key, wanted);
-      this.#requestOwnership(key, wanted);
+    let request = this.#acquiring.get(key);
+    if (request === undefined) {
+      request = {
+        store: this.#stores.storeOf(key),
+        id: this.#stores.nextRequestId(),
+        requestedMs: 0,
+        waiters: [],
+      };
+      this.#acquiring.set(key, request);
+      this.#requestOwnership(key, request);
     }
-    wanted.waiters.push({ ...waiter, sinceMs: this.env.monotonic() });
+    request.waiters.push({ ...waiter, sinceMs: this.#env.monotonic() });
   }
 
-  #requestOwnership(key: string, wanted: OwnershipRequest): void {
-    wanted.requestedMs = this.env.monotonic();
-    this.links[wanted.store]!.send({ kind: 'own', id: wanted.id, key });
+  #requestOwnership(key: string, request: OwnershipRequest): void {
+    request.requestedMs = this.#env.monotonic();
+    this.#stores.send(request.store, { kind: 'own', id: request.id, key });
   }
 
-  protected onOwned(store: number, { id, key, epoch, value }: Owned): void {
+  onOwned(store: number, { id, key, epoch, value }: Owned): void {
     const own = this.#adopt(key, { store, epoch, value });
-    const wanted = this.#wanted.get(key);
-    if (wanted?.id !== id) {
-      this.#leave(key, own);
+    const request = this.#acquiring.get(key);
+    if (request?.id !== id) {
+      this.#release(key, own);
       return;
     }
-    this.#wanted.delete(key);
-    for (const { use } of wanted.waiters) use(own);
+    this.#acquiring.delete(key);
+    for (const { use } of request.waiters) use(own);
   }
 
   /** Discards any state from an earlier ownership epoch, which the store already has. */
   #adopt(key: string, { store, epoch, value }: Pick<OwnKey, 'store' | 'epoch' | 'value'>): OwnKey {
     const before = this.#own.get(key);
     if (before !== undefined) {
-      this.#forget(key);
-      this.unflushed.remove(key);
+      this.#drop(key);
+      this.#unflushed.remove(key);
     }
     const counts = { count: 0, flushed: 0, position: 0, isLeaving: false };
-    const own = { store, epoch, value, ...counts, usedMs: this.env.monotonic(), flushedMs: 0 };
+    const own = { store, epoch, value, ...counts, usedMs: this.#env.monotonic(), flushedMs: 0 };
     this.#own.set(key, own);
     this.#bytes += KEY_BYTES + key.length;
     return own;
   }
 
-  #forget(key: string): void {
-    this.#own.delete(key);
+  #drop(key: string): void {
+    const wasOwned = this.#own.delete(key);
+    assert(wasOwned, 'only an owned key counts against the budget');
     this.#bytes -= KEY_BYTES + key.length;
   }
 
   /** If this cache does not know the epoch, it never used it, and the store's value is current. */
-  protected onRecall(store: number, key: string, epoch: number): void {
+  onRecall(store: number, key: string, epoch: number): void {
     const own = this.#own.get(key);
-    if (own?.epoch === epoch) this.#leave(key, own);
+    if (own?.epoch === epoch) this.#release(key, own);
     else {
       const nothing = { count: 0, isLast: true, isChanged: false, value: null };
-      this.links[store]!.send({ kind: 'flush', key, epoch, ...nothing });
+      this.#stores.send(store, { kind: 'flush', key, epoch, ...nothing });
     }
   }
 
-  #leave(key: string, own: OwnKey): void {
+  #release(key: string, own: OwnKey): void {
     own.isLeaving = true;
     this.#flush(key, own);
   }
 
   #flush(key: string, own: OwnKey): void {
     const { store, epoch, count, flushed, isLeaving: isLast, value } = own;
-    own.flushedMs = this.env.monotonic();
+    own.flushedMs = this.#env.monotonic();
     const isChanged = count > flushed;
     const update = { epoch, count, isLast, isChanged, value: isChanged ? value : null };
-    this.links[store]!.send({ kind: 'flush', key, ...update });
+    this.#stores.send(store, { kind: 'flush', key, ...update });
   }
 
-  protected onFlushed(key: string, epoch: number, count: number): void {
+  onFlushed(key: string, epoch: number, count: number): void {
     const own = this.#own.get(key);
     if (own?.epoch !== epoch) return;
     own.flushed = Math.max(own.flushed, count);
     if (own.flushed < own.count) return;
-    this.unflushed.remove(key);
-    if (own.isLeaving) this.#forget(key);
+    this.#unflushed.remove(key);
+    if (own.isLeaving) this.#drop(key);
   }
 
-  protected override onTick(): void {
-    super.onTick();
-    const nowMs = this.env.monotonic();
+  tick(): void {
+    const nowMs = this.#env.monotonic();
     for (const [key, own] of this.#own) {
       if (!own.isLeaving && nowMs - own.usedMs > IDLE_MS) own.isLeaving = true;
-      const isDue = nowMs - own.flushedMs >= (own.isLeaving ? RETRY_MS : this.settings.flushMs);
+      const isDue = nowMs - own.flushedMs >= (own.isLeaving ? RETRY_MS : this.#settings.flushMs);
       if (isDue && (own.isLeaving || own.count > own.flushed)) this.#flush(key, own);
     }
-    for (const [key, wanted] of this.#wanted) this.#checkRequest(key, wanted, nowMs);
+    for (const [key, request] of this.#acquiring) this.#checkRequest(key, request, nowMs);
   }
 
-  #checkRequest(key: string, wanted: OwnershipRequest, nowMs: number): void {
-    const isLate = ({ sinceMs }: KeyWaiter) => nowMs - sinceMs > this.timeoutMs();
-    for (const { refuse } of wanted.waiters.filter(isLate)) refuse();
-    wanted.waiters = wanted.waiters.filter((waiter) => !isLate(waiter));
-    if (wanted.waiters.length === 0) this.#wanted.delete(key);
-    else if (nowMs - wanted.requestedMs >= RETRY_MS) this.#requestOwnership(key, wanted);
+  #checkRequest(key: string, request: OwnershipRequest, nowMs: number): void {
+    const isLate = ({ sinceMs }: KeyWaiter) => nowMs - sinceMs > this.#timeoutMs;
+    for (const { reject } of request.waiters.filter(isLate)) reject();
+    request.waiters = request.waiters.filter((waiter) => !isLate(waiter));
+    if (request.waiters.length === 0) this.#acquiring.delete(key);
+    else if (nowMs - request.requestedMs >= RETRY_MS) this.#requestOwnership(key, request);
   }
 }

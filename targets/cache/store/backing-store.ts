@@ -1,138 +1,175 @@
 /**
- * A backing store: holds the data and tracks which caches have each key. For write-behind
- * (`caching/write-behind.ts`), it grants a cache exclusive ownership of a key, and blocks other access until
- * the key is returned with its updates. Ownership is persisted before it is granted.
- *
- * A restarted store knows the owners but not the cached entries, so it stays silent until all its earlier
- * leases have expired.
+ * A backing store node: its components, and the reads and writes that it serves. A restarted store knows the
+ * owners of keys but not the cached entries, so it stays silent until all its earlier leases have expired.
  */
-import type { ToCache, ToStore } from '../messages.ts';
-import { Keys } from './keys.ts';
-import type { Owner } from './records.ts';
+import type { DiskError, Env, NodeId, NodeProgram } from '../../../src/index.ts';
+import type { Change, Message, ToCache, ToStore } from '../messages.ts';
+import { isSameValue } from '../same-value.ts';
+import { type CacheSettings, settingsOf, TICK_MS } from '../settings.ts';
+import { CacheLinks } from './cache-links.ts';
+import { Directory } from './directory.ts';
+import { Locks } from './locks.ts';
+import { Ownership } from './ownership.ts';
+import { Records } from './records.ts';
+import { Sessions } from './sessions.ts';
 
-type Flush = Extract<ToStore, { kind: 'flush' }>;
+type Load = Extract<ToStore, { kind: 'load' }>;
 
-/** An acknowledgement to send once the journal is durable up to its position. */
-interface Confirmation {
-  readonly position: number;
-  readonly cache: number;
-  readonly item: ToCache;
-}
+/** The components that planted bugs replace. */
+const PARTS = {
+  Directory,
+  Locks,
+  Ownership,
+  /** The time after a restart until all earlier leases have expired. */
+  gracePeriodMs: ({ leaseMs }: CacheSettings): number => leaseMs,
+} as const;
+export type StoreParts = typeof PARTS;
 
-export class BackingStore extends Keys {
-  /** The keys being recalled, with their owners. */
-  readonly #recalled = new Map<string, Owner>();
-  #confirmations: Confirmation[] = [];
+export class BackingStore implements NodeProgram<Message> {
+  readonly #env: Env<Message>;
+  readonly #settings: CacheSettings;
+  readonly #gracePeriodMs: number;
+  readonly #links: CacheLinks;
+  readonly #sessions: Sessions;
+  readonly #records: Records;
+  readonly #directory: Directory;
+  readonly #locks: Locks;
+  readonly #ownership: Ownership;
+  #isRunning = false;
   /**
    * A new store is silent until its first record is durable, because even an empty store leases negative
    * entries.
    */
   #isNew = false;
 
-  start(): void {
-    this.records.recover(() => {
-      this.#isNew = this.records.position === 0;
-      this.env.log({ name: 'recovered', keys: this.records.size });
-      if (this.#isNew) this.records.markUsed();
-      this.env.after(this.#isNew ? 0 : this.gracePeriodMs(), () => this.startServing());
+  constructor(env: Env<Message>, overrides: Partial<StoreParts> = {}) {
+    const parts = { ...PARTS, ...overrides };
+    this.#env = env;
+    this.#settings = settingsOf(env);
+    this.#gracePeriodMs = parts.gracePeriodMs(this.#settings);
+    this.#links = new CacheLinks(env);
+    this.#sessions = new Sessions(env, this.#links, (key, session) =>
+      this.#locks.onInvalidated(key, session),
+    );
+    this.#records = new Records(env, {
+      onDurable: () => this.#onDurable(),
+      onDiskError: (operation, error) => this.#onDiskError(operation, error),
+    });
+    this.#directory = new parts.Directory();
+    this.#locks = new parts.Locks({
+      records: this.#records,
+      directory: this.#directory,
+      sessions: this.#sessions,
+      recall: (key, owner) => this.#ownership.recall(key, owner),
+    });
+    this.#ownership = new parts.Ownership(this.#records, this.#locks, this.#links);
+  }
+
+  onStart(): void {
+    this.#records.recover(() => {
+      this.#isNew = this.#records.position === 0;
+      this.#env.log({ name: 'recovered', keys: this.#records.size });
+      if (this.#isNew) this.#records.markUsed();
+      this.#env.after(this.#isNew ? 0 : this.#gracePeriodMs, () => {
+        this.#isRunning = true;
+        this.#tick();
+      });
     });
   }
 
-  /** The time after a restart until all earlier leases have expired. */
-  protected gracePeriodMs(): number {
-    return this.settings.leaseMs;
+  readonly #tick = (): void => {
+    if (!this.#isRunning) return;
+    this.#sessions.tick();
+    this.#ownership.tick();
+    this.#env.after(TICK_MS, this.#tick);
+  };
+
+  onMessage(from: NodeId, message: Message): void {
+    const cache = this.#env.nodes.indexOf(from);
+    if (message.kind !== 'to-store' || !this.#isRunning || cache < 0) return;
+    // A restarted cache has no valid entries, so its session can end immediately.
+    if (this.#links.hasRestarted(cache, message.incarnation)) this.#sessions.end(cache);
+    if (!this.#links.accept(cache, message.number)) return;
+    for (const item of message.items) this.#onItem(cache, message.session, item);
   }
 
-  protected override onItem(cache: number, session: number, item: Exclude<ToStore, { kind: 'renew' }>): void {
+  #onItem(cache: number, session: number, item: ToStore): void {
+    const locks = this.#locks;
     switch (item.kind) {
+      case 'renew':
+        this.#sessions.renew(cache, item.stampMs);
+        return;
       case 'load':
-        this.whenUnlockedOnce(item.key, { cache, id: item.id }, () => this.onLoad(cache, session, item));
+        locks.whenUnlockedOnce(item.key, { cache, id: item.id }, () => this.#load(cache, session, item));
         return;
       case 'change':
-        this.whenUnlocked(item.change.key, () => this.onChange(cache, item.id, item.change));
+        locks.whenUnlocked(item.change.key, () => this.#write(cache, item.id, item.change));
         return;
       case 'own':
-        this.whenUnlockedOnce(item.key, { cache, id: item.id }, () =>
-          this.#grantOwnership(cache, item.id, item.key),
+        locks.whenUnlockedOnce(item.key, { cache, id: item.id }, () =>
+          this.#ownership.grant(cache, item.id, item.key),
         );
         return;
       case 'flush':
-        this.#onFlush(cache, item);
+        this.#ownership.onFlush(cache, item);
         return;
       case 'dropped':
-        this.onDropped(cache, item.key, item.version);
+        this.#sessions.onConfirmed(cache, item.key, item.version);
     }
   }
 
-  #grantOwnership(cache: number, id: number, key: string): void {
-    const epoch = this.records.grantOwnership(key, cache);
-    const value = this.records.get(key)?.value ?? null;
-    this.lock(key, epoch, () => this.send(cache, { kind: 'owned', id, key, epoch, value }));
+  /** The value is read now, even if `lookupMs` delays the reply. */
+  #load(cache: number, sessionId: number, { id, key, known, leased }: Load): void {
+    const session = leased ? this.#sessions.live(cache, sessionId) : null;
+    const item = this.#records.get(key);
+    if (session !== null) this.#directory.addReader(key, session, item !== undefined);
+    const version = item?.version ?? 0;
+    const isSame = version === known && version > 0;
+    const value = isSame ? null : (item?.value ?? null);
+    const result = { id, key, version, asOf: this.#records.latest, isSame, value };
+    const reply: ToCache = { kind: 'loaded', ...result, session: session?.number ?? 0 };
+    const { lookupMs } = this.#settings;
+    if (lookupMs === 0) this.#links.send(cache, reply);
+    else this.#env.after(lookupMs, () => this.#links.send(cache, reply));
   }
 
-  /** Recalls the key if a cache owns it, and waits for its return. */
-  protected override whenUnowned(key: string, then: () => void): void {
-    const owner = this.records.ownerOf(key);
-    if (owner === undefined) {
-      then();
+  #write(cache: number, id: number, { key, value, expected }: Change): void {
+    if (expected !== null && !isSameValue(this.#records.get(key)?.value, expected)) {
+      this.#links.send(cache, { kind: 'changed', id, version: 0, session: 0 });
       return;
     }
-    const position = Number.POSITIVE_INFINITY;
-    this.locks.set(key, { position, waitsFor: new Set(), acknowledge: () => {}, queue: [then] });
-    this.#recalled.set(key, owner);
-    this.#recall(key, owner);
+    const version = this.#records.set(key, value);
+    this.#locks.lock(key, version, () => {
+      // The writing cache may keep the new value, so it becomes a holder.
+      const session = this.#sessions.current(cache);
+      if (session !== null) this.#directory.add(key, session);
+      this.#links.send(cache, { kind: 'changed', id, version, session: session?.number ?? 0 });
+    });
   }
 
-  #recall(key: string, { cache, epoch }: Owner): void {
-    this.send(cache, { kind: 'recall', key, epoch });
-  }
-
-  protected override onTick(): void {
-    super.onTick();
-    for (const [key, owner] of this.#recalled) this.#recall(key, owner);
-  }
-
-  /** A flush from a former owner is a duplicate: its data arrived when the key was returned. */
-  #onFlush(cache: number, { key, epoch, count, isLast, isChanged, value }: Flush): void {
-    if (this.isOwner(key, { cache, epoch })) {
-      if (isChanged) this.records.set(key, value);
-      if (isLast) this.#reclaim(key);
-    }
-    const { position } = this.records;
-    this.#confirmations.push({ position, cache, item: { kind: 'flushed', key, epoch, count } });
-    this.#confirm();
-  }
-
-  protected isOwner(key: string, { cache, epoch }: Owner): boolean {
-    const owner = this.records.ownerOf(key);
-    return owner?.cache === cache && owner.epoch === epoch;
-  }
-
-  #reclaim(key: string): void {
-    this.records.reclaim(key);
-    if (this.#recalled.delete(key)) this.locks.get(key)!.position = this.records.position;
-  }
-
-  override endTurn(): void {
-    if (this.#isNew) this.records.flush();
-    else super.endTurn();
-  }
-
-  override onDurable(): void {
+  #onDurable(): void {
     this.#isNew = false;
-    this.#confirm();
-    super.onDurable();
+    this.#ownership.sendDurableAcks();
+    this.#locks.onDurable();
   }
 
-  #confirm(): void {
-    const safe = this.safePosition();
-    const isDue = ({ position }: Confirmation) => position <= safe;
-    for (const { cache, item } of this.#confirmations.filter(isDue)) this.send(cache, item);
-    this.#confirmations = this.#confirmations.filter((confirmation) => !isDue(confirmation));
+  /** Fail-stop: a restart recovers whatever reached the disk. */
+  #onDiskError(operation: string, error: DiskError): void {
+    this.#env.log({ name: 'disk-failed', operation, error });
+    this.#isRunning = false;
   }
 
-  /** The journal position up to which records are durable. */
-  protected safePosition(): number {
-    return this.records.durable;
+  onTurnEnd(): void {
+    this.#records.flush();
+    if (this.#isRunning && !this.#isNew) this.#links.flush();
+  }
+
+  role(): string {
+    return 'store';
+  }
+
+  status(): Readonly<Record<string, string | number | boolean | null>> {
+    const { size: keys, latest } = this.#records;
+    return { sessions: this.#sessions.size, keys, latest, locked: this.#locks.size };
   }
 }

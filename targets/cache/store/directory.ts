@@ -16,6 +16,11 @@ export class Directory {
     }
   }
 
+  /** A reader of a missing key caches a negative entry, which must be invalidated like any other. */
+  addReader(key: string, session: Session, _exists: boolean): void {
+    this.add(key, session);
+  }
+
   /** Returns the key's holders and clears its entry. */
   take(key: string): readonly Session[] {
     const holders = this.#holders.get(key);

@@ -18,7 +18,7 @@ const RECOVERED_INFO = {
   expiresMs: Number.POSITIVE_INFINITY,
 } as const;
 
-export interface DiskCopy {
+export interface DiskEntry {
   readonly info: EntryInfo;
   readonly value: Uint8Array;
 }
@@ -56,7 +56,7 @@ export class DiskTier {
   }
 
   /** Calls `each` for every recovered entry, oldest first. */
-  recover(each: (key: string, entry: DiskCopy) => void, done: () => void): void {
+  recover(each: (key: string, entry: DiskEntry) => void, done: () => void): void {
     this.#disk.list((_, files) => {
       const numbers = numbersOf(files, NAME);
       const next = (): void => {
@@ -76,7 +76,7 @@ export class DiskTier {
   }
 
   /** Stops at the first corrupt entry. */
-  #scan(file: number, content: Uint8Array, each: (key: string, entry: DiskCopy) => void): void {
+  #scan(file: number, content: Uint8Array, each: (key: string, entry: DiskEntry) => void): void {
     const keys: string[] = [];
     this.#files.set(file, keys);
     this.#file = file;
@@ -106,7 +106,7 @@ export class DiskTier {
   }
 
   /** Buffers the entry until the end of the turn. */
-  add(key: string, { info, value }: DiskCopy): void {
+  add(key: string, { info, value }: DiskEntry): void {
     this.#locations.delete(key);
     const start = this.#writer.length;
     writeCopy({ key, version: info.version, value }, this.#writer);
@@ -139,7 +139,7 @@ export class DiskTier {
   }
 
   /** Calls back with null if the entry was lost. */
-  read(key: string, done: (entry: DiskCopy | null) => void): void {
+  read(key: string, done: (entry: DiskEntry | null) => void): void {
     const location = this.#locations.get(key)!;
     const { file, offset, length, info } = location;
     this.#disk.readPart(numberedFile(NAME, file), offset, length, (_, content) => {

@@ -2,10 +2,10 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { ReplicaState } from '../replica/state.ts';
 
-class AnsweredUnsynced extends Replica {
-  protected override get position(): number {
+class AlwaysDurable extends ReplicaState {
+  override get position(): number {
     return 0;
   }
 }
@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 100,
   soak: { workload: 'crdt', nemesis: 'power' },
-  program: (env) => new CrdtNode(env, (own) => new AnsweredUnsynced(own)),
+  program: (env) => new CrdtNode(env, { ReplicaState: AlwaysDurable }),
 };
 
 export default bug;

@@ -2,12 +2,14 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { ReplicaState } from '../replica/state.ts';
 
-class DotsGivenAgain extends Replica {
-  protected override onRecovered(): void {
-    this.seen[this.me] = 0;
-    super.onRecovered();
+class ResetsSequence extends ReplicaState {
+  override recover(done: () => void): void {
+    super.recover(() => {
+      this.seen[this.me] = 0;
+      done();
+    });
   }
 }
 
@@ -21,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 50,
   soak: { workload: 'crdt', nemesis: 'kill' },
-  program: (env) => new CrdtNode(env, (own) => new DotsGivenAgain(own)),
+  program: (env) => new CrdtNode(env, { ReplicaState: ResetsSequence }),
 };
 
 export default bug;

@@ -2,12 +2,13 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { TombstoneGc } from '../replica/tombstone-gc.ts';
 
-class TombstonesTooSoon extends Replica {
-  protected override onBeat(): void {
-    super.onBeat();
-    for (const { origin, seq } of this.early.list()) this.early.discardUpTo(origin, seq);
+class DropsEarlyRemovals extends TombstoneGc {
+  override tick(isServing: boolean): void {
+    super.tick(isServing);
+    const { early } = this.state;
+    for (const { origin, seq } of early.list()) early.discardUpTo(origin, seq);
   }
 }
 
@@ -21,7 +22,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 100,
   soak: { workload: 'crdt', set: 'delivery=arrival', nemesis: 'partition' },
-  program: (env) => new CrdtNode(env, (own) => new TombstonesTooSoon(own)),
+  program: (env) => new CrdtNode(env, { TombstoneGc: DropsEarlyRemovals }),
 };
 
 export default bug;

@@ -2,10 +2,10 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { Broadcast } from '../replica/broadcast.ts';
 
-class GapOverlooked extends Replica {
-  protected override isNext(): boolean {
+class IgnoresGaps extends Broadcast {
+  protected override isDeliverable(): boolean {
     return true;
   }
 }
@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 50,
   soak: { workload: 'crdt', nemesis: 'partition' },
-  program: (env) => new CrdtNode(env, (own) => new GapOverlooked(own)),
+  program: (env) => new CrdtNode(env, { Broadcast: IgnoresGaps }),
 };
 
 export default bug;

@@ -2,7 +2,7 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { RequestHandler } from '../replica/request-handler.ts';
 import type { DataType } from '../types/data-type.ts';
 import { sequence } from '../types/sequence.ts';
 import type { Slots } from '../types/slots.ts';
@@ -13,11 +13,11 @@ function parentOf(name: string): string {
   return name.slice(0, 1 + Math.max(name.lastIndexOf('<', end), name.lastIndexOf('>', end)));
 }
 
-class OwnFirst extends Replica {
+class LocalInsertsFirst extends RequestHandler {
   protected override readOf(type: DataType, object: Slots): unknown {
     if (type !== sequence) return super.readOf(type, object);
     const names = [...object.names()];
-    const isOwn = (name: string) => object.get(name)![0]!.origin === this.me;
+    const isOwn = (name: string) => object.get(name)![0]!.origin === this.state.me;
     for (let i = 1; i < names.length; i++) {
       const [first, second] = [names[i - 1]!, names[i]!];
       if (parentOf(first) !== parentOf(second) || isOwn(first) || !isOwn(second)) continue;
@@ -38,7 +38,7 @@ const bug: Bug<Message> = {
   caughtBy: 'list-order',
   seeds: 50,
   soak: { workload: 'sequence' },
-  program: (env) => new CrdtNode(env, (own) => new OwnFirst(own)),
+  program: (env) => new CrdtNode(env, { RequestHandler: LocalInsertsFirst }),
 };
 
 export default bug;

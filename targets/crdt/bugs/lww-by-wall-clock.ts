@@ -2,13 +2,13 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { RequestHandler } from '../replica/request-handler.ts';
 import type { Command } from '../requests.ts';
 import type { DataType, Write } from '../types/data-type.ts';
 import { latestOf, lwwRegister } from '../types/register.ts';
 import type { Slots } from '../types/slots.ts';
 
-class LatestClockWins extends Replica {
+class WallClockLww extends RequestHandler {
   protected override writesOf(type: DataType, object: Slots, update: Command): readonly Write[] {
     if (type !== lwwRegister) return super.writesOf(type, object, update);
     const stamp = Math.floor(this.env.now());
@@ -29,7 +29,7 @@ const bug: Bug<Message> = {
   caughtBy: 'sessions',
   seeds: 50,
   soak: { workload: 'causal', nemesis: 'clock' },
-  program: (env) => new CrdtNode(env, (own) => new LatestClockWins(own)),
+  program: (env) => new CrdtNode(env, { RequestHandler: WallClockLww }),
 };
 
 export default bug;

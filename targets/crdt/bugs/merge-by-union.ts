@@ -4,12 +4,12 @@ import type { Change } from '../data/entry.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
 import type { Merged } from '../replica/merged.ts';
-import { Replica } from '../replica/replica.ts';
+import { ReplicaState } from '../replica/state.ts';
 
-class RemovedComesBack extends Replica {
-  protected override takeMerged(merged: Merged): void {
+class MergesByUnion extends ReplicaState {
+  override merge(merged: Merged): void {
     const isUpdate = ({ name, entry }: Change) => !name.startsWith('or-set/') || entry !== null;
-    super.takeMerged({ ...merged, changes: merged.changes.filter(isUpdate) });
+    super.merge({ ...merged, changes: merged.changes.filter(isUpdate) });
   }
 }
 
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 50,
   soak: { workload: 'crdt', set: 'backlogBytes=500', nemesis: 'partition' },
-  program: (env) => new CrdtNode(env, (own) => new RemovedComesBack(own)),
+  program: (env) => new CrdtNode(env, { ReplicaState: MergesByUnion }),
 };
 
 export default bug;

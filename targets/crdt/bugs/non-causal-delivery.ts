@@ -3,11 +3,11 @@ import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
 import type { Batch } from '../replica/batch.ts';
-import { Replica } from '../replica/replica.ts';
+import { Broadcast } from '../replica/broadcast.ts';
 
-class CausesNotAwaited extends Replica {
-  protected override isNext({ origin, from }: Batch): boolean {
-    return from <= this.seen[origin]!;
+class IgnoresDependencies extends Broadcast {
+  protected override isDeliverable({ origin, from }: Batch): boolean {
+    return from <= this.state.seen[origin]!;
   }
 }
 
@@ -21,7 +21,7 @@ const bug: Bug<Message> = {
   caughtBy: 'causal',
   seeds: 100,
   soak: { workload: 'causal', nemesis: 'partition,packet' },
-  program: (env) => new CrdtNode(env, (own) => new CausesNotAwaited(own)),
+  program: (env) => new CrdtNode(env, { Broadcast: IgnoresDependencies }),
 };
 
 export default bug;

@@ -3,9 +3,9 @@ import type { Bug } from '../../../src/index.ts';
 import type { Change } from '../data/entry.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { ReplicaState } from '../replica/state.ts';
 
-class RemoveUnseen extends Replica {
+class RemovesUnobserved extends ReplicaState {
   protected override apply(change: Change, position: number): void {
     const { name, slot, entry } = change;
     const replaces = entry === null ? (this.store.get(name)?.slots.get(slot) ?? []) : change.replaces;
@@ -23,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'crdt',
   seeds: 50,
   soak: { workload: 'crdt', 'key-count': 4, set: 'wanMs=100' },
-  program: (env) => new CrdtNode(env, (own) => new RemoveUnseen(own)),
+  program: (env) => new CrdtNode(env, { ReplicaState: RemovesUnobserved }),
 };
 
 export default bug;

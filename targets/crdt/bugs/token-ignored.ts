@@ -2,10 +2,10 @@
 import type { Bug } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import { CrdtNode } from '../node.ts';
-import { Replica } from '../replica/replica.ts';
+import { RequestHandler } from '../replica/request-handler.ts';
 
-class TokenIgnored extends Replica {
-  protected override isReadyFor(): boolean {
+class IgnoresToken extends RequestHandler {
+  protected override coversSession(): boolean {
     return true;
   }
 }
@@ -19,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'monotonic',
   seeds: 50,
   soak: { workload: 'monotonic', nemesis: 'partition,kill' },
-  program: (env) => new CrdtNode(env, (own) => new TokenIgnored(own)),
+  program: (env) => new CrdtNode(env, { RequestHandler: IgnoresToken }),
 };
 
 export default bug;

@@ -6,23 +6,23 @@
  * The replica keeps working meanwhile. If an object changes after the digests were sent and its leaf did not
  * differ, the peer's state of it equals the earlier local state, so a before-image is retained for the join.
  */
-import { Reader } from '../../../src/index.ts';
+import { assert, type Env, Reader } from '../../../src/index.ts';
 import { EarlyRemovals } from '../data/early-removals.ts';
 import type { Change, Slot } from '../data/entry.ts';
 import { joinChanges } from '../data/join.ts';
 import { readObject } from '../data/object-codec.ts';
 import type { Watcher } from '../data/store.ts';
 import type { StoredObject } from '../data/stored-object.ts';
-import type { Compare, More, Part } from '../messages.ts';
-import { FAILURE_TIMEOUT_MS } from '../settings.ts';
-import { Broadcast } from './broadcast.ts';
+import type { Compare, Message, More, Part } from '../messages.ts';
 import { bytesOf, hasLeaf, OutboundTransfer } from './outbound-transfer.ts';
+import type { Peers, ReplicaContext } from './peers.ts';
+import type { ReplicaState } from './state.ts';
 
-const TRIES_MAX = 5;
+const ATTEMPTS_MAX = 5;
 const NO_SLOTS: ReadonlyMap<string, Slot> = new Map();
 
 /** Before-images of the objects that changed. */
-class Images implements Watcher {
+class BeforeImages implements Watcher {
   readonly slots = new Map<string, ReadonlyMap<string, Slot>>();
 
   beforeChange({ name, slots }: StoredObject): void {
@@ -30,118 +30,124 @@ class Images implements Watcher {
   }
 }
 
-/** An inbound state transfer. */
-interface Incoming {
+interface InboundTransfer {
   readonly from: number;
   readonly round: number;
   /** The digests of all leaves when the transfer started. */
   readonly digests: Uint8Array;
-  readonly images: Images;
+  readonly images: BeforeImages;
   readonly parts: Part[];
-  askedMs: number;
-  tries: number;
+  requestedMs: number;
+  attempts: number;
 }
 
-export abstract class CatchUp extends Broadcast {
-  #incoming: Incoming | null = null;
-  /** Outbound state transfers, by node. */
-  readonly #outgoing = new Map<number, OutboundTransfer>();
+export class AntiEntropy {
+  readonly #env: Env<Message>;
+  readonly #state: ReplicaState;
+  readonly #peers: Peers;
+  readonly #onMerged: () => void;
+  #inbound: InboundTransfer | null = null;
+  /** By node. */
+  readonly #outbound = new Map<number, OutboundTransfer>();
+
+  constructor({ env, state, peers }: ReplicaContext, onMerged: () => void) {
+    this.#env = env;
+    this.#state = state;
+    this.#peers = peers;
+    this.#onMerged = onMerged;
+  }
 
   // ---- receiving --------------------------------------------------------------------------------
 
-  /** Starts anti-entropy: the peer no longer retains updates that are missing here. */
-  protected onGone(from: number): void {
-    if (this.#incoming !== null) return;
-    const images = new Images();
-    this.store.watch(images);
-    const round = this.env.random.int(0x8000_0000);
-    const digests = bytesOf(this.store.digests());
-    this.#incoming = { from, round, digests, images, parts: [], askedMs: 0, tries: 0 };
-    this.#ask(this.#incoming);
+  /** Starts a transfer: the peer no longer retains updates that are missing here. */
+  onTruncated(from: number): void {
+    if (this.#inbound !== null) return;
+    const { store } = this.#state;
+    const images = new BeforeImages();
+    store.watch(images);
+    const round = this.#env.random.int(0x8000_0000);
+    const digests = bytesOf(store.digests());
+    this.#inbound = { from, round, digests, images, parts: [], requestedMs: 0, attempts: 0 };
+    this.#requestNext(this.#inbound);
   }
 
-  #ask(incoming: Incoming): void {
-    const { from, round, digests, parts } = incoming;
-    incoming.askedMs = this.env.monotonic();
-    incoming.tries++;
-    if (parts.length === 0) this.say(from, { kind: 'compare', round, digests });
-    else this.say(from, { kind: 'more', round, number: parts.length });
+  #requestNext(inbound: InboundTransfer): void {
+    const { from, round, digests, parts } = inbound;
+    inbound.requestedMs = this.#env.monotonic();
+    inbound.attempts++;
+    if (parts.length === 0) this.#peers.send(from, { kind: 'compare', round, digests });
+    else this.#peers.send(from, { kind: 'more', round, number: parts.length });
   }
 
-  protected override onBeat(): void {
-    super.onBeat();
-    const incoming = this.#incoming;
-    const lateMs = this.env.monotonic() - FAILURE_TIMEOUT_MS - 2 * this.settings.wanMs;
-    if (incoming === null || incoming.askedMs > lateMs) return;
-    if (incoming.tries < TRIES_MAX) this.#ask(incoming);
-    else this.#endIncoming(incoming);
+  /** Retries or abandons a transfer that has timed out. */
+  tick(): void {
+    const inbound = this.#inbound;
+    if (inbound === null || inbound.requestedMs > this.#env.monotonic() - this.#peers.timeoutMs) return;
+    if (inbound.attempts < ATTEMPTS_MAX) this.#requestNext(inbound);
+    else this.#close(inbound);
   }
 
-  #endIncoming({ images }: Incoming): void {
-    this.store.unwatch(images);
-    this.#incoming = null;
+  #close({ images }: InboundTransfer): void {
+    assert(this.#inbound?.images === images, 'only the current transfer can be closed');
+    this.#state.store.unwatch(images);
+    this.#inbound = null;
   }
 
-  protected onPart(from: number, part: Part): void {
-    const incoming = this.#incoming;
-    if (incoming?.from !== from || incoming.round !== part.round) return;
-    if (part.number !== incoming.parts.length) return;
-    incoming.parts.push(part);
-    incoming.tries = 0;
-    if (!part.isLast) this.#ask(incoming);
+  onPart(from: number, part: Part): void {
+    const inbound = this.#inbound;
+    if (inbound?.from !== from || inbound.round !== part.round) return;
+    if (part.number !== inbound.parts.length) return;
+    inbound.parts.push(part);
+    inbound.attempts = 0;
+    if (!part.isLast) this.#requestNext(inbound);
     else {
-      this.#endIncoming(incoming);
-      this.#merge(part, incoming);
+      this.#close(inbound);
+      this.#merge(part, inbound);
     }
   }
 
   /** Joins the peer's snapshot into the local state, along with its causal context. */
-  #merge({ seen, early, leaves }: Part, { parts, images }: Incoming): void {
-    const others = new Map(images.slots);
-    for (const object of this.store.objects())
-      if (hasLeaf(leaves, object.leaf)) others.set(object.name, NO_SLOTS);
+  #merge({ seen, early, leaves }: Part, { parts, images }: InboundTransfer): void {
+    const state = this.#state;
+    const theirs = new Map(images.slots);
+    for (const object of state.store.objects())
+      if (hasLeaf(leaves, object.leaf)) theirs.set(object.name, NO_SLOTS);
     for (const { objects } of parts) {
       const reader = new Reader(objects);
       while (reader.remaining > 0) {
         const { name, slots } = readObject(reader);
-        others.set(name, slots);
+        theirs.set(name, slots);
       }
     }
-    const changes: Change[] = [];
-    const removed = new EarlyRemovals(this.seen.length);
+    const removed = new EarlyRemovals(state.seen.length);
     for (const dot of early) removed.add(dot);
-    for (const [name, slots] of others) {
-      const own = { slots: this.store.get(name)?.slots ?? NO_SLOTS, seen: this.seen, early: this.early };
-      changes.push(...joinChanges(name, own, { slots, seen, early: removed }));
+    const changes: Change[] = [];
+    for (const [name, slots] of theirs) {
+      const own = { slots: state.store.get(name)?.slots ?? NO_SLOTS, seen: state.seen, early: state.early };
+      // A large object can have more changes than a call can have arguments.
+      for (const change of joinChanges(name, own, { slots, seen, early: removed })) changes.push(change);
     }
-    this.takeMerged({ changes, seen, early });
-    this.env.log({ name: 'caught-up', objects: others.size, changes: changes.length });
-    this.passGaps();
-    this.takeHeld();
+    state.merge({ changes, seen, early });
+    this.#env.log({ name: 'caught-up', objects: theirs.size, changes: changes.length });
+    this.#onMerged();
   }
 
   // ---- sending ----------------------------------------------------------------------------------
 
-  protected onCompare(from: number, { round, digests }: Compare): void {
-    if (this.#outgoing.get(from)?.round !== round) {
-      this.seal();
-      this.#outgoing.get(from)?.close();
-      this.#outgoing.set(
-        from,
-        new OutboundTransfer(this.store, {
-          round,
-          digests,
-          seen: this.seen.slice(),
-          early: this.early.list(),
-        }),
-      );
+  onCompare(from: number, { round, digests }: Compare): void {
+    const state = this.#state;
+    if (this.#outbound.get(from)?.round !== round) {
+      state.seal();
+      this.#outbound.get(from)?.close();
+      const options = { round, digests, seen: state.seen.slice(), early: state.early.list() };
+      this.#outbound.set(from, new OutboundTransfer(state.store, options));
     }
     this.onMore(from, { round, number: 0 });
   }
 
-  protected onMore(from: number, { round, number }: Omit<More, 'kind'>): void {
-    const outgoing = this.#outgoing.get(from);
-    const part = outgoing?.round === round ? outgoing.part(number) : null;
-    if (part !== null) this.sayDurable(from, part);
+  onMore(from: number, { round, number }: Omit<More, 'kind'>): void {
+    const outbound = this.#outbound.get(from);
+    const part = outbound?.round === round ? outbound.part(number) : null;
+    if (part !== null) this.#peers.sendDurable(from, part);
   }
 }

@@ -2,6 +2,7 @@
  * The retransmission backlog of one origin: its most recent batches, without gaps. A batch is dropped when
  * all members have it or the backlog exceeds its size limit.
  */
+import { assert } from '../../../src/index.ts';
 import type { Batch } from './batch.ts';
 
 export class Backlog {
@@ -18,6 +19,7 @@ export class Backlog {
   }
 
   add(batch: Batch): void {
+    assert(batch.to > batch.from, 'a batch must not be empty');
     // Anti-entropy has filled the gap, so there are no batches for it.
     if (batch.from > this.end) this.restart(batch.from);
     this.#batches.push(batch);

@@ -74,6 +74,7 @@ export function checkedChangesOf(batch: Batch, nodes: number): Change[] {
   const isNode = (node: number) => node < nodes;
   if (!isNode(batch.origin))
     throw new MalformedError(`origin ${batch.origin} is not one of the ${nodes} nodes`);
+  if (batch.to <= batch.from) throw new MalformedError(`the range (${batch.from}, ${batch.to}] is empty`);
   const found = changesOf(batch);
   for (const { replaces, entry } of found) {
     if (!replaces.every(({ origin }) => isNode(origin)))

@@ -7,180 +7,136 @@
  * pulls the missing updates: from their origin immediately, because each link is FIFO, or from another peer
  * after a timeout.
  */
-import { type Env, MalformedError } from '../../../src/index.ts';
-import { Outbox } from '../../shared/outbox.ts';
-import { covers, hasSeen, joined, type VersionVector } from '../../shared/version-vector.ts';
+import { assert, type Env, MalformedError } from '../../../src/index.ts';
+import { covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
 import type { Change } from '../data/entry.ts';
-import type { Heartbeat, Message, PeerItem, Pull } from '../messages.ts';
-import { Regions } from '../regions.ts';
-import type { Reply } from '../requests.ts';
-import { FAILURE_TIMEOUT_MS, HEARTBEAT_MS } from '../settings.ts';
+import type { Message, Pull } from '../messages.ts';
+import { type CrdtSettings, settingsOf } from '../settings.ts';
 import { Backlog } from './backlog.ts';
 import { type Batch, checkedChangesOf } from './batch.ts';
-import { isMember } from './members.ts';
-import { State } from './state.ts';
+import type { Peers, ReplicaContext } from './peers.ts';
+import type { BatchListener, ReplicaState } from './state.ts';
 
 const PULL_BYTES = 1 << 20;
 /** Maximum number of batches per origin buffered for their dependencies. The excess is pulled later. */
-const HELD_MAX = 1000;
+const BUFFERED_MAX = 1000;
 
-interface HeldBatch {
+interface DecodedBatch {
   readonly batch: Batch;
   readonly changes: readonly Change[];
 }
 
-export abstract class Broadcast extends State {
-  readonly #regions: Regions;
-  /** Indexes of all other nodes. */
-  protected readonly others: readonly number[];
-  protected readonly peers: Outbox<PeerItem>;
-  protected readonly replies: Outbox<Reply>;
-  /** Retransmission backlog, by origin. */
-  protected readonly histories: Backlog[];
-  /** The version vector that each node last reported. */
-  protected readonly known: VersionVector[];
-  readonly #heardMs: number[];
-  /** By origin: batches that arrived before their dependencies, keyed by `from`. */
-  readonly #held: Map<number, HeldBatch>[];
-  /** By origin: time of the last pull. */
-  readonly #pulledMs: number[];
-  /** By origin: where a gap that a peer can fill starts, and when it was detected. */
-  readonly #lacking: ({ readonly after: number; readonly sinceMs: number } | undefined)[];
+/** The stream of batches from one origin. */
+interface Stream {
+  readonly backlog: Backlog;
+  /** Batches that arrived before their dependencies, keyed by `from`. */
+  readonly buffered: Map<number, DecodedBatch>;
+  /** Where a gap that a peer can fill starts, and when it was detected. */
+  gap: { readonly after: number; readonly sinceMs: number } | null;
+  pulledMs: number;
+}
 
-  constructor(env: Env<Message>) {
-    super(env);
-    const { nodes, peers } = env;
-    this.#regions = new Regions(nodes.length, this.settings.regions);
-    this.others = peers.map((peer) => nodes.indexOf(peer));
-    this.peers = new Outbox((to, items) => env.send(to, { kind: 'peer', items }));
-    this.replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
-    this.histories = nodes.map(() => new Backlog(0));
-    this.known = nodes.map(() => []);
-    this.#heardMs = nodes.map(() => Number.NEGATIVE_INFINITY);
-    this.#held = nodes.map(() => new Map());
-    this.#pulledMs = nodes.map(() => Number.NEGATIVE_INFINITY);
-    this.#lacking = nodes.map(() => undefined);
+export class Broadcast implements BatchListener {
+  protected readonly state: ReplicaState;
+  readonly #env: Env<Message>;
+  readonly #settings: CrdtSettings;
+  readonly #peers: Peers;
+  /** Indexed by origin. */
+  readonly #streams: readonly Stream[];
+
+  constructor({ env, state, peers }: ReplicaContext) {
+    this.state = state;
+    this.#env = env;
+    this.#settings = settingsOf(env);
+    this.#peers = peers;
+    this.#streams = env.nodes.map(() => ({
+      backlog: new Backlog(0),
+      buffered: new Map(),
+      gap: null,
+      pulledMs: Number.NEGATIVE_INFINITY,
+    }));
   }
 
-  protected override onRecovered(): void {
-    this.passGaps();
-    this.#beat();
+  get backlogBytes(): number {
+    return this.#streams.reduce((sum, { backlog }) => sum + backlog.bytes, 0);
   }
 
-  /**
-   * Restarts backlogs that lag the version vector: updates from a checkpoint or anti-entropy have no batches.
-   */
-  protected passGaps(): void {
-    this.histories.forEach((history, origin) => {
-      if (history.end < this.seen[origin]!) history.restart(this.seen[origin]!);
+  /** Called after the version vector has advanced without batches: from a checkpoint, or by anti-entropy. */
+  onStateTransfer(): void {
+    this.#streams.forEach(({ backlog }, origin) => {
+      if (backlog.end < this.state.seen[origin]!) backlog.restart(this.state.seen[origin]!);
     });
+    this.#deliverBuffered();
   }
 
-  readonly #beat = (): void => {
-    if (!this.isRunning) return;
-    this.onBeat();
-    this.env.after(HEARTBEAT_MS, this.#beat);
-  };
+  onReplayed(batch: Batch): void {
+    this.#streams[batch.origin]!.backlog.add(batch);
+  }
 
-  protected onBeat(): void {
-    const partners = this.partners;
-    this.histories.forEach((history, origin) => {
-      const all = Math.min(...partners.map((peer) => this.known[peer]![origin] ?? 0));
-      history.discardUpTo(all, this.settings.backlogBytes);
+  /** Trims the backlogs. */
+  tick(): void {
+    this.#streams.forEach(({ backlog }, origin) => {
+      backlog.discardUpTo(this.#peers.reportedByAll(origin), this.#settings.backlogBytes);
     });
-    this.seal();
-    const beat: Heartbeat = {
-      kind: 'heartbeat',
-      seen: this.seen.slice(),
-      members: this.members,
-      nowMs: Math.max(0, Math.floor(this.env.now())),
-    };
-    for (const peer of this.others) this.sayDurable(peer, beat);
-  }
-
-  /** The other current members. */
-  protected get partners(): readonly number[] {
-    return this.others.filter((node) => isMember(this.members, node));
-  }
-
-  override endTurn(): void {
-    super.endTurn();
-    if (!this.isRunning) return;
-    this.peers.flush(this.journal.durable);
-    this.replies.flush(this.journal.durable);
-  }
-
-  /** Sends the item once everything journaled so far is durable. */
-  protected sayDurable(to: number, item: PeerItem): void {
-    this.peers.add(this.env.nodes[to]!, item, this.journal.position);
-  }
-
-  protected say(to: number, item: PeerItem): void {
-    this.peers.add(this.env.nodes[to]!, item, 0);
   }
 
   // ---- sending ----------------------------------------------------------------------------------
 
-  protected override onBatchMade(batch: Batch): void {
-    this.histories[this.me]!.add(batch);
-    for (const [region, members] of this.#regions.members.entries()) {
-      if (region === this.#regions.of(this.me)) this.#tellRegion(batch);
-      else this.sayDurable(this.#relayOf(members), { kind: 'batch', ...batch });
+  onSealed(batch: Batch): void {
+    const { me } = this.state;
+    const peers = this.#peers;
+    assert(batch.origin === me, 'only local updates are sealed');
+    this.#streams[me]!.backlog.add(batch);
+    for (const region of peers.regions.members.keys()) {
+      if (region === peers.regions.of(me)) this.#sendToRegion(batch);
+      else this.sendBatch(peers.relayOf(region), batch);
     }
   }
 
-  #tellRegion(batch: Batch): void {
-    const { me } = this;
-    const region = this.#regions.of(me);
-    for (const node of this.#regions.members[region]!)
-      if (node !== me && node !== batch.origin) this.sayDurable(node, { kind: 'batch', ...batch });
+  #sendToRegion(batch: Batch): void {
+    const { me } = this.state;
+    const { regions } = this.#peers;
+    for (const node of regions.members[regions.of(me)]!)
+      if (node !== me && node !== batch.origin) this.sendBatch(node, batch);
   }
 
-  /** The relay for a remote region: its first node that appears to be alive. */
-  #relayOf(members: readonly number[]): number {
-    return members.find((node) => this.isHeard(node)) ?? members[0]!;
+  protected sendBatch(to: number, batch: Batch): void {
+    this.#peers.sendDurable(to, { kind: 'batch', ...batch });
   }
 
-  /** Whether other regions are likely to use this node as their relay. */
-  protected get isRelay(): boolean {
-    const members = this.#regions.members[this.#regions.of(this.me)]!;
-    return members.find((node) => node === this.me || this.isHeard(node)) === this.me;
-  }
-
-  protected isHeard(node: number): boolean {
-    return this.env.monotonic() - this.#heardMs[node]! <= FAILURE_TIMEOUT_MS;
-  }
-
-  protected onPull(from: number, { origin, after }: Pull): void {
-    const batches = this.histories[origin]?.after(after, PULL_BYTES);
-    if (batches === null) this.say(from, { kind: 'truncated' });
-    else for (const batch of batches ?? []) this.sayDurable(from, { kind: 'batch', ...batch });
+  onPull(from: number, { origin, after }: Pull): void {
+    const batches = this.#streams[origin]?.backlog.after(after, PULL_BYTES);
+    if (batches === null) this.#peers.send(from, { kind: 'truncated' });
+    else for (const batch of batches ?? []) this.sendBatch(from, batch);
   }
 
   // ---- receiving --------------------------------------------------------------------------------
 
-  protected onBatch(from: number, batch: Batch): void {
+  onBatch(from: number, batch: Batch): void {
     const { origin } = batch;
-    const isKnown = hasSeen(this.seen, origin, batch.to) || this.#held[origin]?.has(batch.from);
-    if (isKnown || !this.isStrange(origin)) return;
-    const changes = this.#changesOf(from, batch);
+    const { seen, me } = this.state;
+    const isDuplicate = hasSeen(seen, origin, batch.to) || this.#streams[origin]?.buffered.has(batch.from);
+    if (isDuplicate || !this.#acceptsFrom(origin)) return;
+    const changes = this.#decode(from, batch);
     if (changes === null) return;
-    if (this.#regions.of(from) !== this.#regions.of(this.me)) this.#tellRegion(batch);
-    if (this.isNext(batch)) {
-      this.#takeNext({ batch, changes });
-      this.takeHeld();
-    } else if (this.#held[origin]!.size < HELD_MAX) this.#held[origin]!.set(batch.from, { batch, changes });
+    const { regions } = this.#peers;
+    if (regions.of(from) !== regions.of(me)) this.#sendToRegion(batch);
+    const { buffered } = this.#streams[origin]!;
+    if (this.isDeliverable(batch)) {
+      this.#deliver({ batch, changes });
+      this.#deliverBuffered();
+    } else if (buffered.size < BUFFERED_MAX) buffered.set(batch.from, { batch, changes });
   }
 
   /** Rejects a malformed batch as a whole. It is pulled again later, possibly from another peer. */
-  #changesOf(from: number, batch: Batch): readonly Change[] | null {
+  #decode(from: number, batch: Batch): readonly Change[] | null {
     try {
-      return checkedChangesOf(batch, this.seen.length);
+      return checkedChangesOf(batch, this.#streams.length);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       const { origin, to } = batch;
-      const sender = this.env.nodes[from]!;
-      this.env.log({ name: 'batch-refused', sender, origin, to, reason: error.message });
+      const sender = this.#env.nodes[from]!;
+      this.#env.log({ name: 'batch-refused', sender, origin, to, reason: error.message });
       return null;
     }
   }
@@ -188,71 +144,65 @@ export abstract class Broadcast extends State {
   /**
    * Whether peers may have updates of this origin that this node lacks. For its own, only after disk loss.
    */
-  protected isStrange(origin: number): boolean {
-    return origin !== this.me || !this.members.isReady;
+  #acceptsFrom(origin: number): boolean {
+    return origin !== this.state.me || !this.state.members.isReady;
   }
 
-  /** Whether the batch is deliverable. Dependencies on other origins count only with causal delivery. */
-  protected isNext({ origin, from, after }: Batch): boolean {
-    if (from > this.seen[origin]!) return false;
-    return this.settings.delivery === 'arrival' || covers(this.seen, after);
+  /** Dependencies on other origins count only with causal delivery. */
+  protected isDeliverable({ origin, from, after }: Batch): boolean {
+    if (from > this.state.seen[origin]!) return false;
+    return this.#settings.delivery === 'arrival' || covers(this.state.seen, after);
   }
 
-  #takeNext({ batch, changes }: HeldBatch): void {
-    this.take(batch, changes);
-    this.histories[batch.origin]!.add(batch);
+  #deliver({ batch, changes }: DecodedBatch): void {
+    assert(!hasSeen(this.state.seen, batch.origin, batch.to), 'a batch must be delivered at most once');
+    this.state.applyRemote(batch, changes);
+    this.#streams[batch.origin]!.backlog.add(batch);
   }
 
   /** Applies all buffered batches that have become deliverable. */
-  protected takeHeld(): void {
-    for (let hasTaken = true; hasTaken; ) {
-      hasTaken = false;
-      this.#held.forEach((held, origin) => {
-        for (const [from, each] of held) {
-          const isNew = each.batch.to > this.seen[origin]!;
-          if (isNew && !this.isNext(each.batch)) continue;
-          held.delete(from);
+  #deliverBuffered(): void {
+    for (let hasDelivered = true; hasDelivered; ) {
+      hasDelivered = false;
+      this.#streams.forEach(({ buffered }, origin) => {
+        for (const [from, each] of buffered) {
+          const isNew = each.batch.to > this.state.seen[origin]!;
+          if (isNew && !this.isDeliverable(each.batch)) continue;
+          buffered.delete(from);
           if (!isNew) continue;
-          this.#takeNext(each);
-          hasTaken = true;
+          this.#deliver(each);
+          hasDelivered = true;
         }
       });
     }
   }
 
-  protected override onBatchRecovered(batch: Batch): void {
-    this.histories[batch.origin]!.add(batch);
-  }
+  // ---- gaps -------------------------------------------------------------------------------------
 
-  protected onPeerBeat(from: number, { seen, members, nowMs }: Heartbeat): void {
-    this.#heardMs[from] = this.env.monotonic();
-    this.known[from] = seen;
-    this.clock.recordPeerTime(from, nowMs);
-    const epochs = joined(this.members.epochs, members.epochs);
-    if (!covers(this.members.epochs, epochs)) this.changeMembers({ ...this.members, epochs });
-    for (let origin = 0; origin < this.seen.length; origin++)
-      if (this.isStrange(origin) && (seen[origin] ?? 0) > this.#reachOf(origin)) this.#lacks(origin, from);
+  /** Pulls the updates that the peer has and this node lacks, once that is due. */
+  onHeartbeat(from: number, seen: VersionVector): void {
+    for (let origin = 0; origin < this.#streams.length; origin++) {
+      const after = this.#receivedUpTo(origin);
+      if (this.#acceptsFrom(origin) && (seen[origin] ?? 0) > after) this.#pullIfDue(from, origin, after);
+    }
   }
 
   /** The highest contiguous sequence number received from an origin, including buffered batches. */
-  #reachOf(origin: number): number {
-    let reach = this.seen[origin]!;
-    for (let next = this.#held[origin]!.get(reach); next !== undefined; ) {
-      reach = next.batch.to;
-      next = this.#held[origin]!.get(reach);
-    }
-    return reach;
+  #receivedUpTo(origin: number): number {
+    const { buffered } = this.#streams[origin]!;
+    let seq = this.state.seen[origin]!;
+    for (let next = buffered.get(seq); next !== undefined; next = buffered.get(seq)) seq = next.batch.to;
+    return seq;
   }
 
-  /** Called when `node` has updates of `origin` that are missing here. Pulls them when due. */
-  #lacks(origin: number, node: number): void {
-    const nowMs = this.env.monotonic();
-    const after = this.#reachOf(origin);
-    const patienceMs = FAILURE_TIMEOUT_MS + 2 * this.settings.wanMs;
-    if (this.#lacking[origin]?.after !== after) this.#lacking[origin] = { after, sinceMs: nowMs };
-    const isLate = nowMs - this.#lacking[origin]!.sinceMs > patienceMs;
-    if ((node !== origin && !isLate) || nowMs - this.#pulledMs[origin]! < patienceMs) return;
-    this.#pulledMs[origin] = nowMs;
-    this.say(node, { kind: 'pull', origin, after });
+  #pullIfDue(peer: number, origin: number, after: number): void {
+    const stream = this.#streams[origin]!;
+    const { timeoutMs } = this.#peers;
+    const nowMs = this.#env.monotonic();
+    if (stream.gap?.after !== after) stream.gap = { after, sinceMs: nowMs };
+    const isOverdue = nowMs - stream.gap.sinceMs > timeoutMs;
+    if ((peer !== origin && !isOverdue) || nowMs - stream.pulledMs < timeoutMs) return;
+    stream.pulledMs = nowMs;
+    this.#peers.send(peer, { kind: 'pull', origin, after });
   }
 }

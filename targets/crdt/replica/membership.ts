@@ -10,122 +10,123 @@
  * A change waits for nodes that are down, but blocks no other node. A node with an empty disk may be new, or
  * may have left and lost its disk. It finds out from a majority, since at most a minority is ever out.
  */
-import { type Env, majorityOf } from '../../../src/index.ts';
-import { advanced, covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
+import { assert, type Env, majorityOf, type NodeId } from '../../../src/index.ts';
+import { advanced, covers, joined, type VersionVector } from '../../shared/version-vector.ts';
 import type { Heartbeat, MembershipRequest, MembershipStatus, Message } from '../messages.ts';
-import { CatchUp } from './anti-entropy.ts';
 import { isMember } from './members.ts';
+import type { Peers, ReplicaContext } from './peers.ts';
+import type { ReplicaState } from './state.ts';
 
-export abstract class Membership extends CatchUp {
+export class Membership {
+  readonly #env: Env<Message>;
+  readonly #state: ReplicaState;
+  readonly #peers: Peers;
   /** By node: its version vector when it first confirmed this node's current epoch to this incarnation. */
-  #accepted: (VersionVector | undefined)[];
-  #wish: 'leave' | 'join' | null = null;
-  #hasComplained = false;
+  #confirmed: (VersionVector | undefined)[] = [];
+  /** The change that an operator has requested. */
+  #requested: 'leave' | 'join' | null = null;
+  #hasLoggedDiskLoss = false;
 
-  constructor(env: Env<Message>) {
-    super(env);
-    this.#accepted = [];
+  constructor({ env, state, peers }: ReplicaContext) {
+    this.#env = env;
+    this.#state = state;
+    this.#peers = peers;
   }
 
   /** Whether the node serves client requests. */
-  protected get isServing(): boolean {
-    return this.isRunning && this.members.isReady && this.#wish === null;
+  get isServing(): boolean {
+    return this.#state.isRunning && this.#state.members.isReady && this.#requested === null;
   }
 
-  protected override onPeerBeat(from: number, beat: Heartbeat): void {
-    super.onPeerBeat(from, beat);
-    if (beat.members.epochs[this.me] === this.#epoch) this.#accepted[from] ??= beat.seen;
+  get isMember(): boolean {
+    return isMember(this.#state.members, this.#state.me);
   }
 
   get #epoch(): number {
-    return this.members.epochs[this.me]!;
+    return this.#state.members.epochs[this.#state.me]!;
   }
 
-  protected override onBeat(): void {
-    if (!isMember(this.members, this.me)) this.#comeBack();
-    else if (!this.members.isReady) this.#getReady();
-    else if (this.#wish === 'leave') this.#leave();
-    super.onBeat();
+  onHeartbeat(from: number, { seen, members }: Heartbeat): void {
+    const state = this.#state;
+    const epochs = joined(state.members.epochs, members.epochs);
+    if (!covers(state.members.epochs, epochs)) state.changeMembers({ ...state.members, epochs });
+    if (members.epochs[state.me] === this.#epoch) this.#confirmed[from] ??= seen;
   }
 
-  // ---- leaving ----------------------------------------------------------------------------------
-
-  #leave(): void {
-    if (this.partners.length > 0 && this.isNeededNoMore()) this.#turn();
+  /** Takes the next step of a change in progress, if its conditions hold. */
+  tick(): void {
+    if (!this.isMember) this.#tryJoin();
+    else if (!this.#state.members.isReady) this.#tryBecomeReady();
+    else if (this.#requested === 'leave') this.#tryLeave();
   }
 
-  /** Whether all other members have all of this node's updates. */
-  protected isNeededNoMore(): boolean {
-    const { me, seen, known } = this;
-    return this.partners.every((peer) => hasSeen(known[peer]!, me, seen[me]!));
+  #tryLeave(): void {
+    const { me, seen } = this.#state;
+    const isHandedOff = this.#peers.members.length > 0 && this.#peers.reportedByAll(me) >= seen[me]!;
+    if (isHandedOff) this.#toggle();
   }
 
   /** Increments the epoch, which toggles membership. */
-  #turn(): void {
-    const epochs = advanced(this.members.epochs, this.me, this.#epoch + 1);
-    this.changeMembers({ epochs, isInitialized: true, isReady: false });
-    this.#accepted = [];
-    this.#wish = null;
-    this.env.log({ name: isMember(this.members, this.me) ? 'joining' : 'left', epoch: this.#epoch });
+  #toggle(): void {
+    assert(this.#requested !== null, 'membership changes only on request');
+    const state = this.#state;
+    const epochs = advanced(state.members.epochs, state.me, this.#epoch + 1);
+    state.changeMembers({ epochs, isInitialized: true, isReady: false });
+    this.#confirmed = [];
+    this.#requested = null;
+    this.#env.log({ name: this.isMember ? 'joining' : 'left', epoch: this.#epoch });
   }
 
-  // ---- joining ----------------------------------------------------------------------------------
-
-  #comeBack(): void {
-    if (!this.members.isInitialized) this.changeMembers({ ...this.members, isInitialized: true });
-    if (this.#wish === 'join' && this.isAcceptedByAll && !this.#lacksOwn) this.#turn();
+  #tryJoin(): void {
+    const state = this.#state;
+    if (!state.members.isInitialized) state.changeMembers({ ...state.members, isInitialized: true });
+    if (this.#requested === 'join' && this.#isConfirmedByAll && !this.#lacksOwnUpdates) this.#toggle();
   }
 
-  protected get isAcceptedByAll(): boolean {
-    return this.partners.every((peer) => this.#accepted[peer] !== undefined);
+  get #isConfirmedByAll(): boolean {
+    return this.#peers.members.every((peer) => this.#confirmed[peer] !== undefined);
   }
 
   /** Whether peers have updates from this node that it lacks itself. */
-  get #lacksOwn(): boolean {
-    return this.others.some((peer) => !hasSeen(this.seen, this.me, this.known[peer]![this.me] ?? 0));
+  get #lacksOwnUpdates(): boolean {
+    const { me, seen } = this.#state;
+    return this.#peers.all.some((peer) => this.#peers.reported(peer, me) > seen[me]!);
   }
 
-  #getReady(): void {
-    const { isInitialized } = this.members;
-    const hasUpdates = this.#lacksOwn || this.seen[this.me]! > 0;
+  #tryBecomeReady(): void {
+    const state = this.#state;
+    const { isInitialized } = state.members;
+    const hasUpdates = this.#lacksOwnUpdates || state.seen[state.me]! > 0;
     if (!isInitialized && (this.#epoch > 0 || hasUpdates)) {
-      this.#missDisk();
+      this.#onDiskLost();
       return;
     }
-    const accepted = this.#accepted.filter((each) => each !== undefined);
-    const isMost = accepted.length + 1 >= majorityOf(this.env.nodes.length);
-    if (!(isInitialized ? this.isAcceptedByAll : isMost)) return;
-    if (!accepted.every((seen) => covers(this.seen, seen))) return;
-    this.changeMembers({ ...this.members, isInitialized: true, isReady: true });
-    this.env.log({ name: 'ready', epoch: this.#epoch });
+    const confirmed = this.#confirmed.filter((each) => each !== undefined);
+    const hasMajority = confirmed.length + 1 >= majorityOf(this.#env.nodes.length);
+    if (!(isInitialized ? this.#isConfirmedByAll : hasMajority)) return;
+    if (!confirmed.every((seen) => covers(state.seen, seen))) return;
+    state.changeMembers({ ...state.members, isInitialized: true, isReady: true });
+    this.#env.log({ name: 'ready', epoch: this.#epoch });
   }
 
-  /** Handles a member that lost its disk. Resuming from the peers' sequence numbers could reuse dots. */
-  #missDisk(): void {
-    if (this.#wish === 'leave') this.#turn();
-    if (this.#hasComplained) return;
-    this.#hasComplained = true;
+  /** The member must leave and rejoin, because resuming from the peers' sequence numbers could reuse dots. */
+  #onDiskLost(): void {
+    if (this.#requested === 'leave') this.#toggle();
+    if (this.#hasLoggedDiskLoss) return;
+    this.#hasLoggedDiskLoss = true;
     const advice = 'this member has lost its disk: remove the node and add it again';
-    this.env.log({ name: 'disk-lost', advice });
+    this.#env.log({ name: 'disk-lost', advice });
   }
 
-  // ---- operators --------------------------------------------------------------------------------
-
-  onMembershipRequest(from: string, { id, f, epoch }: MembershipRequest): void {
-    if (!this.isRunning) return;
-    const isIn = isMember(this.members, this.me);
-    if (epoch === this.#epoch && f === (isIn ? 'leave' : 'join')) this.#wish = f;
-    const status: MembershipStatus = { id, epoch: this.#epoch, status: this.#standing(isIn) };
-    this.env.send(from, { kind: 'membership-status', ...status });
+  /** Handles an operator's request. The reply carries the current status. */
+  onRequest(from: NodeId, { id, f, epoch }: MembershipRequest): void {
+    if (!this.#state.isRunning) return;
+    if (epoch === this.#epoch && f === (this.isMember ? 'leave' : 'join')) this.#requested = f;
+    this.#env.send(from, { kind: 'membership-status', id, epoch: this.#epoch, status: this.#status() });
   }
 
-  #standing(isIn: boolean): MembershipStatus['status'] {
-    if (isIn) return this.isServing ? 'in' : 'changing';
-    return this.isAcceptedByAll ? 'out' : 'changing';
-  }
-
-  protected get standingName(): string {
-    if (this.isServing) return this.isRelay ? 'relay' : 'replica';
-    return isMember(this.members, this.me) ? 'joining' : 'out';
+  #status(): MembershipStatus['status'] {
+    if (this.isMember) return this.isServing ? 'in' : 'changing';
+    return this.#isConfirmedByAll ? 'out' : 'changing';
   }
 }
