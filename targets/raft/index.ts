@@ -59,7 +59,13 @@ export type { BackupSink } from './backup/backup-client.ts';
 export { BackupReader } from './backup/backup-file.ts';
 export { BackupOpener, type OpenedBackup, Operator as BackupOperator } from './backup/operator.ts';
 export { Caller, laneOf } from './caller.ts';
-export { commandStep, queryStep, type Step as StoreStep, storeClient } from './clients/store-client.ts';
+export {
+  allItems,
+  commandStep,
+  queryStep,
+  type Step as StoreStep,
+  storeClient,
+} from './clients/store-client.ts';
 export { CONFIG, type RaftConfig } from './consensus/config.ts';
 export type { GroupOptions, GroupOwner } from './consensus/core.ts';
 export { RaftGroup } from './consensus/group.ts';

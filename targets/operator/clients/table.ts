@@ -5,6 +5,7 @@
  */
 import type { ClientFactory, Completion, Env } from '../../../src/index.ts';
 import {
+  allItems,
   commandStep,
   type Item,
   queryStep,
@@ -56,7 +57,7 @@ class Application {
         const [reader, schema] = results.map(({ items }) => items[0]);
         return reader === undefined
           ? this.#register(schema, () => this.#rows(prefix, next))
-          : next(results[2]!.items, schema);
+          : next(allItems(results[2]!), schema);
       },
     );
   }

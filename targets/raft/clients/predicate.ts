@@ -1,6 +1,6 @@
 /** The client for the `predicate` workload: one key per row, and one key prefix per table. */
 import type { Comparison, Operation, StoreResponse } from '../store/protocol.ts';
-import { commandStep, ok, PRECONDITION_FAILED, storeClient } from './store-client.ts';
+import { allItems, commandStep, ok, PRECONDITION_FAILED, storeClient } from './store-client.ts';
 
 type Micro = readonly [f: 'rp' | 'i' | 'd', table: number, row: number | null];
 
@@ -25,7 +25,7 @@ export const predicateClient = storeClient(({ f, value }) => {
   if (f !== 'txn') return null;
   const micros = value as readonly Micro[];
   const operations = micros.map(operationOf);
-  const rows = ({ results }: StoreResponse, i: number) => results[i]!.items.map((item) => item.value);
+  const rows = ({ results }: StoreResponse, i: number) => allItems(results[i]!).map((item) => item.value);
   return commandStep({ if: conditions(operations), do: operations }, (response) =>
     response.succeeded
       ? ok(micros.map((micro, i) => (micro[0] === 'rp' ? ['rp', micro[1], rows(response, i)] : micro)))

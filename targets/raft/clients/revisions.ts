@@ -1,7 +1,7 @@
 /** Writes, deletes and reads that report revisions, shared by the `watch` and `backup` workloads. */
 import type { Completion } from '../../../src/index.ts';
 import type { Item, StoreResponse } from '../store/protocol.ts';
-import { commandStep, type FirstStep, ok, queryStep, type Step } from './store-client.ts';
+import { allItems, commandStep, type FirstStep, ok, queryStep, type Step } from './store-client.ts';
 
 /** The prefix of the workload's keys. */
 export const PREFIX = 'revision/';
@@ -29,7 +29,9 @@ export const ALL_ITEMS = { f: 'range', prefix: PREFIX } as const;
 
 /** Converts the response to an `ALL_ITEMS` query. */
 export function stateOf({ revision, results }: StoreResponse): Completion {
-  const items = results[0]!.items.map((item) => changeOf({ revision: item.modified, key: item.key, item }));
+  const items = allItems(results[0]!).map((item) =>
+    changeOf({ revision: item.modified, key: item.key, item }),
+  );
   return ok({ revision, items });
 }
 

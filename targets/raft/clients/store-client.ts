@@ -2,17 +2,18 @@
  * The base of the workload clients. An operation maps to a store request, and each response maps to a
  * completion or a further request. Each workload's file supplies that mapping.
  */
-import type {
-  ClientFactory,
-  ClientProgram,
-  Completion,
-  Env,
-  Invocation,
-  NodeId,
+import {
+  assert,
+  type ClientFactory,
+  type ClientProgram,
+  type Completion,
+  type Env,
+  type Invocation,
+  type NodeId,
 } from '../../../src/index.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
-import type { ReadOperation, StoreResponse, Transaction } from '../store/protocol.ts';
+import type { Item, ReadOperation, Result, StoreResponse, Transaction } from '../store/protocol.ts';
 import { reads, transaction } from '../store/requests.ts';
 import { readResponse } from '../store/responses.ts';
 
@@ -40,6 +41,29 @@ export function queryStep(
   next: (response: StoreResponse) => Completion | Step,
 ): Step {
   return { f: 'query', body: reads(operations), next };
+}
+
+/**
+ * A step that reads all keys under `directory/`. The store limits the size of a response, so a large range is
+ * read in pages, all at one revision. The scan restarts if that revision is compacted meanwhile.
+ */
+export function scanStep(directory: string, next: (items: readonly Item[]) => Completion | Step): Step {
+  // '0' is the character after '/'.
+  const [start, to] = [`${directory}/`, `${directory}0`];
+  const page = (from: string, revision: number, before: readonly Item[]): Step =>
+    queryStep([{ f: 'range', from, to, revision }], (response) => {
+      if (response.status === 'compacted') return page(start, 0, []);
+      const { items, more } = response.results[0]!;
+      const all = before.concat(items);
+      return more ? page(`${all.at(-1)!.key}\0`, revision || response.revision, all) : next(all);
+    });
+  return page(start, 0, []);
+}
+
+/** The items of a range that must fit in one response. Reporting a part of it would look like data loss. */
+export function allItems({ items, more }: Result): readonly Item[] {
+  assert(!more, `the range has more than the ${items.length} keys that fit in one response`);
+  return items;
 }
 
 export const OK: Completion = { type: 'ok' };
