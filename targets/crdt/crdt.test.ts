@@ -148,3 +148,33 @@ it('collects the tombstones of a cleared counter only once the clear is causally
   for (const node of ['n1', 'n2', 'n3'])
     expect(sim.status(node)).toMatchObject({ objects: 0, entries: 0, tombstones: 0 });
 });
+
+/** Loses every batch after its first. */
+class LossyBroadcast extends Broadcast {
+  protected override sendBatch(to: number, batch: Batch): void {
+    if (batch.from === 0) super.sendBatch(to, batch);
+  }
+}
+
+const largeWrites = (count: number) =>
+  Array.from({ length: count }, (_, i) => ({
+    type: 'lww-register',
+    key: `k${i}`,
+    value: 'x'.repeat(60_000),
+  }));
+
+it('replicates a request atomically, even if it exceeds the size limit of a batch', async () => {
+  const { sim, call } = await open(
+    {},
+    { program: (env) => new CrdtNode(env, { Broadcast: LossyBroadcast }) },
+  );
+  await call('n1', 'write', '', largeWrites(25));
+  await sim.advance(1000);
+  expect(sim.status('n2').objects).toBe(25);
+});
+
+it('rejects a request that is too large to replicate in one message', async () => {
+  const { sim, call } = await open({ nodes: 1 });
+  expect(await call('n1', 'write', '', largeWrites(35))).toMatch(/^rejected: the request has \d+ characters/);
+  expect(sim.status('n1').objects).toBe(0);
+});

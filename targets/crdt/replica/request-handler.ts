@@ -14,7 +14,7 @@ import type { Command, Reply, Request } from '../requests.ts';
 import { type Author, BadUpdateError, type DataType, type Write } from '../types/data-type.ts';
 import { NO_SLOTS, PrefixedSlots, type Slots } from '../types/slots.ts';
 import { type Location, locationOf, TYPES } from '../types/types.ts';
-import { checkCommand } from './check-command.ts';
+import { checkCommand, checkRequestSize } from './check-command.ts';
 import type { Membership } from './membership.ts';
 import type { ReplicaContext } from './peers.ts';
 import type { ReplicaState } from './state.ts';
@@ -82,6 +82,7 @@ export class RequestHandler {
     assert(this.#membership.isServing, 'only a ready member may serve requests');
     const locations = commands.map(locationOf);
     try {
+      checkRequestSize(commands);
       for (let i = 0; i < commands.length; i++) checkCommand(commands[i]!, this.#objectAt(locations[i]!));
     } catch (error) {
       if (!(error instanceof BadUpdateError)) throw error;
@@ -93,6 +94,7 @@ export class RequestHandler {
     const position = isPlainRead ? this.#positionOf(locations) : this.state.position;
     const seen = session === null ? NOTHING_SEEN : this.state.seen.slice();
     this.#replies.add(client, { id, status: 'ok', values, seen }, position);
+    this.state.sealIfFull();
   }
 
   #objectAt({ name, prefix }: Location): Slots {

@@ -128,6 +128,10 @@ export class ReplicaState implements StateOwner {
     const change: Change = { name, slot, replaces, entry };
     writeChange(change, this.#open);
     this.apply(change, this.position);
+  }
+
+  /** Bounds the size of batches. Peers apply a batch atomically, so call it only between atomic groups. */
+  sealIfFull(): void {
     if (this.#open.length > BATCH_BYTES_MAX) this.seal();
   }
 

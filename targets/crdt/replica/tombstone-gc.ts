@@ -54,6 +54,7 @@ export class TombstoneGc {
       const isStable = object.get(slot)!.every(({ origin, seq }) => hasSeen(this.#stable, origin, seq));
       if (!isStable) continue;
       for (const write of purgeWrites(object, slot, this.state.me)) this.state.write(object.name, write);
+      this.state.sealIfFull();
     }
   }
 }

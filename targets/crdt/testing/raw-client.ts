@@ -13,19 +13,12 @@ export class RawClient implements ClientProgram<Message> {
     this.#node = node;
   }
 
-  /** `value` holds the command's other fields. Omitted fields are empty. */
+  /** `value` holds the other fields of one command, or of each in a list. Omitted fields are empty. */
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
     this.#done = done;
-    const command = {
-      f,
-      key: String(key),
-      type: '',
-      path: [],
-      at: '',
-      value: '',
-      ...(value as Partial<Command>),
-    };
-    this.#env.send(this.#node, { kind: 'requests', items: [{ id: 1, commands: [command], session: null }] });
+    const defaults = { f, key: String(key), type: '', path: [], at: '', value: '' };
+    const commands = [value].flat().map((fields) => ({ ...defaults, ...(fields as Partial<Command>) }));
+    this.#env.send(this.#node, { kind: 'requests', items: [{ id: 1, commands, session: null }] });
   }
 
   onMessage(_from: NodeId, message: Message): void {
