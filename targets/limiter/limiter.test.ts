@@ -75,3 +75,14 @@ it('reclaims returned permits once if a report is duplicated', () => {
   const request = { id: 1, cost: 5, claims: [claim], mayShare: false };
   expect([1, 2].map(() => coordinator.decide(request, 1000).outcome)).toEqual(['granted', 'denied']);
 });
+
+it('drops its record of a query whose response never arrives', async () => {
+  const sim = new TestCluster(limiter, { workload: 'goodput' });
+  sim.cluster.faults.process.kill(['n1']);
+  expect(await sim.client('n2')('query', '', { priority: 0, patienceMs: 100 })).toMatchObject({
+    type: 'info',
+  });
+  expect(sim.status('n2').pendingQueries).toBe(1);
+  await sim.advance(1100);
+  expect(sim.status('n2').pendingQueries).toBe(0);
+});

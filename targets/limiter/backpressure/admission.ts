@@ -59,13 +59,19 @@ export class Admission {
     this.limit.onEnd({ sinceMs, nowMs, isLate: request.isLate, wasBusy });
   }
 
-  /** Timed-out requests still load the system, so they keep their slots until they are presumed lost. */
-  expire(nowMs: number): void {
+  /**
+   * Timed-out requests still load the system, so they keep their slots until they are presumed lost. Returns
+   * the ids of those.
+   */
+  expire(nowMs: number): readonly number[] {
+    const lost: number[] = [];
     for (const [id, request] of this.#inFlight) {
       const ageMs = nowMs - request.sinceMs;
       if (ageMs > request.timeoutMs) this.#reportLatency(request, nowMs);
-      if (this.isLost(ageMs / request.timeoutMs)) this.#inFlight.delete(id);
+      if (this.isLost(ageMs / request.timeoutMs)) lost.push(id);
     }
+    for (const id of lost) this.#inFlight.delete(id);
+    return lost;
   }
 
   protected isLost(ageRatio: number): boolean {

@@ -63,10 +63,10 @@ export class Queries {
   }
 
   tick(): void {
-    this.#admission.expire(this.#env.monotonic());
+    for (const id of this.#admission.expire(this.#env.monotonic())) this.#pending.delete(id);
   }
 
   get status(): Readonly<Record<string, number>> {
-    return { ...this.#admission.status, ...this.#database.status };
+    return { ...this.#admission.status, ...this.#database.status, pendingQueries: this.#pending.size };
   }
 }
