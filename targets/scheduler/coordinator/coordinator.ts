@@ -96,9 +96,8 @@ export class Coordinator extends RaftServer {
       this.decide({ kind: 'lost', node, registration });
     for (const tenant of this.#starvation.overdue(this.machine.blocked(), this.#env.monotonic()))
       this.decide({ kind: 'preempt', tenant });
-    const dueS = this.machine.tables.due.first?.dueS ?? Infinity;
-    const nowMs = this.nowMs() ?? 0;
-    if (nowMs >= 1000 * dueS) this.decide({ kind: 'tick', nowS: Math.floor(nowMs / 1000) });
+    const nowS = Math.floor((this.nowMs() ?? 0) / 1000);
+    if (this.machine.hasDueRun(nowS)) this.decide({ kind: 'tick', nowS });
   };
 
   #setSilent({ registration }: WorkerRecord, isSilent: boolean): void {

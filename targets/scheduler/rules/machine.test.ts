@@ -166,6 +166,25 @@ describe('the scheduler state machine', () => {
     expect(ids).toEqual(['all@60', 'once@60', 'all@120', 'all@180']);
   });
 
+  it('defers a scheduled run while its tenant is at jobsMax, without holding up other tenants', () => {
+    const fixture = new Fixture();
+    fixture.do({ kind: 'tenant', tenant: parseTenant({ name: 'small', jobsMax: 2 }) });
+    for (const tenant of ['small', 'default']) {
+      const spec = { id: tenant, tenant, task: 'work', line: '* * * * *', missed: 'all', cpu: 100 };
+      fixture.do({ kind: 'plan', schedule: parseSchedule(spec, 0) });
+    }
+    const runsOf = (tenant: string) =>
+      [...fixture.machine.tables.jobs.values()].filter((job) => job.tenant === tenant).map(({ id }) => id);
+    fixture.do({ kind: 'tick', nowS: 240 });
+    expect(runsOf('small')).toEqual(['small@60', 'small@120']);
+    expect(runsOf('default')).toHaveLength(4);
+    expect(fixture.machine.hasDueRun(240)).toBe(false);
+    fixture.end('small@60');
+    expect(fixture.machine.hasDueRun(240)).toBe(true);
+    fixture.do({ kind: 'tick', nowS: 240 });
+    expect(runsOf('small')).toEqual(['small@120', 'small@180']);
+  });
+
   it('behaves the same after a snapshot is restored', () => {
     const fixture = new Fixture(2);
     fixture.do({ kind: 'tenant', tenant: parseTenant({ name: 'red', weight: 2 }) });

@@ -56,6 +56,11 @@ export class Machine implements StateMachine {
     return this.#placement.blocked();
   }
 
+  /** Whether a `tick` command at this time would start a scheduled run. */
+  hasDueRun(nowS: number): boolean {
+    return this.#schedules.canStart(nowS);
+  }
+
   apply(bytes: Uint8Array): Uint8Array {
     const results = this.#execute(command.decode(new Reader(bytes)));
     this.#placement.run();

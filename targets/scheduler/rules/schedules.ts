@@ -53,9 +53,38 @@ export class Schedules {
 
   /** Starts the runs that are due at `nowS`. */
   tick(nowS: number): void {
-    const { due } = this.tables;
-    for (let i = 0; i < this.#runsPerTick && due.first !== undefined && due.first.dueS <= nowS; i++)
-      this.run(due.first, nowS);
+    let count = 0;
+    for (const schedule of this.#startable(nowS)) {
+      this.run(schedule, nowS);
+      if (++count >= this.#runsPerTick) return;
+    }
+  }
+
+  /** Whether `tick` would start a run. */
+  canStart(nowS: number): boolean {
+    const [first] = this.#startable(nowS);
+    return first !== undefined;
+  }
+
+  /**
+   * Yields the earliest due schedule for as long as there is one. A run whose tenant is at `jobsMax` stays
+   * due, and does not hold up the runs of other tenants.
+   */
+  *#startable(nowS: number): Generator<Schedule> {
+    const { due, tenants } = this.tables;
+    const deferred: Schedule[] = [];
+    try {
+      for (let next = due.first; next !== undefined && next.dueS <= nowS; next = due.first) {
+        const { jobs, jobsMax } = tenants.get(next.tenant)!;
+        if (jobs < jobsMax) yield next;
+        else {
+          deferred.push(next);
+          due.pop();
+        }
+      }
+    } finally {
+      for (const schedule of deferred) due.push(schedule);
+    }
   }
 
   protected run(schedule: Schedule, nowS: number): void {
