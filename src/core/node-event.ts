@@ -6,6 +6,8 @@ export type NodeHappening =
   | { readonly kind: 'started' | 'killed' | 'exited' }
   /** `file` is null for a directory sync. */
   | { readonly kind: 'synced'; readonly file: string | null }
-  | { readonly kind: 'lost-writes'; readonly bytes: number };
+  | { readonly kind: 'lost-writes'; readonly bytes: number }
+  /** What a Node program did, such as `fsync wal.log` or `PUT /3`. */
+  | { readonly kind: 'file' | 'network'; readonly text: string };
 
 export type NodeEvent = NodeHappening & { readonly node: NodeId; readonly timeNs: number };

@@ -32,6 +32,9 @@ export class Process {
   /** Called when a client's program throws. A node has none; the world records its exit. */
   onExit: (() => void) | null = null;
 
+  /** Called once when it has ended, for whatever reason. */
+  onEnd: (() => void) | null = null;
+
   readonly assertionSink: AssertionSink;
 
   constructor(machine: Machine, onAssertion: (event: AssertionLogEvent) => void = () => {}) {

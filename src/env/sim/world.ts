@@ -200,6 +200,7 @@ export class SimWorld {
       const link = other.links[machine.index];
       if (link !== undefined) link.held = [];
     }
+    process.onEnd?.();
   }
 
   pause(machine: Machine): void {
