@@ -85,7 +85,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     if (mayBeAssertionLine(line.text)) assertionLines.push(line);
     request.recorder?.log(line);
   };
-  const cluster = await startCluster(request, parts, onLog);
+  const cluster = await startCluster(request, parts, onLog, userErrors);
   const asClient = <T>(fn: () => T): T =>
     isServerTarget(parts.target.plugin) ? withClientAssertions(cluster.time, onLog, fn) : fn();
   try {
@@ -133,7 +133,12 @@ async function getReady(cluster: Cluster, { target }: Parts): Promise<string | u
   }
 }
 
-async function startCluster(request: RunRequest, parts: Parts, onLog: Recorder['log']): Promise<Cluster> {
+async function startCluster(
+  request: RunRequest,
+  parts: Parts,
+  onLog: Recorder['log'],
+  userErrors: UserErrors,
+): Promise<Cluster> {
   const { scenario, recorder } = request;
   return parts.deployment.start({
     target: parts.target.plugin,
@@ -157,6 +162,7 @@ async function startCluster(request: RunRequest, parts: Parts, onLog: Recorder['
     recordTrace: request.recordTrace ?? false,
     runDir: recorder?.dir ?? '',
     onLog,
+    onUserError: (thrown) => userErrors.recordUncaught(thrown),
     onPhase: (doing) => request.onPhase?.(doing),
   });
 }

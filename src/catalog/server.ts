@@ -14,6 +14,7 @@ import type {
   ServerRole,
   ServerTarget,
 } from '../env/server-target.ts';
+import { withRolesResolved } from '../env/server-target.ts';
 import { isPlainObject, pluginFields } from './plugin-fields.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */
@@ -118,17 +119,6 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
     return result;
   };
   return { ...target, command };
-}
-
-export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
-  if ('command' in target) return target;
-  const roles = Object.values(target.roles);
-  return {
-    ...target,
-    nodeCount: roles.reduce((sum, { count = 1 }) => sum + count, 0),
-    ports: [...new Set(roles.flatMap(({ ports = [] }) => ports))],
-    command: (node) => target.roles[node.role!]!.command(node),
-  };
 }
 
 function roleProblem({ roles, clientRole }: ServerTarget | MultiRoleTarget): string | undefined {

@@ -9,7 +9,7 @@ import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
-import type { AnyTarget } from '../env/server-target.ts';
+import type { AnyTarget, ServerTarget } from '../env/server-target.ts';
 import type { Bug } from '../env/target.ts';
 
 export interface ClusterSpec {
@@ -51,6 +51,8 @@ export interface ClusterSpec {
   readonly runDir: string;
   /** Receives each line that a node logs, as it comes. */
   readonly onLog: (line: LogLine) => void;
+  /** Receives the uncaught errors of clients that run in the simulator. */
+  readonly onUserError?: (thrown: unknown) => void;
   /** Is told what is being done where it may take long, as in `building the image`. */
   readonly onPhase?: (doing: string) => void;
 }
@@ -67,6 +69,8 @@ export interface Deployment {
   readonly capabilities: readonly Capability[];
   /** What it can do to servers of somebody else's; left out: it cannot run them. */
   readonly serverCapabilities?: readonly Capability[];
+  /** The reason why it cannot run this server, if it runs only some. */
+  whyNotServer?(target: ServerTarget): string | undefined;
   /** Operations per second that clients attempt unless told otherwise. */
   readonly defaultRate: number;
   /** Client threads per node unless told otherwise. */

@@ -2,29 +2,42 @@
  * The simulator: nodes, clients, network, disks and clocks in one process, on virtual time, from one seed.
  * Needs no set-up; every failure replays bit for bit.
  */
-import type { Deployment } from './deployment.ts';
+import type { Capability } from '../core/cluster.ts';
+import { isServerTarget } from '../env/server-target.ts';
+import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
+import { whyNotSimulated } from './sim/server-support.ts';
+
+const CAPABILITIES: readonly Capability[] = [
+  'net.partition',
+  'net.shape',
+  'process.kill',
+  'process.pause',
+  'clock.skew',
+  'disk.corrupt',
+  'disk.full',
+  'disk.slow',
+  'disk.power-failure',
+  'disk.crash-point',
+];
 
 const sim: Deployment = {
   name: 'sim',
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
-  capabilities: [
-    'net.partition',
-    'net.shape',
-    'process.kill',
-    'process.pause',
-    'clock.skew',
-    'disk.corrupt',
-    'disk.full',
-    'disk.slow',
-    'disk.power-failure',
-    'disk.crash-point',
-  ],
+  capabilities: CAPABILITIES,
+  serverCapabilities: CAPABILITIES,
+  whyNotServer: whyNotSimulated,
   deterministic: true,
   defaultRate: 200,
   defaultThreadsPerNode: 2,
   available: () => ({ available: true }),
-  start: (spec) => new SimCluster(spec),
+  start: (spec) => (isServerTarget(spec.target) ? startServers(spec) : new SimCluster(spec)),
 };
+
+/** The runtime for Node programs is large, and only they need it. */
+async function startServers(spec: ClusterSpec): Promise<SimCluster> {
+  const { ServerSystem } = await import('./sim/server-system.ts');
+  return new SimCluster(spec, (world) => new ServerSystem(world, spec));
+}
 
 export default sim;

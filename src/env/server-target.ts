@@ -164,6 +164,18 @@ export function clientNodesOf(target: AnyTarget, count: number): NodeId[] {
   );
 }
 
+/** Gives a target with roles the fields that every server target has. */
+export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
+  if ('command' in target) return target;
+  const roles = Object.values(target.roles);
+  return {
+    ...target,
+    nodeCount: roles.reduce((sum, { count = 1 }) => sum + count, 0),
+    ports: [...new Set(roles.flatMap(({ ports = [] }) => ports))],
+    command: (node) => target.roles[node.role!]!.command(node),
+  };
+}
+
 /** Whether the target is an external server. */
 export function isServerTarget(target: AnyTarget): target is ServerTarget {
   return 'command' in target;

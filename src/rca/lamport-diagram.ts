@@ -144,6 +144,9 @@ function eventRow(event: NodeEvent): DiagramRow {
       return of('crash', 'exits');
     case 'lost-writes':
       return of('crash', `loses ${event.bytes} bytes that were not synced`);
+    case 'file':
+    case 'network':
+      return { ...of('said', event.text), detail: 'all' };
     case 'synced':
       return of('sync', `has synced ${event.file ?? 'its directory'}`);
   }

@@ -13,7 +13,7 @@ export interface TargetDeployment {
 export function capabilitiesOf({ target, deployment }: TargetDeployment): readonly Capability[] {
   if (isServerTarget(target))
     return (deployment.serverCapabilities ?? []).filter(
-      (each) => each !== 'clock.skew' || target.readClock !== undefined,
+      (each) => each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
     );
   const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
@@ -21,15 +21,18 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
   return [...deployment.capabilities, ...own];
 }
 
-/** An external server needs a deployment with real processes. */
+/** Not every deployment can run every external server. */
 export function checkPlace({ target, deployment }: TargetDeployment): void {
   if (isComposeTarget(target) && deployment.runsComposeFiles !== true)
     throw new BadInputError(
       'no-capability',
       `"${target.name}" is a Compose project, which the deployment "${deployment.name}" cannot run; omit --on`,
     );
-  if (!isServerTarget(target) || deployment.serverCapabilities !== undefined) return;
-  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run; use --on local`;
+  if (!isServerTarget(target)) return;
+  const reason = deployment.whyNotServer?.(target);
+  if (reason === undefined && deployment.serverCapabilities !== undefined) return;
+  const why = reason === undefined ? '' : ` (${reason})`;
+  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on local`;
   throw new BadInputError('no-capability', message);
 }
 

@@ -53,13 +53,19 @@ interface UsualPlace {
 }
 
 /** External servers are slower than programs on `Env`, and need less load to show anomalies. */
-export function usualPlace(target: AnyTarget, workload = Object.keys(target.clients)[0]): UsualPlace {
+export function usualPlace(
+  target: AnyTarget,
+  workload = Object.keys(target.clients)[0],
+  on?: string,
+): UsualPlace {
   // A test command is a process, and may be a whole test suite.
   if (isComposeTarget(target))
     return workload === TEST_COMMANDS
       ? { on: 'compose', threadsPerNode: 2, rate: 5, overtimeS: 60 }
       : { on: 'compose' };
-  return isServerTarget(target) ? { on: 'local', threadsPerNode: 5, rate: 1000 } : { on: DEFAULTS.on };
+  if (!isServerTarget(target)) return { on: DEFAULTS.on };
+  // In the simulator, the time that a run takes is proportional to its load.
+  return { on: 'local', threadsPerNode: 5, rate: on === DEFAULTS.on ? 100 : 1000 };
 }
 
 /** The number of nemeses above which each one fires less often. */
@@ -120,7 +126,7 @@ async function chooseWorkload(
 /** The complete scenario. Throws `BadInputError`. */
 export async function resolveScenario(input: ScenarioInput, catalog = new Catalog()): Promise<Scenario> {
   const target = await catalog.target(input.target);
-  const usual = usualPlace(target.plugin, input.workload);
+  const usual = usualPlace(target.plugin, input.workload, input.on);
   const { plugin: deployment } = await catalog.find('deployment', input.on ?? usual.on);
   checkPlace({ target: target.plugin, deployment });
   checkHosts(input.hosts, deployment);

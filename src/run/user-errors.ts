@@ -34,10 +34,14 @@ export class UserErrors {
     // Tracking async context slows down every promise and timer, which bundled programs need not pay for.
     if (!this.#hasUserCode) return body();
     try {
-      return await runTrapped((thrown) => this.#record('uncaught error', thrown), body);
+      return await runTrapped((thrown) => this.recordUncaught(thrown), body);
     } catch (thrown) {
       throw attributed(thrown);
     }
+  }
+
+  recordUncaught(thrown: unknown): void {
+    this.#record('uncaught error', thrown);
   }
 
   /** Records an error that ended the load early. Returns false if it is not the user's. */

@@ -15,7 +15,7 @@ interface Layer {
 }
 
 const ENV = ['core', 'env'];
-const DEPLOYMENTS = [...ENV, 'sim', 'real'];
+const DEPLOYMENTS = [...ENV, 'sim', 'node', 'real'];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -29,6 +29,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'core', files: /^src\/core\//, imports: [] },
   { name: 'views', files: /^src\/views\//, imports: ['core'] },
   { name: 'sim', files: /^src\/env\/sim\//, imports: ENV },
+  { name: 'node', files: /^src\/env\/node\//, imports: [...ENV, 'sim', 'real'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },
   { name: 'env', files: /^src\/env\//, imports: ['core'] },
   { name: 'deployments', files: /^src\/deployments\//, imports: DEPLOYMENTS },

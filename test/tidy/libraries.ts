@@ -25,7 +25,8 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   'd3-node': { home: /^reports\//, heavy: true },
   '@resvg/resvg-js': { home: /^reports\//, heavy: true },
   yazl: { home: /^src\/serve\//, heavy: true },
-  esbuild: { home: /^src\/catalog[./]/, heavy: true },
+  esbuild: { home: /^src\/(catalog[./]|env\/node\/loader\/)/, heavy: true },
+  'import-meta-resolve': { home: /^src\/env\/node\/loader\//, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
   '@kubernetes/client-node': { home: IN_PODS, heavy: true },
   ioredis: { home: /^targets\/external\/redis/, heavy: true },
@@ -39,6 +40,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
 
 const LAYERS = [
   'env/real',
+  'env/node',
   'deployments',
   'store',
   'serve',

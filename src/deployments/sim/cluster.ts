@@ -3,21 +3,16 @@ import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, TraceView } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history.ts';
+import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Completion, Invocation } from '../../core/op.ts';
 import type { CheckResult } from '../../core/verdict.ts';
-import { asProgram } from '../../env/assertions/ambient.ts';
 import type { LogEvent } from '../../env/env.ts';
-import { programTarget } from '../../env/server-target.ts';
-import { ServingNodeTracker } from '../../env/serving-node.ts';
-import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
-import { SimEnv } from '../../env/sim/sim-env.ts';
 import { KIND } from '../../env/sim/trace.ts';
 import { SimWorld } from '../../env/sim/world.ts';
-import type { ClientFactory, Target } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { ownFaults } from '../members/member-faults.ts';
+import { EnvSystem } from './env-system.ts';
 import { type SimFaults, simFaults } from './faults.ts';
+import type { SimSystem, SimSystemFactory } from './system.ts';
 import { SimTime } from './time.ts';
 
 function logText(event: LogEvent): string {
@@ -28,17 +23,14 @@ function logText(event: LogEvent): string {
 
 export class SimCluster implements Cluster {
   readonly nodes: readonly NodeId[];
+  readonly clientNodes: readonly NodeId[];
   readonly time: SimTime;
   readonly faults: SimFaults & Faults;
   readonly view: ClusterView;
   readonly world: SimWorld;
-  readonly #spec: ClusterSpec;
-  readonly #target: Target;
-  readonly #invariants: InvariantChecker | undefined;
+  readonly #system: SimSystem;
 
-  constructor(spec: ClusterSpec) {
-    this.#spec = spec;
-    this.#target = programTarget(spec.target);
+  constructor(spec: ClusterSpec, createSystem: SimSystemFactory = (world) => new EnvSystem(world, spec)) {
     this.nodes = spec.nodes;
     this.world = new SimWorld({
       seed: spec.seed,
@@ -52,30 +44,12 @@ export class SimCluster implements Cluster {
       recordTrace: spec.recordTrace ?? false,
       onLog: (node, timeNs, event) => spec.onLog({ node, timeNs, text: logText(event) }),
     });
-    const { invariants } = this.#target;
-    this.#invariants = invariants && new InvariantChecker(this.world, invariants);
-    if (this.#invariants !== undefined) this.world.observers.push(this.#invariants);
-    this.time = new SimTime(this.world);
-    this.faults = {
-      ...simFaults(this.world, (node) => this.#boot(node)),
-      ...ownFaults(this.#target, this.#open.bind(this)),
-    };
+    this.#system = createSystem(this.world);
+    this.clientNodes = this.#system.clientNodes ?? spec.nodes;
+    this.time = new SimTime(this.world, this.#system.guard);
+    this.faults = { ...simFaults(this.world, (node) => this.#system.boot(node)), ...this.#system.faults };
     const nodeViews = () => this.nodes.map((node) => this.#view(node));
     this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
-    this.#place();
-    for (const node of spec.nodes) this.#boot(node);
-  }
-
-  /** Puts nodes as far apart as the target has them. */
-  #place(): void {
-    const { nodes } = this.#spec;
-    const { distanceMs } = this.#target;
-    if (distanceMs === undefined) return;
-    for (const from of nodes)
-      for (const to of nodes.filter((node) => node !== from)) {
-        const link = this.world.link(this.world.machine(from), this.world.machine(to));
-        link.distanceMs = distanceMs([from, to], this.#spec);
-      }
   }
 
   get trace(): TraceView {
@@ -83,22 +57,11 @@ export class SimCluster implements Cluster {
   }
 
   get invariants(): CheckResult | undefined {
-    return this.#invariants?.result;
+    return this.#system.invariants;
   }
 
   get exits(): readonly NodeExit[] {
     return this.world.exits;
-  }
-
-  #boot(node: NodeId): void {
-    const process = this.world.spawn(this.world.machine(node));
-    const env = new SimEnv(this.world, process, this.#target.protocol);
-    const factory = this.#spec.bug?.program ?? this.#target.program;
-    this.world.begin(process, () => {
-      const program = factory(env);
-      process.handler = program;
-      program.onStart();
-    });
   }
 
   #view(node: NodeId): NodeView {
@@ -107,38 +70,16 @@ export class SimCluster implements Cluster {
     return {
       id: node,
       state: process.paused ? 'paused' : 'up',
-      role: process.handler?.role?.() ?? 'unknown',
+      role: this.#system.roleOf(node),
     };
   }
 
   client(process: number, node: NodeId): Client {
-    const factory = this.#target.clients[this.#spec.workload]!;
-    return this.#open(`c${process}`, factory, node, `t${process % this.#spec.concurrency}`);
+    return this.#system.client(process, node);
   }
 
-  /** The label keys its noise. */
-  #open<M>(id: string, factory: ClientFactory<M>, node: NodeId, label = id): Client {
-    const running = this.world.spawn(this.world.addMachine(id, label, null));
-    const env = new SimEnv<M>(this.world, running, this.#target.protocol);
-    const program = asProgram(running.assertionSink, () => factory(env, node));
-    const tracker = new ServingNodeTracker(env, program);
-    running.handler = tracker;
-    let current: ((completion: Completion) => void) | null = null;
-    running.onExit = () => current?.({ type: 'info', error: 'client-error' });
-    return {
-      invoke: (op: Invocation, done: (completion: Completion) => void) => {
-        current = done;
-        tracker.reset();
-        asProgram(running.assertionSink, () => program.invoke(op, done));
-      },
-      get servingNode() {
-        return tracker.node;
-      },
-      close: () => {
-        program.close();
-        this.world.removeMachine(id);
-      },
-    };
+  lastWords(): readonly string[] {
+    return this.#system.lastWords?.() ?? [];
   }
 
   observe(op: NewOp): void {
@@ -151,7 +92,9 @@ export class SimCluster implements Cluster {
     );
   }
 
-  ready(): void {}
+  ready(): MaybePromise<void> {
+    return this.#system.ready(this.time);
+  }
 
   heal(): void {
     this.faults.net.mend();
@@ -165,5 +108,7 @@ export class SimCluster implements Cluster {
     this.faults.process.start(this.nodes);
   }
 
-  close(): void {}
+  close(): void {
+    this.#system.close?.();
+  }
 }

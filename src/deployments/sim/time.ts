@@ -5,20 +5,26 @@
  */
 import { FaultlineError } from '../../core/errors.ts';
 import type { Time } from '../../core/time.ts';
-import { Guard } from '../../env/sim/guard.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 import { Watchdog } from './watchdog.ts';
 
 const EVENTS_PER_SLICE = 20_000;
 
+/** Changes the real process for the duration of a slice. */
+export interface SliceGuard {
+  arm(): void;
+  disarm(): void;
+}
+
 export class SimTime implements Time {
   readonly #world: SimWorld;
-  readonly #guard = new Guard();
+  readonly #guard: SliceGuard;
   readonly #held = new Set<Promise<unknown>>();
   #steps = 0;
 
-  constructor(world: SimWorld) {
+  constructor(world: SimWorld, guard: SliceGuard) {
     this.#world = world;
+    this.#guard = guard;
   }
 
   nowNs(): number {

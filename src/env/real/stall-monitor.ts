@@ -18,6 +18,8 @@ const KEY = 'faultline.stall-monitor';
 export type StallListener = () => void;
 
 export class StallMonitor {
+  /** Whether the code that is running is a listener, and not the code that it has interrupted. */
+  isNotifying = false;
   readonly #listeners = new Set<StallListener>();
   readonly #termination = sharedInteger();
 
@@ -66,7 +68,12 @@ export class StallMonitor {
 
   /** Called through the inspector. */
   notify(): void {
-    for (const listener of this.#listeners) listener();
+    this.isNotifying = true;
+    try {
+      for (const listener of this.#listeners) listener();
+    } finally {
+      this.isNotifying = false;
+    }
   }
 }
 

@@ -2,7 +2,6 @@
  * The control process's access to external servers: starts them in order, waits until they are ready, polls
  * their replication roles, and creates clients.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
@@ -12,7 +11,7 @@ import type { ServerNode, ServerTarget } from '../../../env/server-target.ts';
 import { describeError, ServerClientProcess } from './client.ts';
 import { ClientPrograms } from './client-programs.ts';
 import { DEFAULT_TIMEOUT_S, definitionOf, type StartOrder, startOrderOf } from './nodes.ts';
-import { NoResponseError, withTimeout } from './timeout.ts';
+import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from './timeout.ts';
 
 const READY_POLL_MS = 200;
 const ROLE_POLL_MS = 200;
@@ -30,6 +29,8 @@ export interface ServerAccessOptions {
   readonly nodes: readonly ServerNode[];
   /** The number of concurrent clients. */
   readonly concurrency: number;
+  /** Default: real time. */
+  readonly clock?: ControlClock;
   /** Describes each node that has exited unexpectedly. */
   readonly exits: () => readonly string[];
   readonly onLog: (id: string, text: string) => void;
@@ -51,6 +52,7 @@ interface Readiness {
 export class ServerAccess {
   readonly startOrder: StartOrder;
   readonly #options: ServerAccessOptions;
+  readonly #clock: ControlClock;
   /** Set if the clients are separate programs. */
   readonly #programs: ClientPrograms | null;
   readonly #roles = new Map<NodeId, string>();
@@ -60,6 +62,7 @@ export class ServerAccess {
 
   constructor(options: ServerAccessOptions) {
     this.#options = options;
+    this.#clock = options.clock ?? REAL_CLOCK;
     const { target, workload, onLog } = options;
     this.startOrder = startOrderOf(target, options.nodes);
     const client = target.clients[workload];
@@ -114,7 +117,7 @@ export class ServerAccess {
     const check = async () => void (await target.setUp?.(nodes));
     await this.#waitFor({ subject: target.name, hook: 'setUp', check, timeoutS, nodes });
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
-    await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode)).catch((error) => {
+    await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       throw new FaultlineError('start-timeout', `the clients did not get ready: ${messageOf(error)}`, error);
     });
     void this.#pollRoles();
@@ -157,19 +160,19 @@ export class ServerAccess {
   }
 
   async #waitFor({ subject, hook, check, timeoutS, nodes }: Readiness): Promise<void> {
-    const deadlineMs = performance.now() + timeoutS * 1000;
+    const deadlineMs = this.#clock.monotonicMs() + timeoutS * 1000;
     let reason = 'did not return';
-    while (performance.now() < deadlineMs && !this.#isClosed) {
+    while (this.#clock.monotonicMs() < deadlineMs && !this.#isClosed) {
       const [exit] = this.#options.exits();
       if (exit !== undefined) throw new FaultlineError('node-died', `${subject} did not get ready: ${exit}`);
       try {
-        if ((await withTimeout(deadlineMs - performance.now(), check)) !== false) return;
+        if ((await withTimeout(deadlineMs - this.#clock.monotonicMs(), check, this.#clock)) !== false) return;
         reason = 'returned false';
       } catch (error) {
         // The last attempt is usually cut short by the deadline; an earlier error says more.
         if (!(error instanceof NoResponseError)) reason = `threw: ${describeError(error)}`;
       }
-      await sleep(READY_POLL_MS);
+      await sleep(READY_POLL_MS, this.#clock);
     }
     const message = `${subject} did not get ready within ${timeoutS} s (readyTimeoutS): ${hook}() ${reason}`;
     throw new FaultlineError('start-timeout', [message, ...this.#lastLines(nodes)].join('; '));
@@ -183,7 +186,7 @@ export class ServerAccess {
   #onClientError(id: string, message: string): void {
     if (this.#clientErrors.has(message) || this.#clientErrors.size >= CLIENT_ERRORS_MAX) return;
     this.#clientErrors.add(message);
-    this.#options.onLog(id, JSON.stringify({ t: Date.now(), name: 'client-error', message }));
+    this.#options.onLog(id, JSON.stringify({ t: this.#clock.wallMs(), name: 'client-error', message }));
   }
 
   async #pollRoles(): Promise<void> {
@@ -192,11 +195,13 @@ export class ServerAccess {
     while (!this.#isClosed) {
       await Promise.all(
         nodes.map(async (node) => {
-          const role = await withTimeout(ROLE_TIMEOUT_MS, () => target.role!(node)).catch(() => 'unknown');
+          const role = await withTimeout(ROLE_TIMEOUT_MS, () => target.role!(node), this.#clock).catch(
+            () => 'unknown',
+          );
           this.#roles.set(node.id, role);
         }),
       );
-      await sleep(ROLE_POLL_MS);
+      await sleep(ROLE_POLL_MS, this.#clock);
     }
   }
 }

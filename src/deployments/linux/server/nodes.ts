@@ -21,7 +21,10 @@ export type ServerMachine = Pick<Machine, 'node' | 'host' | 'installFolder'>;
 /** Stages of nodes. The nodes of one stage start together, after those of all earlier stages. */
 export type StartOrder = readonly (readonly NodeId[])[];
 
-export function serverNodes(spec: BackendSpec, machines: readonly ServerMachine[]): readonly ServerNode[] {
+export function serverNodes(
+  spec: Pick<BackendSpec, 'target' | 'nodes' | 'settings' | 'installFolder'>,
+  machines: readonly ServerMachine[],
+): readonly ServerNode[] {
   const layout = layoutOf(spec.target, spec.nodes.length);
   const nodes = machines.map(({ node, host }) => ({
     ...layout.find(({ id }) => id === node),

@@ -1,0 +1,100 @@
+/** A target on `Env` in the simulator: its nodes and each of its clients are processes of the world. */
+import type { Client } from '../../core/client.ts';
+import type { Faults } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { Completion, Invocation } from '../../core/op.ts';
+import type { CheckResult } from '../../core/verdict.ts';
+import { asProgram } from '../../env/assertions/ambient.ts';
+import { programTarget } from '../../env/server-target.ts';
+import { ServingNodeTracker } from '../../env/serving-node.ts';
+import { Guard } from '../../env/sim/guard.ts';
+import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
+import { SimEnv } from '../../env/sim/sim-env.ts';
+import type { SimWorld } from '../../env/sim/world.ts';
+import type { ClientFactory, Target } from '../../env/target.ts';
+import type { ClusterSpec } from '../deployment.ts';
+import { ownFaults } from '../members/member-faults.ts';
+import type { SimSystem } from './system.ts';
+
+export class EnvSystem implements SimSystem {
+  readonly guard = new Guard();
+  readonly faults: Pick<Faults, 'members' | 'failpoints'>;
+  readonly #world: SimWorld;
+  readonly #spec: ClusterSpec;
+  readonly #target: Target;
+  readonly #invariants: InvariantChecker | undefined;
+
+  constructor(world: SimWorld, spec: ClusterSpec) {
+    this.#world = world;
+    this.#spec = spec;
+    this.#target = programTarget(spec.target);
+    const { invariants } = this.#target;
+    this.#invariants = invariants && new InvariantChecker(world, invariants);
+    if (this.#invariants !== undefined) world.observers.push(this.#invariants);
+    this.faults = ownFaults(this.#target, this.#open.bind(this));
+    this.#setDistances();
+    for (const node of spec.nodes) this.boot(node);
+  }
+
+  #setDistances(): void {
+    const { nodes } = this.#spec;
+    const { distanceMs } = this.#target;
+    if (distanceMs === undefined) return;
+    for (const from of nodes)
+      for (const to of nodes.filter((node) => node !== from)) {
+        const link = this.#world.link(this.#world.machine(from), this.#world.machine(to));
+        link.distanceMs = distanceMs([from, to], this.#spec);
+      }
+  }
+
+  get invariants(): CheckResult | undefined {
+    return this.#invariants?.result;
+  }
+
+  ready(): void {}
+
+  boot(node: NodeId): void {
+    const process = this.#world.spawn(this.#world.machine(node));
+    const env = new SimEnv(this.#world, process, this.#target.protocol);
+    const factory = this.#spec.bug?.program ?? this.#target.program;
+    this.#world.begin(process, () => {
+      const program = factory(env);
+      process.handler = program;
+      program.onStart();
+    });
+  }
+
+  roleOf(node: NodeId): string {
+    return this.#world.machine(node).process!.handler?.role?.() ?? 'unknown';
+  }
+
+  client(process: number, node: NodeId): Client {
+    const factory = this.#target.clients[this.#spec.workload]!;
+    return this.#open(`c${process}`, factory, node, `t${process % this.#spec.concurrency}`);
+  }
+
+  /** The label keys its noise. */
+  #open<M>(id: string, factory: ClientFactory<M>, node: NodeId, label = id): Client {
+    const running = this.#world.spawn(this.#world.addMachine(id, label, null));
+    const env = new SimEnv<M>(this.#world, running, this.#target.protocol);
+    const program = asProgram(running.assertionSink, () => factory(env, node));
+    const tracker = new ServingNodeTracker(env, program);
+    running.handler = tracker;
+    let current: ((completion: Completion) => void) | null = null;
+    running.onExit = () => current?.({ type: 'info', error: 'client-error' });
+    return {
+      invoke: (op: Invocation, done: (completion: Completion) => void) => {
+        current = done;
+        tracker.reset();
+        asProgram(running.assertionSink, () => program.invoke(op, done));
+      },
+      get servingNode() {
+        return tracker.node;
+      },
+      close: () => {
+        program.close();
+        this.#world.removeMachine(id);
+      },
+    };
+  }
+}

@@ -1,0 +1,210 @@
+/**
+ * A server target in the simulator. Its nodes are Node programs. So is the target's own module, which is
+ * evaluated again on a machine of its own, so that its clients and hooks use the simulated network and time.
+ */
+import path from 'node:path';
+import type * as Timers from 'node:timers';
+import type { Client } from '../../core/client.ts';
+import { BadInputError, FaultlineError } from '../../core/errors.ts';
+import { HangError } from '../../core/hang-error.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { Time } from '../../core/time.ts';
+import { addressOf, isListening } from '../../env/node/net/modules.ts';
+import type { NodeProgram } from '../../env/node/program.ts';
+import { NodeRuntime } from '../../env/node/runtime.ts';
+import {
+  clientNodesOf,
+  type ServerNode,
+  type ServerTarget,
+  serverTarget,
+  withRolesResolved,
+} from '../../env/server-target.ts';
+import type { SimWorld } from '../../env/sim/world.ts';
+import type { ClusterSpec } from '../deployment.ts';
+import { ServerAccess } from '../linux/server/access.ts';
+import { DEFAULT_TIMEOUT_S, definitionOf, serverNodes } from '../linux/server/nodes.ts';
+import { type ControlClock, sleep } from '../linux/server/timeout.ts';
+import { logOutput } from './program-output.ts';
+import { SimServer } from './server.ts';
+import type { SimSystem } from './system.ts';
+import type { SliceGuard } from './time.ts';
+
+const CLIENT = 'client';
+const PORT_POLL_MS = 5;
+
+export class ServerSystem implements SimSystem {
+  readonly guard: SliceGuard;
+  readonly clientNodes: readonly NodeId[];
+  readonly #world: SimWorld;
+  readonly #spec: ClusterSpec;
+  readonly #runtime: NodeRuntime;
+  readonly #nodes: readonly ServerNode[];
+  readonly #control: NodeProgram;
+  readonly #servers = new Map<NodeId, SimServer>();
+  #access: ServerAccess | undefined;
+
+  constructor(world: SimWorld, spec: ClusterSpec) {
+    const target = serverTarget(spec.target);
+    if (typeof target.clients[spec.workload] !== 'function')
+      throw new BadInputError(
+        'not-simulated',
+        `the client of "${spec.workload}" is a separate program, which is not simulated; use --on local`,
+      );
+    this.#world = world;
+    this.#spec = spec;
+    this.#runtime = new NodeRuntime(world);
+    this.guard = this.#runtime.turns;
+    this.clientNodes = clientNodesOf(target, spec.nodes.length);
+    const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
+    const machines = spec.nodes.map((node) => ({
+      node,
+      host: addressOf(world.machine(node)),
+      installFolder,
+    }));
+    this.#nodes = serverNodes(spec, machines);
+    this.#control = this.#startControl();
+  }
+
+  #startControl(): NodeProgram {
+    const { targetPath, onUserError } = this.#spec;
+    const machine = this.#world.addMachine(CLIENT, CLIENT, null);
+    return this.#runtime.start(this.#world.spawn(machine), {
+      command: {
+        script: path.join(path.dirname(targetPath), '[faultline]'),
+        args: [],
+        execArgv: [],
+        preload: [],
+      },
+      isEmbedded: true,
+      environment: process.env,
+      cwd: process.cwd(),
+      ...logOutput((text) => this.#log(CLIENT, text)),
+      onUncaught: (thrown) => onUserError?.(thrown),
+      onExit: ({ code, signal }) => {
+        throw new BadInputError(
+          'user-code-failed',
+          `the target's module ended the process (${signal ?? code})`,
+        );
+      },
+    });
+  }
+
+  #log(node: NodeId, text: string): void {
+    this.#access?.onLine({ node, text });
+    this.#runtime.turns.outside(() => this.#spec.onLog({ node, timeNs: this.#world.nowNs, text }));
+  }
+
+  async ready(time: Time): Promise<void> {
+    let outcome: { readonly error?: unknown } | undefined;
+    this.#control.later(0, () => {
+      this.#start().then(
+        () => (outcome = {}),
+        (error: unknown) => (outcome = { error }),
+      );
+    });
+    try {
+      await time.runUntil(() => outcome !== undefined);
+    } catch (error) {
+      if (error instanceof HangError)
+        throw new FaultlineError('start-timeout', [error.message, ...error.frames.slice(0, 1)].join(', at '));
+      const isLivelock = error instanceof FaultlineError && error.code === 'livelock';
+      throw isLivelock ? new FaultlineError('start-timeout', error.message) : error;
+    }
+    if ('error' in outcome!) throw outcome.error;
+  }
+
+  /** Runs as the control program. */
+  async #start(): Promise<void> {
+    const { targetPath, workload, concurrency } = this.#spec;
+    const clock = clockOf(this.#control);
+    const exported = (await this.#control.loader.import(targetPath, targetPath)).default as ServerTarget & {
+      readonly default?: ServerTarget;
+    };
+    const target = withRolesResolved(exported.default ?? exported);
+    for (const node of this.#nodes) {
+      const onLog = (text: string) => this.#log(node.id, text);
+      this.#servers.set(node.id, new SimServer(this.#runtime, node.id, target.command(node), onLog));
+    }
+    this.#access = new ServerAccess({
+      target,
+      workload,
+      nodes: this.#nodes,
+      concurrency,
+      clock,
+      exits: () => this.#world.exits.map(({ node, reason }) => `node ${node} exited: ${reason}`),
+      onLog: (_, text) => this.#log(CLIENT, text),
+      onDone: () => {},
+    });
+    await this.#access.startNodes((id) => this.#startNode(target, id, clock));
+    await this.#access.setUp();
+  }
+
+  async #startNode(target: ServerTarget, id: NodeId, clock: ControlClock): Promise<void> {
+    const node = this.#nodes.find((each) => each.id === id)!;
+    const definition = definitionOf(target, node);
+    const { ports: [port] = [], startTimeoutS = target.startTimeoutS ?? DEFAULT_TIMEOUT_S } = definition;
+    const machine = this.#world.machine(id);
+    const deadlineMs = clock.monotonicMs() + startTimeoutS * 1000;
+    this.boot(id);
+    while (port !== undefined && !isListening(this.#world, machine, port)) {
+      const exit = this.#world.exits.find((each) => each.node === id);
+      if (exit !== undefined)
+        throw new FaultlineError(
+          'node-died',
+          `node ${id} exited before it opened port ${port}: ${exit.reason}`,
+        );
+      if (clock.monotonicMs() >= deadlineMs) {
+        const message = `node ${id} did not open port ${port} on ${node.host} within ${startTimeoutS} s (startTimeoutS)`;
+        throw new FaultlineError('start-timeout', [message, ...this.lastWords()].join('; '));
+      }
+      await sleep(PORT_POLL_MS, clock);
+    }
+  }
+
+  boot(node: NodeId): void {
+    this.#servers.get(node)!.boot();
+  }
+
+  roleOf(id: NodeId): string {
+    return this.#access?.roleOf({ id, state: 'up', role: 'unknown' }) ?? 'unknown';
+  }
+
+  client(process: number, node: NodeId): Client {
+    const client = this.#access!.client(`c${process}`, node);
+    const { turns } = this.#runtime;
+    let isClosed = false;
+    return {
+      invoke: (op, done) =>
+        void this.#control.later(0, () =>
+          client.invoke(op, (completion) => isClosed || turns.outside(() => done(completion))),
+        ),
+      get servingNode() {
+        return client.servingNode;
+      },
+      close: () => {
+        isClosed = true;
+        this.#control.later(0, () => void client.close());
+      },
+    };
+  }
+
+  lastWords(): readonly string[] {
+    return this.#access?.lastWords() ?? [];
+  }
+
+  close(): void {
+    this.#runtime.close();
+  }
+}
+
+function clockOf(program: NodeProgram): ControlClock {
+  const { setTimeout, clearTimeout } = program.builtin<typeof Timers>('timers');
+  return {
+    monotonicMs: () => program.uptimeMs(),
+    wallMs: () => Math.floor(program.wallMs()),
+    after(delayMs, fn) {
+      const timer = setTimeout(fn, delayMs);
+      return () => clearTimeout(timer);
+    },
+  };
+}

@@ -1,0 +1,89 @@
+/** One node of a server target in the simulator: prepares its data directory and runs its programs. */
+import path from 'node:path';
+import { BadInputError, messageOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/node.ts';
+import { formatFrame, framesOf } from '../../core/stack.ts';
+import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
+import { parseNodeCommand } from '../../env/node/node-command.ts';
+import type { ProgramExit } from '../../env/node/program-host.ts';
+import type { NodeRuntime } from '../../env/node/runtime.ts';
+import type { CommandLine, ServerCommand } from '../../env/server-target.ts';
+import type { Machine, Process } from '../../env/sim/process.ts';
+import { logOutput } from './program-output.ts';
+
+/** Not inherited from the control process, so that a run does not depend on the shell that started it. */
+const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8', TZ: 'UTC' };
+const LAST_LINE_MAX = 300;
+
+export class SimServer {
+  readonly #runtime: NodeRuntime;
+  readonly #machine: Machine;
+  readonly #command: ServerCommand;
+  readonly #onLog: (text: string) => void;
+  #isPrepared = false;
+  #lastLine = '';
+
+  constructor(runtime: NodeRuntime, node: NodeId, command: ServerCommand, onLog: (text: string) => void) {
+    this.#runtime = runtime;
+    this.#machine = runtime.world.machine(node);
+    this.#command = command;
+    this.#onLog = onLog;
+  }
+
+  boot(): void {
+    // An interrupted preparation starts again from an empty directory.
+    if (!this.#isPrepared) this.#machine.storage!.wipe();
+    if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
+    this.#lastLine = '';
+    this.#prepare(
+      this.#runtime.world.spawn(this.#machine),
+      this.#isPrepared ? [] : (this.#command.prepare ?? []),
+    );
+  }
+
+  #prepare(process: Process, [next, ...rest]: readonly CommandLine[]): void {
+    if (next !== undefined) {
+      this.#run(process, next, (exit) => (exit.code === 0 ? this.#prepare(process, rest) : this.#stop(exit)));
+      return;
+    }
+    if (!this.#isPrepared) this.#machine.storage!.keepAll();
+    this.#isPrepared = true;
+    const { run, beside = [] } = this.#command;
+    for (const each of [run, ...beside]) this.#run(process, each, (exit) => this.#stop(exit));
+  }
+
+  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): void {
+    const { id } = this.#machine;
+    const command = parseNodeCommand(commandLine);
+    if (typeof command === 'string')
+      throw new BadInputError('not-simulated', `node ${id} cannot be simulated: ${command}; use --on local`);
+    this.#runtime.start(process, {
+      command,
+      environment: { ...ENVIRONMENT, ...this.#command.environment },
+      cwd: dataDirectory(id),
+      ...logOutput((text) => {
+        this.#lastLine = text;
+        this.#onLog(text);
+      }),
+      onExit,
+    });
+  }
+
+  /** The world ends a process whose event throws, and records the message as the reason. */
+  #stop(exit: ProgramExit): never {
+    const status = exit.signal ?? `exit code ${exit.code}`;
+    const lastLine = this.#lastLine && `; last log line: ${this.#lastLine.slice(0, LAST_LINE_MAX)}`;
+    const error = new Error(
+      'error' in exit ? `${status}, uncaught ${describe(exit.error)}` : status + lastLine,
+    );
+    throw Object.assign(error, { stack: Object(exit.error).stack ?? '' });
+  }
+}
+
+/** Without the directory: the reason is part of the trace, which must not depend on where the files are. */
+function describe(thrown: unknown): string {
+  const frames = framesOf(thrown);
+  const frame = frames.find(({ file }) => !file.includes('node_modules')) ?? frames[0];
+  const where = frame && `, at ${formatFrame({ ...frame, file: path.basename(frame.file) })}`;
+  return `${thrown instanceof Error ? `${thrown.name}: ` : ''}${messageOf(thrown).split('\n')[0]}${where ?? ''}`;
+}

@@ -1,0 +1,28 @@
+/** What runs on the machines of a simulated cluster. Each kind of target has its own implementation. */
+import type { Client } from '../../core/client.ts';
+import type { Faults } from '../../core/cluster.ts';
+import type { MaybePromise } from '../../core/maybe-promise.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { Time } from '../../core/time.ts';
+import type { CheckResult } from '../../core/verdict.ts';
+import type { SimWorld } from '../../env/sim/world.ts';
+import type { SliceGuard } from './time.ts';
+
+export interface SimSystem {
+  readonly guard: SliceGuard;
+  /** The faults that the target itself provides. */
+  readonly faults?: Pick<Faults, 'members' | 'failpoints'>;
+  readonly clientNodes?: readonly NodeId[];
+  readonly invariants?: CheckResult | undefined;
+  /** Starts the nodes for the first time, and resolves when the load can begin. */
+  ready(time: Time): MaybePromise<void>;
+  /** Starts a new incarnation of a node that is down. */
+  boot(node: NodeId): void;
+  /** The replication role of a node that is running. */
+  roleOf(node: NodeId): string;
+  client(process: number, node: NodeId): Client;
+  lastWords?(): readonly string[];
+  close?(): void;
+}
+
+export type SimSystemFactory = (world: SimWorld) => SimSystem;

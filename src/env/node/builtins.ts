@@ -1,0 +1,35 @@
+/** Which built-in modules of Node are simulated, which are the real ones, and which are rejected. */
+import { CRYPTO_MODULES } from './builtins/crypto.ts';
+import { OS_MODULES } from './builtins/os.ts';
+import { PROCESS_MODULES } from './builtins/process.ts';
+import { TIMER_MODULES } from './builtins/timers.ts';
+import { unsupportedModule } from './builtins/unsupported.ts';
+import { UTILITY_MODULES } from './builtins/utilities.ts';
+import { ZLIB_MODULES } from './builtins/zlib.ts';
+import { FS_MODULES } from './fs/modules.ts';
+import { NET_MODULES } from './net/modules.ts';
+import type { ProgramHost } from './program-host.ts';
+
+/** They only compute, so all programs share the real ones. */
+const PURE: ReadonlySet<string> = new Set([
+  ...['assert', 'assert/strict', 'buffer', 'constants', 'diagnostics_channel', 'events', 'path/win32'],
+  ...['punycode', 'querystring', 'readline', 'readline/promises', 'string_decoder', 'util/types'],
+  ...['stream', 'stream/consumers', 'stream/promises', 'stream/web'],
+  ...['_stream_duplex', '_stream_passthrough', '_stream_readable', '_stream_transform', '_stream_writable'],
+]);
+
+const SIMULATED: Readonly<Record<string, (host: ProgramHost) => object>> = {
+  ...FS_MODULES,
+  ...NET_MODULES,
+  ...CRYPTO_MODULES,
+  ...OS_MODULES,
+  ...PROCESS_MODULES,
+  ...TIMER_MODULES,
+  ...UTILITY_MODULES,
+  ...ZLIB_MODULES,
+};
+
+export function createBuiltin(host: ProgramHost, name: string): object {
+  if (PURE.has(name)) return process.getBuiltinModule(name)!;
+  return SIMULATED[name]?.(host) ?? unsupportedModule(host, name);
+}

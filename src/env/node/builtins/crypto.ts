@@ -1,0 +1,103 @@
+/** `node:crypto` and Web Crypto. Hashes and ciphers are the real ones; randomness comes from the seed. */
+import crypto from 'node:crypto';
+import type { ProgramHost } from '../program-host.ts';
+import { afterJob, withCallback } from './thread-pool.ts';
+import { overriding, rejecting } from './unsupported.ts';
+
+type Bytes = ArrayBuffer | ArrayBufferView;
+type AnyFunction = (...args: never[]) => unknown;
+
+/** These draw from OpenSSL's generator, which cannot be seeded. */
+const RANDOMIZED = [
+  ...['generateKey', 'generateKeyPair', 'generatePrime'].flatMap((name) => [name, `${name}Sync`]),
+  ...['createDiffieHellman', 'createDiffieHellmanGroup', 'getDiffieHellman', 'createECDH', 'publicEncrypt'],
+];
+
+function viewOf(bytes: Bytes): Uint8Array {
+  return ArrayBuffer.isView(bytes)
+    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    : new Uint8Array(bytes);
+}
+
+function webcrypto(host: ProgramHost): object {
+  const digest = (algorithm: string | { name: string }, data: Bytes): Promise<ArrayBuffer> =>
+    new Promise((resolve) => {
+      const name = typeof algorithm === 'string' ? algorithm : algorithm.name;
+      const bytes = crypto.createHash(name.replace('-', '')).update(viewOf(data)).digest();
+      afterJob(host, () => resolve(new Uint8Array(bytes).buffer));
+    });
+  const others = [
+    'encrypt',
+    'decrypt',
+    'sign',
+    'verify',
+    'generateKey',
+    'deriveKey',
+    'deriveBits',
+    'importKey',
+  ];
+  return {
+    getRandomValues<T extends ArrayBufferView>(array: T): T {
+      host.entropy.fill(viewOf(array));
+      return array;
+    },
+    randomUUID(): string {
+      const bytes = Buffer.alloc(16);
+      host.entropy.fill(bytes);
+      bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+      bytes[8] = (bytes[8]! & 0x3f) | 0x80;
+      return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+    },
+    subtle: {
+      digest,
+      ...Object.fromEntries(others.map((name) => [name, rejecting(host, `crypto.subtle.${name}`)])),
+    },
+  };
+}
+
+function simulatedCrypto(host: ProgramHost): object {
+  const web = host.builtin<crypto.webcrypto.Crypto>('webcrypto');
+  /** Synchronous, or with a callback as the last argument. */
+  const eitherForm = (compute: AnyFunction) => {
+    const asynchronous = withCallback(host, compute);
+    return (...args: unknown[]): unknown =>
+      typeof args.at(-1) === 'function' ? asynchronous(...args) : compute(...(args as never[]));
+  };
+  // Each calls the real function first, which validates the arguments.
+  const randomBytes = eitherForm((size: number) => web.getRandomValues(crypto.randomBytes(size)));
+  const randomFillSync = (buffer: Bytes, offset = 0, size?: number): Bytes => {
+    crypto.randomFillSync(buffer as Buffer, offset, size);
+    const width = (buffer as Uint8Array).BYTES_PER_ELEMENT ?? 1;
+    host.entropy.fill(
+      viewOf(buffer).subarray(offset * width, size === undefined ? undefined : (offset + size) * width),
+    );
+    return buffer;
+  };
+  const randomInt = (...bounds: [number] | [number, number]): number => {
+    crypto.randomInt(...(bounds as [number]));
+    const [min, max] = bounds.length === 1 ? [0, bounds[0]] : bounds;
+    return min + Math.floor(host.entropy.unit() * (max - min));
+  };
+  return overriding(crypto, {
+    ...Object.fromEntries(RANDOMIZED.map((name) => [name, rejecting(host, `crypto.${name}`)])),
+    ...Object.fromEntries(
+      ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'].map((name) => [name, randomBytes]),
+    ),
+    randomFillSync,
+    randomFill: withCallback(host, randomFillSync),
+    randomInt: eitherForm(randomInt),
+    randomUUID: web.randomUUID,
+    getRandomValues: web.getRandomValues,
+    webcrypto: web,
+    subtle: web.subtle,
+    pbkdf2: withCallback(host, crypto.pbkdf2Sync),
+    scrypt: withCallback(host, crypto.scryptSync),
+    hkdf: withCallback(host, crypto.hkdfSync),
+    checkPrime: withCallback(host, crypto.checkPrimeSync),
+    sign: eitherForm(crypto.sign),
+    verify: eitherForm(crypto.verify),
+  });
+}
+
+/** `webcrypto` is the global `crypto`, not a module that a program can import. */
+export const CRYPTO_MODULES = { crypto: simulatedCrypto, webcrypto } as const;

@@ -1,0 +1,188 @@
+/** `process`, its standard streams, `console` and `performance`. */
+import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
+import path from 'node:path';
+import { Readable, Writable } from 'node:stream';
+import { StringDecoder } from 'node:string_decoder';
+import type { ProgramHost } from '../program-host.ts';
+import { rejecting, unsupportedModule } from './unsupported.ts';
+
+/** Facts about the Node installation, which programs may read. */
+const INHERITED = [
+  'version',
+  'versions',
+  'arch',
+  'platform',
+  'release',
+  'features',
+  'config',
+  'execPath',
+] as const;
+const REJECTED = ['binding', 'dlopen', 'setuid', 'setgid', 'loadEnvFile'];
+const MEMORY = { rss: 50e6, heapTotal: 20e6, heapUsed: 10e6, external: 1e6, arrayBuffers: 1e5 };
+
+function simulatedProcess(host: ProgramHost): object {
+  const { command, environment, cwd, onStdout, onStderr } = host.spec;
+  const emitter = Object.defineProperty(new EventEmitter(), Symbol.toStringTag, { value: 'process' });
+  const nowNs = () => BigInt(Math.round(host.uptimeMs() * 1e6)) + 1_000_000_000n;
+  const hrtime = ([seconds, nanos]: [number, number] = [0, 0]): [number, number] => {
+    const elapsed = nowNs() - BigInt(seconds) * 1_000_000_000n - BigInt(nanos);
+    return [Number(elapsed / 1_000_000_000n), Number(elapsed % 1_000_000_000n)];
+  };
+  const stderr = outputStream(host, 2, onStderr);
+  const simulated = Object.assign(emitter, {
+    ...Object.fromEntries(INHERITED.map((name) => [name, process[name]])),
+    ...Object.fromEntries(REJECTED.map((name) => [name, rejecting(host, `process.${name}`)])),
+    title: 'node',
+    pid: host.pid,
+    ppid: 1,
+    argv0: 'node',
+    argv: [process.execPath, path.resolve(cwd, command.script), ...command.args],
+    execArgv: [...command.execArgv],
+    env: environmentOf(environment),
+    exitCode: undefined as number | undefined,
+    stdout: outputStream(host, 1, onStdout),
+    stderr,
+    stdin: inputStream(host),
+    cwd: () => host.cwd(),
+    chdir(directory: string): void {
+      host.chdir(host.builtin<{ realpathSync(name: string): string }>('fs').realpathSync(directory));
+    },
+    exit: (code?: number | null): never => host.exit(Number(code ?? simulated.exitCode ?? 0)),
+    reallyExit: (code: number): never => host.exit(code),
+    abort: () => host.signal(host.pid, 'SIGABRT'),
+    kill: (pid: number, signal: string | number = 'SIGTERM') => kill(host, pid, signal),
+    // Looked up at each call: the real function is wrapped while programs run.
+    nextTick: (callback: () => void, ...args: unknown[]) => process.nextTick(callback, ...args),
+    hrtime: Object.assign(hrtime, { bigint: nowNs }),
+    uptime: () => host.uptimeMs() / 1000,
+    memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY.rss / 1024 }),
+    getActiveResourcesInfo: () => [],
+    umask: () => 0o022,
+    ...Object.fromEntries(['getuid', 'geteuid', 'getgid', 'getegid'].map((name) => [name, () => 1000])),
+    setSourceMapsEnabled: () => {},
+    getBuiltinModule: (name: string) =>
+      process.getBuiltinModule('module').isBuiltin(name)
+        ? host.builtin(name.replace(/^node:/, ''))
+        : undefined,
+    emitWarning(given: string | Error, options: string | { type?: string; code?: string } = {}): void {
+      const { type: name = 'Warning', code } = typeof options === 'string' ? { type: options } : options;
+      const warning = typeof given === 'string' ? Object.assign(new Error(given), { name, code }) : given;
+      process.nextTick(() => {
+        stderr.write(`(node:${host.pid}) ${warning.name}: ${warning.message}\n`);
+        emitter.emit('warning', warning);
+      });
+    },
+  });
+  return simulated;
+}
+
+/** Values that are assigned become strings. */
+function environmentOf(given: ProgramHost['spec']['environment']): object {
+  const defined = Object.entries(given).filter(([, value]) => value !== undefined);
+  return new Proxy(Object.fromEntries(defined.map(([name, value]) => [name, String(value)])), {
+    set: (variables, name, value) => Reflect.set(variables, name, String(value)),
+  });
+}
+
+function kill(host: ProgramHost, pid: number, signal: string | number): true {
+  const named = Object.entries(constants.signals).find((entry) => entry.includes(signal));
+  if (signal !== 0 && named === undefined)
+    throw Object.assign(new TypeError(`Unknown signal: ${signal}`), { code: 'ERR_UNKNOWN_SIGNAL' });
+  if (host.signal(Number(pid), named?.[0] ?? 0)) return true;
+  throw Object.assign(new Error('kill ESRCH'), {
+    errno: -constants.errno.ESRCH,
+    code: 'ESRCH',
+    syscall: 'kill',
+  });
+}
+
+/** Synchronous, as a pipe is on Linux. */
+function outputStream(host: ProgramHost, fd: number, onText: (text: string) => void): Writable {
+  const decoder = new StringDecoder();
+  const stream = new Writable({
+    decodeStrings: false,
+    highWaterMark: 2 ** 30,
+    autoDestroy: false,
+    write(chunk: string | Buffer, _encoding, done) {
+      if (host.isAlive) onText(typeof chunk === 'string' ? chunk : decoder.write(chunk));
+      done();
+    },
+  });
+  return Object.assign(stream, { fd, _isStdio: true });
+}
+
+/** It keeps the program alive while it is being read. */
+function inputStream(host: ProgramHost): Readable {
+  const handle = host.handle();
+  handle.unref();
+  const stream: Readable = new Readable({
+    read() {
+      if (host.spec.hasStdin === true) return;
+      const pending = host.handle();
+      host.later(0, () => {
+        pending.close();
+        stream.push(null);
+      });
+    },
+  });
+  stream.on('resume', handle.ref).on('pause', handle.unref).on('close', handle.close);
+  stream.on('newListener', (event) => event === 'readable' && handle.ref());
+  return Object.assign(stream, { fd: 0, ref: handle.ref, unref: handle.unref });
+}
+
+function simulatedConsole(host: ProgramHost): object {
+  const { stdout, stderr } = host.builtin<{ stdout: Writable; stderr: Writable }>('process');
+  const output = new Console({ stdout, stderr, colorMode: false, ignoreErrors: false });
+  const started = new Map<string, number>();
+  const timeLog = (label = 'default', ...data: unknown[]): void =>
+    output.log('%s: %dms', label, (host.uptimeMs() - (started.get(label) ?? 0)).toFixed(3), ...data);
+  return Object.assign(output, {
+    Console,
+    time: (label = 'default') => void started.set(label, host.uptimeMs()),
+    timeLog,
+    timeEnd(label = 'default'): void {
+      timeLog(label);
+      started.delete(label);
+    },
+  });
+}
+
+function perfHooks(host: ProgramHost): object {
+  const marks = new Map<string, number>();
+  const now = (): number => host.uptimeMs();
+  const performance = {
+    now,
+    timeOrigin: host.wallMs() - now(),
+    mark(name: string): object {
+      marks.set(name, now());
+      return { name, entryType: 'mark', startTime: now(), duration: 0 };
+    },
+    measure(name: string, start = '', end = ''): object {
+      const startTime = marks.get(start) ?? 0;
+      return { name, entryType: 'measure', startTime, duration: (marks.get(end) ?? now()) - startTime };
+    },
+    clearMarks: () => marks.clear(),
+    clearMeasures: () => {},
+    markResourceTiming: () => {},
+    eventLoopUtilization: () => ({ idle: now(), active: 0, utilization: 0 }),
+  };
+  const { createHistogram } = process.getBuiltinModule('perf_hooks');
+  return {
+    ...unsupportedModule(host, 'perf_hooks'),
+    performance,
+    createHistogram,
+    // Computation takes no virtual time, so there is never a delay to record.
+    monitorEventLoopDelay: () =>
+      Object.assign(createHistogram(), { enable: () => true, disable: () => true }),
+  };
+}
+
+export const PROCESS_MODULES = {
+  process: simulatedProcess,
+  console: simulatedConsole,
+  perf_hooks: perfHooks,
+} as const;

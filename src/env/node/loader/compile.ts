@@ -1,0 +1,109 @@
+/**
+ * Compiles a source file into a function that evaluates it. The result is cached for the life of this process,
+ * so a restart of a node reads and parses nothing.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import path from 'node:path';
+import { Script } from 'node:vm';
+import { SIMULATED_GLOBALS } from '../global-names.ts';
+import { GENERATED, type Transformed, transform } from './transform.ts';
+
+/** The arguments of a module's body, in this order. */
+const PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname', ...Object.values(GENERATED)];
+
+export interface Instance {
+  readonly body: (this: unknown, ...args: unknown[]) => unknown;
+  /** Reads the simulated globals again, after the program has replaced one. */
+  readonly rebind: (globals: object) => void;
+}
+
+export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'imports'> {
+  /** Whether the body's `require` stands for static imports. */
+  readonly isTransformed: boolean;
+  readonly isEsModule: boolean;
+  /** TypeScript that compiles to CommonJS, whose default imports follow the `__esModule` flag. */
+  readonly hasInterop: boolean;
+  /** Null for a JSON file, which has `text`. */
+  readonly instantiate: ((globals: object) => Instance) | null;
+  readonly text?: string;
+}
+
+interface Entry {
+  readonly version: string;
+  readonly compiled: Compiled;
+  sourceMap: string | SourceMap | null;
+}
+
+const cache = new Map<string, Entry>();
+
+/** Compiles the file, unless it is unchanged since the last time. */
+export function compileFile(file: string): Compiled {
+  const { mtimeMs, size } = statSync(file);
+  const version = `${mtimeMs} ${size}`;
+  if (cache.get(file)?.version !== version) cache.set(file, { version, ...compile(file) });
+  return cache.get(file)!.compiled;
+}
+
+export function isProgramFile(file: string): boolean {
+  return cache.has(file);
+}
+
+/** Maps a position in the evaluated code to the source. Both count from 1. */
+export function sourcePosition(file: string, line: number, column: number): readonly [number, number] {
+  const entry = cache.get(file);
+  if (entry === undefined || entry.sourceMap === null) return [line, column];
+  if (typeof entry.sourceMap === 'string') entry.sourceMap = new SourceMap(JSON.parse(entry.sourceMap));
+  const found = entry.sourceMap.findEntry(line - 1, column - 1);
+  return 'originalLine' in found ? [found.originalLine + 1, found.originalColumn + 1] : [line, column];
+}
+
+function compile(file: string): Omit<Entry, 'version'> {
+  const text = readFileSync(file, 'utf8')
+    .replace(/^\uFEFF/, '')
+    .replace(/^#!/, '//');
+  const plain = {
+    hasTopLevelAwait: false,
+    imports: [],
+    isTransformed: false,
+    isEsModule: false,
+    hasInterop: false,
+  };
+  if (file.endsWith('.json')) return { compiled: { ...plain, instantiate: null, text }, sourceMap: null };
+  const isModule = isDeclaredModule(file);
+  const needsCompiler = /\.([cm]?tsx?|jsx)$/.test(file);
+  if (!isModule && !needsCompiler && !/(?<![.\w$])import\s*\(/.test(text)) {
+    try {
+      return { compiled: { ...plain, instantiate: wrap(text, file, 'function') }, sourceMap: null };
+    } catch {
+      // As in Node, a file of no declared type may be an ES module. Otherwise the error is raised again.
+    }
+  }
+  const { code, sourceMap, hasTopLevelAwait, imports } = transform(text, file);
+  const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
+  const instantiate = wrap(code, file, hasTopLevelAwait ? 'async function' : 'function', isEsModule);
+  const kind = { isTransformed: true, isEsModule, hasInterop: needsCompiler && !isModule };
+  return { compiled: { ...kind, hasTopLevelAwait, imports, instantiate }, sourceMap };
+}
+
+/** Nested functions, so that the code may declare its own `process` or `__dirname`. */
+function wrap(code: string, filename: string, keyword: string, isStrict = false): Compiled['instantiate'] {
+  const globals = `{${SIMULATED_GLOBALS.join(',')}}`;
+  const head =
+    `(function (${globals}) { return { rebind(g) { (${globals} = g); }, body: function (${PARAMETERS}) { ` +
+    `return (${keyword} () {${isStrict ? '"use strict";' : ''}\n`;
+  return new Script(`${head}${code}\n}).call(this); } }; })`, {
+    filename,
+    lineOffset: -1,
+  }).runInThisContext();
+}
+
+function isDeclaredModule(file: string): boolean {
+  if (/\.[cm][jt]s$/.test(file)) return /\.m[jt]s$/.test(file);
+  for (let directory = path.dirname(file); ; directory = path.dirname(directory)) {
+    const manifest = path.join(directory, 'package.json');
+    if (existsSync(manifest))
+      return JSON.parse(readFileSync(manifest, 'utf8').replace(/^\uFEFF/, '')).type === 'module';
+    if (directory === path.dirname(directory)) return false;
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Converts ES modules and TypeScript to CommonJS, one file at a time. Node evaluates an ES module once per
+ * process, whereas a function can be called again for every start of every node.
+ */
+import { type BuildFailure, type Loader, type Message, transformSync } from 'esbuild';
+
+export interface Transformed {
+  /** Uses `require` for static imports, and the names in `GENERATED` for the rest. */
+  readonly code: string;
+  /** JSON. */
+  readonly sourceMap: string;
+  readonly hasTopLevelAwait: boolean;
+  /** The specifiers of its static imports, in order. */
+  readonly imports: readonly string[];
+}
+
+/** What the module's own `require`, `import()` and `import.meta` become. */
+export const GENERATED = { require: '__sim_require', import: '__sim_import', meta: '__sim_meta' } as const;
+
+/**
+ * esbuild rejects top-level await in CommonJS output, but reports each position. These stand in for it during
+ * the conversion: unary operators, which have the precedence of `await`, and a label on a `for` loop.
+ */
+const AWAIT = '~+~+~';
+const FOR_AWAIT = '$fa$:';
+
+const DYNAMIC_IMPORT = /Promise\.resolve\(\)\.then\(\(\) => __toESM\d*\(require\(/g;
+const STATIC_IMPORT =
+  /^(?:var \S+ = (?:__toESM\d*\()?|__reExport\d*\(\S+, )?require\(("(?:[^"\\]|\\.)*")\)/gm;
+
+/** Throws a `SyntaxError` that gives the position. */
+export function transform(source: string, file: string): Transformed {
+  try {
+    return convert(source, file, false);
+  } catch (error) {
+    const { errors = [] } = error as Partial<BuildFailure>;
+    const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
+    if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
+    return convert(withoutAwaits(source, awaits), file, true);
+  }
+}
+
+function convert(source: string, file: string, hasTopLevelAwait: boolean): Transformed {
+  const { code, map } = transformSync(source, {
+    loader: (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader,
+    format: 'cjs',
+    target: `node${process.versions.node}`,
+    supported: { 'dynamic-import': false },
+    define: { require: GENERATED.require, 'import.meta': GENERATED.meta },
+    sourcemap: 'external',
+    sourcesContent: false,
+    logLevel: 'silent',
+  });
+  // Padded, so that the source map stays correct.
+  const dynamic = code.replace(DYNAMIC_IMPORT, (call) => `((${GENERATED.import}(`.padStart(call.length));
+  return {
+    code: hasTopLevelAwait ? withAwaits(dynamic) : dynamic,
+    sourceMap: map,
+    hasTopLevelAwait,
+    imports: [...code.matchAll(STATIC_IMPORT)].map(([, quoted]) => JSON.parse(quoted!) as string),
+  };
+}
+
+function withoutAwaits(source: string, awaits: readonly Message[]): string {
+  const lines = source.split(/\r\n|[\n\r\u2028\u2029]/);
+  for (const { location } of awaits) {
+    const bytes = Buffer.from(lines[location!.line - 1]!);
+    bytes.write(AWAIT, location!.column);
+    lines[location!.line - 1] = bytes.toString();
+  }
+  return lines.join('\n').replace(/\bfor(\s+)~\+~\+~/g, (_, space: string) => `${FOR_AWAIT}for${space}`);
+}
+
+function withAwaits(code: string): string {
+  return code.replaceAll(AWAIT, 'await ').replace(/\$fa\$:(\s*)for/g, '$1for await');
+}
+
+function syntaxError(error: unknown, file: string): unknown {
+  const { errors = [] } = error as Partial<BuildFailure>;
+  const first = errors.find(({ text }) => !text.startsWith('Top-level await'));
+  if (first === undefined) return error;
+  const { line = 1, column = 0 } = first.location ?? {};
+  return new SyntaxError(`${first.text} (${file}:${line}:${column + 1})`);
+}

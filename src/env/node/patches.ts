@@ -1,0 +1,19 @@
+/** Temporary changes to the properties of real objects. */
+export class Patches {
+  readonly #undo: (() => void)[] = [];
+
+  set(holder: object, name: string, value: unknown): void {
+    const before = Object.getOwnPropertyDescriptor(holder, name);
+    const enumerable = before?.enumerable ?? false;
+    Object.defineProperty(holder, name, { value, enumerable, writable: true, configurable: true });
+    this.#undo.push(() =>
+      before === undefined
+        ? Reflect.deleteProperty(holder, name)
+        : Reflect.defineProperty(holder, name, before),
+    );
+  }
+
+  restore(): void {
+    for (const undo of this.#undo.splice(0).reverse()) undo();
+  }
+}

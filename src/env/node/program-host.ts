@@ -1,0 +1,46 @@
+/** What the runtime's own modules (`process`, timers, `module` and so on) need beyond a `NodeHost`. */
+import type { Entropy } from './entropy.ts';
+import type { NodeHost } from './host.ts';
+import type { Loader } from './loader/loader.ts';
+import type { NodeCommand } from './node-command.ts';
+
+export interface ProgramSpec {
+  readonly command: NodeCommand;
+  /** It runs no script and never exits for lack of work: the harness gives it events. */
+  readonly isEmbedded?: boolean;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly cwd: string;
+  /** Whether standard input stays open for `NodeProgram.writeStdin`. Default: it is empty. */
+  readonly hasStdin?: boolean;
+  onStdout(text: string): void;
+  onStderr(text: string): void;
+  /** Called at the end of the event in which the program has ended by itself. */
+  onExit(exit: ProgramExit): void;
+  /** If present, uncaught errors are passed here and do not end the program. */
+  onUncaught?(thrown: unknown): void;
+}
+
+export interface ProgramExit {
+  /** Null if a signal ended it. */
+  readonly code: number | null;
+  readonly signal: string | null;
+  /** The uncaught error that ended it, if any. */
+  readonly error?: unknown;
+}
+
+export interface ProgramHost extends NodeHost {
+  readonly spec: ProgramSpec;
+  readonly entropy: Entropy;
+  readonly loader: Loader;
+  /** Milliseconds since the program started. */
+  uptimeMs(): number;
+  /** Calls `fn`, and treats what it throws as an uncaught exception. */
+  guarded(fn: () => void): void;
+  /** Makes later events run in the asynchronous context in which they were scheduled. */
+  propagateAsyncContext(): void;
+  chdir(directory: string): void;
+  /** Ends the program and unwinds its stack. */
+  exit(code: number): never;
+  /** Sends a signal, or with 0 tests for the process. False if there is no such process. */
+  signal(pid: number, signal: string | 0): boolean;
+}

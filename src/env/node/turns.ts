@@ -1,0 +1,153 @@
+/**
+ * Lends the real process to one program at a time. A turn is one event followed by all the ticks and
+ * microtasks that it causes. Those queues are the real ones, whose order is deterministic; they are drained
+ * before the next turn, so whatever runs in between belongs to the current program.
+ */
+import { FaultlineError } from '../../core/errors.ts';
+import { StallMonitor } from '../real/stall-monitor.ts';
+import { LeakDetector } from './leak-detector.ts';
+import { Patches } from './patches.ts';
+import { prepareStackTrace } from './stack-trace.ts';
+import { pinTimeZone } from './time-zone.ts';
+
+/** A program, as far as its turns are concerned. */
+export interface Tenant {
+  readonly globals: Record<PropertyKey, unknown>;
+  guarded(fn: () => void): void;
+  onRejection(reason: unknown, promise: unknown): void;
+  onWarning(warning: Error): void;
+}
+
+type Callback = (...args: unknown[]) => unknown;
+
+const REAL = globalThis as unknown as Record<string, unknown>;
+/** Runs ticks, microtasks and rejection handling. It works only from a macrotask, which a slice is. */
+const drain = (process as unknown as { _tickCallback?: () => void })._tickCallback;
+
+export class Turns {
+  current: Tenant | null = null;
+  readonly #patches = new Patches();
+  readonly #leaks = new LeakDetector({
+    isWatching: () => this.current !== null && !StallMonitor.shared().isNotifying,
+    onLeak: (error) => this.abort(error),
+  });
+  /** Globals that programs have defined. As variables, they refer to the current program's. */
+  readonly #exposed = new Set<string>();
+  #realGlobals: ReadonlySet<string> = new Set();
+  #expectsNewGlobals = false;
+  #isDrainProven = false;
+  #error: FaultlineError | null = null;
+
+  /** Prepares the real process for a slice of turns. */
+  arm(): void {
+    if (!this.#isDrainProven) this.#proveDrain();
+    this.#realGlobals = new Set(Object.keys(globalThis));
+    for (const name of this.#exposed) this.#defineAccessor(name);
+    this.#patches.set(process, 'nextTick', this.#nextTick(process.nextTick));
+    this.#patches.set(process, 'emit', this.#emit(process.emit as Callback));
+    this.#patches.set(Error, 'prepareStackTrace', prepareStackTrace);
+    // A program may change these for good.
+    this.#patches.set(Error, 'stackTraceLimit', 10);
+    pinTimeZone(this.#patches);
+    this.#leaks.start(this.#patches);
+  }
+
+  disarm(): void {
+    this.current = null;
+    this.#leaks.stop();
+    this.#patches.restore();
+    for (const name of [...this.#exposed, ...this.#newGlobals()]) delete REAL[name];
+  }
+
+  /** Runs one turn. Throws if the program has done something that ends the run. */
+  run(tenant: Tenant, fn: () => void): void {
+    if (this.current !== null) throw new Error('assertion failed: turns do not nest');
+    this.current = tenant;
+    try {
+      tenant.guarded(fn);
+      drain!();
+      if (this.#expectsNewGlobals) this.#adoptNewGlobals(tenant);
+    } finally {
+      this.current = null;
+    }
+    if (this.#error !== null) throw this.#error;
+  }
+
+  /** Runs faultline's own code, which may use the real machine, from within a turn. */
+  outside<T>(fn: () => T): T {
+    const tenant = this.current;
+    this.current = null;
+    try {
+      return fn();
+    } finally {
+      this.current = tenant;
+    }
+  }
+
+  /** Ends the run with this error after the current turn. */
+  abort(error: FaultlineError): void {
+    this.#error ??= error;
+  }
+
+  exposeGlobal(name: string): void {
+    if (this.#exposed.has(name) || name in globalThis) return;
+    this.#exposed.add(name);
+    this.#defineAccessor(name);
+  }
+
+  /** Sloppy code creates globals by assignment, mostly while it loads. They land on the real global object. */
+  expectNewGlobals(): void {
+    this.#expectsNewGlobals = true;
+  }
+
+  #adoptNewGlobals(tenant: Tenant): void {
+    this.#expectsNewGlobals = false;
+    for (const name of this.#newGlobals()) {
+      const value = REAL[name];
+      if (delete REAL[name]) tenant.globals[name] = value;
+    }
+  }
+
+  #newGlobals(): string[] {
+    return Object.keys(globalThis).filter((name) => !this.#realGlobals.has(name));
+  }
+
+  #defineAccessor(name: string): void {
+    Object.defineProperty(globalThis, name, {
+      configurable: true,
+      get: () => this.current?.globals[name],
+      set: (value: unknown) => {
+        if (this.current !== null) this.current.globals[name] = value;
+      },
+    });
+  }
+
+  /** An exception that left a real tick would corrupt Node's stack of asynchronous contexts. */
+  #nextTick(real: typeof process.nextTick): typeof process.nextTick {
+    return (callback, ...args) => {
+      const tenant = this.current;
+      if (tenant === null || typeof callback !== 'function') real(callback, ...args);
+      else real(() => tenant.guarded(() => callback(...args)));
+    };
+  }
+
+  #emit(real: Callback): Callback {
+    return (event, ...args) => {
+      const tenant = this.current;
+      if (tenant === null) return real.call(process, event, ...args);
+      if (event === 'unhandledRejection') tenant.onRejection(args[0], args[1]);
+      else if (event === 'warning') tenant.onWarning(args[0] as Error);
+      return true;
+    };
+  }
+
+  #proveDrain(): void {
+    void Promise.resolve().then(() => {
+      this.#isDrainProven = true;
+    });
+    drain?.();
+    if (this.#isDrainProven) return;
+    const message = `Node ${process.versions.node} does not let the simulator run microtasks; use --on local`;
+    throw new FaultlineError('not-simulated', message);
+  }
+}
