@@ -33,7 +33,7 @@ export async function withFaultTable(page: string, catalog: Catalog): Promise<st
     `\`${nemesis.name}\``,
     ...deployments.map((deployment) => cell(nemesis, deployment)),
     nemesis.needs.includes('clock.skew')
-      ? '`readClock`, if it is a server'
+      ? '`readClock`, if it is a real server'
       : nemesis.needs.flatMap((need) => declarationFor(need) ?? []).join(', '),
   ]);
   const table = [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('');

@@ -3,8 +3,8 @@ import type { Random } from '../../core/random.ts';
 import type { SimWorld } from '../sim/world.ts';
 
 /**
- * A keyed stream has 32 bits of state, so it would repeat a UUID within about 100,000. Taking successive words
- * from independent streams makes a repeat as unlikely as it is in reality.
+ * A keyed stream has 32 bits of state, so it would repeat a UUID within about 100,000. Taking successive
+ * words from independent streams makes a repeat as unlikely as it is in reality.
  */
 const STREAMS = 4;
 const WORD = 0x1_0000_0000;

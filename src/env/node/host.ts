@@ -32,7 +32,9 @@ export interface NodeHost {
    * afterwards, and an exception is the program's uncaught exception. The event does not keep it alive.
    */
   later(delayNs: number, fn: () => void, caller?: Caller): SimEvent;
-  /** Runs `fn` as this program now, with the same effects, from an event that is not already one of its own. */
+  /**
+   * Runs `fn` as this program now, with the same effects, from an event that is not already one of its own.
+   */
   enter(fn: () => void): void;
   /** The program is busy for this long, as in a synchronous call: its clocks advance and its events wait. */
   block(durationNs: number): void;

@@ -8,8 +8,8 @@ import type { Patches } from './patches.ts';
 import { callerPosition } from './stack-trace.ts';
 
 /** Asynchronous resources that complete on the real event loop. */
-const REAL_RESOURCE =
-  /^(Timeout|Immediate|WORKER|MESSAGEPORT|FSREQ\w+|FILEHANDLE\w*|(FSEVENT|TCP\w*|PIPE\w*|UDP\w*|PROCESS|GET\w+REQ|QUERY)WRAP)$/;
+const REAL_RESOURCE = /^(Timeout|Immediate|WORKER|MESSAGEPORT|FSREQ\w+|FILEHANDLE\w*)$/;
+const REAL_HANDLE = /^(FSEVENT|TCP\w*|PIPE\w*|UDP\w*|PROCESS|GET\w+REQ|QUERY)WRAP$/;
 
 const TRAPS: readonly (readonly [object, string, string])[] = [
   [Date, 'Date.', 'now'],
@@ -34,7 +34,7 @@ export class LeakDetector {
   readonly #hook = createHook({
     init: (_id, type) => {
       if (type === 'PROMISE' || type === 'TickObject' || !this.#observer.isWatching()) return;
-      if (REAL_RESOURCE.test(type)) this.#report(`a real ${type} was created`);
+      if (REAL_RESOURCE.test(type) || REAL_HANDLE.test(type)) this.#report(`a real ${type} was created`);
     },
   });
 

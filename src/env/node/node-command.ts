@@ -14,8 +14,11 @@ const RUNNERS = /^(node(js)?(\.exe)?|tsx|ts-node)$/;
 const TYPESCRIPT_HOOK = /^(tsx|ts-node|esbuild-register|@swc-node\/register)(\/|$)/;
 const PRELOAD = /^(-r|--require|--import|--loader|--experimental-loader)(?:=(.*))?$/;
 /** Options that do not change what a program observes. */
-const IGNORED =
-  /^--(enable-source-maps|no-warnings|no-deprecation|trace-[\w-]+|(disable-warning|max[-_][\w-]+|stack-size)=.*|experimental-(strip-types|transform-types|require-module|detect-module))$/;
+const IGNORED = [
+  /^--(enable-source-maps|no-warnings|no-deprecation|trace-[\w-]+)$/,
+  /^--(disable-warning|max[-_][\w-]+|stack-size)=/,
+  /^--experimental-(strip-types|transform-types|require-module|detect-module)$/,
+];
 
 /** The command, or the reason why the simulator cannot run it. */
 export function parseNodeCommand(commandLine: readonly (string | number)[]): NodeCommand | string {
@@ -27,7 +30,7 @@ export function parseNodeCommand(commandLine: readonly (string | number)[]): Nod
   let at = 0;
   for (; rest[at]?.startsWith('-'); at++) {
     const [, option, inline] = PRELOAD.exec(rest[at]!) ?? [];
-    if (option === undefined && !IGNORED.test(rest[at]!))
+    if (option === undefined && !IGNORED.some((pattern) => pattern.test(rest[at]!)))
       return `the option ${rest[at]} of node is not simulated`;
     const module = option === undefined ? undefined : (inline ?? rest[++at]);
     if (module === undefined || TYPESCRIPT_HOOK.test(module)) continue;

@@ -1,4 +1,6 @@
-/** One operating-system process that runs a Node program in the simulator: its event loop and its lifetime. */
+/**
+ * One operating-system process that runs a Node program in the simulator: its event loop and its lifetime.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import path from 'node:path';
@@ -91,7 +93,9 @@ export class NodeProgram implements ProgramHost, Tenant {
     return this.#loader;
   }
 
-  /** Delivers data to standard input, or with null ends it. Call it from an event of this program's process. */
+  /**
+   * Delivers data to standard input, or with null ends it. Call it from an event of this program's process.
+   */
   writeStdin(data: string | Uint8Array | null): void {
     this.enter(() => this.builtin<{ stdin: Readable }>('process').stdin.push(data));
   }

@@ -1,4 +1,6 @@
-/** Programs run in UTC whatever the machine's zone is. Setting `TZ` would have no effect in a worker thread. */
+/**
+ * Programs run in UTC whatever the machine's zone is. Setting `TZ` would have no effect in a worker thread.
+ */
 import type { Patches } from './patches.ts';
 
 type Method = (this: Date, ...args: unknown[]) => unknown;

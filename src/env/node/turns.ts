@@ -95,7 +95,9 @@ export class Turns {
     this.#defineAccessor(name);
   }
 
-  /** Sloppy code creates globals by assignment, mostly while it loads. They land on the real global object. */
+  /**
+   * Sloppy code creates globals by assignment, mostly while it loads. They land on the real global object.
+   */
   expectNewGlobals(): void {
     this.#expectsNewGlobals = true;
   }

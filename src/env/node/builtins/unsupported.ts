@@ -1,4 +1,6 @@
-/** Stand-ins for what is not simulated. Many packages import a module that they never use, so only use fails. */
+/**
+ * Stand-ins for what is not simulated. Many packages import a module that they never use, so only use fails.
+ */
 import type { NodeHost } from '../host.ts';
 
 /** Loading these has side effects on the real process. */

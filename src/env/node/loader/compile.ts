@@ -1,6 +1,6 @@
 /**
- * Compiles a source file into a function that evaluates it. The result is cached for the life of this process,
- * so a restart of a node reads and parses nothing.
+ * Compiles a source file into a function that evaluates it. The result is cached for the life of this
+ * process, so a restart of a node reads and parses nothing.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';

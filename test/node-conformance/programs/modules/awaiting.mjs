@@ -1,4 +1,4 @@
-/** Top-level await. */
+/** A module with top-level await. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { count } from './counter.mjs';
 

@@ -1,4 +1,4 @@
-/** A live binding. */
+/** A module with a live binding. */
 export let count = 0;
 export function increment() {
   count++;
