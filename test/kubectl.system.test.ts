@@ -130,10 +130,10 @@ it('takes definitions of other kinds, and marks how far a quiet watch has come',
 });
 
 it('says so where a kubeconfig points nowhere, or is none', { timeout: 60_000 }, async () => {
-  const words = await wordsFor('http://127.0.0.1:1');
+  const words = await wordsFor(`http://127.0.0.1:${(await freePorts(1))[0]}`);
   const said = async (given: string[]) => (await execa(process.execPath, given, { reject: false })).stderr;
   expect(await said(words)).toMatch(
-    /^the API server at http:..127.0.0.1:1 lists no databases .*one that runs$/,
+    /^the API server at http:..127.0.0.1:\d+ lists no databases .*a running cluster$/,
   );
   expect(await said(words.with(-1, 'none.yaml'))).toMatch(
     /^the kubeconfig none.yaml cannot be used .*ENOENT.*$/,

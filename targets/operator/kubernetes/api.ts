@@ -11,7 +11,6 @@ import {
   KubernetesObjectApi,
   PatchStrategy,
   setHeaderOptions,
-  V1MicroTime,
   Watch,
 } from '@kubernetes/client-node';
 import { BadInputError, messageOf } from '../../../src/index.ts';
@@ -167,10 +166,10 @@ export class KubernetesApi implements Api {
   }
 
   async #write(change: Change): Promise<object> {
-    if (change.kind === 'create') return this.#objects.create(typed(change.object));
+    if (change.kind === 'create') return this.#objects.create(change.object as object);
     if (change.kind === 'replace')
       return change.part === 'spec'
-        ? this.#objects.replace(typed(change.object))
+        ? this.#objects.replace(change.object as object)
         : this.#replaceStatus(change.object);
     const head = headOf(change.ref);
     const [_, deleteOptions] = [undefined, { preconditions: { uid: change.uid } }];
@@ -201,16 +200,9 @@ function headOf({ kind, name, namespace }: Ref) {
   return { apiVersion: resourceFor(kind).groupVersion, kind, metadata: { name, namespace } };
 }
 
-/** The client deserializes responses into class instances and dates, and expects dates in requests. */
+/** The client deserializes responses into class instances and dates. In requests it accepts date strings. */
 function plain(object: object): KubeObject {
   return JSON.parse(JSON.stringify(object));
-}
-
-function typed(object: NewObject): object {
-  return JSON.parse(JSON.stringify(object), (name, value) => {
-    if (typeof value !== 'string' || !/^(time|\w+Time|\w+Timestamp)$/.test(name)) return value;
-    return name === 'renewTime' ? new V1MicroTime(value) : new Date(value);
-  });
 }
 
 function objectResponse(object: object): ApiResponse {
