@@ -3,6 +3,7 @@ import { createRequire } from 'node:module';
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import type { AsyncClient, ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
 import { BadInputError } from '../../../src/index.ts';
+import { nodeAt } from '../shared/node-at.ts';
 
 const PORT = 27017;
 const REPLICA_SET = 'main';
@@ -54,11 +55,19 @@ async function setUp(nodes: readonly ServerNode[]): Promise<void> {
 async function setClient({ nodes, settings }: ServerNode): Promise<AsyncClient> {
   const client = await connect(nodes, {
     replicaSet: REPLICA_SET,
+    monitorCommands: true,
     writeConcern: { w: settings.writeConcern === 'majority' ? 'majority' : 1 },
     readConcernLevel: settings.readConcern as (typeof READ_CONCERNS)[number],
   });
   const sets = client.db('test').collection<{ _id: string; elements: number[] }>('sets');
+  let host: string | undefined;
+  client.on('commandStarted', ({ address }) => {
+    host = address.slice(0, address.lastIndexOf(':'));
+  });
   return {
+    get servingNode() {
+      return nodeAt({ nodes }, host);
+    },
     async invoke({ f, key, value }) {
       const filter = { _id: String(key) };
       if (f === 'read') return { type: 'ok', value: (await sets.findOne(filter))?.elements ?? [] };

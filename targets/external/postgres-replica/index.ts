@@ -51,8 +51,15 @@ async function client(node: ServerNode, workload: keyof typeof WORK): Promise<As
   const writer = new SqlClient(await connect(primaryOf(node)), WORK[workload]);
   try {
     const reader = new SqlClient(await connect(standby), WORK[workload]);
+    let isReading = false;
     return {
-      invoke: (op) => (isReadOnly(op) ? reader : writer).invoke(op),
+      get servingNode() {
+        return (isReading ? standby : primaryOf(node)).id;
+      },
+      invoke(op) {
+        isReading = isReadOnly(op);
+        return (isReading ? reader : writer).invoke(op);
+      },
       close: () => {
         writer.close();
         reader.close();

@@ -2,25 +2,34 @@
  * A Redis Cluster client that follows redirects. It resends a command only after MOVED, which guarantees that
  * the command was not executed; the cluster client of ioredis also retries other errors.
  */
-import { type AsyncClient, type Completion, type Invocation, messageOf } from '../../../src/index.ts';
+import {
+  type AsyncClient,
+  type Completion,
+  type Invocation,
+  messageOf,
+  type NodeId,
+  type ServerNode,
+} from '../../../src/index.ts';
 import { type Operation, RedisClient } from '../redis/client.ts';
 import { connect } from '../redis/connection.ts';
+import { nodeAt } from '../shared/node-at.ts';
 
 export class ClusterClient implements AsyncClient {
-  readonly #home: string;
+  servingNode: NodeId | undefined;
+  readonly #home: ServerNode;
   readonly #operation: Operation;
   readonly #clients = new Map<string, Promise<RedisClient>>();
   /** The last redirect for each key. */
   readonly #hosts = new Map<Invocation['key'], string>();
 
-  constructor(home: string, operation: Operation) {
+  constructor(home: ServerNode, operation: Operation) {
     this.#home = home;
     this.#operation = operation;
   }
 
   async invoke(op: Invocation): Promise<Completion> {
     try {
-      return await this.#send(this.#hosts.get(op.key) ?? this.#home, op);
+      return await this.#send(this.#hosts.get(op.key) ?? this.#home.host, op);
     } catch (error) {
       const host = /^MOVED \d+ (.+):\d+$/.exec(messageOf(error))?.[1];
       if (host === undefined) throw error;
@@ -34,6 +43,7 @@ export class ClusterClient implements AsyncClient {
   }
 
   async #send(host: string, op: Invocation): Promise<Completion> {
+    this.servingNode = nodeAt(this.#home, host);
     const client = this.#clients.get(host) ?? this.#open(host);
     this.#clients.set(host, client);
     return (await client).invoke(op);

@@ -67,8 +67,8 @@ const redisCluster: ServerTarget = {
   setUp,
   role: roleOf,
   clients: {
-    set: ({ host }) => new ClusterClient(host, OPERATIONS.set),
-    register: ({ host }) => new ClusterClient(host, OPERATIONS.register),
+    set: (node) => new ClusterClient(node, OPERATIONS.set),
+    register: (node) => new ClusterClient(node, OPERATIONS.register),
   },
   errors: { ...ERRORS, CLUSTERDOWN: 'unavailable', MOVED: 'not-leader' },
   settings: {

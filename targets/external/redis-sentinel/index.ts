@@ -8,6 +8,7 @@ import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index
 import { ERRORS, type Operation, RedisClient } from '../redis/client.ts';
 import { connect, PORT, roleOf, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';
+import { nodeAt } from '../shared/node-at.ts';
 
 const SENTINEL_PORT = 26379;
 /** Sentinel's name for the primary and its replicas. */
@@ -63,8 +64,10 @@ async function setUp(nodes: readonly ServerNode[]): Promise<void> {
   }
 }
 
-const client = (operation: Operation) => async (node: ServerNode) =>
-  new RedisClient(await primary(node), operation);
+const client = (operation: Operation) => async (node: ServerNode) => {
+  const redis = await primary(node);
+  return Object.assign(new RedisClient(redis, operation), { servingNode: nodeAt(node, redis.options.host) });
+};
 
 const redisSentinel: ServerTarget = {
   name: 'redis-sentinel',
