@@ -2,6 +2,8 @@
  * The SDK: all that a plug-in (target, workload, nemesis, checker, report) or a user's own test imports.
  * Users get it through src/api/sdk.ts; nothing else inside `src` imports it.
  */
+
+export * from './core/anomalies.ts';
 export {
   type AssertionEvent,
   type AssertionKind,

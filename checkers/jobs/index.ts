@@ -24,7 +24,7 @@ import { counted } from '../shared/wording.ts';
 import { checkLeases } from './leases.ts';
 import { OutcomeChecker } from './outcomes.ts';
 import { type Requests, requestsOf } from './requests.ts';
-import { checkRunners } from './runners.ts';
+import { checkRunners, dated } from './runners.ts';
 
 const NAME = 'jobs';
 const BOUND_MS = 10_000;
@@ -135,7 +135,10 @@ function check(history: History, { faults, logs = [] }: CheckContext, boundMs: n
   const leases = read.ledger.leases.length;
   const scope = `${counted(acknowledged, 'job')} acknowledged, ${counted(leases, 'lease')}`;
   const stats = { acknowledged, leases, acts };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (findings.count > 0) {
+    const anomalies = findings.anomalies.map((anomaly) => dated(anomaly, logs));
+    return { ...findings.result({ checker: NAME, scope, stats }), anomalies };
+  }
   if (acknowledged === 0) return { ...unknownResult(NAME, 'no job was acknowledged'), stats };
   if (early > 0) {
     const unknownReason = `the last ledger was read too early to determine the outcome of ${counted(early, 'job')}`;

@@ -3,7 +3,7 @@
  * action. Once a newer lease of a job has acted, no older one may, however long its worker was paused or
  * partitioned.
  */
-import type { LogLine } from '../../src/index.ts';
+import type { Anomaly, LogLine } from '../../src/index.ts';
 import type { Findings } from '../shared/findings.ts';
 import { msOf } from '../shared/wording.ts';
 import { areNumbers, areTexts, hasFields } from './ledger.ts';
@@ -25,6 +25,19 @@ export function actOf(text: string): Act | undefined {
   }
   const isAct = hasFields(fields) && areTexts(fields, ['job']) && areNumbers(fields, ['token']);
   return isAct ? (fields as unknown as Act) : undefined;
+}
+
+/**
+ * Dates an anomaly by the last act of its job. The ledger has no times, and it is read at the end of the run,
+ * long after the faults that matter.
+ */
+export function dated(anomaly: Anomaly, logs: readonly LogLine[]): Anomaly {
+  const { job } = (anomaly.detail ?? {}) as { job?: string };
+  if (job === undefined || anomaly.atNs !== undefined) return anomaly;
+  const last = logs.findLast(({ text }) => text.includes(job) && actOf(text)?.job === job);
+  return last === undefined
+    ? anomaly
+    : { ...anomaly, detail: { ...(anomaly.detail as object), atMs: msOf(last.timeNs) } };
 }
 
 /** Returns the number of acts. */

@@ -15,6 +15,8 @@ import type { Witness } from './witness.ts';
 const WHATEVER = 'Earlier operations may have left any state; the witness starts at';
 /** Steps name at most this many calls individually. */
 const CALLS_LISTED_MAX = 12;
+/** A sentence names at most this many calls of one list. */
+const NAMED_MAX = 3;
 /** Maximum length of a list in a report. */
 const LISTED_MAX = 100;
 
@@ -47,6 +49,12 @@ export function explain(input: ExplainInput): Anomaly {
 function listedOps({ calls, last }: Witness): number[] {
   const others = calls.filter((call) => call.call !== last.call).slice(1 - LISTED_MAX);
   return [...others, last].map(({ call }) => call).sort((a, b) => a - b);
+}
+
+/** `a, b and 17 others` */
+function abridged(items: readonly string[]): string {
+  if (items.length <= NAMED_MAX) return listed(items);
+  return listed([...items.slice(0, NAMED_MAX - 1), counted(items.length - NAMED_MAX + 1, 'other')]);
 }
 
 class Explainer {
@@ -124,12 +132,12 @@ class Explainer {
     const needed = this.#state(shape.needs);
     if (back.length === 0) return `${gone}, and ${this.#noSetterAfter(shape)}`;
     const since = shape.fromStart ? '' : `after ${this.#whose(away[0]!)}, `;
-    const could = setters.map((setter) => this.#whose(setter));
-    const seen = listed(back.map((call) => `${this.#whose(call)} at ${this.#ended(call)}`));
+    const could = abridged(setters.map((setter) => this.#whose(setter)));
+    const seen = abridged(back.map((call) => `${this.#whose(call)} at ${this.#ended(call)}`));
     const already =
       back.length === 1 ? 'that had happened already' : `it had been set ${back.length} times already`;
     const show = back.length === 1 ? 'shows' : 'show';
-    return `${gone}; ${since}${needed} could be set only by ${listed(could)}, and ${already}, as ${seen} ${show}`;
+    return `${gone}; ${since}${needed} could be set only by ${could}, and ${already}, as ${seen} ${show}`;
   }
 
   #noSetterAfter({ allSetters, unable, needs }: Returned): string {
@@ -180,11 +188,11 @@ class Explainer {
   }
 
   #usedTwice({ users, setters, needs }: Extract<Shape, { kind: 'used-twice' }>): string {
-    const all = listed(users.map((user) => this.#whose(user)));
+    const all = abridged(users.map((user) => this.#whose(user)));
     const sources = setters.map((setter) => this.#whose(setter));
     if (needs === this.#semantics.init) sources.unshift('at the start');
     const times = counted(sources.length, 'time');
-    return `${all} each consumed ${this.#state(needs)}, but it was set at most ${times}: ${listed(sources)}`;
+    return `${all} each consumed ${this.#state(needs)}, but it was set at most ${times}: ${abridged(sources)}`;
   }
 
   #passed({ read, increments }: Passed): string {
@@ -197,7 +205,7 @@ class Explainer {
 
   #contradiction(): string {
     const { calls, last } = this.#witness;
-    const others = calls.filter((call) => call !== last).slice(-CALLS_LISTED_MAX);
+    const others = calls.filter((call) => call !== last).slice(-2 * NAMED_MAX);
     const before = this.#witness.since === undefined ? '' : ', whatever the initial state';
     if (others.length === 0) return `${this.#claim()}, which no linearization explains${before}`;
     const left = calls.length - 1 - others.length;
@@ -250,7 +258,7 @@ class Explainer {
 
   #couldSet(setters: readonly Call[]): string {
     if (setters.length === 0) return 'nothing could set it';
-    return `only ${listed(setters.map((setter) => this.#whose(setter)))} could set it`;
+    return `only ${abridged(setters.map((setter) => this.#whose(setter)))} could set it`;
   }
 
   /** Distinguishes a stale read, after which the newer value reappears, from a lost write. */
@@ -285,7 +293,7 @@ class Explainer {
 
   #furthest(): string[] {
     const { order, state } = this.#witness;
-    const names = order.slice(-CALLS_LISTED_MAX).map((call) => this.#whose(call));
+    const names = order.slice(-2 * NAMED_MAX).map((call) => this.#whose(call));
     const here = this.#state(state);
     const impossible = `${this.#whose(this.#witness.last)} is not possible`;
     if (this.#witness.since !== undefined && order.length === 0) {
@@ -294,7 +302,7 @@ class Explainer {
     const start =
       order.length === 0
         ? `At the start the state is ${here}`
-        : `The longest valid linearization is ${names.join(', then ')}; the state is then ${here}`;
+        : `The longest valid linearization is ${[...(names.length < order.length ? [counted(order.length - names.length, 'earlier operation')] : []), ...names].join(', then ')}; the state is then ${here}`;
     return [`${start}, where ${impossible}.`];
   }
 

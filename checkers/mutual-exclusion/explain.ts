@@ -38,7 +38,15 @@ export function explainOverlap({ history, overlap, permits }: Overlap): Omit<Ano
     ops: inOrder(overlap.map(({ acquire }) => acquire)),
     ...(key === undefined ? {} : { key }),
     rulesOut: ['linearizable'],
-    detail: { holders: overlap.length, permits },
+    detail: {
+      holders: overlap.length,
+      permits,
+      /** Each hold is certain from the completion of its acquire to the event `until`. */
+      holds: overlap.map(({ acquire, until, release }) => ({
+        acquire,
+        until: release === NONE ? until - 1 : release,
+      })),
+    },
   };
 }
 

@@ -21,7 +21,7 @@ export function unknownReasonsOf(registers: Registers, { graph, partialCount }: 
   if (ambiguity !== undefined) unknownReasons.push(ambiguity);
   if (!graph.types.some((type) => type === EDGE.wr || type === EDGE.rw)) {
     unknownReasons.push(
-      'no transaction read what another one wrote before or after it, so nothing was tested',
+      'no read depends on the final write of another transaction, so no cycle could be tested',
     );
   }
   if (partialCount > 0) {

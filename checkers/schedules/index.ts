@@ -80,14 +80,18 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
   for (const read of parsed.reads) {
     const plan = parsed.plans.get(read.id);
     if (plan === undefined) continue;
-    const add = (type: string, message: string) => {
+    const add: Add = (type, message, dueS) => {
       // Report once; every later read would show it too.
       if (known.has(`${type} ${read.id}`)) return;
       known.add(`${type} ${read.id}`);
       findings.add(type, () => ({
         message: `schedule ${read.id} ${message}`,
         ops: inOrder([plan.op, read.op]),
-        detail: { schedule: read.id },
+        // The read may come much later than the run that went wrong.
+        detail: {
+          schedule: read.id,
+          ...(dueS !== undefined && { atMs: Math.max(0, 1000 * (dueS - clock(0))) }),
+        },
       }));
     };
     count = Math.max(count, read.output.runs.length);
@@ -121,7 +125,8 @@ function clockOf(history: History, { plans }: Parsed): ((timeNs: number) => numb
   return null;
 }
 
-type Add = (type: string, message: string) => void;
+/** `dueS`: the scheduled time of the run, in Unix seconds. */
+type Add = (type: string, message: string, dueS?: number) => void;
 
 function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): void {
   const runs = [...output.runs].sort((a, b) => a - b);
@@ -130,9 +135,9 @@ function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): voi
   if (firstS === undefined) return;
   for (const [i, atS] of runs.entries()) {
     const isAgain = i > 0 && (everyS === null || atS === runs[i - 1]);
-    if (isAgain) add('doubled-run', `ran again at ${atS}, after ${runs[i - 1]}`);
+    if (isAgain) add('doubled-run', `ran again at ${atS}, after ${runs[i - 1]}`, atS);
     else if (atS < firstS || (everyS !== null && (atS - firstS) % everyS !== 0))
-      add('unplanned-run', `ran at ${atS}, and was to run from ${firstS} on`);
+      add('unplanned-run', `ran at ${atS}, and was to run from ${firstS} on`, atS);
   }
   const known = new Set(runs);
   const stepS = everyS ?? Infinity;
@@ -141,6 +146,7 @@ function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): voi
     add(
       'skipped-run',
       `did not run at ${atS}, although all runs are reported complete up to ${output.untilS}`,
+      atS,
     );
     return;
   }

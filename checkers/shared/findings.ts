@@ -2,7 +2,7 @@
  * Collects anomalies during a scan. The first few of each type are explained and the rest only counted, so a
  * million violations still give a readable report.
  */
-import type { Anomaly, CheckResult } from '../../src/index.ts';
+import { type Anomaly, bySeverity, type CheckResult } from '../../src/index.ts';
 import { counted } from './wording.ts';
 
 /** Number of anomalies explained per type. */
@@ -11,17 +11,29 @@ export const EXPLAINED_MAX = 8;
 export class Findings {
   readonly #counts = new Map<string, number>();
   readonly #anomalies: Anomaly[] = [];
+  /** Types whose count is only a lower bound. */
+  readonly #lowerBounds = new Set<string>();
 
   /** Counts an anomaly; `explain` is called only if it will be shown. */
   add(type: string, explain: () => Omit<Anomaly, 'type'>): void {
-    const count = (this.#counts.get(type) ?? 0) + 1;
-    this.#counts.set(type, count);
-    if (count <= EXPLAINED_MAX) this.#anomalies.push({ type, ...explain() });
+    this.#add(type, 1, explain);
   }
 
-  /** The explained anomalies, in order of discovery. */
+  /** Counts anomalies that share one witness, because it proves how many there are but not which. */
+  addAtLeast(type: string, count: number, explain: () => Omit<Anomaly, 'type'>): void {
+    this.#lowerBounds.add(type);
+    this.#add(type, count, explain);
+  }
+
+  #add(type: string, count: number, explain: () => Omit<Anomaly, 'type'>): void {
+    const before = this.#counts.get(type) ?? 0;
+    this.#counts.set(type, before + count);
+    if (before < EXPLAINED_MAX) this.#anomalies.push({ type, ...explain() });
+  }
+
+  /** The explained anomalies: most severe first, then in order of discovery. */
   get anomalies(): readonly Anomaly[] {
-    return this.#anomalies;
+    return bySeverity(this.#anomalies);
   }
 
   get count(): number {
@@ -37,18 +49,24 @@ export class Findings {
 
   /** `2 wrong-total, 1 negative-balance`. */
   summary(): string {
-    return [...this.#counts].map(([type, count]) => `${count} ${type}`).join(', ');
+    const types = bySeverity([...this.#counts].map(([type, count]) => ({ type, count })));
+    const atLeast = (type: string) => (this.#lowerBounds.has(type) ? 'at least ' : '');
+    return types.map(({ type, count }) => `${atLeast(type)}${count} ${type}`).join(', ');
   }
 
-  /** The result if anything was found: `41 reads: 2 wrong-total; the first: …`. */
+  /** The result if anything was found: `41 reads: 2 wrong-total`. */
   result(parts: { readonly checker: string; readonly scope: string; readonly stats: object }): CheckResult {
     const { checker, scope, stats } = parts;
     return {
       checker,
       valid: false,
       summary: `${scope}: ${this.summary()}`,
-      anomalies: this.#anomalies,
-      stats: { ...stats, anomalies: this.counts() },
+      anomalies: this.anomalies,
+      stats: {
+        ...stats,
+        anomalies: this.counts(),
+        ...(this.#lowerBounds.size > 0 && { lowerBounds: [...this.#lowerBounds] }),
+      },
     };
   }
 }

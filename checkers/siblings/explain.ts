@@ -22,36 +22,37 @@ export class Explainer {
       read,
       [writer?.hasFailed ? writer.index : read.index],
       `shows ${formatValue(value)}, ${why}`,
+      value,
     );
   }
 
   duplicated(read: Read, { index, value }: Change): Evidence {
-    return this.#evidence(read, [index], `shows ${formatValue(value)} more than once`);
+    return this.#evidence(read, [index], `shows ${formatValue(value)} more than once`, value);
   }
 
   beside(read: Read, replaced: Change, by: Change): Evidence {
     const text = `shows ${formatValue(replaced.value)} beside ${formatValue(by.value)}, whose writer had read it and replaced it`;
-    return this.#evidence(read, [replaced.index, by.index], text);
+    return this.#evidence(read, [replaced.index, by.index], text, replaced.value);
   }
 
   lost(read: Read, { index, value }: Change, by: number): Evidence {
     const known = by === index ? 'was acknowledged' : `was shown by operation ${by}`;
     const text = `lacks ${formatValue(value)}, which operation ${index} had written, which ${known}, and which was never replaced`;
-    return this.#evidence(read, [index, by], text);
+    return this.#evidence(read, [index, by], text, value);
   }
 
   resurrected(read: Read, { index, value }: Change, by: number): Evidence {
     const text = `shows ${formatValue(value)}, which was replaced before: operation ${by} is proof of that`;
-    return this.#evidence(read, [index, by], text);
+    return this.#evidence(read, [index, by], text, value);
   }
 
-  #evidence(read: Read, others: readonly number[], text: string): Evidence {
+  #evidence(read: Read, others: readonly number[], text: string, value: unknown): Evidence {
     const key = this.#history.keyAt(read.index);
     return {
       message: `${keyPrefix(key)}${describeOp(this.#history, read.index)} ${text}`,
       ops: inOrder([...others, read.index]),
       ...(key === undefined ? {} : { key }),
-      detail: { read: read.index },
+      detail: { read: read.index, value },
     };
   }
 }

@@ -118,7 +118,10 @@ function findLosses(
 ): number {
   const { missing, takers } = losses;
   if (missing.length <= takers.length) return 0;
-  if (takers.length > 0) findings.add('lost', () => explainLosses(history, { part, losses }));
+  if (takers.length > 0)
+    findings.addAtLeast('lost', missing.length - takers.length, () =>
+      explainLosses(history, { part, losses }),
+    );
   else
     for (const enqueue of missing)
       findings.add('lost', () => explainLoss(history, { part, losses }, enqueue));

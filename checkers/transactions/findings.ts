@@ -2,7 +2,7 @@
  * Collects transactional anomalies and evaluates them against the requested consistency models. An anomaly
  * makes the history invalid only if one of those models forbids it; otherwise it is just mentioned.
  */
-import type { Anomaly, CheckResult, Verdict } from '../../src/index.ts';
+import { type Anomaly, bySeverity, type CheckResult, type Verdict } from '../../src/index.ts';
 import { counted, listed } from '../shared/wording.ts';
 import { anomaliesRuledOut, boundaryOf } from './consistency-models.ts';
 
@@ -50,7 +50,8 @@ export function conclude(input: AnalysisInput): CheckResult {
   const { checker, findings, models, unknownReasons } = input;
   const ruledOut = anomaliesRuledOut(models);
   const types = findings.types();
-  const deciding = types.filter((type) => ruledOut.has(type));
+  const forbidden = types.filter((type) => ruledOut.has(type));
+  const deciding = bySeverity(forbidden.map((type) => ({ type }))).map(({ type }) => type);
   const allowed = types.filter((type) => !ruledOut.has(type));
   const valid: Verdict = deciding.length > 0 ? false : unknownReasons.length > 0 ? 'unknown' : true;
   return {
@@ -93,7 +94,7 @@ function summaryOf(input: AnalysisInput, { valid, deciding, allowed }: Conclusio
     const { not } = boundaryOf(deciding);
     return `${all} with ${described(deciding)}: not ${listed(not)}`;
   }
-  if (valid === 'unknown') return listed(unknownReasons);
   const besides = allowed.length === 0 ? '' : `; ${described(allowed)} found, which is allowed`;
+  if (valid === 'unknown') return `${listed(unknownReasons)}${besides}`;
   return `${all} show nothing that ${listed(models)} rules out${besides}`;
 }

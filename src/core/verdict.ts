@@ -3,7 +3,7 @@
  * violation.
  */
 import type { AssertionSummary } from './assertion.ts';
-import type { Key } from './op.ts';
+import type { Key, ProcessId } from './op.ts';
 
 export type Verdict = true | false | 'unknown';
 
@@ -19,6 +19,15 @@ export interface AnomalyEdge {
   readonly key?: Key;
 }
 
+/** An operation of a witness, and the node that served it. */
+export interface ServedOp {
+  /** History index of the invocation. */
+  readonly op: number;
+  readonly process: ProcessId;
+  readonly f: string;
+  readonly node: string;
+}
+
 /** A violation with a witness that a person can verify by hand. */
 export interface Anomaly {
   /** Its standard name, such as `nonlinearizable`, `lost-update` or `unavailable`. */
@@ -29,6 +38,8 @@ export interface Anomaly {
   readonly steps?: readonly string[];
   /** History indices of the invocations that contradict each other: the minimal set. */
   readonly ops: readonly number[];
+  /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */
+  readonly servedBy?: readonly ServedOp[];
   /** When it happened, in nanoseconds of the run, if no operation shows that. */
   readonly atNs?: number;
   readonly key?: Key;

@@ -3,6 +3,7 @@
  * observed (node exits, a livelock), and never calls a run valid in which nothing succeeded or a nemesis
  * had no effect.
  */
+import { invalidBySeverity, withServingNodes } from '../core/anomalies.ts';
 import type { Checker } from '../core/checker.ts';
 import type { LogLine, NodeExit } from '../core/cluster.ts';
 import { messageOf } from '../core/errors.ts';
@@ -62,7 +63,9 @@ export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgeme
   const faults = faultsOf(history, nemeses);
   const context = { faults, stepsMax: STEPS_MAX, ...(logs === undefined ? {} : { logs }) };
   const results = [
-    ...checkers.map((checker) => checkSafely(checker, () => checker.check(history, context))),
+    ...checkers.map((checker) =>
+      checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
+    ),
     ...nodeExits(unexcused(evidence.exits, faults, nemeses), evidence.isForeign ? 'unknown' : false),
     ...livelock(evidence.livelock),
     ...(evidence.invariants === undefined ? [] : [evidence.invariants]),
@@ -105,7 +108,7 @@ export function checkSafely(checker: Checker, check: () => CheckResult): CheckRe
 }
 
 function reasonsOf(results: readonly CheckResult[]): string[] {
-  const wrong = results.filter((each) => each.valid === false);
+  const wrong = invalidBySeverity(results);
   const unknown = results.filter((each) => each.valid === 'unknown');
   return [
     ...wrong.map((each) => `${each.checker}: ${each.anomalies[0]?.message ?? each.summary}`),

@@ -3,6 +3,7 @@
  * the next command. It is short on purpose; the report has the rest.
  */
 
+import { anomalyCount, bySeverity, invalidBySeverity } from '../core/anomalies.ts';
 import type { RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { quoted } from '../core/shell-word.ts';
@@ -14,6 +15,7 @@ import { duration, grouped, labelled, plural, shown, speed, verdictWord } from '
 import type { Painter } from './painter.ts';
 
 const ANOMALIES_MAX = 3;
+const SERVED_MAX = 4;
 const STEPS_MAX = 16;
 const MARKS = { true: '✓', false: '✗', unknown: '?' } as const;
 
@@ -49,11 +51,11 @@ export function headline(result: RunResult, paint: Painter): string {
   return `${paint.verdict(verdictWord(result.valid), result.valid)}  ${what}`;
 }
 
-/** A line for each checker, followed by its witnesses. */
+/** A line for each checker, followed by its witnesses. The most severe failure comes first. */
 export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
-  return results.flatMap((each) => [
+  return [...new Set([...invalidBySeverity(results), ...results])].flatMap((each) => [
     `  ${mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
-    ...witnessLines(each.anomalies, paint),
+    ...witnessLines(each, paint),
     ...assertionLines(each.assertions ?? []),
   ]);
 }
@@ -62,14 +64,29 @@ export function mark(valid: Verdict, paint: Painter): string {
   return paint.verdict(MARKS[String(valid) as keyof typeof MARKS], valid);
 }
 
-/** The first witness step by step, and the messages of a few more. */
-function witnessLines(anomalies: readonly Anomaly[], paint: Painter): string[] {
+/** The most severe witness step by step, and the messages of a few more. */
+function witnessLines(check: CheckResult, paint: Painter): string[] {
+  const anomalies = bySeverity(check.anomalies);
   const lines = anomalies.slice(0, ANOMALIES_MAX).flatMap((anomaly, i) => {
     const line = `      ${paint.in(anomaly.type, 'red')}: ${anomaly.message}`;
-    return i === 0 ? [line, ...stepLines(anomaly)] : [line];
+    return i === 0 ? [line, ...stepLines(anomaly), ...servedLines(anomaly)] : [line];
   });
-  const left = anomalies.length - ANOMALIES_MAX;
+  const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
+  // A lower bound stands for anomalies that its one witness already covers.
+  const total = counts.some(({ isLowerBound }) => isLowerBound)
+    ? anomalies.length
+    : counts.reduce((sum, { count }) => sum + count, 0);
+  const left = total - Math.min(anomalies.length, ANOMALIES_MAX);
   return left > 0 ? [...lines, `      … and ${grouped(left)} more`] : lines;
+}
+
+/** One line for each node, with the operations of the witness that it served. */
+function servedLines({ servedBy = [] }: Anomaly): string[] {
+  return [...new Set(servedBy.map(({ node }) => node))].map((node) => {
+    const ops = servedBy.filter((each) => each.node === node);
+    const named = ops.slice(-SERVED_MAX).map(({ op, process, f }) => `process ${process}'s ${f} (op ${op})`);
+    return `        node ${node}: ${ops.length > SERVED_MAX ? '…, ' : ''}${named.join(', ')}`;
+  });
 }
 
 function stepLines({ steps: given, edges = [], rulesOut = [] }: Anomaly): string[] {

@@ -10,6 +10,8 @@ export interface ReportInput {
   readonly history: History;
   /** Node logs, in time order. */
   readonly logs: readonly LogLine[];
+  /** The run directory, for the commands that the report suggests. */
+  readonly dir?: string;
   /** Set if the history was read from a file; the scenario is then a placeholder. */
   readonly source?: HistorySource;
   /** Set if `explain` has been run. */

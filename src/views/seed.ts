@@ -1,4 +1,5 @@
 /** The results of seeds, as the engine reports them to the command line, the library and suites. */
+import { bySeverity } from '../core/anomalies.ts';
 import type { AssertionSummary } from '../core/assertion.ts';
 import type { Counts, RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -7,9 +8,11 @@ import type { Metrics } from './metrics.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
-/** The anomalies of all checkers, each with the name of its checker. */
+/** The anomalies of all checkers, most severe first, each with the name of its checker. */
 export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
-  return results.flatMap(({ checker, anomalies }) => anomalies.map((each) => ({ checker, ...each })));
+  return bySeverity(
+    results.flatMap(({ checker, anomalies }) => anomalies.map((each) => ({ checker, ...each }))),
+  );
 }
 
 export interface SeedResult {

@@ -1,4 +1,5 @@
 /** Checks a stored run again, or a history that any tool has written. */
+import { invalidBySeverity, withServingNodes } from '../../core/anomalies.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { type FaultRecord, faultsOf } from '../../core/faults.ts';
@@ -93,7 +94,9 @@ function checkWith(
 ): CheckVerdict {
   const { faults } = known;
   const context = { ...known, stepsMax: STEPS_MAX };
-  const results = choices.map(({ checker }) => checkSafely(checker, () => checker.check(history, context)));
+  const results = choices.map(({ checker }) =>
+    checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
+  );
   const valid = mergeVerdicts(results.map(({ valid }) => valid));
   const [hint] = choices.flatMap(
     (choice, i) => initialValueHint(choice, results[i]!, history, context) ?? [],
@@ -101,7 +104,7 @@ function checkWith(
   return {
     valid,
     results,
-    reasons: results.map(reasonOf),
+    reasons: [...new Set([...invalidBySeverity(results), ...results])].map(reasonOf),
     faults,
     ...(note && { note }),
     ...(hint && { hint }),
