@@ -58,7 +58,14 @@ describe('a lock', () => {
         ],
         ops: [0, 2],
         rulesOut: ['linearizable'],
-        detail: { holders: 2, permits: 1 },
+        detail: {
+          holders: 2,
+          permits: 1,
+          holds: [
+            { acquire: 0, until: 4 },
+            { acquire: 2, until: 6 },
+          ],
+        },
       },
     ]);
   });

@@ -42,7 +42,7 @@ describe('rw-register', () => {
     ];
     expect(check(writes)).toMatchObject({
       valid: 'unknown',
-      summary: 'no transaction read what another one wrote before or after it, so nothing was tested',
+      summary: 'no read depends on the final write of another transaction, so no cycle could be tested',
     });
     expect(check([[0, 'w x 1, r x 1', 0, 10]]).valid).toBe('unknown');
     expect(check([[0, 'w x 1', 0, 10, 'info']]).valid).toBe('unknown');

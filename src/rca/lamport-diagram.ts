@@ -110,13 +110,14 @@ function operationRows(history: History, witness: readonly number[]): DiagramRow
         ? row('operation', at, lanes, invocationText({ f, value, key: history.keyAt(i) }))
         : row('result', at, lanes, `${type} ${JSON.stringify(value ?? null)}`);
     const isWitness = witness.includes(i) || witness.includes(history.pairOf(i));
-    return isWitness ? { ...shown, isWitness } : shown;
+    const node = type === 'invoke' ? undefined : history.nodeOf(i);
+    return { ...shown, ...(isWitness && { isWitness }), ...(node !== undefined && { node }) };
   }).filter((each) => each !== null);
 }
 
 function messageRow({ sentNs, arrivesNs, from, to, message }: SentMessage, detail: Detail): DiagramRow {
   const sent = row('message', { timeNs: sentNs, detail }, [from, to], messageText(message));
-  return arrivesNs === null ? { ...sent, isStopped: true } : sent;
+  return arrivesNs === null ? { ...sent, isStopped: true } : { ...sent, arrivesMs: arrivesNs / 1e6 };
 }
 
 function logRow({ timeNs, node, text }: LogLine, detail: Detail): DiagramRow {

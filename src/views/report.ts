@@ -84,6 +84,10 @@ export interface DiagramRow {
   readonly text: string;
   /** The operation is part of the anomaly. */
   readonly isWitness?: true;
+  /** When the message was delivered; omitted if that is unknown. */
+  readonly arrivesMs?: number;
+  /** For a result: the node that served the operation. */
+  readonly node?: string;
   /** The message was lost, or blocked by a fault. */
   readonly isStopped?: true;
   /** The nodes that are under a fault from here on, and those that are down. */

@@ -2,14 +2,15 @@
 import type { Cause } from '../../../src/index.ts';
 import { clip, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
-import { storyOf } from './story.ts';
+import { lamportView } from './lamport.ts';
 
 const SIGNS_MAX = 300;
 
 export function causeOf(cause: Cause) {
   const { summary, findings, story, suspects = [], basis = '' } = cause;
   return {
-    story: storyOf(cause),
+    diagram: lamportView(story, cause.twin),
+    passingRun: cause.twin?.sentences ?? [],
     summary: clip(summary, SIGNS_MAX),
     leftOut: story.leftOut === 0 ? null : countText(story.leftOut),
     leftOutOfAll: story.leftOutOfAll ? countText(story.leftOutOfAll) : null,
