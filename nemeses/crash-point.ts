@@ -22,11 +22,17 @@ const BRIEF_MS = 400;
 /** Not always the first occurrence, so that a series of removals can be interrupted halfway. */
 const OCCURRENCES = [1, 1, 2, 3] as const;
 
-const STEPS: Readonly<Record<FileStep, string>> = {
+const DEFAULT_STEPS = {
   rename: 'before a file is renamed',
   remove: 'before a file is removed',
   truncate: 'before a file is truncated',
   'sync-folder': 'before a directory is synced',
+} satisfies Partial<Record<FileStep, string>>;
+
+const STEPS: Readonly<Record<FileStep, string>> = {
+  ...DEFAULT_STEPS,
+  // `power` reaches this moment too, except in a program that writes and syncs synchronously.
+  'sync-file': 'before a file is synced (only if named)',
 };
 
 const crashPoint: Nemesis = {
@@ -41,7 +47,9 @@ const crashPoint: Nemesis = {
       ...options,
       briefMs: BRIEF_MS,
       how: (random: Random) => ({
-        before: random.pick(wordsFrom(options.targets, STEPS)),
+        before: random.pick(
+          wordsFrom(options.targets, options.targets.includes('sync-file') ? STEPS : DEFAULT_STEPS),
+        ),
         occurrence: random.pick(OCCURRENCES),
       }),
     }),

@@ -20,7 +20,11 @@ async function soaked(target: string, nemesisTargets: readonly string[]) {
 }
 
 it('does no harm to who replaces a file whole', async () => {
-  for (const { valid, reasons, faultCount } of await soaked(EXAMPLE, ['rename', 'sync-folder'])) {
+  for (const { valid, reasons, faultCount } of await soaked(EXAMPLE, [
+    'rename',
+    'sync-folder',
+    'sync-file',
+  ])) {
     expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
     expect(faultCount).toBeGreaterThan(0);
   }

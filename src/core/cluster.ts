@@ -118,7 +118,7 @@ export interface ClockFaults {
 export type DiskDamage = 'flip' | 'truncate' | 'misdirected-write' | 'lost-write';
 
 /** File system metadata operations. A multi-step update may be interrupted between any two of them. */
-export type FileStep = 'rename' | 'remove' | 'truncate' | 'sync-folder';
+export type FileStep = 'rename' | 'remove' | 'truncate' | 'sync-folder' | 'sync-file';
 
 /** The power fails just before a node performs this operation for the `occurrence`-th time. */
 export interface CrashPoint {

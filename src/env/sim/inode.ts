@@ -121,14 +121,16 @@ export class Inode {
   }
 
   /** A power failure. Returns the number of bytes lost. */
-  crash(random: Random, loseAllRatio: number): number {
+  crash(random: Random, loseAllRatio: number, tearsFirstWrite = false): number {
     const pending = this.#pending;
     this.#pending = [];
     if (pending.length === 0) return 0;
     for (let i = pending.length - 1; i >= 0; i--) this.#undo(pending[i]!);
-    const kept = random.chance(loseAllRatio) ? 0 : random.int(pending.length + 1);
+    const losesAll = random.chance(loseAllRatio);
+    const kept = losesAll ? 0 : random.int(pending.length + 1);
     for (let i = 0; i < kept; i++) this.#redo(pending[i]!);
-    const torn = kept > 0 && kept < pending.length ? this.#tear(pending[kept]!, random) : 0;
+    const mayTear = kept > 0 || (tearsFirstWrite && !losesAll);
+    const torn = mayTear && kept < pending.length ? this.#tear(pending[kept]!, random) : 0;
     const lost = pending.slice(kept).reduce((sum, each) => sum + each.length, 0);
     return Math.max(0, lost - torn);
   }

@@ -183,6 +183,7 @@ export class SimDisk implements Disk {
   }
 
   sync(file: string, done: DiskDone): void {
+    this.#crashPoint('sync-file', file);
     const opened = this.#open(file, false);
     if (opened?.inode === undefined) {
       if (opened !== null) this.#quick(undefined, done);

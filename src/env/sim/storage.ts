@@ -45,6 +45,11 @@ export class Storage {
   #changeCount = 0;
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
+  /**
+   * Whether a crash may tear even the first unsynced write of a file, such as a single append. Off for `Env`
+   * programs, whose stored runs must replay unchanged.
+   */
+  tearsFirstWrite = false;
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
@@ -252,7 +257,7 @@ export class Storage {
     for (const [, entry] of entries) entry.links = 0;
     for (const [, entry] of entries) entry.links++;
     let lost = 0;
-    for (const [, inode] of this.#files()) lost += inode.crash(random, loseAllRatio);
+    for (const [, inode] of this.#files()) lost += inode.crash(random, loseAllRatio, this.tearsFirstWrite);
     this.lostBytes += lost;
     return lost;
   }

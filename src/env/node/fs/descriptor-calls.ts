@@ -189,7 +189,7 @@ export class DescriptorCalls {
       const { entry, path } = file;
       const { storage, machine } = file.volume;
       if (kernel.tree.attributes(entry).device !== null) fail('EINVAL');
-      if (entry instanceof Directory) kernel.crashPoint('sync-folder', file);
+      kernel.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
       const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
       const complete = () => {
         const hadChanges = entry instanceof Inode ? entry.syncUpTo(mark) : storage.syncDirectory(entry, mark);

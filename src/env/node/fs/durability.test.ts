@@ -62,6 +62,10 @@ describe('a power failure', () => {
     expect(states).toEqual(['f=', 'f=a', 'f=ab', 'f=old']);
   });
 
+  it('may tear a single append', () => {
+    expect(outcomes((fs) => fs.appendFileSync('f', 'ab'), { f: '_' })).toEqual(['f=_', 'f=_a', 'f=_ab']);
+  });
+
   it('may keep a rename and lose the content, unless the file was synced first', () => {
     const replace = (flush: boolean) => (fs: Fs) => {
       fs.writeFileSync('t', 'x', { flush });
@@ -203,6 +207,7 @@ describe('disk faults:', () => {
     ['rename', 'rename d/g', (fs) => fs.renameSync('d/f', 'd/g')],
     ['remove', 'remove d/f', (fs) => fs.rmSync('d', { recursive: true })],
     ['truncate', 'truncate d/f', (fs) => fs.writeFileSync('d/f', 'new')],
+    ['sync-file', 'sync-file d/f', (fs) => sync(fs, 'd/f')],
     ['sync-folder', 'sync-folder d', (fs) => sync(fs, 'd')],
   ];
 

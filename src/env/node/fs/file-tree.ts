@@ -86,6 +86,7 @@ export class FileTree {
     for (const [i, node] of world.nodes.entries()) {
       const machine = world.machine(node);
       const storage = machine.storage!;
+      storage.tearsFirstWrite = true;
       this.#mounts.set(this.#place(top(DATA_ROOT), node, storage.root), {
         storage,
         machine,
