@@ -4,8 +4,7 @@ import { Directory, Symlink } from '../../sim/directory.ts';
 import { Inode } from '../../sim/inode.ts';
 import { fail } from './errors.ts';
 import type { Device, Volume } from './file-tree.ts';
-import type { Kernel } from './kernel.ts';
-import type { AttributeChange } from './path-calls.ts';
+import type { AttributeChange, Kernel } from './kernel.ts';
 import type { Location } from './resolve.ts';
 import { statsOf } from './stats.ts';
 
@@ -171,7 +170,7 @@ export class DescriptorCalls {
   #changed(action: string, { volume, path }: OpenFile, inode: Inode): void {
     // The shared volume never loses power, so it needs no undo log.
     if (volume.machine === null) inode.syncUpTo(inode.mark);
-    this.#kernel.modified(inode);
+    this.#kernel.entryChanged(inode, { mtimeMs: this.#kernel.host.wallMs() });
     this.#kernel.record(action, path);
   }
 
@@ -209,7 +208,7 @@ export class DescriptorCalls {
     const kernel = this.#kernel;
     kernel.change([syscall], () => {
       const { entry, path } = this.#file(fd);
-      Object.assign(kernel.tree.attributes(entry), change, { ctimeMs: kernel.host.wallMs() });
+      kernel.entryChanged(entry, change);
       kernel.record(syscall, path);
     });
   }

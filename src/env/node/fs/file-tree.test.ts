@@ -99,6 +99,18 @@ it('nodes have their own data directories, and share the rest with each other an
   expect(() => fs.rmdirSync('/data/n2')).toThrow('EBUSY');
 });
 
+it('a watcher learns of the changes of other nodes, until it is killed', async () => {
+  const { world, fs, other } = start();
+  const events: string[] = [];
+  fs.watch('/tmp', (event, name) => events.push(`${event} ${name}`));
+  other.writeFileSync('/tmp/f', 'x');
+  await runEvents(world);
+  world.kill(world.machine('n1'));
+  other.unlinkSync('/tmp/f');
+  await runEvents(world);
+  expect(events).toEqual(['rename f', 'change f']);
+});
+
 it('timestamps come from the clock of the machine that writes', () => {
   const { world, fs } = start();
   const { clock } = world.machine('n1');
@@ -130,6 +142,6 @@ it('every function of the real modules is simulated or rejected by name', () => 
   expect(shared.map(([name]) => name).sort()).toEqual(['Dirent', 'Stats']);
   for (const [name] of real(realFs)) expect(fs).toHaveProperty(name, expect.any(Function));
   for (const [name, value] of real(realFs.promises)) expect(fs.promises[name as 'open']).not.toBe(value);
-  expect(() => fs.watch('.')).toThrow('fs.watch is not simulated');
-  expect(() => fs.promises.watch('.')).toThrow('fs.promises.watch is not simulated');
+  expect(() => fs.watch('.', { recursive: true })).toThrow('fs.watch with "recursive" is not simulated');
+  expect(() => fs.promises.lchmod('.', 0)).toThrow('fs.promises.lchmod is not simulated');
 });

@@ -8,7 +8,7 @@ import type { NodeId } from '../../../core/node.ts';
 import { Directory, type Entry, Symlink } from '../../sim/directory.ts';
 import { Inode } from '../../sim/inode.ts';
 import { Clock, type Machine } from '../../sim/process.ts';
-import { Storage } from '../../sim/storage.ts';
+import { type Slot, Storage } from '../../sim/storage.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { realContent, realEntry, realNames, realPath } from './real-disk.ts';
 
@@ -43,6 +43,8 @@ export interface Attributes {
   ctimeMs: number;
   birthtimeMs: number;
   device: Device | null;
+  /** Its latest name, under which watchers of the directory learn of its changes. */
+  slot: Slot | null;
   /** A real file whose content has not been copied yet. */
   unread: { readonly path: string; readonly size: number } | null;
 }
@@ -56,6 +58,9 @@ interface Backing {
   readonly visible: Set<string> | null;
 }
 
+/** `name` is that of an entry in the watched directory, or null for the watched entry itself. */
+export type Watcher = (event: 'rename' | 'change', name: string | null) => void;
+
 const TREES = new WeakMap<SimWorld, FileTree>();
 
 export class FileTree {
@@ -64,6 +69,7 @@ export class FileTree {
   readonly #backings = new Map<Directory, Backing>();
   readonly #visible = new Map<string, Set<string>>();
   readonly #attributes = new WeakMap<Entry, Attributes>();
+  readonly #watchers = new WeakMap<Entry, Set<Watcher>>();
   #inoCount = 0;
 
   static of(world: SimWorld): FileTree {
@@ -121,11 +127,23 @@ export class FileTree {
         ctimeMs: Clock.EPOCH_MS,
         birthtimeMs: Clock.EPOCH_MS,
         device: null,
+        slot: null,
         unread: null,
       };
       this.#attributes.set(entry, attributes);
     }
     return attributes;
+  }
+
+  /** Returns a function that stops watching. */
+  watch(entry: Entry, watcher: Watcher): () => void {
+    const watchers = this.#watchers.get(entry) ?? new Set();
+    this.#watchers.set(entry, watchers.add(watcher));
+    return () => watchers.delete(watcher);
+  }
+
+  notify(entry: Entry, ...event: Parameters<Watcher>): void {
+    for (const watcher of this.#watchers.get(entry) ?? []) watcher(...event);
   }
 
   lookUp(directory: Directory, name: string): Entry | undefined {

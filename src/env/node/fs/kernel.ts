@@ -4,10 +4,11 @@
  */
 import type { FileStep } from '../../../core/cluster.ts';
 import type { Random } from '../../../core/random.ts';
-import type { Entry } from '../../sim/directory.ts';
+import { Directory, type Entry } from '../../sim/directory.ts';
+import type { Slot } from '../../sim/storage.ts';
 import type { NodeHost } from '../host.ts';
 import { Errno, fail, systemError } from './errors.ts';
-import { dataDirectory, FileTree, type Volume } from './file-tree.ts';
+import { type Attributes, dataDirectory, FileTree, type Volume } from './file-tree.ts';
 import { type Found, type Location, resolve } from './resolve.ts';
 
 const UMASK = 0o022;
@@ -21,6 +22,8 @@ export class ProgramEndedError extends Error {
 
 /** The system call's name and path arguments, for its error. */
 export type Call = readonly [syscall: string, path?: string, dest?: string];
+
+export type AttributeChange = Partial<Pick<Attributes, 'mode' | 'uid' | 'gid' | 'atimeMs' | 'mtimeMs'>>;
 
 export class Kernel {
   readonly host: NodeHost;
@@ -64,7 +67,11 @@ export class Kernel {
 
   locate(path: string, follow: boolean): Location {
     if (path === '') fail('ENOENT');
-    return resolve(this.tree, path.startsWith('/') ? path : `${this.host.cwd()}/${path}`, follow);
+    const location = resolve(this.tree, path.startsWith('/') ? path : `${this.host.cwd()}/${path}`, follow);
+    const { entry, directory, name, isUnnamed } = location;
+    // It may have got this name from `seedDataDirectory`, or got it back in a power failure.
+    if (entry !== undefined && !isUnnamed) this.tree.attributes(entry).slot = { directory, name };
+    return location;
   }
 
   /** For calls that create, rename or remove the last component: a trailing slash does not resolve it. */
@@ -84,14 +91,31 @@ export class Kernel {
     const nowMs = this.host.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
     Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~UMASK });
-    this.modified(location.directory);
+    this.nameChanged(location);
     return entry;
   }
 
-  modified(entry: Entry): void {
-    const attributes = this.tree.attributes(entry);
-    attributes.mtimeMs = this.host.wallMs();
-    attributes.ctimeMs = attributes.mtimeMs;
+  /** The name was created, replaced or removed. */
+  nameChanged({ directory, name }: Slot): void {
+    const nowMs = this.host.wallMs();
+    Object.assign(this.tree.attributes(directory), { mtimeMs: nowMs, ctimeMs: nowMs });
+    const entry = directory.entries.get(name);
+    if (entry !== undefined) this.tree.attributes(entry).slot = { directory, name };
+    this.tree.notify(directory, 'rename', name);
+  }
+
+  /** The content or the attributes changed. */
+  entryChanged(entry: Entry, change: AttributeChange): void {
+    const { slot } = Object.assign(this.tree.attributes(entry), change, { ctimeMs: this.host.wallMs() });
+    if (slot?.directory.entries.get(slot.name) === entry)
+      this.tree.notify(slot.directory, 'change', slot.name);
+    this.tree.notify(entry, 'change', null);
+  }
+
+  /** The entry lost a name. */
+  unlinked(entry: Entry): void {
+    if (!(entry instanceof Directory)) this.tree.notify(entry, 'change', null);
+    if (entry.links === 0) this.tree.notify(entry, 'rename', null);
   }
 
   /** If the power fails here, the operation does not happen. */

@@ -3,7 +3,8 @@ import type { Stats } from 'node:fs';
 import { toFd, toInteger, toMode, toOptions, toPath, toTimeMs } from './arguments.ts';
 import type { DescriptorCalls } from './descriptor-calls.ts';
 import { codeOf } from './errors.ts';
-import type { AttributeChange, PathCalls } from './path-calls.ts';
+import type { AttributeChange } from './kernel.ts';
+import type { PathCalls } from './path-calls.ts';
 import { toBigIntStats } from './stats.ts';
 import { type Operation, type Steps, step } from './steps.ts';
 

@@ -9,9 +9,11 @@ import type { Machine } from '../../sim/process.ts';
 import type { BuiltinFactory, NodeHost } from '../host.ts';
 import { callbackApi } from './callback-api.ts';
 import { Dir } from './dir.ts';
+import { Kernel } from './kernel.ts';
 import { createOperations } from './operations.ts';
 import { promiseApi } from './promise-api.ts';
 import { streamApi } from './streams.ts';
+import { pollingApi, watchFunction, watchIterator } from './watchers.ts';
 
 export { dataDirectory, TMP_DIRECTORY } from './file-tree.ts';
 
@@ -21,11 +23,22 @@ export const FS_MODULES: Record<string, BuiltinFactory> = {
 };
 
 function createFs(host: NodeHost): object {
-  const operations = createOperations(host);
+  const kernel = new Kernel(host);
+  const operations = createOperations(kernel);
   const { constants, Stats, Dirent } = fs;
   const { F_OK, R_OK, W_OK, X_OK } = constants;
-  const promises = { ...rejecting(host, 'fs.promises', realPromises), ...promiseApi(operations), constants };
-  const module = { ...rejecting(host, 'fs', fs), ...callbackApi(operations) };
+  const promises = {
+    ...rejecting(host, 'fs.promises', realPromises),
+    ...promiseApi(operations),
+    watch: watchIterator(kernel),
+    constants,
+  };
+  const module = {
+    ...rejecting(host, 'fs', fs),
+    ...callbackApi(operations),
+    watch: watchFunction(kernel),
+    ...pollingApi(kernel),
+  };
   const values = { constants, F_OK, R_OK, W_OK, X_OK, Stats, Dirent, Dir, promises };
   return Object.assign(module, streamApi(module), values);
 }

@@ -5,7 +5,7 @@ import { copyTree } from './copy-tree.ts';
 import { DescriptorCalls } from './descriptor-calls.ts';
 import { Dir } from './dir.ts';
 import { FileOperations } from './file-operations.ts';
-import { Kernel } from './kernel.ts';
+import type { Kernel } from './kernel.ts';
 import { metadataOperations } from './metadata-operations.ts';
 import { NameOperations } from './name-operations.ts';
 import { PathCalls } from './path-calls.ts';
@@ -27,8 +27,8 @@ export interface Operations {
   readonly realpathNative: Operation;
 }
 
-export function createOperations(host: NodeHost): Operations {
-  const kernel = new Kernel(host);
+export function createOperations(kernel: Kernel): Operations {
+  const { host } = kernel;
   const runner = new StepRunner(host);
   const paths = new PathCalls(kernel);
   const descriptors = new DescriptorCalls(kernel);

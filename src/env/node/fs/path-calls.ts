@@ -2,8 +2,7 @@
 import { constants, type Stats } from 'node:fs';
 import { Directory, Symlink } from '../../sim/directory.ts';
 import { fail } from './errors.ts';
-import type { Attributes } from './file-tree.ts';
-import type { Call, Kernel } from './kernel.ts';
+import type { AttributeChange, Call, Kernel } from './kernel.ts';
 import type { Location } from './resolve.ts';
 import { type EntryType, statsOf, typeOf } from './stats.ts';
 
@@ -14,8 +13,6 @@ export interface Listed {
   readonly name: string;
   readonly type: EntryType;
 }
-
-export type AttributeChange = Partial<Pick<Attributes, 'mode' | 'uid' | 'gid' | 'atimeMs' | 'mtimeMs'>>;
 
 export class PathCalls {
   readonly #kernel: Kernel;
@@ -112,7 +109,7 @@ export class PathCalls {
       if (from.volume !== to.volume) fail('EXDEV');
       if (from.entry instanceof Directory) fail('EPERM');
       to.volume.storage.link(to, from.entry);
-      kernel.modified(to.directory);
+      kernel.nameChanged(to);
       kernel.record('link', from.path, to.path);
     });
   }
@@ -149,7 +146,8 @@ export class PathCalls {
   #remove(syscall: string, location: Location): void {
     this.#kernel.crashPoint('remove', location);
     location.volume.storage.unlink(location);
-    this.#kernel.modified(location.directory);
+    this.#kernel.unlinked(location.entry!);
+    this.#kernel.nameChanged(location);
     this.#kernel.record(syscall, location.path);
   }
 
@@ -172,8 +170,10 @@ export class PathCalls {
       } else if (isDirectory && to.entry !== undefined) fail('ENOTDIR');
       kernel.crashPoint('rename', to);
       to.volume.storage.move(from, to);
-      kernel.modified(from.directory);
-      kernel.modified(to.directory);
+      kernel.nameChanged(from);
+      kernel.nameChanged(to);
+      kernel.tree.notify(from.entry, 'rename', null);
+      if (to.entry !== undefined) kernel.unlinked(to.entry);
       kernel.record('rename', from.path, to.path);
     });
   }
@@ -183,7 +183,7 @@ export class PathCalls {
     const kernel = this.#kernel;
     kernel.change([syscall, path], () => {
       const found = kernel.find(path, !syscall.startsWith('l'));
-      Object.assign(kernel.tree.attributes(found.entry), change, { ctimeMs: kernel.host.wallMs() });
+      kernel.entryChanged(found.entry, change);
       kernel.record(syscall, found.path);
     });
   }

@@ -44,6 +44,14 @@ export function statsOf(kernel: Kernel, { entry, volume }: { entry: Entry; volum
   return Object.setPrototypeOf(fields, fs.Stats.prototype);
 }
 
+/** What `watchFile` reports for a file that does not exist. */
+export function emptyStats(): Stats {
+  const numbers = ['dev', 'mode', 'nlink', 'uid', 'gid', 'rdev', 'blksize', 'ino', 'size', 'blocks'];
+  const zeros = [...numbers, ...TIMES.map((time) => `${time}Ms`)].map((name) => [name, 0]);
+  const fields = Object.fromEntries([...zeros, ...TIMES.map((time) => [time, new Date(0)])]);
+  return Object.setPrototypeOf(fields, fs.Stats.prototype);
+}
+
 export function toBigIntStats(stats: Stats): BigIntStats {
   const fields: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(stats))
