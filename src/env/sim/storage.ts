@@ -46,10 +46,10 @@ export class Storage {
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
   /**
-   * Whether a crash may tear even the first unsynced write of a file, such as a single append. Off for `Env`
-   * programs, whose stored runs must replay unchanged.
+   * Set for Node programs. A crash may then tear even the first unsynced write of a file, and a file that
+   * loses its name counts as lost. For `Env` programs either would change the traces of stored runs.
    */
-  tearsFirstWrite = false;
+  isStrict = false;
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
@@ -68,7 +68,7 @@ export class Storage {
   }
 
   get isUnsynced(): boolean {
-    return hasUnsyncedFile(this.root);
+    return (this.isStrict && this.#changes.length > 0) || hasUnsyncedFile(this.root);
   }
 
   // ---- faults -----------------------------------------------------------------------------------
@@ -90,7 +90,9 @@ export class Storage {
     return room;
   }
 
-  /** As `roomFor`, but the last free blocks run out in the middle of the first write that the fault affects. */
+  /**
+   * As `roomFor`, but the last free blocks run out in the middle of the first write that the fault affects.
+   */
   roomWhileFilling(inode: Inode, end: number, random: Random): number {
     const room = this.roomFor(inode, end);
     if (room === end || this.refusedWrites > 1) return room;
@@ -249,6 +251,7 @@ export class Storage {
 
   /** A power failure. A prefix of the unsynced changes may survive. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
+    const named = this.isStrict ? this.#files() : [];
     const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.length + 1);
     this.namesSynced(kept);
     const lostEdits = this.#changes.splice(0).flatMap((change) => change.edits);
@@ -256,8 +259,14 @@ export class Storage {
     const entries = entriesBelow(this.root);
     for (const [, entry] of entries) entry.links = 0;
     for (const [, entry] of entries) entry.links++;
+    const survivors = new Map(this.#files());
+    const nameless = new Set(named.flatMap(([path, inode]) => (survivors.get(path) === inode ? [] : inode)));
     let lost = 0;
-    for (const [, inode] of this.#files()) lost += inode.crash(random, loseAllRatio, this.tearsFirstWrite);
+    for (const inode of nameless) lost += inode.size;
+    for (const inode of survivors.values()) {
+      const bytes = inode.crash(random, loseAllRatio, this.isStrict);
+      if (!nameless.has(inode)) lost += bytes;
+    }
     this.lostBytes += lost;
     return lost;
   }

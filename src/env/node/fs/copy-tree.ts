@@ -2,7 +2,7 @@
 import type { CopySyncOptions, Stats } from 'node:fs';
 import { posix } from 'node:path';
 import { toOptions, toPath } from './arguments.ts';
-import { codedError } from './errors.ts';
+import { pathError } from './errors.ts';
 import type { FileOperations } from './file-operations.ts';
 import type { NameOperations } from './name-operations.ts';
 import type { Operation, Steps } from './steps.ts';
@@ -24,12 +24,12 @@ export function copyTree({ files, names, metadata, unsupported }: CopyTools): Op
     const existing = (yield* stat(to, { throwIfNoEntry: false })) as Stats | undefined;
     if (existing !== undefined && source.isDirectory() !== existing.isDirectory()) {
       const code = source.isDirectory() ? 'ERR_FS_CP_DIR_TO_NON_DIR' : 'ERR_FS_CP_NON_DIR_TO_DIR';
-      throw codedError(code, `Cannot overwrite ${to} with ${from}`);
+      throw pathError(code, 'Cannot overwrite an entry of another type', 'cp', to);
     }
     if (`${names.absolute(to)}/`.startsWith(`${names.absolute(from)}/`))
-      throw codedError('ERR_FS_CP_EINVAL', `Cannot copy ${from} into itself: ${to}`);
+      throw pathError('ERR_FS_CP_EINVAL', `Cannot copy ${from} into itself`, 'cp', to);
     if (source.isDirectory()) {
-      if (options.recursive !== true) throw codedError('ERR_FS_EISDIR', `Path is a directory: ${from}`);
+      if (options.recursive !== true) throw pathError('ERR_FS_EISDIR', 'Path is a directory', 'cp', from);
       yield* names.mkdir(to, { recursive: true, mode: source.mode });
       for (const name of (yield* names.readdir(from)) as string[])
         yield* copy(posix.join(from, name), posix.join(to, name), options);
@@ -38,7 +38,7 @@ export function copyTree({ files, names, metadata, unsupported }: CopyTools): Op
     if (existing === undefined) yield* names.mkdir(posix.dirname(to), { recursive: true });
     else if (options.force !== false) yield* names.unlink(to);
     else if (options.errorOnExist === true)
-      throw codedError('ERR_FS_CP_EEXIST', `Target already exists: ${to}`);
+      throw pathError('ERR_FS_CP_EEXIST', 'Target already exists', 'cp', to);
     else return;
     if (source.isSymbolicLink()) {
       const target = (yield* names.readlink(from)) as string;

@@ -126,6 +126,12 @@ describe('a power failure', () => {
     expect(restart().statSync('f').nlink).toBe(1);
   });
 
+  it('reports a synced file whose name it loses as lost bytes', () => {
+    const { fs, world, machine } = start({ conditions: { ...start().world.conditions, loseAllRatio: 1 } });
+    fs.writeFileSync('f', 'abc', { flush: true });
+    expect([machine.storage!.isUnsynced, world.crash(machine)]).toEqual([true, 3]);
+  });
+
   it('loses nothing under the durable counterfactual', () => {
     for (let seed = 0; seed < 10; seed++) {
       const { fs, restart } = start({ seed, whatIf: { durable: ['n1'] } });

@@ -55,6 +55,11 @@ export function codedError(code: string, message: string, type: ErrorConstructor
   return Object.assign(new type(message), { code });
 }
 
+/** An error that Node's own code raises about a path, such as `ERR_FS_EISDIR`. */
+export function pathError(code: string, message: string, syscall: string, path: string): Error {
+  return Object.assign(codedError(code, `${message}: ${path}`), { name: 'SystemError', syscall, path });
+}
+
 export function invalidType(name: string, expected: string, value: unknown): Error {
   const message = `The "${name}" argument must be ${expected}. Received ${describe(value)}`;
   return codedError('ERR_INVALID_ARG_TYPE', message, TypeError);

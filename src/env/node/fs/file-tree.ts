@@ -92,7 +92,7 @@ export class FileTree {
     for (const [i, node] of world.nodes.entries()) {
       const machine = world.machine(node);
       const storage = machine.storage!;
-      storage.tearsFirstWrite = true;
+      storage.isStrict = true;
       this.#mounts.set(this.#place(top(DATA_ROOT), node, storage.root), {
         storage,
         machine,

@@ -2,7 +2,7 @@
 import type { Dirent, Stats } from 'node:fs';
 import { posix } from 'node:path';
 import { encodeName, type Options, toMode, toOptions, toPath } from './arguments.ts';
-import { codedError, codeOf } from './errors.ts';
+import { codeOf, pathError } from './errors.ts';
 import type { Listed, PathCalls } from './path-calls.ts';
 import { direntOf } from './stats.ts';
 import { type Steps, step } from './steps.ts';
@@ -143,11 +143,8 @@ export class NameOperations {
     yield;
     const stats = force === true ? this.#lstat(file) : this.#calls.stat(file, false);
     if (stats === undefined) return;
-    if (stats.isDirectory() && recursive !== true) {
-      const message = `Path is a directory: rm returned EISDIR (is a directory) ${file}`;
-      const fields = { name: 'SystemError', errno: 21, syscall: 'rm', path: file };
-      throw Object.assign(codedError('ERR_FS_EISDIR', message), fields);
-    }
+    if (stats.isDirectory() && recursive !== true)
+      throw pathError('ERR_FS_EISDIR', 'Path is a directory', 'rm', file);
     yield* this.#removeAll(file, stats.isDirectory());
   }
 

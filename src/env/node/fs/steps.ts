@@ -26,7 +26,7 @@ export class StepRunner {
     for (;;) {
       const step = steps.next();
       if (step.done) return step.value;
-      if (step.value !== undefined) (this.#host as { block?(ns: number): void }).block?.(step.value);
+      if (step.value !== undefined) this.#host.block(step.value);
     }
   }
 

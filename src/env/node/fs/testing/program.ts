@@ -23,7 +23,7 @@ export function startProgram(world: SimWorld, node: NodeId, script = '/opt/app/m
   const modules: Record<string, unknown> = {
     process: { argv: ['node', script], stdout: stream('stdout'), stderr: stream('stderr') },
   };
-  const host: Partial<NodeHost> & { block(ns: number): void } = {
+  const host: Partial<NodeHost> = {
     world,
     process,
     get isAlive() {
