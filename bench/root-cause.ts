@@ -8,9 +8,9 @@ import path from 'node:path';
 import { execaNode } from 'execa';
 import { sizeOf } from '../src/text/shrink.ts';
 import { type Bench, median, type Row } from './main.ts';
+import { allMistakes, type Mistake } from './root-cause/bugs.ts';
 import { BLAME_S, type Case, SHRINK_S } from './root-cause/cases.ts';
 import { fitted, rankOf } from './root-cause/fit.ts';
-import { allMistakes, type Mistake } from './root-cause/mistakes.ts';
 
 const EXTENSION = path.extname(import.meta.url);
 const WORKER = new URL(`./root-cause/worker${EXTENSION}`, import.meta.url);

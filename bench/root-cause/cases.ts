@@ -16,7 +16,7 @@ import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
 import type { Shrinking } from '../../src/views/shrinking.ts';
-import { culpritsAmong, type Mistake, PROJECT, scenariosFor } from './mistakes.ts';
+import { culpritsAmong, type Mistake, PROJECT, scenariosFor } from './bugs.ts';
 import { Replays } from './replays.ts';
 
 const KEPT = path.join(PROJECT, '.cache/root-cause');

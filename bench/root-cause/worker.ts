@@ -1,7 +1,7 @@
 /** A process that takes some mistakes, one after the other, and prints them as cases. */
 import { BlamePool } from '../../src/engine/explain/blame-pool.ts';
+import type { Mistake } from './bugs.ts';
 import { type Case, leadsOf, shrunkCase } from './cases.ts';
-import type { Mistake } from './mistakes.ts';
 
 const lab = new BlamePool(1);
 const cases: Case[] = [];

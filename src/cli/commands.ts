@@ -10,6 +10,7 @@ import {
 } from './common-options.ts';
 import { HOST_OPTIONS } from './host-options.ts';
 import type { OptionSpecs } from './option.ts';
+import { bisect, explain, shrink } from './rca-commands.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.ts';
 import { merge, suite } from './suite-commands.ts';
 
@@ -147,60 +148,6 @@ const replay: CommandSpec = {
 
 ${EXIT_CODES}`,
   load: async () => (await import('./replay.ts')).replay,
-};
-
-const REPLAY_OPTIONS = {
-  budget: { takes: 'S', doc: 'Time budget in seconds (default: 300)' },
-  jobs: { short: 'j', takes: 'N', doc: 'Replays at a time (default: one per core)' },
-} as const satisfies OptionSpecs;
-
-const shrink: CommandSpec = {
-  name: 'shrink',
-  stopsGracefully: true,
-  positionals: { run: RUN_DOC },
-  summary: 'Find the smallest run that fails in the same way',
-  groups: {
-    'Shrink:': {
-      ...REPLAY_OPTIONS,
-      'no-report': { doc: 'Skip the HTML report of the shrunk run' },
-      ...MODULE_OPTION,
-      ...RUNS_OPTION,
-    },
-    'General:': GENERAL_OPTIONS,
-  },
-  epilogue: `Examples:
-  faultline soak raft --bug old-term-commit && faultline shrink latest
-      from hundreds of operations and dozens of faults to the few that matter
-  faultline test runs/latest/shrunk.json
-      reproduce the shrunk run from a file that fits in a bug report
-
-An interrupted shrink resumes where it stopped. The outcome does not depend on --jobs.
-${EXIT_CODES}`,
-  load: async () => (await import('./shrink.ts')).shrink,
-};
-
-const explain: CommandSpec = {
-  name: 'explain',
-  stopsGracefully: true,
-  positionals: { run: RUN_DOC },
-  summary: 'Shrink a failing run, and find its cause by counterfactual replays',
-  groups: {
-    'Explain:': {
-      ...REPLAY_OPTIONS,
-      ...MODULE_OPTION,
-      ...RUNS_OPTION,
-    },
-    'General:': GENERAL_OPTIONS,
-  },
-  epilogue: `Examples:
-  faultline explain latest
-      which faults the failure needs, and when it became inevitable
-
-Each counterfactual is rerun many times, with the same prefix and different latencies after it.
-Shrinking gets at most half of the budget; the rest goes to suspects and counterfactuals.
-For a real run, it searches the simulator for the same failure and explains that.
-${EXIT_CODES}`,
-  load: async () => (await import('./explain.ts')).explain,
 };
 
 const check: CommandSpec = {
@@ -386,6 +333,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   replay,
   shrink,
   explain,
+  bisect,
   check,
   exportHistory,
   report,

@@ -11,6 +11,7 @@ import type { Options } from './option.ts';
 import type { Terminal } from './terminal.ts';
 
 const SHRINK_BUDGET_S = 300;
+const RERUN_BUDGET_S = 600;
 
 export function runsDirOf(options: Options): string {
   return options.text('runs') ?? RUNS_DIR;
@@ -50,5 +51,6 @@ export function withModules(
 
 export function shrinkRequestOf(options: Options, command: string, terminal: Terminal): ShrinkRequest {
   const stored = withModules(storedRun(options, command), options, terminal);
-  return { stored, budgetMs: 1000 * (options.whole('budget', 1) ?? SHRINK_BUDGET_S), jobs: jobsOf(options) };
+  const defaultS = stored.result?.traceHash === null ? RERUN_BUDGET_S : SHRINK_BUDGET_S;
+  return { stored, budgetMs: 1000 * (options.whole('budget', 1) ?? defaultS), jobs: jobsOf(options) };
 }

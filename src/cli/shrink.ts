@@ -1,12 +1,17 @@
 /** `faultline shrink`: finds the smallest run that fails like a stored one. */
 import path from 'node:path';
-import { exitCodeOf } from '../core/verdict.ts';
-import { shrinkAndRecord } from '../engine/shrink.ts';
-import { labelled, shown } from '../text/format.ts';
+import { EXIT, exitCodeOf } from '../core/verdict.ts';
+import type { Recording } from '../engine/recorded-run.ts';
+import { writeReport } from '../engine/report.ts';
+import { type RealShrinking, shrinkRealRun } from '../engine/shrink/real-run.ts';
+import { isDeterministic, type ShrinkRequest, shrinkAndRecord } from '../engine/shrink.ts';
+import { readRun } from '../store/stored-run.ts';
+import { duration, labelled, plural, shown } from '../text/format.ts';
 import { runLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
 import { effortText, sizeJson, stepLines, summaryLine } from '../text/shrink.ts';
-import type { Command } from './command.ts';
+import { rateLines, scheduleJson, scheduleLines, scheduleSummary } from '../text/shrink-schedule.ts';
+import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { recordingOf, shrinkRequestOf } from './inputs.ts';
 
@@ -16,6 +21,8 @@ export const shrink: Command = async (options, session) => {
   const { terminal, interrupt } = session;
   interrupt.notice = SHRINK_NOTICE;
   const request = shrinkRequestOf(options, 'shrink', session.terminal);
+  if (!(await isDeterministic(request.stored, contextOf(session))))
+    return shrinkReal(request, recordingOf(options), session);
   const { shrinking, run } = await shrinkAndRecord(request, recordingOf(options), contextOf(session));
   const { smallest, file } = shrinking;
   terminal.print([
@@ -31,3 +38,43 @@ export const shrink: Command = async (options, session) => {
     json: { ...runJson(run), shrunkFrom: path.resolve(path.dirname(file)), ...sizeJson(shrinking) },
   };
 };
+
+/** The exit code is that of the reruns: unknown if none of them failed. */
+async function shrinkReal(
+  request: ShrinkRequest,
+  recording: Recording,
+  session: Session,
+): Promise<CommandOutcome> {
+  const context = contextOf(session);
+  const shrinking = await shrinkRealRun(request, recording.runsDir, context);
+  const { run } = shrinking;
+  const report =
+    run !== null && recording.report
+      ? await writeReport({ ...readRun(run.dir), result: run.result }, context.catalog)
+      : null;
+  session.terminal.print([
+    scheduleSummary(shrinking),
+    ...scheduleLines(shrinking.schedule).map((line) => `  ${line}`),
+    ...rateLines(shrinking),
+    '',
+    ...realFooter(shrinking, report),
+  ]);
+  const rerun = run === null ? { valid: 'unknown' } : runJson({ ...run, report });
+  return {
+    exitCode: run === null ? EXIT.unknown : EXIT.invalid,
+    json: { ...rerun, shrunkFrom: path.resolve(request.stored.dir), ...scheduleJson(shrinking) },
+  };
+}
+
+export function realFooter(
+  { runs, wallMs, file, run, reproduce }: RealShrinking,
+  report: string | null,
+): string[] {
+  return [
+    labelled('shrunk with', `${plural(runs, 'rerun')} in ${duration(wallMs)}`),
+    ...(file === null ? [] : [labelled('schedule', shown(file))]),
+    ...(run === null ? [] : [labelled('failing rerun', shown(run.dir))]),
+    ...(report === null ? [] : [labelled('report', shown(report))]),
+    labelled('reproduce', reproduce),
+  ];
+}

@@ -26,6 +26,7 @@ export const suite: CommandSpec = {
         takes: 'NAME',
         doc: 'What the seeds derive from (default: commit and date); the same name gives the same seeds',
       },
+      bisect: { doc: 'Bisect each new failure from its last green commit' },
       shard: { takes: 'I/N', doc: 'Run one part of N, as in 2/4; "faultline merge" combines them' },
     },
     'Outcome:': OUTCOME_OPTIONS,

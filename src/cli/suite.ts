@@ -39,7 +39,14 @@ export const suite: Command = async (options, session) => {
     cellsOf: (night: string) =>
       cellsOf({ suite: given, night, catalog: context.catalog, note: context.observer.note }),
   };
-  return present(await runSuite(request, context), session);
+  const finished = await runSuite(request, context);
+  const outcome = present(finished, session);
+  if (!options.flag('bisect')) return outcome;
+  const { bisectNewFailures } = await import('./bisect.ts');
+  return {
+    ...outcome,
+    json: { ...outcome.json, bisections: await bisectNewFailures(finished, options, session) },
+  };
 };
 
 export const merge: Command = async (options, session) => {

@@ -14,7 +14,7 @@ export interface Context {
   readonly signal: AbortSignal;
   readonly observer: Observer;
   /** Registers a last cleanup for a forced exit. Returns a function that unregisters it. */
-  onForcedExit(cleanup: () => void): () => void;
+  onForcedExit(cleanup: () => void | Promise<void>): () => void;
 }
 
 export interface Observer {

@@ -4,20 +4,23 @@ import type { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { nodeIds } from '../core/scenario.ts';
 import type { SentMessage } from '../core/sent-message.ts';
+import { quoted } from '../core/shell-word.ts';
 import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
+import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { diagramOf } from '../rca/lamport-diagram.ts';
 import type { RecordedReplay } from '../rca/recorded-replay.ts';
 import { anomaliesLike } from '../run/trial.ts';
-import { run } from '../run.ts';
+import { type RunOutcome, run } from '../run.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { FILES } from '../store/run-folder.ts';
 import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
+import { firstViolationOf } from '../text/explain/first-violation.ts';
 import { passingRunDiagramOf } from '../text/explain/nearest-passing-run.ts';
 import { basisOf, suspectsOf } from '../text/explain/suspects.ts';
+import { shown } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
 import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
@@ -34,7 +37,7 @@ export interface Explained {
   readonly shrinking: Shrinking;
   readonly explanation: Explanation;
   /** The content of `explanation.json`. */
-  readonly cause: Cause & Required<Pick<Cause, 'suspects' | 'basis'>>;
+  readonly cause: Cause & Required<Pick<Cause, 'suspects' | 'basis' | 'reproduce'>>;
   /** Path of the report, which includes the cause. */
   readonly report: string;
 }
@@ -58,9 +61,11 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
     },
   );
   const { shrinking, explanation, replay, blame } = found;
-  const nodes = nodeIds(shrinking.smallest.scenario.nodes);
+  const nodes = nodesOfScenario(shrinking.smallest.scenario);
   const cause = {
     summary: summaryLine(shrinking),
+    firstViolation: firstViolationOf(replay.results),
+    reproduce: `npx faultline test ${quoted(shown(shrinking.file))}`,
     findings: findingsOf(explanation),
     story: diagramOf(replay, nodes, explanation.decisive),
     twin: passingRunDiagramOf(explanation, nodes),
@@ -68,15 +73,22 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
     basis: basisOf(blame),
     ...explanationJson(explanation),
   };
-  const dir = path.dirname(shrinking.file);
-  writeContained(dir, FILES.explanation, storedText('explanation', cause));
-  const stored = readRun(dir);
-  const report = await writeReport({ ...stored, result: stored.result! }, catalog);
+  const report = await storeCause(path.dirname(shrinking.file), cause, context);
   return { shrinking, explanation, cause, report };
 }
 
+/** Writes `explanation.json`, and renders the run's report with it. Returns the path of the report. */
+export async function storeCause(dir: string, cause: Cause, { catalog }: Context): Promise<string> {
+  writeContained(dir, FILES.explanation, storedText('explanation', cause));
+  const stored = readRun(dir);
+  return writeReport({ ...stored, result: stored.result! }, catalog);
+}
+
 /** Replays it, and records its messages, logs and node events. */
-async function observe({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<RecordedReplay> {
+async function observe(
+  { scenario, plan, failure }: Reproduction,
+  catalog: Catalog,
+): Promise<RecordedReplay & Pick<RunOutcome, 'results'>> {
   const messages: SentMessage[] = [];
   const lines: LogLine[] = [];
   const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };
@@ -92,5 +104,5 @@ async function observe({ scenario, plan, failure }: Reproduction, catalog: Catal
     onNodeEvent,
   });
   const witness = anomaliesLike(failure, results)[0]?.ops ?? [];
-  return { messages, lines, events, history, faults, witness, valid };
+  return { messages, lines, events, history, faults, witness, valid, results };
 }

@@ -79,15 +79,14 @@ export async function withShrunk<T>(
   }
 }
 
-/** Throws `BadInputError` unless the run is simulated and invalid. */
-function reproductionOf(stored: StoredRun): Reproduction {
-  const { scenario, dir } = stored;
-  if (scenario.on !== 'sim') {
-    const why = `${shown(dir)} ran on ${scenario.on}, and only simulated runs replay exactly`;
-    const hint = `"faultline explain ${shown(dir)}" looks for the same failure in the simulator`;
-    throw new BadInputError('nothing-to-shrink', `${why}; ${hint}`);
-  }
-  return { version: 1, scenario, plan: planOfStored(stored), failure: failureOf(stored) };
+/** Whether the run replays exactly. If not, it is shrunk by `shrinkRealRun`. */
+export async function isDeterministic({ scenario }: StoredRun, { catalog }: Context): Promise<boolean> {
+  return (await catalog.find('deployment', scenario.on)).plugin.deterministic === true;
+}
+
+/** Throws `BadInputError` unless the run is invalid. */
+export function reproductionOf(stored: StoredRun): Reproduction {
+  return { version: 1, scenario: stored.scenario, plan: planOfStored(stored), failure: failureOf(stored) };
 }
 
 /** How the run failed. Throws `BadInputError` if it did not. */

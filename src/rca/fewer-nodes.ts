@@ -2,24 +2,32 @@
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { nodeIds } from '../core/scenario.ts';
+import { nodeIds, type Scenario } from '../core/scenario.ts';
 import { isFault, nodesOf, withoutFaults } from './planned-faults.ts';
+
+export function nodesOfScenario({ nodeNames, nodes }: Scenario): readonly string[] {
+  return nodeNames ?? nodeIds(nodes);
+}
 
 export function* fewerNodes(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
   const { scenario, plan } = best;
-  const nodes = nodeIds(scenario.nodes);
+  const nodes = nodesOfScenario(scenario);
   const hits = (node: string) => plan.ops.filter((op) => nodesOf(op).includes(node)).length;
   const byHits = nodes.toSorted((a, b) => hits(b) - hits(a));
   for (let count = 1; count < nodes.length; count++) {
     const kept = nodes.filter((node) => byHits.indexOf(node) < count);
-    const names = new Map(kept.map((node, i) => [node, `n${i + 1}`]));
+    const names = new Map(kept.map((node, i) => [node, nodes[i]!]));
     const ops = plan.ops.map((op) =>
       op.thread < 0 ? { ...op, value: renamed(op.value, names, nodes) } : op,
     );
     const empty = new Set(ops.filter((op, i) => isFault(op, pairs) && hasLost(op, plan.ops[i]!)));
     yield {
       ...best,
-      scenario: { ...scenario, nodes: count },
+      scenario: {
+        ...scenario,
+        nodes: count,
+        ...(scenario.nodeNames && { nodeNames: nodes.slice(0, count) }),
+      },
       plan: { ...plan, ops: withoutFaults(ops, empty, pairs) },
     };
   }

@@ -39,9 +39,10 @@ export function diagramOf(
     ...all.filter(({ detail }) => detail === 'all').slice(-ALL_MAX),
   ]);
   const rows = withNodeStates(all, replay.faults, nodes).filter((_, i) => kept.has(all[i]!));
-  const clients = rows.flatMap(({ lanes }) => lanes).filter((lane) => !nodes.includes(lane));
+  // Clients, and services that nodes exchange messages with.
+  const others = rows.flatMap(({ lanes }) => lanes).filter((lane) => !nodes.includes(lane));
   return {
-    lanes: [...new Set(clients), ...nodes],
+    lanes: [...new Set(others), ...nodes],
     leftOut: Math.max(0, steps.length - STEP_ROWS_MAX),
     leftOutOfAll: all.length - rows.length,
     rows,

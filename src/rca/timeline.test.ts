@@ -1,14 +1,16 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { History } from '../core/history.ts';
+import { templatesOf } from './log-templates.ts';
 import { timelineOf } from './timeline.ts';
 
 const history = History.of([
   { type: 'invoke', process: 1, f: 'write', key: 1, value: 7, timeNs: 9e9 },
   { type: 'ok', process: 1, f: 'write', key: 1, value: 7, timeNs: 9.1e9 },
   { type: 'invoke', process: 2, f: 'read', key: 1, value: null, timeNs: 9.2e9 },
-  { type: 'ok', process: 2, f: 'read', key: 1, value: null, timeNs: 9.3e9 },
+  { type: 'ok', process: 2, node: 'n3', f: 'read', key: 1, value: null, timeNs: 9.3e9 },
   { type: 'invoke', process: 2, f: 'read', key: 2, value: null, timeNs: 12e9 },
 ]);
+const NO_RERUNS = { failing: [], passing: [] };
 const fault = { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {} };
 const faults = [
   { ...fault, atMs: 1000, untilMs: 2000 },
@@ -22,13 +24,13 @@ const logs = [1, 8, 11].map((s) => ({
 
 it('lists the operations of an anomaly, and the faults and log lines around them', () => {
   const anomaly = { type: 'nonlinearizable', message: '', ops: [0, 2] };
-  const rows = timelineOf({ history, logs, faults }, anomaly);
+  const rows = timelineOf({ history, logs, faults }, anomaly, NO_RERUNS);
   expect(rows.map(({ text }) => text)).toEqual([
     'kill',
     'leads {"term":2}',
     'write key 1 7',
     'ok 7',
-    'read key 1',
+    'read key 1 on n3',
     'end of kill',
     'ok null',
   ]);
@@ -36,6 +38,32 @@ it('lists the operations of an anomaly, and the faults and log lines around them
 
 it('uses the time of an anomaly without operations', () => {
   const anomaly = { type: 'node-exit', message: '', ops: [], atNs: 1.5e9 };
-  const rows = timelineOf({ history, logs, faults }, anomaly);
-  expect(rows.map(({ text }) => text)).toEqual(['kill', 'line of 1 s', 'end of kill']);
+  const rows = timelineOf({ history, logs, faults }, anomaly, NO_RERUNS);
+  expect(rows.map(({ text }) => text)).toEqual(['kill', '(2 times) line of 1 s', 'end of kill']);
+});
+
+describe('log lines', () => {
+  const anomaly = { type: 'nonlinearizable', message: '', ops: [0, 2] };
+  const linesOf = (...texts: string[]) => texts.map((text, i) => ({ node: 'n1', timeNs: 8e9 + i, text }));
+  const polls = [1, 2, 3, 4].map((port) => `connection from 10.0.0.1:${port}`);
+  const logs = linesOf(
+    ...polls,
+    '77:M 1 Jan 2026 10:00:00.123 lost leader 3fa9c2e1',
+    'checkpoint 7',
+    'slow disk',
+  );
+  const shown = (others: Parameters<typeof timelineOf>[2]) =>
+    timelineOf({ history, logs, faults: [] }, anomaly, others).flatMap(({ kind, text }) =>
+      kind === 'said' ? text : [],
+    );
+
+  it('are those that no passing run has and most failing runs do, whatever their numbers', () => {
+    const passing = [templatesOf(linesOf('connection from 10.9.9.9:5', 'checkpoint 12'))];
+    const failing = templatesOf(linesOf('9:M 2 Jan 2026 11:11:11.999 lost leader abcdefab'));
+    expect(shown({ passing, failing: [failing, failing] })).toEqual(['lost leader 3fa9c2e1']);
+  });
+
+  it('are the rare ones if no run passed, so that polling is omitted', () => {
+    expect(shown(NO_RERUNS)).toEqual(['lost leader 3fa9c2e1', 'checkpoint 7', 'slow disk']);
+  });
 });

@@ -1,6 +1,6 @@
 /**
- * The context of an anomaly in a run that cannot be replayed: the witness, the active faults, and the last
- * log lines.
+ * The timeline of an anomaly in a run that cannot be replayed: the witness, the faults, and the log lines
+ * that set this run apart.
  */
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults.ts';
@@ -8,8 +8,9 @@ import { type History, NONE } from '../core/history.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { invocationText } from './lamport-diagram.ts';
+import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 
-export interface Observed {
+export interface RecordedEvents {
   readonly history: History;
   readonly logs: readonly LogLine[];
   readonly faults: readonly FaultRecord[];
@@ -17,57 +18,90 @@ export interface Observed {
 
 /** How long before the witness a fault or log line may matter. */
 const BEFORE_MS = 2000;
-const LINES_MAX = 20;
-const TEXT_LENGTH_MAX = 90;
+const LINES_MAX = 24;
+const TEXT_LENGTH_MAX = 110;
+const TIMESTAMP_PREFIX = /^.{0,30}?\d\d:\d\d:\d\d[.,\d]*(Z| UTC)?\]?\s+/;
+/** faultline logs the errors that clients get; the history has them too. */
+const CLIENT_ERROR = '"name":"client-error"';
+
+/** From the first invocation of the witness to its last completion; the whole run if it has no time. */
+export function periodOf(history: History, { ops, atNs }: Anomaly): { fromMs: number; untilMs: number } {
+  const indices = ops.flatMap((index) => [index, history.pairOf(index)]).filter((index) => index !== NONE);
+  const timesNs = atNs === undefined ? indices.map((index) => history.timeNsAt(index)) : [atNs];
+  if (timesNs.length === 0) timesNs.push(0, history.length === 0 ? 0 : history.timeNsAt(history.length - 1));
+  return { fromMs: Math.min(...timesNs) / 1e6, untilMs: Math.max(...timesNs) / 1e6 };
+}
 
 /** In time order. */
-export function timelineOf({ history, logs, faults }: Observed, anomaly: Anomaly): DiagramRow[] {
-  const operations = anomaly.ops.flatMap((invocation) => operationRows(history, invocation));
-  const times = anomaly.atNs === undefined ? operations.map(({ atMs }) => atMs) : [anomaly.atNs / 1e6];
-  const endMs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1) / 1e6;
-  const [fromMs, untilMs] =
-    times.length === 0 ? [0, endMs] : [Math.min(...times) - BEFORE_MS, Math.max(...times)];
-  const isNear = (atMs: number) => atMs >= fromMs && atMs <= untilMs;
-  const logged = logs.filter(({ timeNs }) => isNear(timeNs / 1e6)).slice(-LINES_MAX);
-  const on = faults.filter((fault) => fault.atMs <= untilMs && (fault.untilMs ?? endMs) >= fromMs);
+export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: ComparedLogs): DiagramRow[] {
+  const { history, logs, faults } = run;
+  const { fromMs, untilMs } = periodOf(history, anomaly);
+  const near = faults.filter(
+    (each) => each.atMs <= untilMs && (each.untilMs ?? untilMs) >= fromMs - BEFORE_MS,
+  );
+  // Lines at time 0 are from startup.
+  const isInPeriod = ({ timeNs }: LogLine) =>
+    timeNs > 0 &&
+    timeNs / 1e6 <= untilMs &&
+    (others.passing.length > 0 || timeNs / 1e6 >= fromMs - BEFORE_MS);
   const rows = [
-    ...operations,
-    ...on.flatMap(faultRows),
-    ...logged.map(({ node, timeNs, text }): DiagramRow => row('said', timeNs / 1e6, [node], logText(text))),
+    ...anomaly.ops.flatMap((invocation) => operationRows(history, invocation)),
+    ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
+    ...logRows(
+      distinctiveLines(
+        logs.filter(({ text }) => !text.includes(CLIENT_ERROR)),
+        others,
+      ).filter(isInPeriod),
+    ),
   ];
   return rows.toSorted((a, b) => a.atMs - b.atMs);
 }
 
 function operationRows(history: History, invocation: number): DiagramRow[] {
   const lanes = [`client ${history.processAt(invocation)}`];
-  const argument = {
+  const invoked = {
     f: history.fAt(invocation),
     key: history.keyAt(invocation),
     value: history.valueAt(invocation),
   };
-  const begin = row('operation', history.timeNsAt(invocation) / 1e6, lanes, invocationText(argument));
+  const node = history.nodeOf(invocation);
+  const text = `${invocationText(invoked)}${node === undefined ? '' : ` on ${node}`}`;
+  const rows = [row('operation', history.timeNsAt(invocation) / 1e6, lanes, text)];
   const completion = history.pairOf(invocation);
-  if (completion === NONE) return [begin];
-  const answer = `${history.typeAt(completion)} ${JSON.stringify(history.valueAt(completion) ?? null)}`;
-  return [begin, row('result', history.timeNsAt(completion) / 1e6, lanes, answer)];
+  if (completion !== NONE) {
+    const response = `${history.typeAt(completion)} ${JSON.stringify(history.valueAt(completion) ?? null)}`;
+    rows.push(row('result', history.timeNsAt(completion) / 1e6, lanes, response));
+  }
+  return rows.map((each) => ({ ...each, isWitness: true }));
 }
 
-/** Real nodes log JSON with a timestamp, which the row has already. */
+/** Of too many lines, those that show how it began and how it ended. */
+function logRows(groups: readonly LogGroup[]): DiagramRow[] {
+  const excess = Math.max(0, groups.length - LINES_MAX);
+  const rows = groups.map(({ node, timeNs, text, count }) => {
+    const times = count === 1 ? '' : `(${count} times) `;
+    return row('said', timeNs / 1e6, [node], times + logText(text));
+  });
+  return rows.toSpliced(LINES_MAX / 2, excess);
+}
+
+/** Without the time, which the row has already, and fields that say little. */
 function logText(text: string): string {
-  if (!text.startsWith('{')) return text;
+  if (!text.startsWith('{')) return text.replace(TIMESTAMP_PREFIX, '');
   try {
-    const { t: _, name, ...fields } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return `${String(name)} ${JSON.stringify(fields)}`;
+    const { t, ts, time, level, caller, name, msg, ...fields } = JSON.parse(text) as Record<string, unknown>;
+    return `${String(name ?? msg ?? '')} ${JSON.stringify(fields)}`.trim();
   } catch {
     return text;
   }
 }
 
-function faultRows({ f, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
-  const end = untilMs === null ? [] : [row('fault', untilMs, nodes, `end of ${f}`)];
+function faultRows({ nemesis, f, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
+  const end = untilMs === null ? [] : [row('fault', untilMs, nodes, `end of ${nemesis}`)];
   return [row('fault', atMs, nodes, f), ...end];
 }
 
 function row(kind: DiagramRow['kind'], atMs: number, lanes: readonly string[], text: string): DiagramRow {
-  return { kind, atMs, lanes, text: text.slice(0, TEXT_LENGTH_MAX) };
+  const clipped = text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX - 1)}…` : text;
+  return { kind, atMs, lanes, text: clipped };
 }

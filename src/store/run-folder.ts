@@ -17,6 +17,7 @@ export const FILES = {
   result: 'result.json',
   report: 'report.html',
   shrunk: 'shrunk.json',
+  schedule: 'schedule.yaml',
   trials: 'trials.jsonl',
   explanation: 'explanation.json',
   logs: 'logs',

@@ -187,6 +187,8 @@ const explanation = v.object({
   twin: v.nullish(v.object({ partsMs: number, sentences: strings, rows: storyRows })),
   suspects: v.optional(v.array(v.object({ name: string, place: string, evidence: string, source: strings }))),
   basis: v.optional(string),
+  firstViolation: v.nullish(v.object({ kind: string, type: string, message: string, steps: strings })),
+  reproduce: v.optional(string),
 });
 
 const code = 'malformed-run';

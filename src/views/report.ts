@@ -22,6 +22,10 @@ export interface ReportInput {
 export interface Cause {
   /** The size of the shrunk run. */
   readonly summary: string;
+  /** Null if no assertion or invariant was violated, and no node crashed. */
+  readonly firstViolation?: FirstViolation | null;
+  /** The command that runs the shrunk run or schedule. */
+  readonly reproduce?: string;
   /** What the failure needs, and when it became likely. */
   readonly findings: readonly string[];
   /** How many of the continuations from each time fail. */
@@ -35,6 +39,17 @@ export interface Cause {
   readonly suspects?: readonly Suspect[];
   /** How many runs and patches the suspects rest on. */
   readonly basis?: string;
+}
+
+/** The earliest violation inside the system. */
+export interface FirstViolation {
+  /** `assertion`, `invariant` or `crash`. */
+  readonly kind: string;
+  /** The type, message and steps of its anomaly. */
+  readonly type: string;
+  readonly message: string;
+  readonly steps: readonly string[];
+  readonly atMs: number;
 }
 
 /** A suspect function of the target. */

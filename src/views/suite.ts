@@ -90,6 +90,18 @@ export interface SuiteFailure {
   /** The first of the consecutive nights in which it occurred. */
   readonly since: string;
   readonly isNew: boolean;
+  /** The commit of the last run in which one of its cells was valid, if known; `bisect` starts there. */
+  readonly lastGreen?: string | null;
+}
+
+/** The arguments of `bisect` for a failure; the run is relative to the suite directory. */
+export function bisectableOf({
+  lastGreen = null,
+  report,
+  shrunk,
+}: SuiteFailure): { run: string; good: string } | null {
+  if (lastGreen === null || report === null || shrunk === null) return null;
+  return { run: report.slice(0, report.lastIndexOf('/')), good: lastGreen };
 }
 
 /** An error that kept a seed or shard from running. It says nothing about the system. */

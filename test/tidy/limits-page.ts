@@ -160,6 +160,24 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the best result so far is kept',
     ],
     [
+      'The same for a run on a real deployment',
+      'src/cli RERUN_BUDGET_S',
+      's',
+      'the best result so far is kept',
+    ],
+    [
+      'Reruns per revision in `bisect` by default (`--budget`)',
+      'src/cli BISECT_BUDGET_S',
+      's',
+      'the confidence is lower',
+    ],
+    [
+      'Subsets of hunks that `bisect` tries',
+      'src/rca HUNK_TESTS_MAX',
+      '',
+      'the smallest failing subset so far is shown',
+    ],
+    [
       'Seeds in which `explain` looks for a real failure',
       'src/engine/explain SEEDS_MAX',
       '',

@@ -4,17 +4,20 @@ import { clip, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
 import { lamportView } from './lamport.ts';
 
-const SIGNS_MAX = 300;
+const LENGTH_MAX = 300;
 
 export function causeOf(cause: Cause) {
   const { summary, findings, story, suspects = [], basis = '' } = cause;
   return {
     diagram: lamportView(story, cause.twin),
     passingRun: cause.twin?.sentences ?? [],
-    summary: clip(summary, SIGNS_MAX),
+    firstViolation: violationOf(cause),
+    reproduce: cause.reproduce ?? null,
+    hasLevels: story.rows.some(({ detail }) => detail !== undefined),
+    summary: clip(summary, LENGTH_MAX),
     leftOut: story.leftOut === 0 ? null : countText(story.leftOut),
     leftOutOfAll: story.leftOutOfAll ? countText(story.leftOutOfAll) : null,
-    findings: findings.map((each) => clip(each, SIGNS_MAX)),
+    findings: findings.map((each) => clip(each, LENGTH_MAX)),
     suspects: suspects.map(({ source, evidence, ...described }) => ({
       ...described,
       evidence: piecesOf(evidence),
@@ -25,7 +28,18 @@ export function causeOf(cause: Cause) {
   };
 }
 
-/** What stands between backticks is code. */
+function violationOf({ firstViolation = null }: Cause) {
+  if (firstViolation === null) return null;
+  const { kind, type, message, steps } = firstViolation;
+  return {
+    heading:
+      kind === 'crash' ? 'First crash' : `First violated ${kind}${kind === 'invariant' ? `, ${type}` : ''}`,
+    message: clip(message, LENGTH_MAX),
+    steps: clip(steps.join(' '), LENGTH_MAX),
+  };
+}
+
+/** Text between backticks is code. */
 function piecesOf(sentences: string) {
   return sentences.split('`').map((text, i) => ({ text, isCode: i % 2 === 1 }));
 }

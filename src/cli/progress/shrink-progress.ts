@@ -8,7 +8,7 @@ export function shrinkProgress(budgetMs: number, replays: () => number, terminal
   const startMs = performance.now();
   let state = 'replaying the original run';
   const time = () => `${duration(performance.now() - startMs)} of ${duration(budgetMs)}`;
-  const line = new ProgressLine(terminal, () => `${state}  ${plural(replays(), 'replay')}  ${time()}`);
+  const line = new ProgressLine(terminal, () => `${state}  ${plural(replays(), 'run')}  ${time()}`);
   return {
     smaller(size) {
       state = `smallest: ${size}`;

@@ -1,11 +1,15 @@
 /** Searches simulated runs for a failure that was seen on a real system. */
+
+import { BadInputError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import type { ScenarioInput } from '../../run/resolve.ts';
+import { assemble } from '../../run/assemble.ts';
+import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type SeedResult, totalsOf } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { runSeeds, seedRange } from '../seeds/seed-loop.ts';
+import { givenSettings } from '../shrink/rerunner.ts';
 import { TimeBudget } from '../time-budget.ts';
 
 const SEEDS_MAX = 1000;
@@ -61,8 +65,18 @@ export async function searchSimulator(request: SearchRequest, context: Context):
 }
 
 /** The same system under the same kinds of faults; timing and load are sampled per seed. */
-function simulatedInput({ target, workload, nemeses, bug, settings }: Scenario): ScenarioInput {
-  const given = Object.entries(settings).filter(([, { by }]) => by === 'user');
-  const fixed = Object.fromEntries(given.map(([name, { value }]) => [name, value]));
-  return { target, workload, nemeses, bug, settings: fixed, on: 'sim' };
+function simulatedInput(scenario: Scenario): ScenarioInput {
+  const { target, workload, nemeses, bug } = scenario;
+  return { target, workload, nemeses, bug, settings: givenSettings(scenario), on: 'sim' };
+}
+
+/** Whether the simulator supports the target and its faults. */
+export async function canSimulate(scenario: Scenario, { catalog }: Context): Promise<boolean> {
+  try {
+    await assemble(await resolveScenario(simulatedInput(scenario), catalog), catalog);
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof BadInputError) return false;
+    throw thrown;
+  }
 }

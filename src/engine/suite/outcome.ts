@@ -56,7 +56,9 @@ export function outcomeOf({
     const { reasons, reproduce } = first;
     const bare = { reason: reasons[0] ?? '', reproduce, report: null, shrunk: null, note: null };
     const record = records.get(kind.id) ?? { ...kind, ...bare };
-    return { ...record, cells, since: before?.since ?? head.night, isNew: before === undefined };
+    const lastGreen =
+      before === undefined ? greenCommitOf(previous, cells, head) : (before.lastGreen ?? null);
+    return { ...record, cells, since: before?.since ?? head.night, isNew: before === undefined, lastGreen };
   });
   const cells = counted.map((each) => cellOutcome(each, previous, { interrupted, campaign: results }));
   const { counts, faults, ownMs } = totalsOf(results);
@@ -75,6 +77,17 @@ export function outcomeOf({
     changes: changesOf(cells),
     totals: { seeds: all.length, operations: counts.ok + counts.fail + counts.info, faults, ownMs },
   };
+}
+
+/** Null unless these cells passed at another commit, which had no uncommitted changes. */
+function greenCommitOf(
+  previous: SuiteOutcome | null,
+  cells: readonly string[],
+  head: SuiteHead,
+): string | null {
+  const commit = previous?.git ?? '';
+  const wasGreen = previous?.cells.some(({ id, valid }) => valid === true && cells.includes(id));
+  return wasGreen && /^[0-9a-f]+$/.test(commit) && commit !== head.provenance.git ? commit : null;
 }
 
 function suiteVerdict(cells: readonly CellOutcome[], errors: readonly SuiteTrouble[]): Verdict {

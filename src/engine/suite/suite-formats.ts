@@ -99,7 +99,7 @@ export const OUTCOME_FORMAT = suiteFormat<SuiteOutcome>(
     name: string,
     night: string,
     cells: v.array(v.object({ ...cell, valid: verdict, trend: v.optional(v.array(metrics)) })),
-    failures: v.array(v.object({ ...failure, cells: strings, since: string })),
+    failures: v.array(v.object({ ...failure, cells: strings, since: string, lastGreen: v.nullish(string) })),
   }),
   { version: SUITE_VERSION },
 );

@@ -1,7 +1,13 @@
 /** The console text of a suite: new failures first, then the matrix, then the page. */
 import path from 'node:path';
 import { quoted } from '../../core/shell-word.ts';
-import { type CellOutcome, matrixOf, type SuiteFailure, type SuiteOutcome } from '../../views/suite.ts';
+import {
+  bisectableOf,
+  type CellOutcome,
+  matrixOf,
+  type SuiteFailure,
+  type SuiteOutcome,
+} from '../../views/suite.ts';
 import { labelled, plural, shown, verdictWord } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
@@ -40,6 +46,7 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
 
 function failureLines(failure: SuiteFailure, dir: string, paint: Painter): string[] {
   const { reason, reproduce, shrunk, report, isNew, since, note } = failure;
+  const bisectable = bisectableOf(failure);
   const pathOf = (name: string) => quoted(shown(path.join(dir, name)));
   return [
     '',
@@ -55,6 +62,14 @@ function failureLines(failure: SuiteFailure, dir: string, paint: Painter): strin
         ]),
     ...(note === null ? [] : [labelled('  note', note)]),
     ...(report === null ? [] : [labelled('  report', pathOf(report))]),
+    ...(bisectable === null
+      ? []
+      : [
+          labelled(
+            '  bisect',
+            `npx faultline bisect ${pathOf(bisectable.run)} --good ${quoted(bisectable.good)}`,
+          ),
+        ]),
   ];
 }
 

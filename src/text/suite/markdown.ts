@@ -96,6 +96,7 @@ export function issueText(
     `First seen in the night ${inert(failure.since)}, last in ${inert(night)}. To reproduce it${where}:`,
     fenced(failure.reproduce),
     ...smallest(failure, reproduction),
+    ...(failure.lastGreen ? [`The last green commit is ${inert(failure.lastGreen)}.`] : []),
     `Seen under: ${inert(failure.cells.join('; '))}`,
   ];
   return `${parts.join('\n\n')}\n`;

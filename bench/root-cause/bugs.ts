@@ -19,30 +19,34 @@ export type Mistake = { readonly target: string; readonly name: string } & (
   | { readonly kind: 'mutant'; readonly mutant: Mutant }
 );
 
+const RESULTS = JSON.parse(readFileSync(path.join(PROJECT, 'mutants/results.json'), 'utf8')) as {
+  readonly planted: readonly PlantedResult[];
+  readonly mutants: readonly MutantResult[];
+};
+
+export const TARGETS: readonly string[] = [...new Set(RESULTS.planted.map(({ target }) => target))].sort();
+
 /** In lists that one process can take: the bugs of a target, or one mutant. */
 export function allMistakes(): Mistake[][] {
-  const { planted, mutants } = JSON.parse(
-    readFileSync(path.join(PROJECT, 'mutants/results.json'), 'utf8'),
-  ) as {
-    readonly planted: readonly PlantedResult[];
-    readonly mutants: readonly MutantResult[];
-  };
-  const targets = [...new Set(planted.map(({ target }) => target))].sort();
   const bugsOf = (target: string) =>
-    planted
+    RESULTS.planted
       .filter((each) => each.target === target)
       .map(({ bug, seeds }): Mistake => ({ kind: 'planted', target, name: bug, seeds }));
-  return [...targets.map(bugsOf), ...targets.flatMap((target) => mutantsOf(target, mutants))];
+  const mutantsOf = (target: string) =>
+    killedMutants(target)
+      .slice(0, MUTANTS_PER_TARGET)
+      .map((mutant): Mistake[] => [{ kind: 'mutant', target, name: mutant.id, mutant }]);
+  return [...TARGETS.map(bugsOf), ...TARGETS.flatMap(mutantsOf)];
 }
 
-/** The first of the sample that made a run invalid. */
-function mutantsOf(target: string, results: readonly MutantResult[]): Mistake[][] {
-  const judged = results.filter(({ noticedBy }) => ![null, 'crash', 'hang', 'unknown'].includes(noticedBy));
+/** The mutants inside functions that a checker caught, in the order of their hashes. */
+export function killedMutants(target: string): Mutant[] {
+  const caught = RESULTS.mutants.filter(
+    ({ noticedBy }) => ![null, 'crash', 'hang', 'unknown'].includes(noticedBy),
+  );
   return sampleOf(target, Number.POSITIVE_INFINITY)
-    .filter(({ id }) => judged.some((result) => result.id === id))
-    .filter(({ file, mutation }) => isInFunction(mutation, readFileSync(path.join(DIST, file), 'utf8')))
-    .slice(0, MUTANTS_PER_TARGET)
-    .map((mutant) => [{ kind: 'mutant', target, name: mutant.id, mutant }]);
+    .filter(({ id }) => caught.some((result) => result.id === id))
+    .filter(({ file, mutation }) => isInFunction(mutation, readFileSync(path.join(DIST, file), 'utf8')));
 }
 
 /** Among these is one that shows it. */

@@ -1,0 +1,75 @@
+/** Does `faultline bisect` find the commit that added a mutant, and how fast? */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { execaNode } from 'execa';
+import { DIST, soakOf } from '../mutants/faultline.ts';
+import { SOAKED_SEEDS } from '../mutants/mechanical.ts';
+import type { Mutant } from '../mutants/sample.ts';
+import type { bisectJson } from '../src/text/bisect.ts';
+import { createHistory, MARK, TARGET_FILE } from './bisect/history.ts';
+import { type Bench, median, type Row } from './main.ts';
+import { killedMutants, TARGETS } from './root-cause/bugs.ts';
+import { cached, selected } from './shared/resumable.ts';
+
+const HISTORIES_PER_TARGET = 2;
+
+type Result = ReturnType<typeof bisectJson> & { readonly error?: { readonly message: string } };
+
+async function measure(target: string, mutant: Mutant): Promise<Row> {
+  const cwd = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
+  const faultline = async (...args: string[]) => {
+    const { stdout } = await execaNode(path.join(DIST, 'src/cli.js'), [...args, '--jobs', '1', '--json'], {
+      cwd,
+      reject: false,
+    });
+    return JSON.parse(stdout) as Result;
+  };
+  try {
+    const { good, culprit } = createHistory(cwd, target, mutant);
+    await faultline(...soakOf(TARGET_FILE, SOAKED_SEEDS));
+    const startMs = performance.now();
+    const {
+      error,
+      firstBad,
+      isEstablished,
+      hunks,
+      steps = [],
+    } = await faultline('bisect', 'latest', '--good', good);
+    const [hunk, ...others] = hunks?.needed ?? [];
+    const figures = {
+      isRight: Number(firstBad?.commit === culprit && isEstablished),
+      isWrong: Number(firstBad?.commit !== culprit && isEstablished === true),
+      isHunkRight: Number(others.length === 0 && hunk?.added.join().includes(MARK) === true),
+      revisions: steps.length,
+      seconds: (performance.now() - startMs) / 1000,
+    };
+    return { what: `${mutant.place} ${error?.message ?? mutant.mutation.what}`, figures };
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}
+
+const bench: Bench = {
+  about: 'Histories of 30 commits with one mutant each; one worker, default budget, shrinking included.',
+  async measure() {
+    const groups = TARGETS.map((target) =>
+      killedMutants(target)
+        .slice(0, HISTORIES_PER_TARGET)
+        .map((mutant) => ({ target, mutant })),
+    );
+    const rows: Row[] = [];
+    for (const { target, mutant } of selected(groups))
+      rows.push(await cached(`bisect/${target}.${mutant.id}`, () => measure(target, mutant)));
+    const figures = Object.keys(rows[0]!.figures).map((name) => {
+      const all = rows.map((row) => row.figures[name]!);
+      return [name, name.startsWith('is') ? all.reduce((sum, each) => sum + each) : median(all)];
+    });
+    return [
+      ...rows,
+      { what: `${rows.length} histories: count, or median`, figures: Object.fromEntries(figures) },
+    ];
+  },
+};
+
+export default bench;

@@ -1,0 +1,82 @@
+/** `shrink`, `explain` and `bisect` as --help shows them. */
+import type { CommandSpec } from './command.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUNS_OPTION } from './common-options.ts';
+import type { OptionSpecs } from './option.ts';
+
+const positionals = { run: 'Directory or name of a stored run, or "latest"' };
+
+const RERUN_OPTIONS = {
+  budget: { takes: 'S', doc: 'Time budget in seconds (default: 300; 600 for a run on a real deployment)' },
+  jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },
+  ...MODULE_OPTION,
+  ...RUNS_OPTION,
+} as const satisfies OptionSpecs;
+
+export const shrink: CommandSpec = {
+  name: 'shrink',
+  stopsGracefully: true,
+  positionals,
+  summary: 'Find the smallest run that fails in the same way',
+  groups: {
+    'Shrink:': { ...RERUN_OPTIONS, 'no-report': { doc: 'Skip the HTML report of the shrunk run' } },
+    'General:': GENERAL_OPTIONS,
+  },
+  epilogue: `Examples:
+  faultline soak raft --bug old-term-commit && faultline shrink latest
+      from hundreds of operations and dozens of faults to the few that matter
+  faultline test runs/latest/shrunk.json
+      reproduce the shrunk run from a file that fits in a bug report
+
+In the simulator, an interrupted shrink resumes, and the outcome does not depend on --jobs.
+A real run is shrunk by reruns, to a file for "test --schedule" with its reproduction rate.
+${EXIT_CODES}`,
+  load: async () => (await import('./shrink.ts')).shrink,
+};
+
+export const explain: CommandSpec = {
+  name: 'explain',
+  stopsGracefully: true,
+  positionals,
+  summary: 'Shrink a failing run, and find its cause by experiment',
+  groups: { 'Explain:': RERUN_OPTIONS, 'General:': GENERAL_OPTIONS },
+  epilogue: `Examples:
+  faultline explain latest
+      which faults the failure needs, and when it became inevitable
+
+In the simulator, each counterfactual is rerun with the same prefix and different latencies.
+A real run is explained in the simulator if its failure occurs there too; otherwise it is rerun
+with and without its faults, and the logs are compared.
+${EXIT_CODES}`,
+  load: async () => (await import('./explain.ts')).explain,
+};
+
+export const bisect: CommandSpec = {
+  name: 'bisect',
+  stopsGracefully: true,
+  positionals,
+  summary: 'Find the commit and the hunks that introduced a failure',
+  groups: {
+    'Bisect:': {
+      good: { takes: 'REV', doc: 'A commit without the failure (required)' },
+      bad: { takes: 'REV', doc: 'A commit with it (default: that of the run, or else your checkout)' },
+      build: {
+        takes: 'COMMAND',
+        doc: 'Builds a revision (default: npm run build, if there is such a script)',
+      },
+      keep: { list: true, takes: 'PATHS', doc: 'Take these from your checkout in every revision' },
+      ...RERUN_OPTIONS,
+      budget: { takes: 'S', doc: 'Seconds of reruns per revision (default: 30)' },
+    },
+    'General:': GENERAL_OPTIONS,
+  },
+  epilogue: `Examples:
+  faultline bisect latest --good v1.2
+      the first commit since v1.2 that fails like this simulated run, and the hunks that matter
+  faultline bisect latest --good main~40 --build "npm ci && npm run build" --keep chaos
+      each revision with its own dependencies, and today's tests
+
+Revisions are built in a temporary git worktree; those that do not build are skipped.
+${EXIT_CODES}
+Exit code 1 means that a commit was identified, and 2 that the result is uncertain.`,
+  load: async () => (await import('./bisect.ts')).bisect,
+};

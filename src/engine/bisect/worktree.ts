@@ -1,0 +1,133 @@
+/**
+ * A temporary git worktree in which revisions are checked out and built. The project's `node_modules` is
+ * linked into a directory above it: Node and npm find it there, and a build that installs packages cannot
+ * change it.
+ */
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { patched } from '../../rca/bisect/hunks.ts';
+import type { Revision } from '../../rca/bisect.ts';
+import { git, type Repository, WITHOUT_GIT_LOCATION } from './repository.ts';
+
+const BUILD_ERROR_CHARS_MAX = 200;
+
+export interface WorktreeOptions {
+  readonly repository: Repository;
+  /** An empty temporary directory. */
+  readonly scratch: string;
+  /** The user's working directory, relative to the root of the repository. */
+  readonly cwd: string;
+  /** A shell command; by default the `build` script of the revision's package.json, if it has one. */
+  readonly build: string | undefined;
+  /** Paths from the root that are always taken from the user's checkout, and those that are if missing. */
+  readonly keep: readonly string[];
+  readonly modules: readonly string[];
+}
+
+export class Worktree {
+  readonly root: string;
+  /** The counterpart of the user's working directory. */
+  readonly cwd: string;
+  readonly #options: WorktreeOptions;
+  #exists = false;
+
+  constructor(options: WorktreeOptions) {
+    const { repository, scratch, cwd } = options;
+    this.#options = options;
+    let parent = scratch;
+    // Outermost first, as in a monorepo.
+    for (const dir of prefixesOf(cwd)) {
+      const installed = path.join(repository.root, dir, 'node_modules');
+      if (!existsSync(installed)) continue;
+      symlinkSync(installed, path.join(parent, 'node_modules'), 'junction');
+      parent = path.join(parent, 'in');
+      mkdirSync(parent);
+    }
+    this.root = path.join(parent, 'tree');
+    this.cwd = path.join(this.root, cwd);
+  }
+
+  /** Ignored files stay, so that builds are incremental. */
+  async checkOut({ commit, patch }: Revision): Promise<void> {
+    const { repository, keep, modules } = this.#options;
+    if (!this.#exists)
+      await git(repository.root, ['worktree', 'add', '--detach', '--no-checkout', this.root, commit]);
+    this.#exists = true;
+    await git(this.root, ['checkout', '--quiet', '--force', '--detach', commit]);
+    await git(this.root, ['clean', '-ffdq']);
+    if (patch !== undefined) await this.#apply(commit, patch);
+    for (const name of [...keep, ...modules.flatMap((module) => this.#missingPart(module))])
+      cpSync(path.join(repository.root, name), path.join(this.root, name), { recursive: true });
+    mkdirSync(this.cwd, { recursive: true });
+  }
+
+  /** Resolves to why it failed, or to null. */
+  async build(signal: AbortSignal): Promise<string | null> {
+    const command = this.#options.build ?? (hasBuildScript(this.cwd) ? 'npm run build' : '');
+    if (command === '') return null;
+    const { execa } = await import('execa');
+    const { failed, all = '' } = await execa(command, {
+      shell: true,
+      cwd: this.cwd,
+      env: WITHOUT_GIT_LOCATION,
+      stdin: 'ignore',
+      all: true,
+      reject: false,
+      cancelSignal: signal,
+    });
+    if (!failed) return null;
+    const lines = all.split('\n').filter((line) => line.trim() !== '');
+    const cause = lines.find((line) => /error/i.test(line)) ?? lines.at(-1);
+    return `"${command}" failed${cause === undefined ? '' : `: ${cause.trim().slice(0, BUILD_ERROR_CHARS_MAX)}`}`;
+  }
+
+  async remove(): Promise<void> {
+    if (!this.#exists) return;
+    this.#exists = false;
+    await git(this.#options.repository.root, ['worktree', 'remove', '--force', '--force', this.root]);
+  }
+
+  async #apply(base: string, { from, hunks }: NonNullable<Revision['patch']>): Promise<void> {
+    const { repository } = this.#options;
+    const whole = hunks.filter(({ lines }) => lines === null).map(({ file }) => file);
+    if (whole.length > 0)
+      await git(this.root, ['restore', '--staged', '--worktree', `--source=${from}`, '--', ...whole]);
+    for (const file of new Set(hunks.filter(({ lines }) => lines !== null).map((hunk) => hunk.file))) {
+      const changes = hunks.flatMap((hunk) => (hunk.file === file ? [hunk.lines!] : []));
+      writeFileSync(
+        path.join(this.root, file),
+        patched(await repository.read(`${base}:${file}`), changes),
+        'latin1',
+      );
+    }
+  }
+
+  /** A test that is younger than the revision: its file, or the directory that was added for it. */
+  #missingPart(module: string): string[] {
+    return prefixesOf(module)
+      .filter((name) => !existsSync(path.join(this.root, name)))
+      .slice(0, 1);
+  }
+}
+
+/** `.`, `a` and `a/b` for `a/b`. */
+function prefixesOf(relative: string): string[] {
+  const parts = relative.split(path.sep).filter((part) => part !== '');
+  return ['.', ...parts.map((_, i) => parts.slice(0, i + 1).join(path.sep))];
+}
+
+/** The package.json in this directory; empty if there is none, or if a commit has broken it. */
+export function manifestIn(dir: string): {
+  readonly name?: string;
+  readonly scripts?: Record<string, string>;
+} {
+  try {
+    return JSON.parse(readFileSync(path.join(dir, 'package.json'), 'utf8')) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+function hasBuildScript(dir: string): boolean {
+  return manifestIn(dir).scripts?.build !== undefined;
+}

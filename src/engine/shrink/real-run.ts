@@ -1,0 +1,76 @@
+/** Shrinks a run on a real deployment to a fault schedule, and measures how often that reproduces it. */
+import path from 'node:path';
+import { BadInputError } from '../../core/errors.ts';
+import { loadMsOf } from '../../core/scenario.ts';
+import type { ComparedLogs } from '../../rca/log-templates.ts';
+import { type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
+import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
+import { periodOf } from '../../rca/timeline.ts';
+import { reproduceCommand } from '../../reproduce.ts';
+import { nemesisFor } from '../../run/scheduled-faults.ts';
+import { anomaliesLike } from '../../run/trial.ts';
+import { writeContained } from '../../store/contained-file.ts';
+import { FILES } from '../../store/run-folder.ts';
+import { duration, shown } from '../../text/format.ts';
+import { type ScheduleShrinking, scheduleSizeText, scheduleYaml } from '../../text/shrink-schedule.ts';
+import type { RecordedRun } from '../../views/seed.ts';
+import type { Context } from '../context.ts';
+import { nemesesOf } from '../recheck.ts';
+import { failureOf, type ShrinkRequest } from '../shrink.ts';
+import { TimeBudget } from '../time-budget.ts';
+import { Rerunner } from './rerunner.ts';
+
+/** The rest of the budget is for measuring the result. */
+const SEARCH_SHARE = 0.45;
+
+export interface RealShrinking extends ScheduleShrinking {
+  /** A stored failing rerun of the schedule; null if none failed. */
+  readonly run: RecordedRun | null;
+  readonly logs: ComparedLogs;
+}
+
+export async function shrinkRealRun(
+  { stored, budgetMs }: ShrinkRequest,
+  runsDir: string,
+  context: Context,
+): Promise<RealShrinking> {
+  const { scenario, history, dir } = stored;
+  const failure = failureOf(stored);
+  const { faults, results, wallMs } = stored.result!;
+  if (wallMs > budgetMs) {
+    const message = `one rerun of ${shown(dir)} takes about ${duration(wallMs)}; give it more with --budget`;
+    throw new BadInputError('no-time', message);
+  }
+  const nemeses = await nemesesOf(scenario, context.catalog);
+  const original = scheduleOfRun({ scenario, history, faults }, nemeses);
+  const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
+  const measure = new TimeBudget(budgetMs, context.signal);
+  const budgets = { search: measure.part(SEARCH_SHARE), measure };
+  const scheduleFile = shown(path.join(dir, FILES.schedule));
+  const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets }, context);
+  const tracker = context.observer.trackShrinking(budgetMs, () => reruns.runs);
+  const startMs = performance.now();
+  const onSmaller = (schedule: Schedule) => tracker.smaller(scheduleSizeText(schedule));
+  try {
+    onSmaller(original);
+    const shrunk = await shrinkSchedule({
+      original,
+      witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
+      loadS: loadMsOf(scenario) / 1000,
+      reruns,
+      canAimAtLeader: (fault) => scenario.nodes > 1 && 'leader' in nemesisFor(fault, nemeses).targets,
+      onSmaller,
+    });
+    const { schedule } = shrunk;
+    const reproduce = reproduceCommand(await reruns.scenarioOf(schedule));
+    const file =
+      schedule.faults.length === 0 ? null : writeContained(dir, FILES.schedule, scheduleYaml(schedule));
+    const effort = { runs: reruns.runs, wallMs: performance.now() - startMs };
+    return { ...shrunk, original, failure, file, reproduce, ...effort, ...reruns.finish(schedule) };
+  } catch (thrown) {
+    reruns.finish(null);
+    throw thrown;
+  } finally {
+    tracker.end();
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Reruns a failing scenario on its real deployment under other schedules, one at a time, since concurrent
+ * clusters would disturb each other's timing. Only one failing rerun is kept on disk.
+ */
+import { existsSync, realpathSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { BadInputError } from '../../core/errors.ts';
+import type { Failure } from '../../core/reproduction.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import { type ComparedLogs, templatesOf } from '../../rca/log-templates.ts';
+import type { Schedule } from '../../rca/schedule/schedule.ts';
+import type { RerunOutcome, Reruns } from '../../rca/schedule/shrink-schedule.ts';
+import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
+import { anomaliesLike } from '../../run/trial.ts';
+import { LATEST, linkLatest } from '../../store/run-folder.ts';
+import { readRun, type StoredRun } from '../../store/stored-run.ts';
+import type { RecordedRun } from '../../views/seed.ts';
+import { type Context, quietContext } from '../context.ts';
+import { recordedRun } from '../recorded-run.ts';
+import type { TimeBudget } from '../time-budget.ts';
+
+export interface RerunRequest {
+  readonly stored: StoredRun;
+  readonly failure: Failure;
+  readonly runsDir: string;
+  /** The schedule file that the reruns name in their reproduce command. */
+  readonly scheduleFile: string;
+  readonly budgets: Readonly<Record<'search' | 'measure', TimeBudget>>;
+}
+
+export class Rerunner implements Reruns {
+  runs = 0;
+  readonly #request: RerunRequest;
+  readonly #context: Context;
+  readonly #failing: { readonly key: string; readonly dir: string; readonly templates: Set<string> }[] = [];
+  readonly #passing: Set<string>[] = [];
+  /** The latest failing rerun of each schedule. */
+  readonly #kept = new Map<string, RecordedRun>();
+  readonly #latest: string | null;
+  /** What a run takes besides its load: startup, final reads and checking. */
+  #overheadMs: number;
+
+  constructor(request: RerunRequest, context: Context) {
+    this.#request = request;
+    this.#context = { ...context, observer: quietContext(context.signal, context.observer.note).observer };
+    const { wallMs, durationMs } = request.stored.result!;
+    this.#overheadMs = Math.max(0, wallMs - durationMs);
+    const latest = path.join(request.runsDir, LATEST);
+    this.#latest = existsSync(latest) ? realpathSync(latest) : null;
+  }
+
+  async run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null> {
+    const { stored, runsDir, budgets } = this.#request;
+    const { signal } = this.#context;
+    const loadMs =
+      1000 * (schedule.timeLimitS + (schedule.faults.length === 0 ? 0 : stored.scenario.recoveryS));
+    if (signal.aborted || loadMs + this.#overheadMs > budgets[phase].leftMs) return null;
+    const scenario = await this.scenarioOf(schedule).catch((thrown) => {
+      // The target may reject a number of nodes.
+      if (thrown instanceof BadInputError && schedule.nodes !== stored.scenario.nodes) return null;
+      throw thrown;
+    });
+    if (scenario === null) return 'inconclusive';
+    const startMs = performance.now();
+    const run = await recordedRun({ scenario, runsDir, report: false }, this.#context);
+    if (signal.aborted) {
+      discard(run);
+      return null;
+    }
+    this.runs++;
+    this.#overheadMs = Math.max(0, performance.now() - startMs - loadMs);
+    return this.#record(JSON.stringify(schedule), run);
+  }
+
+  /** The original scenario with this schedule. The seed is the same, and with it the sampled settings. */
+  scenarioOf({ faults, nodes, timeLimitS }: Schedule): Promise<Scenario> {
+    const { stored, scheduleFile: file } = this.#request;
+    const { nemeses, nemesisTargets, nemesisIntervalS, quiet, rotates, schedule, ...rest } = stored.scenario;
+    const numbered = faults.map((fault, i) => ({ ...fault, line: i + 1 }));
+    const input: ScenarioInput = {
+      ...rest,
+      settings: givenSettings(stored.scenario),
+      nodes,
+      timeLimitS,
+      ...(faults.length > 0 && { schedule: { file, faults: numbered } }),
+    };
+    return resolveScenario(input, this.#context.catalog);
+  }
+
+  /** Deletes all reruns but the latest failing one of this schedule, and returns that with the other logs. */
+  finish(schedule: Schedule | null): { readonly run: RecordedRun | null; readonly logs: ComparedLogs } {
+    const key = JSON.stringify(schedule);
+    const run = this.#kept.get(key) ?? null;
+    for (const each of this.#kept.values()) if (each !== run) discard(each);
+    if (this.#latest !== null) linkLatest(this.#request.runsDir, this.#latest);
+    const others = this.#failing.filter((each) => each.key === key && each.dir !== run?.dir);
+    return { run, logs: { failing: others.map(({ templates }) => templates), passing: this.#passing } };
+  }
+
+  #record(key: string, run: RecordedRun): RerunOutcome {
+    const { dir, result } = run;
+    const templates = templatesOf(readRun(dir).logs);
+    if (anomaliesLike(this.#request.failure, result.results).length > 0) {
+      const earlier = this.#kept.get(key);
+      if (earlier !== undefined) discard(earlier);
+      this.#kept.set(key, run);
+      this.#failing.push({ key, dir, templates });
+      return 'fails';
+    }
+    discard(run);
+    if (result.valid !== true) return 'inconclusive';
+    this.#passing.push(templates);
+    return 'passes';
+  }
+}
+
+/** The settings that the user fixed. */
+export function givenSettings({ settings }: Scenario): NonNullable<ScenarioInput['settings']> {
+  const given = Object.entries(settings).filter(([, { by }]) => by === 'user');
+  return Object.fromEntries(given.map(([name, { value }]) => [name, value]));
+}
+
+function discard({ dir }: RecordedRun): void {
+  rmSync(dir, { recursive: true, force: true });
+}

@@ -1,0 +1,117 @@
+/**
+ * A run on a real deployment as a fault schedule, and smaller variants of it. Such a run does not repeat, so
+ * its operations are left to the generators and only the faults are fixed.
+ */
+import type { ScheduledFault } from '../../core/fault-schedule.ts';
+import type { FaultRecord } from '../../core/faults.ts';
+import type { History } from '../../core/history.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import { nodeIds, type Scenario } from '../../core/scenario.ts';
+
+export interface Schedule {
+  /** In time order. */
+  readonly faults: readonly ScheduledFault[];
+  readonly nodes: number;
+  readonly timeLimitS: number;
+}
+
+/** Selectors that draw nodes at random. They are replaced by the nodes that they drew. */
+const RANDOM_SELECTORS = ['one', 'minority', 'majority', 'random-halves'];
+/** Load before the first fault, between two faults, and after the last. */
+const IDLE_S = { first: 1, between: 2, last: 1 };
+const FAULT_S_MIN = 0.1;
+/** A fault is not shortened below this. */
+const SHORTENED_S_MIN = 1;
+
+interface FinishedRun {
+  readonly scenario: Scenario;
+  readonly history: History;
+  readonly faults: readonly FaultRecord[];
+}
+
+/** The faults that took effect. A role such as `leader` is kept, because another node has it in a rerun. */
+export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Schedule {
+  const { scenario, history } = run;
+  const { nodes, timeLimitS } = scenario;
+  if (scenario.schedule !== undefined)
+    return { faults: scenario.schedule.faults.toSorted((a, b) => a.atS - b.atS), nodes, timeLimitS };
+  const startMs = history.length === 0 ? 0 : history.timeNsAt(0) / 1e6;
+  const secondsOf = (ms: number) => rounded(Math.max(0, ms - startMs) / 1000);
+  const effective = run.faults.filter(({ effectCount }) => effectCount > 0);
+  const faults = effective.flatMap((fault, i): ScheduledFault[] => {
+    const nemesis = nemeses.find(({ name }) => name === fault.nemesis)!;
+    const atS = secondsOf(fault.atMs);
+    const next = effective.slice(i + 1).find((other) => other.nemesis === fault.nemesis);
+    // Faults that are healed together may not touch.
+    const limitS = nemesis.endsTogether && next ? secondsOf(next.atMs) - FAULT_S_MIN : Infinity;
+    const untilS = fault.untilMs === null ? timeLimitS : secondsOf(fault.untilMs);
+    const forS = rounded(Math.min(Math.max(untilS, atS + FAULT_S_MIN), limitS) - atS);
+    if (forS <= 0) return [];
+    const name = nemesis.faults.length === 1 ? nemesis.name : fault.f;
+    return [{ atS, forS, fault: name, ...aimOf(fault, valueOfFault(history, fault), nemesis), line: 0 }];
+  });
+  return { faults, nodes, timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))) };
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function valueOfFault(history: History, { f, atMs }: FaultRecord): Fields {
+  for (let i = 0; i < history.length; i++)
+    if (!history.isClient(i) && history.fAt(i) === f && history.timeNsAt(i) / 1e6 === atMs)
+      return (history.valueAt(i) ?? {}) as Fields;
+  return {};
+}
+
+function aimOf(fault: FaultRecord, value: Fields, nemesis: Nemesis): Pick<ScheduledFault, 'on' | 'settings'> {
+  const selector = String(value.target ?? value.shape);
+  const isKept = Object.hasOwn(nemesis.targets, selector) && !RANDOM_SELECTORS.includes(selector);
+  const settings = Object.keys(nemesis.settings ?? {}).flatMap((name) =>
+    typeof value[name] === 'number' ? [[name, value[name]] as const] : [],
+  );
+  return { on: isKept ? [selector] : fault.nodes, settings: Object.fromEntries(settings) };
+}
+
+/** Only these faults, with the idle time around them removed. */
+export function compacted(schedule: Schedule, faults: readonly ScheduledFault[] = schedule.faults): Schedule {
+  let [busyUntilS, savedS] = [0, 0];
+  const moved = faults.map((fault, i) => {
+    savedS += Math.max(0, fault.atS - busyUntilS - (i === 0 ? IDLE_S.first : IDLE_S.between));
+    busyUntilS = Math.max(busyUntilS, fault.atS + fault.forS);
+    return { ...fault, atS: rounded(fault.atS - savedS) };
+  });
+  const timeLimitS = Math.min(schedule.timeLimitS, Math.ceil(endS(moved) + IDLE_S.last));
+  return { ...schedule, faults: moved, timeLimitS };
+}
+
+/** Variants of half the length: of one fault at a time, or of a run without faults. */
+export function halved(schedule: Schedule): Schedule[] {
+  const { faults, timeLimitS } = schedule;
+  if (faults.length === 0)
+    return timeLimitS > 1 ? [{ ...schedule, timeLimitS: Math.ceil(timeLimitS / 2) }] : [];
+  return faults.flatMap((fault, i) => {
+    const forS = rounded(fault.forS / 2);
+    return forS < SHORTENED_S_MIN ? [] : [compacted(schedule, faults.with(i, { ...fault, forS }))];
+  });
+}
+
+/**
+ * Variants with fewer nodes, in which the victims get the first names. With faults, three nodes remain: a
+ * smaller cluster tolerates none, and would fail for that reason.
+ */
+export function withFewerNodes(schedule: Schedule): Schedule[] {
+  const all = nodeIds(schedule.nodes);
+  const victims = all.filter((node) => schedule.faults.some(({ on }) => on.includes(node)));
+  const rename = (name: string) => all[victims.indexOf(name)] ?? name;
+  const faults = schedule.faults.map((fault) => ({ ...fault, on: fault.on.map(rename) }));
+  return (faults.length === 0 ? [1, 3] : [3])
+    .filter((nodes) => nodes < schedule.nodes && victims.length < nodes)
+    .map((nodes) => ({ ...schedule, faults, nodes }));
+}
+
+function endS(faults: readonly ScheduledFault[]): number {
+  return Math.max(0, ...faults.map(({ atS, forS }) => atS + forS));
+}
+
+function rounded(seconds: number): number {
+  return Math.round(seconds * 10) / 10;
+}

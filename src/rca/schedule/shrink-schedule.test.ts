@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import kill from '../../../nemeses/kill.ts';
+import partition from '../../../nemeses/partition/index.ts';
+import type { ScheduledFault } from '../../core/fault-schedule.ts';
+import { faultsOf } from '../../core/faults.ts';
+import { History } from '../../core/history.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import { type Schedule, scheduleOfRun } from './schedule.ts';
+import { type RerunOutcome, shrinkSchedule } from './shrink-schedule.ts';
+
+function fault(name: string, node: string, atS: number, forS: number): ScheduledFault {
+  return { fault: name, on: [node], atS, forS, settings: {}, line: 0 };
+}
+
+it('a schedule keeps roles, names random victims, omits faults without effect, and separates partitions', () => {
+  const nemesis = (f: string, s: number, value: object, count = 1) =>
+    [value, { ...value, effect: { count } }].map(
+      (each, i) =>
+        ({ type: i === 0 ? 'invoke' : 'info', process: 'nemesis', f, value: each, timeNs: s * 1e9 }) as const,
+    );
+  const history = History.of([
+    { type: 'invoke', process: 0, f: 'read', timeNs: 1e9 },
+    ...nemesis('start-partition', 2, { nodes: ['n1'], shape: 'leader' }),
+    ...nemesis('stop-partition', 5, { nodes: [] }),
+    ...nemesis('start-partition', 5, { nodes: ['n3'], shape: 'one' }),
+    ...nemesis('kill', 6, { nodes: ['n2'], target: 'one' }, 0),
+    ...nemesis('stop-partition', 8, { nodes: [] }),
+  ]);
+  const nemeses = [partition, kill];
+  const scenario = { nodes: 3, timeLimitS: 10 } as Scenario;
+  expect(scheduleOfRun({ scenario, history, faults: faultsOf(history, nemeses) }, nemeses).faults).toEqual([
+    fault('partition', 'leader', 1, 2.9),
+    fault('partition', 'n3', 4, 3),
+  ]);
+});
+
+describe('shrinking a schedule', () => {
+  const original: Schedule = {
+    nodes: 5,
+    timeLimitS: 60,
+    faults: [
+      fault('kill', 'n1', 5, 4),
+      fault('pause', 'n5', 20, 3),
+      fault('partition', 'n4', 30, 12),
+      fault('kill', 'n2', 50, 4),
+    ],
+  };
+  const has = ({ faults }: Schedule, name: string, minS = 0) =>
+    faults.some((each) => each.fault === name && each.forS >= minS);
+  function shrink(outcome: (schedule: Schedule) => RerunOutcome | boolean, searchRuns = Infinity) {
+    let left = searchRuns;
+    return shrinkSchedule({
+      original,
+      witness: { fromS: 35, untilS: 45 },
+      loadS: 70,
+      canAimAtLeader: () => true,
+      reruns: {
+        async run(schedule, phase) {
+          if (phase === 'search' && left-- <= 0) return null;
+          const result = outcome(schedule);
+          return typeof result === 'string' ? result : result ? 'fails' : 'passes';
+        },
+      },
+    });
+  }
+
+  it('finds the one fault, its role and its length, and measures it against its absence', async () => {
+    const fails = (schedule: Schedule) =>
+      has(schedule, 'partition', 3) && schedule.faults[0]!.on[0] === 'leader';
+    expect(await shrink(fails)).toEqual({
+      schedule: { nodes: 3, timeLimitS: 5, faults: [fault('partition', 'leader', 1, 3)] },
+      isComplete: true,
+      rate: { failing: 5, runs: 5 },
+      without: [{ failing: 0, runs: 5 }],
+      inconclusive: 0,
+    });
+  });
+
+  it('keeps two faults that need each other', async () => {
+    const { schedule, without } = await shrink((each) => has(each, 'pause') && has(each, 'partition'));
+    expect(schedule.faults.map((each) => [each.fault, ...each.on])).toEqual([
+      ['pause', 'n2'],
+      ['partition', 'n1'],
+    ]);
+    expect(without.map(({ failing }) => failing)).toEqual([0, 0]);
+  });
+
+  it('drops all faults if none is needed', async () => {
+    expect((await shrink(({ nodes }) => nodes > 1)).schedule).toEqual({
+      nodes: 3,
+      timeLimitS: 1,
+      faults: [],
+    });
+  });
+
+  it('still measures when the search runs out of time, and does not count inconclusive reruns', async () => {
+    let runs = 0;
+    expect(await shrink(() => (runs++ % 2 === 0 ? 'fails' : 'inconclusive'), 0)).toMatchObject({
+      schedule: original,
+      isComplete: false,
+      rate: { failing: 3, runs: 3 },
+      inconclusive: 2,
+    });
+  });
+});

@@ -1,0 +1,41 @@
+/** `faultline explain` on a real server that loses its data when it is killed. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import type { scheduleJson } from '../../src/text/shrink-schedule.ts';
+import type { DiagramRow } from '../../src/views/report.ts';
+import { User } from './user.ts';
+
+const TIMEOUT_MS = 1_200_000;
+const example = (name: string) =>
+  readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
+
+type Explained = ReturnType<typeof scheduleJson> & { readonly around: readonly DiagramRow[] };
+
+it('finds the fault that it needs, as a schedule that `test` replays', { timeout: TIMEOUT_MS }, async () => {
+  const user = new User({
+    'target.ts': example('target.ts'),
+    // The simulator has no `node:worker_threads`, so the failure cannot be explained there.
+    'server.mjs': `import 'node:worker_threads';\n${example('server.mjs')}`.replace(
+      "renameSync('registers.new', 'registers.json');",
+      '',
+    ),
+    'faults.yaml':
+      '- { at: 0.2, fault: pause, on: n1, for: 0.1 }\n- { at: 0.6, fault: kill, on: n1, for: 0.1 }\n',
+  });
+  const load = '--rate 100 --ops-per-key 10000 --key-count 8 -t 1 --recovery 1.5 --op-timeout 0.5 --seed 1';
+  expect(await user.asks(`test ./target.ts --schedule faults.yaml ${load} --no-report`)).toMatchObject({
+    valid: false,
+  });
+  const [original] = user.runs();
+
+  const { schedule, around } = (await user.asks('explain latest')) as unknown as Explained;
+  expect(schedule.faults).toMatchObject([{ fault: 'kill', on: ['n1'], without: { failing: 0 } }]);
+  expect(schedule.rate.failing).toBeGreaterThan(0);
+  expect(around.map(({ text }) => text).join('\n')).toMatch(/ on n1$/m);
+  expect(user.runs()).toHaveLength(2);
+  expect(user.read('runs/latest/report.html')).toContain('with only the kill on n1');
+  expect(schedule.reproduce).toContain(`--schedule runs/${original}/schedule.yaml`);
+
+  const replayed = await user.asks(`${schedule.reproduce.replace('npx faultline ', '')} --no-report`);
+  expect(replayed.faults).toMatchObject([{ f: 'kill', nodes: ['n1'] }]);
+});
