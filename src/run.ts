@@ -127,7 +127,9 @@ async function getReady(cluster: Cluster, { target }: Parts): Promise<string | u
     await cluster.ready();
     return undefined;
   } catch (error) {
-    const isItsDoing = error instanceof FaultlineError && ['node-died', 'start-timeout'].includes(error.code);
+    const isItsDoing =
+      error instanceof FaultlineError &&
+      ['node-died', 'start-timeout', 'nondeterminism'].includes(error.code);
     if (isServerTarget(target.plugin) && isItsDoing) return error.message;
     throw error;
   }

@@ -2,13 +2,14 @@
  * Servers of somebody else's: the example of docs/guides/testing-a-server.md works, with a client in another
  * language too, and one that misbehaves ends in `unknown`, with the reason and what it said last.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { missingPrograms } from '../src/deployments/linux/programs.ts';
 import { faultline } from './contract/faultline.ts';
+import { tutorial } from './tutorial.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const FOLDER = 'test/fixtures/http-kv';
@@ -17,25 +18,6 @@ interface Told {
   readonly valid: unknown;
   readonly reasons: readonly string[];
   readonly counts: { readonly ok: number };
-}
-
-/** The server with the changes that the page shows, which an empty line keeps apart. */
-function mended(): string {
-  const page = readFileSync(path.join(ROOT, 'docs/guides/testing-a-server.md'), 'utf8');
-  const hunks = /```diff\n([\s\S]*?)\n```/.exec(page)![1]!.split('\n\n');
-  return hunks.reduce(
-    (code, hunk) => {
-      const side = (sign: string) =>
-        hunk
-          .split('\n')
-          .filter((line) => line.startsWith(sign))
-          .map((line) => line.slice(1))
-          .join('\n');
-      expect(code).toContain(side('-'));
-      return code.replace(side('-'), () => side('+'));
-    },
-    readFileSync(path.join(ROOT, FOLDER, 'server.mjs'), 'utf8'),
-  );
 }
 
 async function tested(words: string, folder = FOLDER): Promise<Told & { readonly exitCode: number }> {
@@ -59,11 +41,11 @@ describe('the example', () => {
     expect(reasons[0]).toMatch(/^linearizable: /);
   });
 
-  it('survives kills once it is mended as the page says', async () => {
+  it('survives kills with the fix that the page shows', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'faultline-mended-'));
     try {
       cpSync(path.join(ROOT, FOLDER), folder, { recursive: true });
-      writeFileSync(path.join(folder, 'server.mjs'), mended());
+      writeFileSync(path.join(folder, 'server.mjs'), tutorial.unsynced());
       const faults = '--nemesis kill --nemesis-interval 2 --time-limit 8 --recovery 5';
       const { exitCode, reasons } = await tested(`my-server.ts ${faults}`, folder);
       expect(exitCode, reasons.join('\n')).toBe(0);

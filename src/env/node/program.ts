@@ -14,6 +14,7 @@ import type { Process } from '../sim/process.ts';
 import { KIND } from '../sim/trace.ts';
 import type { SimWorld } from '../sim/world.ts';
 import { createBuiltin } from './builtins.ts';
+import { CountedHandle } from './counted-handle.ts';
 import type { Entropy } from './entropy.ts';
 import { createGlobals } from './globals.ts';
 import type { EndCause, Handle } from './host.ts';
@@ -45,13 +46,13 @@ export class NodeProgram implements ProgramHost, Tenant {
   readonly #runtime: NodeRuntime;
   readonly #builtins = new Map<string, object>();
   readonly #endListeners: ((cause: EndCause) => void)[] = [];
+  readonly #handles = { referenced: 0 };
   readonly #startedMs: number;
   /** Events that came due while the program was busy. */
   readonly #waiting: (() => void)[] = [];
   #globals: Record<PropertyKey, unknown> | undefined;
   #loader: Loader | undefined;
   #cwd: string;
-  #referenced = 0;
   #busyUntilNs = 0;
   #clockReads = 0;
   #hasAsyncContext = false;
@@ -132,7 +133,7 @@ export class NodeProgram implements ProgramHost, Tenant {
     const { turns } = this.#runtime;
     this.#clockReads = 0;
     turns.run(this, fn);
-    const isIdle = () => this.isAlive && this.#referenced === 0 && this.#waiting.length <= 1;
+    const isIdle = () => this.isAlive && this.#handles.referenced === 0 && this.#waiting.length <= 1;
     if (isIdle()) turns.run(this, () => this.#emitter.emit('beforeExit', this.#exitCode(0)));
     if (isIdle()) turns.run(this, () => this.exit(this.#exitCode(this.#isLoading ? UNSETTLED_AWAIT : 0)));
     const exit = this.#exit;
@@ -154,24 +155,7 @@ export class NodeProgram implements ProgramHost, Tenant {
   }
 
   handle(): Handle {
-    let [isReferenced, isClosed] = [false, false];
-    const reference = (wanted: boolean): void => {
-      if (isClosed || wanted === isReferenced) return;
-      isReferenced = wanted;
-      this.#referenced += wanted ? 1 : -1;
-    };
-    reference(true);
-    return {
-      get isReferenced() {
-        return isReferenced;
-      },
-      ref: () => reference(true),
-      unref: () => reference(false),
-      close: () => {
-        reference(false);
-        isClosed = true;
-      },
-    };
+    return new CountedHandle(this.#handles);
   }
 
   // ---- time -------------------------------------------------------------------------------------

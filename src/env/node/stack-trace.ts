@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatFrame, framesOf } from '../../core/stack.ts';
-import { isProgramFile, sourcePosition } from './loader/compile.ts';
+import { isProgramFile, sourcePosition, WRAPPER } from './loader/compile.ts';
 
 const OWN_URL = new URL('../..', import.meta.url);
 const OWN_PREFIXES = [OWN_URL.href, fileURLToPath(OWN_URL)];
@@ -12,8 +12,7 @@ export function prepareStackTrace(error: Error, sites: readonly NodeJS.CallSite[
     const file = site.getFileName() ?? '';
     const [line, column] = [site.getLineNumber() ?? 0, site.getColumnNumber() ?? 0];
     if (!isProgramFile(file)) return OWN_PREFIXES.some((own) => file.startsWith(own)) ? [] : String(site);
-    // Line 0 is the wrapper around the module.
-    if (line < 1) return [];
+    if (line < 1 || site.getFunctionName() === WRAPPER) return [];
     return String(site).replace(/:\d+:\d+(\)?)$/, `:${sourcePosition(file, line, column).join(':')}$1`);
   });
   return [headline(error), ...frames].join('\n    at ');

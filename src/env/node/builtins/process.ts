@@ -129,9 +129,13 @@ function inputStream(host: ProgramHost): Readable {
       });
     },
   });
-  stream.on('resume', handle.ref).on('pause', handle.unref).on('close', handle.close);
+  const [ref, unref] = [() => handle.ref(), () => handle.unref()];
+  stream
+    .on('resume', ref)
+    .on('pause', unref)
+    .on('close', () => handle.close());
   stream.on('newListener', (event) => event === 'readable' && handle.ref());
-  return Object.assign(stream, { fd: 0, ref: handle.ref, unref: handle.unref });
+  return Object.assign(stream, { fd: 0, ref, unref });
 }
 
 function simulatedConsole(host: ProgramHost): object {

@@ -12,6 +12,9 @@ import { GENERATED, type Transformed, transform } from './transform.ts';
 /** The arguments of a module's body, in this order. */
 const PARAMETERS = ['exports', 'require', 'module', '__filename', '__dirname', ...Object.values(GENERATED)];
 
+/** The name of the function around a module, which stack traces omit. */
+export const WRAPPER = '__sim_module';
+
 export interface Instance {
   readonly body: (this: unknown, ...args: unknown[]) => unknown;
   /** Reads the simulated globals again, after the program has replaced one. */
@@ -90,7 +93,7 @@ function compile(file: string): Omit<Entry, 'version'> {
 function wrap(code: string, filename: string, keyword: string, isStrict = false): Compiled['instantiate'] {
   const globals = `{${SIMULATED_GLOBALS.join(',')}}`;
   const head =
-    `(function (${globals}) { return { rebind(g) { (${globals} = g); }, body: function (${PARAMETERS}) { ` +
+    `(function (${globals}) { return { rebind(g) { (${globals} = g); }, body: function ${WRAPPER}(${PARAMETERS}) { ` +
     `return (${keyword} () {${isStrict ? '"use strict";' : ''}\n`;
   return new Script(`${head}${code}\n}).call(this); } }; })`, {
     filename,

@@ -1,0 +1,166 @@
+/** What a user sees when a Node program or its target misbehaves, or uses more than the tutorial does. */
+import { mkdirSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+import { tutorial } from '../tutorial.ts';
+
+const TEST = 'test ./my-server.ts --on sim --time-limit 2 --rate 20 --seed 1 --no-report';
+
+/** The code is the first line of the server. */
+const filesWith = (code: string, target = tutorial.target()) => ({
+  'server.mjs': `${code}\n${tutorial.inMemory()}`,
+  'my-server.ts': target,
+});
+
+async function outcomeOf(files: Record<string, string>, options = '') {
+  const user = new InProcessUser(files);
+  const { exitCode, stdout, stderr } = await user.types(`${TEST} ${options}`);
+  return { exitCode, output: stdout + stderr, log: () => user.read('runs/latest/logs/n1.log') };
+}
+
+const withCommand = (command: string) => tutorial.target().replace(/run: \[.*\],/, () => command);
+const SERVER = "installFolder + '/server.mjs', host, String(PORT)";
+
+describe('a program that', () => {
+  it.each([
+    [
+      'throws at once',
+      "throw new RangeError('early');",
+      2,
+      /before it opened port 8080.*RangeError: early.*server\.mjs:1:7/,
+    ],
+    [
+      'throws later',
+      'setTimeout(() => null.x, 1000);',
+      2,
+      /n1 exited unexpectedly.*TypeError.*server\.mjs:1:23/,
+    ],
+    ['exits', "setTimeout(() => { console.error('bye'); process.exit(3); }, 1000);", 2, /exit code 3.*bye/],
+    ['never listens', 'await new Promise(() => setInterval(() => {}, 1000));', 2, /did not open port 8080/],
+    ['has a syntax error', 'const = 1;', 2, /SyntaxError.*server\.mjs:1:7/],
+    ['imports a missing package', "import 'not-installed';", 2, /Cannot find package 'not-installed'/],
+    ['leaks timers', 'setInterval(() => setInterval(() => {}, 50), 50);', 0, /^VALID/],
+    ['polls with setImmediate', 'const poll = () => setImmediate(poll); poll();', 0, /^VALID/],
+    ['only imports child_process', "import { exec } from 'node:child_process'; void exec;", 0, /^VALID/],
+    [
+      'uses child_process, and catches the error',
+      "import { exec } from 'node:child_process'; try { exec('true'); } catch {}",
+      254,
+      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; use --on local/,
+    ],
+    [
+      'reads the real clock',
+      "setTimeout(() => new Function('return Date.now()')(), 1000);",
+      2,
+      /the real Date\.now was called at server\.mjs:1:\d+/,
+    ],
+    [
+      'sets a real timer while it starts',
+      "new Function('return this')().setTimeout(() => {});",
+      2,
+      /the real setTimeout was called at server\.mjs:1:\d+/,
+    ],
+    [
+      'opens a real file',
+      "setTimeout(() => new Function('return process')().getBuiltinModule('fs').stat('.', () => {}), 900);",
+      2,
+      /a real FSREQCALLBACK was created at server\.mjs:1:\d+/,
+    ],
+    [
+      'violates an assertion',
+      "import { always } from 'faultline'; setTimeout(() => always(false, 'it holds'), 500);",
+      1,
+      /assertions.*it holds/s,
+    ],
+  ])('%s', async (_, code, expectedExit, message) => {
+    const { exitCode, output } = await outcomeOf(filesWith(code));
+    expect(output).toMatch(message);
+    expect(exitCode, output).toBe(expectedExit);
+  });
+
+  it('opens an unknown host', async () => {
+    const code = "fetch('http://db.invalid/').catch((error) => console.log('got', error.cause.code));";
+    const { exitCode, log } = await outcomeOf(filesWith(code));
+    expect(log()).toMatch(/db\.invalid.*\n.*got ENOTFOUND/);
+    expect(exitCode).toBe(0);
+  });
+
+  it('needs a native addon', async () => {
+    const files = {
+      ...filesWith("import './native.cjs';"),
+      'native.cjs': "require('./a.node');",
+      'a.node': '',
+    };
+    const { exitCode, output } = await outcomeOf(files);
+    expect(output).toMatch(/native addon \S+a\.node, required by \S+native\.cjs, .*use --on local/);
+    expect(exitCode).toBe(254);
+  });
+
+  it('is written in TypeScript, with stacks that point into its source', async () => {
+    const user = new InProcessUser({
+      ...filesWith('', withCommand("run: ['npx', 'tsx', installFolder + '/main.ts', host, String(PORT)],")),
+      'main.ts':
+        "import { where } from './lib/where.js';\nimport './server.mjs';\nconsole.log(await where());",
+    });
+    mkdirSync(`${user.dir}/lib`);
+    user.write(
+      'lib/where.ts',
+      'enum A { B }\ntype C = A;\nexport const where = async (c: C = A.B) =>\n  new Error(A[c]).stack;',
+    );
+    expect((await user.types(TEST)).exitCode).toBe(0);
+    expect(user.read('runs/latest/logs/n1.log')).toMatch(
+      /Error: B\n.*lib\/where\.ts:4:3\)\n.*main\.ts:3:\d+\)\n.*listening/,
+    );
+  });
+});
+
+describe('a target that', () => {
+  it('has files, a prepare step, a sidecar and an environment', async () => {
+    const command = `run: ['node', '--enable-source-maps', ${SERVER}],
+      files: { 'seed.txt': 'seeded' }, environment: { WORD: 'configured' },
+      prepare: [['node', installFolder + '/prepare.cjs']], beside: [['node', installFolder + '/sidecar.cjs']],`;
+    const { exitCode, output, log } = await outcomeOf(
+      {
+        ...filesWith('', withCommand(command)),
+        'prepare.cjs': "require('fs').appendFileSync('seed.txt', ' prepared');",
+        'sidecar.cjs':
+          "console.log(require('fs').readFileSync('seed.txt', 'utf8'), process.env.WORD); setInterval(() => {}, 1e3);",
+      },
+      '--nemesis power --nemesis-interval 0.5 --recovery 1',
+    );
+    expect(exitCode, output).toBe(1);
+    expect(log().match(/seeded prepared configured/g)!.length).toBeGreaterThan(1);
+  });
+
+  it.each([
+    ['runs another program', "run: ['python3', 'server.py'],", /its command is "python3".*use --on local/],
+    [
+      'passes an option to node',
+      `run: ['node', '--inspect', ${SERVER}],`,
+      /--inspect of node is not simulated/,
+    ],
+    ['names a missing script', "run: ['node', 'server.mjs'],", /no script server\.mjs.*installFolder/],
+  ])('%s', async (_, command, message) => {
+    const { exitCode, output } = await outcomeOf(filesWith('', withCommand(command)));
+    expect(output).toMatch(message);
+    expect(exitCode).toBe(254);
+  });
+
+  it('has a client that leaves a rejection unhandled', async () => {
+    const target = tutorial
+      .target()
+      .replace('const url =', "Promise.reject(new Error('stray')); const url =");
+    const { exitCode, output } = await outcomeOf(filesWith('', target));
+    expect(output).toMatch(/uncaught error in your code.*stray, at .*my-server\.ts:\d+/);
+    expect(exitCode).toBe(2);
+  });
+
+  it('waits for readiness in virtual time', async () => {
+    const target = tutorial
+      .target()
+      .replace('nodeCount: 1,', 'nodeCount: 1, ready: () => false, readyTimeoutS: 3000,');
+    const { exitCode, output } = await outcomeOf(filesWith('', target));
+    expect(output).toMatch(/did not get ready within 3000 s.*returned false/);
+    expect(exitCode).toBe(2);
+  });
+});
