@@ -17,7 +17,7 @@ const ENTRIES = [
   /\.test\.ts$/,
   /^bench\/[^/]+\.ts$/,
   /^mutants\/main\.ts$/,
-  /^examples\/[^/]+\/[^/]+\.ts$/,
+  /^examples\/(npm\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
   /^checkers\/.*\/testing\/[^/]+\.fuzz\.ts$/,
   /^vitest\.config\.ts$/,
