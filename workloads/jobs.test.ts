@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Completion, Invocation } from '../src/index.ts';
+import { type Completion, clients, type Invocation, play } from '../src/index.ts';
 import jobs from './jobs.ts';
-import { checkHistory, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 interface JobValue {
   readonly id: string;
@@ -63,4 +63,17 @@ it('finds jobs that are done twice', () => {
   const { results } = checkHistory(jobs, runAgainst(jobs, new Schedule(50).respond));
   expect(results.jobs!.valid).toBe(false);
   expect(results.jobs!.anomalies[0]!.type).toBe('double-effect');
+});
+
+it.each([
+  ['until a long backlog is gone', (read: number) => 100 - read, 100],
+  ['for a minute if no job finishes', () => 100, 60],
+  ['beyond the bound of the checker after the last progress', (read: number) => Math.max(20, 100 - read), 95],
+])('reads the ledger %s', (_, openAt, expected) => {
+  let reads = 0;
+  play(clients(jobs.finalGenerator!(OPTIONS)), {
+    concurrency: 1,
+    end: () => ({ type: 'ok', value: { open: openAt(++reads) }, latencyNs: 1e6 }),
+  });
+  expect(reads).toBe(expected);
 });

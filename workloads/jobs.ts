@@ -13,7 +13,6 @@ import {
   type GeneratorEvent,
   type GeneratorLike,
   type Invocation,
-  limit,
   type Random,
   type Workload,
 } from '../src/index.ts';
@@ -42,9 +41,13 @@ const LATEST_MAX = 20;
 /** The quotas do not admit a higher rate. */
 const GAP_NS = 4e6;
 
-/** The ledger is read once a second until all jobs have finished. */
+/**
+ * The ledger is read once a second until all jobs have finished. A real cluster can need minutes for its
+ * backlog, so the reads continue while it shrinks, and for longer than the checker's bound after that.
+ */
 const READ_GAP_NS = 1e9;
-const READS_MAX = 60;
+const READS_MIN = 60;
+const READS_WITHOUT_PROGRESS = 15;
 
 /** Retried until it succeeds. A smaller cluster has no such worker, and could not spare one. */
 const DRAIN: Invocation = { f: 'drain', value: 5 };
@@ -111,15 +114,28 @@ class Load implements Generator {
   }
 }
 
+/** Reads the ledger until all jobs have finished, or their number has stopped falling. */
 class UntilEnded implements Generator {
+  readonly #readsLeft: number;
+  /** The lowest number of unfinished jobs read so far. */
+  readonly #open: number;
+
+  constructor(readsLeft = READS_MIN, open = Number.POSITIVE_INFINITY) {
+    this.#readsLeft = readsLeft;
+    this.#open = open;
+  }
+
   op(context: Context): Asked {
-    return askedThen(LEDGER, context, this);
+    if (this.#readsLeft === 0) return null;
+    return askedThen(LEDGER, context, new UntilEnded(this.#readsLeft - 1, this.#open));
   }
 
   update(_context: Context, { op }: GeneratorEvent): GeneratorLike {
-    const isOver =
-      op.f === 'ledger' && op.type === 'ok' && (op.value as { open?: number } | null)?.open === 0;
-    return isOver ? null : this;
+    const open =
+      op.f === LEDGER.f && op.type === 'ok' ? (op.value as { open?: number } | null)?.open : undefined;
+    if (open === 0) return null;
+    if (open === undefined || open >= this.#open) return this;
+    return new UntilEnded(Math.max(this.#readsLeft, READS_WITHOUT_PROGRESS), open);
   }
 }
 
@@ -169,7 +185,7 @@ const jobsWorkload: Workload = {
     },
   ],
   generator: () => [...TENANTS.map((value) => ({ f: 'tenant', value })), delay(GAP_NS, new Load(0))],
-  finalGenerator: () => limit(READS_MAX, delay(READ_GAP_NS, new UntilEnded())),
+  finalGenerator: () => delay(READ_GAP_NS, new UntilEnded()),
   checkers: (options) => [jobsChecker(), ...standardCheckers(options)],
 };
 
