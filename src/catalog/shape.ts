@@ -39,6 +39,7 @@ const TARGET_FIELDS = pluginFields(
     ...SCHEMAS.target.entries,
     summary: v.optional(string),
     slowestOpS: v.optional(object),
+    defaultRateMax: v.optional(object),
     distanceMs: v.optional(fn),
     invariants: v.optional(fn),
     workloads: v.optional(listOf(object)),

@@ -38,6 +38,11 @@ export interface Target<M = any> {
    * By workload, the seconds that an operation may take without faults. A soak samples no shorter timeout.
    */
   readonly slowestOpS?: Readonly<Record<string, number>>;
+  /**
+   * By workload, a cap on the default rate in operations per second, for a target whose retention limits a
+   * default run would otherwise exceed.
+   */
+  readonly defaultRateMax?: Readonly<Record<string, number>>;
   readonly program: ProgramFactory<M>;
   /**
    * The extra one-way latency between two nodes, in milliseconds. The simulator and `local` apply it; other

@@ -48,6 +48,8 @@ interface UsualPlace {
   readonly on: string;
   readonly threadsPerNode?: number;
   readonly rate?: number;
+  /** A cap on the deployment's default rate. */
+  readonly rateMax?: number | undefined;
   /** Operations may run for the whole load, and this many seconds longer. */
   readonly overtimeS?: number;
 }
@@ -63,7 +65,7 @@ export function usualPlace(
     return workload === TEST_COMMANDS
       ? { on: 'compose', threadsPerNode: 2, rate: 5, overtimeS: 60 }
       : { on: 'compose' };
-  if (!isServerTarget(target)) return { on: DEFAULTS.on };
+  if (!isServerTarget(target)) return { on: DEFAULTS.on, rateMax: target.defaultRateMax?.[workload ?? ''] };
   // In the simulator, the time that a run takes is proportional to its load.
   return { on: 'local', threadsPerNode: 5, rate: on === DEFAULTS.on ? 100 : 1000 };
 }
@@ -170,7 +172,11 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
       input.concurrency ?? `${usual.threadsPerNode ?? deployment.defaultThreadsPerNode}n`,
       naming.clientNodes?.length ?? nodes,
     ),
-    rate: checked('rate', input.rate ?? usual.rate ?? deployment.defaultRate, RANGES.rate),
+    rate: checked(
+      'rate',
+      input.rate ?? usual.rate ?? Math.min(deployment.defaultRate, usual.rateMax ?? Infinity),
+      RANGES.rate,
+    ),
     timeLimitS,
     recoveryS,
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),

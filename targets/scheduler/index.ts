@@ -15,6 +15,8 @@ const scheduler: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new SchedulerNode(env),
+  // The final read needs every effect, and the ledger retains 100,000 entries by default.
+  defaultRateMax: { effects: 1000 },
   settings: SETTINGS,
   operator: (env, node) => new OperatorClient(env, node),
   clients: {

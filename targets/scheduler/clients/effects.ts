@@ -8,6 +8,7 @@ import type { Message } from '../messages.ts';
 import type { JobSpec } from '../state/records.ts';
 import { DEFAULT_TENANT } from '../state/tables.ts';
 import { completionOf } from './jobs.ts';
+import { type Ledger, readLedger } from './ledger.ts';
 
 const POLL_MS = 100;
 /** Maximum job duration. Every `FLAKY`-th job fails its first attempt. */
@@ -26,6 +27,12 @@ function jobOf(id: number): JobSpec {
     after: [],
     attempts: 3,
   };
+}
+
+function effectsOf({ entries }: Ledger) {
+  return entries
+    .filter(({ ending }) => ending === 'done')
+    .map(({ job, token }) => ({ id: Number(job), token }));
 }
 
 export class EffectsClient implements ClientProgram<Message> {
@@ -51,18 +58,8 @@ export class EffectsClient implements ClientProgram<Message> {
   #read(done: (completion: Completion) => void): void {
     this.#rpc.query({ kind: 'shares' }, (result) => {
       const isOver = result?.kind === 'shares' && result.open === 0;
-      if (isOver) this.#readAll(done);
+      if (isOver) readLedger({ env: this.#env, rpc: this.#rpc }, effectsOf, done);
       else this.#env.after(POLL_MS, () => this.#read(done));
-    });
-  }
-
-  #readAll(done: (completion: Completion) => void): void {
-    this.#rpc.query({ kind: 'ledger' }, (result) => {
-      if (result?.kind !== 'ledger') done({ type: 'fail', error: 'unavailable' });
-      else {
-        const effects = result.entries.filter(({ ending }) => ending === 'done');
-        done({ type: 'ok', value: effects.map(({ job, token }) => ({ id: Number(job), token })) });
-      }
     });
   }
 

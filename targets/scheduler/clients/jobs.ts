@@ -2,8 +2,8 @@
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
 import { type Rejections, RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
-import type { QueryResult } from '../rules/queries.ts';
 import type { JobSpec, Lease, LedgerEntry } from '../state/records.ts';
+import { type Ledger, readLedger } from './ledger.ts';
 
 type Done = (completion: Completion) => void;
 
@@ -24,9 +24,11 @@ interface JobValue extends Omit<JobSpec, 'task' | 'input' | 'size'> {
 }
 
 export class JobsClient implements ClientProgram<Message> {
+  readonly #env: Env<Message>;
   readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
+    this.#env = env;
     this.#rpc = new RpcClient(env, node);
   }
 
@@ -37,20 +39,13 @@ export class JobsClient implements ClientProgram<Message> {
     else if (f === 'tenant') this.#define(value as TenantValue, settle);
     else if (f === 'drain')
       this.#rpc.command({ kind: 'drain', node: value as number, isDraining: true }, settle);
-    else if (f === 'ledger') this.#read(done);
+    else if (f === 'ledger') readLedger({ env: this.#env, rpc: this.#rpc }, ledgerOf, done);
     else done({ type: 'fail', error: 'not-supported' });
   }
 
   #define({ name, weight, ...quota }: TenantValue, settle: (rejections: Rejections) => void): void {
     const tenant = { name, weight, quota, jobsMax: Number.MAX_SAFE_INTEGER };
     this.#rpc.command({ kind: 'tenant', tenant }, settle);
-  }
-
-  #read(done: Done): void {
-    this.#rpc.query({ kind: 'ledger' }, (result) => {
-      if (result?.kind === 'ledger') done({ type: 'ok', value: ledgerOf(result) });
-      else done({ type: 'fail', error: 'unavailable' });
-    });
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -73,7 +68,7 @@ function jobOf({ id, tenant, cpu, memory, priority, after, attempts, failing, ms
   return { id, tenant, priority, after, attempts, size, task: 'witnessed', input: `${ms} ${failing}` };
 }
 
-function ledgerOf({ open, jobs, leases, entries, tenants }: Extract<QueryResult, { kind: 'ledger' }>) {
+function ledgerOf({ open, jobs, leases, entries, tenants }: Ledger) {
   const charged = tenants.map(({ name, cpuMs, memoryMs }) => [name, { cpuMs, memoryMs }]);
   const rows = [...entries.map(endedRow), ...leases.map(openRow)];
   return { open, jobs, leases: rows, charged: Object.fromEntries(charged) };
