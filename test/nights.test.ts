@@ -25,21 +25,27 @@ describe('workflows', () => {
       readonly jobs: Record<string, { readonly steps: Step[] }>;
     };
 
-  it.each(['nightly', 'pull-request'])(
-    '%s runs a suite that can be run, as the action wants it',
-    async (name) => {
-      const { inputs } = parse(read(`${ACTION}/action.yml`)) as { readonly inputs: object };
-      const steps = Object.values(workflow(name).jobs).flatMap((job) => job.steps);
-      const uses = steps.filter(({ uses: action }) => action === `./${ACTION}`);
-      for (const { with: given } of uses)
-        expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given!)));
-      const suite = await readSuite(path.join(ROOT, uses[0]!.with!.suite!));
-      const catalog = new Catalog();
-      const cells = await cellsOf({ suite, night: 'any', catalog });
-      const targets = new Set(
-        cells.filter(({ isRegression }) => !isRegression).map(({ row }) => row.split(' ')[0]),
-      );
-      expect([...targets].sort()).toEqual(catalog.names('target'));
-    },
-  );
+  it.each([
+    ['nightly', 'shard', 'sim'],
+    ['nightly', 'docker', 'docker'],
+    ['pull-request', undefined, 'sim'],
+  ])('%s (job %s) runs every target on %s, with inputs that the action has', async (name, job, on) => {
+    const { inputs } = parse(read(`${ACTION}/action.yml`)) as { readonly inputs: object };
+    const { jobs } = workflow(name);
+    const usesIn = (steps: Step[]) => steps.filter(({ uses: action }) => action === `./${ACTION}`);
+    const uses = usesIn(Object.values(jobs).flatMap(({ steps }) => steps));
+    for (const { with: given } of uses)
+      expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given!)));
+    const [step] = job === undefined ? uses : usesIn(jobs[job]!.steps);
+    const suite = await readSuite(path.join(ROOT, step!.with!.suite!));
+    expect(new Set(suite.tests.flatMap((test) => test.on))).toEqual(new Set([on]));
+    const catalog = new Catalog();
+    // Expanded for the simulator, so that this test needs no container engine.
+    const tests = suite.tests.map((test) => ({ ...test, on: ['sim'] }));
+    const cells = await cellsOf({ suite: { ...suite, tests }, night: 'any', catalog });
+    const targets = new Set(
+      cells.filter(({ isRegression }) => !isRegression).map(({ row }) => row.split(' ')[0]),
+    );
+    expect([...targets].sort()).toEqual(catalog.names('target'));
+  });
 });

@@ -1,5 +1,5 @@
-# Every night: the exhaustive test tier, and the nightly suite in four shards with new seeds, compared with the
-# previous run.
+# Every night: the exhaustive test tier; the simulated suite in four shards with new seeds, compared with the
+# previous run; the bundled targets in containers; and the findings and controls of the external servers.
 name: nightly
 
 on:
@@ -80,3 +80,40 @@ jobs:
         with:
           shards: shards
           artifact: night
+
+  docker:
+    runs-on: ubuntu-latest
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - uses: ./.github/actions/suite
+        with:
+          suite: suites/nightly-docker.yaml
+          history: nightly-docker
+          artifact: night-docker
+
+  external:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      # Every finding must be invalid and every control valid. The servers and namespaces need root.
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run findings
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: external
+          path: .cache/vitest-*.json
+          include-hidden-files: true
