@@ -2,6 +2,7 @@
  * Discovers plug-ins by directory: `NAME.ts` or `NAME/index.ts`, whose default export has `name: "NAME"`. To
  * add a target, workload, nemesis, checker, report, deployment or bug, add a file.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +14,7 @@ import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
 import type { CheckerPlugin } from './core/checker.ts';
 import { assert, BadInputError } from './core/errors.ts';
+import { maelstromCommandOf } from './core/maelstrom-command.ts';
 import { unknownName } from './core/nearest.ts';
 import type { Nemesis } from './core/nemesis.ts';
 import type { Scenario } from './core/scenario.ts';
@@ -113,6 +115,11 @@ export class Catalog {
 
   /** Finds a bundled target, a bundled external server, or a user's target. */
   async target(name: string): Promise<Found<AnyTarget>> {
+    const command = maelstromCommandOf(name);
+    if (command !== undefined) {
+      const { loadMaelstromTarget } = await import('./catalog/maelstrom.ts');
+      return { plugin: await loadMaelstromTarget(name, command), file: path.resolve(command.program) };
+    }
     if (isPath(name)) {
       const file = currentPath(path.resolve(name));
       if (/\.ya?ml$/.test(file)) return this.#compose(file, () => loadComposeFile(file));

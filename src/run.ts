@@ -12,7 +12,9 @@ import { type FaultRecord, faultsOf } from './core/faults.ts';
 import { HangError } from './core/hang-error.ts';
 import { History, type NewOp } from './core/history.ts';
 import { Interpreter } from './core/interpreter.ts';
+import type { MessageEvent } from './core/message-event.ts';
 import type { NodeEvent } from './core/node-event.ts';
+import { NodeFailure } from './core/node-failure.ts';
 import type { Plan } from './core/plan.ts';
 import { planGenerator } from './core/plan.ts';
 import type { Counts } from './core/run-result.ts';
@@ -25,6 +27,7 @@ import { assemble, type Parts } from './run/assemble.ts';
 import { withAssertions, withClientAssertions } from './run/assertions.ts';
 import { withHang } from './run/hang.ts';
 import { type Judgement, judge } from './run/judge.ts';
+import { nodeFailed } from './run/node-failure.ts';
 import { scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
 
@@ -33,6 +36,7 @@ export interface Recorder {
   readonly dir: string;
   op(op: NewOp & { index: number }): void;
   log(line: LogLine): void;
+  message?(event: MessageEvent): void;
 }
 
 export interface RunRequest {
@@ -108,11 +112,15 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
       ...(logs === undefined ? {} : { logs }),
     };
     const livelock = abort?.code === 'livelock' ? { livelock: abort.message } : {};
-    const checked = judge({ ...evidence, ...livelock }, parts.checkers);
+    const checked = judge({ ...evidence, ...livelock }, [...parts.checkers, ...(cluster.checkers ?? [])]);
     const judgement = abort instanceof HangError ? withHang(checked, abort) : checked;
     const source = { history, logs: assertionLines, catalog: request.catalog ?? new Catalog() };
     const asserted = await withAssertions(judgement, source);
     return { ...(await userErrors.applyTo(asserted)), history, trace: cluster.trace, durationMs };
+  } catch (error) {
+    if (!(error instanceof NodeFailure)) throw error;
+    const durationMs = (error.anomaly.atNs ?? 0) / 1e6;
+    return { ...nodeFailed(error, history, parts.nemeses), history, trace: cluster.trace, durationMs };
   } finally {
     await cluster.close();
   }
@@ -165,6 +173,7 @@ async function startCluster(
     runDir: recorder?.dir ?? '',
     onLog,
     onUserError: (thrown) => userErrors.recordUncaught(thrown),
+    onMessage: recorder?.message?.bind(recorder),
     onPhase: (doing) => request.onPhase?.(doing),
   });
 }
@@ -218,7 +227,8 @@ async function drive({
   } catch (error) {
     if (error instanceof HangError || (error instanceof FaultlineError && error.code === 'livelock'))
       return error;
-    if (userErrors.accept(error)) return undefined;
+    if (error instanceof NodeFailure) stop();
+    else if (userErrors.accept(error)) return undefined;
     throw error;
   } finally {
     request.signal?.removeEventListener('abort', stop);

@@ -24,8 +24,10 @@ export { type BankOptions, bank } from '../../checkers/bank/index.ts';
 export { type CausalOptions, causal } from '../../checkers/causal/index.ts';
 export { causalReverse } from '../../checkers/causal-reverse/index.ts';
 export { type ClockPlotOptions, clockPlot } from '../../checkers/clock-plot.ts';
+export { convergence } from '../../checkers/convergence.ts';
 export { type CounterOptions, counter } from '../../checkers/counter/index.ts';
 export { type CrdtOptions, crdt } from '../../checkers/crdt/index.ts';
+export { echo } from '../../checkers/echo.ts';
 export { type EstimatesOptions, estimates } from '../../checkers/estimates.ts';
 export { exactlyOnce } from '../../checkers/exactly-once/index.ts';
 export { type FairShareOptions, fairShare } from '../../checkers/fair-share/index.ts';
@@ -57,6 +59,7 @@ export { type StalenessOptions, staleness } from '../../checkers/staleness/index
 export { stats } from '../../checkers/stats.ts';
 export { testCommands } from '../../checkers/test-commands.ts';
 export { testimony } from '../../checkers/testimony/index.ts';
+export { type ThresholdsOptions, thresholds } from '../../checkers/thresholds.ts';
 export { type TotalQueueOptions, totalQueue } from '../../checkers/total-queue/index.ts';
 export { type UnbrokenOptions, unbroken } from '../../checkers/unbroken.ts';
 export { type UnhandledExceptionsOptions, unhandledExceptions } from '../../checkers/unhandled-exceptions.ts';

@@ -1,4 +1,5 @@
 /** The commands with their arguments, options and examples, as --help shows them. */
+
 import type { CommandSpec } from './command.ts';
 import {
   CONFIG_OPTION,
@@ -9,6 +10,7 @@ import {
   RUNS_OPTION,
 } from './common-options.ts';
 import { HOST_OPTIONS } from './host-options.ts';
+import { maelstrom } from './maelstrom/command.ts';
 import type { OptionSpecs } from './option.ts';
 import { bisect, explain, shrink } from './rca-commands.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.ts';
@@ -330,6 +332,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   soak,
   suite,
   merge,
+  maelstrom,
   replay,
   shrink,
   explain,

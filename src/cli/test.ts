@@ -10,7 +10,7 @@ import { caseOfRun, incompleteCase } from '../text/results/case.ts';
 import { mark, runLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
 import type { RecordedRun } from '../views/seed.ts';
-import type { Command } from './command.ts';
+import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { HOST_OPTIONS } from './host-options.ts';
 import { recordingOf } from './inputs.ts';
@@ -24,18 +24,28 @@ export const test: Command = async (options, session) => {
   const subject = await subjectOf(options, terminal);
   const address = options.text('metrics');
   const metrics = address === undefined ? null : await RunMetrics.serve(address);
-  const context = contextOf(session);
-  const observer: Observer = {
-    ...context.observer,
+  const { trackRun } = contextOf(session).observer;
+  return testSubject(subject, options, session, {
     runStored: (run) => terminal.print(runLines(run, terminal.paint)),
     trackRun(scenario, position) {
-      const tracker = context.observer.trackRun(scenario, position);
+      const tracker = trackRun(scenario, position);
       return metrics?.track(scenario, tracker) ?? tracker;
     },
-  };
+  });
+};
+
+/** Runs the seeds and builds the outcome. `observer.runStored` must print each run. */
+export async function testSubject(
+  subject: TestRequest['subject'],
+  options: Options,
+  session: Session,
+  observer: Partial<Observer>,
+): Promise<CommandOutcome> {
+  const { terminal } = session;
+  const context = contextOf(session);
   const { valid, gaps, runs } = await runTest(
     { subject, recording: recordingOf(options) },
-    { ...context, observer },
+    { ...context, observer: { ...context.observer, ...observer } },
   );
   terminal.print(gaps.map((gap) => `  ${mark('unknown', terminal.paint)} ${gap}`));
   const last = runs.at(-1)!;
@@ -45,7 +55,7 @@ export const test: Command = async (options, session) => {
     json: { ...runJson(last), valid, reasons: [...last.result.reasons, ...gaps], tests: runs.map(testJson) },
     cases: gaps.length === 0 ? cases : [...cases, incompleteCase(cases[0]!.subject, 'all seeds', gaps)],
   };
-};
+}
 
 /** Options that the file of a shrunk run fixes. */
 const FIXED_BY_FILE = [

@@ -3,6 +3,7 @@
  * a capability that the deployment lacks, and a scenario that needs it is rejected before it starts.
  */
 
+import type { Checker } from './checker.ts';
 import type { Client } from './client.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
@@ -241,6 +242,8 @@ export interface Cluster {
   ready(): MaybePromise<void>;
   /** The event trace, if the deployment is deterministic. */
   readonly trace?: TraceView;
+  /** Checkers of what only the cluster has observed, such as its traffic. */
+  readonly checkers?: readonly Checker[];
   /** The nodes that exited unexpectedly. */
   readonly exits: readonly NodeExit[];
   /** The result of the target's state invariants so far, if it has any and the deployment can check them. */

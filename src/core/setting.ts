@@ -56,10 +56,13 @@ export function drawnSetting(name: string, values: readonly SettingValue[], seed
   return new KeyedRandom(seed, `setting ${name}`).at(0).pick(values);
 }
 
+export function settingValues(chosen: ChosenSettings): Settings {
+  return Object.fromEntries(Object.entries(chosen).map(([name, { value }]) => [name, value]));
+}
+
 /** The values that a program sees. A setting that an older scenario lacks gets its default. */
 export function settingsInForce(declared: Declarations = {}, chosen: ChosenSettings = {}): Settings {
-  const values = Object.fromEntries(Object.entries(chosen).map(([name, { value }]) => [name, value]));
-  const stored = withSettingAliases(declared, values);
+  const stored = withSettingAliases(declared, settingValues(chosen));
   const effective = Object.entries(declared).map(([name, setting]) => [
     name,
     stored[name] ?? settingDefault(name, setting),

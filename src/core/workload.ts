@@ -7,6 +7,7 @@ import type { Checker } from './checker.ts';
 import type { GeneratorLike } from './generator.ts';
 import type { History } from './history.ts';
 import type { PlanOp } from './plan.ts';
+import type { Settings } from './setting.ts';
 import type { Simplifier } from './simplifier.ts';
 
 export const KEY_DISTRIBUTIONS = ['uniform', 'exponential', 'zipf'] as const;
@@ -32,6 +33,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly recoveryS?: number;
   /** The consistency models that transactions must satisfy. Defaults to strict serializability. */
   readonly consistencyModels?: readonly string[];
+  /** The settings of the target, if the workload is one of its own. */
+  readonly settings?: Settings;
 }
 
 /** One operation of the contract, documented for those who implement it. */
@@ -61,7 +64,7 @@ export interface Workload {
    * pauses, and must not arrive at a run that a correct system would fail too. By default all plans are
    * fair.
    */
-  isFair?(ops: readonly PlanOp[], nodeCount: number): boolean;
+  isFair?(ops: readonly PlanOp[], nodeCount: number, recoveryS?: number): boolean;
   /** How shrinking may simplify the keys and values of operations. By default they are left unchanged. */
   readonly simplifiers?: readonly Simplifier[];
 }

@@ -1,7 +1,9 @@
 /** Where a cluster runs: it makes one, and says beforehand what can be done to it. */
+
 import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
+import type { MessageEvent } from '../core/message-event.ts';
 import type { NodeId } from '../core/node.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import type { Fork } from '../core/random.ts';
@@ -39,6 +41,8 @@ export interface ClusterSpec {
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
   /** Simulated runs: is told of starts, crashes and syncs. */
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
+  /** Receives each send and receipt, if the deployment routes the messages itself. */
+  readonly onMessage?: ((event: MessageEvent) => void) | undefined;
   /** What will be done to the cluster: a deployment prepares for that, and for no more. */
   readonly needs: readonly Capability[];
   /** The user has named the nodes that nemeses may select. */
@@ -80,6 +84,7 @@ export interface Deployment {
   /** It runs on hosts that the user names. */
   readonly takesHosts?: true;
   readonly runsComposeFiles?: true;
+  readonly runsMaelstromNodes?: true;
   available(hosts?: Hosts): MaybePromise<Availability>;
   start(spec: ClusterSpec): MaybePromise<Cluster>;
   /**

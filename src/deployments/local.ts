@@ -3,12 +3,13 @@
  * Needs no privileges or setup.
  */
 
-import { isServerTarget } from '../env/server-target.ts';
+import { isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
 import { LocalBackend } from './local/backend.ts';
 import { LocalServerBackend } from './local/server-backend.ts';
+import { LocalMaelstromCluster } from './maelstrom/local-cluster.ts';
 
 export { healLeftovers } from './linux/leftovers.ts';
 
@@ -28,9 +29,11 @@ const local: Deployment = {
   serverCapabilities: ['process.kill', 'process.pause', 'clock.skew'],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,
+  runsMaelstromNodes: true,
   available,
   start(spec) {
     checkBuilt();
+    if (isMaelstromTarget(spec.target)) return LocalMaelstromCluster.start(spec, spec.target);
     return RealCluster.start(spec, (backend) =>
       isServerTarget(backend.target) ? LocalServerBackend.open(backend) : LocalBackend.open(backend),
     );

@@ -2,7 +2,9 @@
  * What every use case of the engine is given. The engine knows no terminal and no argv: it reports progress
  * to an observer and returns data.
  */
+
 import { Catalog } from '../catalog.ts';
+import type { LogLine } from '../core/cluster.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict.ts';
 import type { Progress } from '../run.ts';
@@ -22,6 +24,8 @@ export interface Observer {
   note(message: string): void;
   /** A run starts in this process. */
   trackRun(scenario: Scenario, position?: Position): RunTracker;
+  /** Receives the log lines of a run that is being recorded in this process. */
+  readonly onLog?: (line: LogLine) => void;
   /** A run of a soak or suite has been stored. */
   runStored(run: RecordedRun): void;
   trackSeeds(extent: SeedsExtent): SeedTracker;

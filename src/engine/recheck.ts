@@ -2,10 +2,12 @@
  * Checks a stored run again from its history, with the current checkers. What only the cluster could know (a
  * node exit, a livelock, a hang) is taken from the stored result.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import type { History } from '../core/history.ts';
+import { maelstromCommandOf } from '../core/maelstrom-command.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import { RESULT_VERSION, type RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -47,6 +49,7 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Judg
  * is checked as a server's, which can turn a verdict into unknown but never into valid.
  */
 function isServer({ dir, scenario: { target, on } }: StoredRun, catalog: Catalog): boolean {
+  if (maelstromCommandOf(target) !== undefined) return false;
   if (isPluginName(target)) return catalog.names('server').includes(target);
   return on !== 'sim' && !existsSync(join(dir, 'modules', 'target.bundle.mjs'));
 }

@@ -72,7 +72,7 @@ async function record(
   context: Context,
 ): Promise<RecordedSeed> {
   const { catalog, observer } = context;
-  const recorder = new RunRecorder(writer);
+  const recorder = new RunRecorder(writer, observer.onLog);
   const signal = AbortSignal.any([context.signal, recorder.failed]);
   const request = { scenario, catalog, signal, recordTrace: verify, ...(plan && { plan }) };
   const startMs = performance.now();

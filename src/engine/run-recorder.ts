@@ -2,7 +2,9 @@
  * Writes a run to disk while it happens, flushing a few times a second. If a write fails, the run must still
  * heal and close, so the error is retained, the run is asked to stop, and the caller throws it afterwards.
  */
+
 import type { LogLine } from '../core/cluster.ts';
+import type { MessageEvent } from '../core/message-event.ts';
 import type { Op } from '../core/op.ts';
 import type { Recorder } from '../run.ts';
 import type { RunWriter } from '../store/run-writer.ts';
@@ -14,8 +16,10 @@ export class RunRecorder implements Recorder {
   readonly #writer: RunWriter;
   readonly #failed = new AbortController();
   readonly #timer: NodeJS.Timeout;
+  readonly #onLog: (line: LogLine) => void;
 
-  constructor(writer: RunWriter) {
+  constructor(writer: RunWriter, onLog: (line: LogLine) => void = () => {}) {
+    this.#onLog = onLog;
     this.dir = writer.dir;
     this.#writer = writer;
     this.#timer = setInterval(() => this.#flush(), FLUSH_MS);
@@ -32,6 +36,11 @@ export class RunRecorder implements Recorder {
 
   log(line: LogLine): void {
     this.#try(() => this.#writer.log(line));
+    this.#onLog(line);
+  }
+
+  message(event: MessageEvent): void {
+    this.#try(() => this.#writer.message(event));
   }
 
   stop(): void {

@@ -3,12 +3,14 @@
  * What a node's machine must do is plain data, so that it can be sent anywhere. Functions run in the control
  * process.
  */
+
 import type { AsyncClient } from '../core/client.ts';
 import { assert } from '../core/errors.ts';
 import type { NodeId } from '../core/node.ts';
 import { nodeIds } from '../core/scenario.ts';
 import type { Setting, Settings } from '../core/setting.ts';
 import type { Workload } from '../core/workload.ts';
+import type { MaelstromTarget } from './maelstrom/target.ts';
 import type { Target } from './target.ts';
 
 /** A node's name and, if the target has roles, its role. */
@@ -148,7 +150,8 @@ export interface LoadedComposeTarget extends ServerTarget {
 export type AnyTarget = Target | ServerTarget;
 
 /** The nodes of a run, in order. `count` applies only to a target without roles. */
-export function layoutOf(target: AnyTarget, count: number): readonly NodeLayout[] {
+export function layoutOf(target: AnyTarget, count: number, settings?: Settings): readonly NodeLayout[] {
+  if (isMaelstromTarget(target)) return target.nodeNames(count, settings).map((id) => ({ id }));
   if (isComposeTarget(target)) return target.layout;
   if (!isServerTarget(target) || target.roles === undefined) return nodeIds(count).map((id) => ({ id }));
   return Object.entries(target.roles).flatMap(([role, { count = 1 }]) =>
@@ -179,6 +182,11 @@ export function withRolesResolved(target: ServerTarget | MultiRoleTarget): Serve
 /** Whether the target is an external server. */
 export function isServerTarget(target: AnyTarget): target is ServerTarget {
   return 'command' in target;
+}
+
+/** Whether the target is a program that speaks Maelstrom's protocol. */
+export function isMaelstromTarget(target: AnyTarget): target is MaelstromTarget {
+  return 'maelstrom' in target;
 }
 
 /** Whether the target runs a Compose file. */

@@ -2,6 +2,7 @@
  * Looks up all parts of a scenario and verifies that they fit together before anything starts. For example, a
  * nemesis that the deployment does not support is rejected here rather than skipped.
  */
+
 import { type Catalog, type Found, isPath } from '../catalog.ts';
 import type { Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
@@ -9,9 +10,11 @@ import { unknownName } from '../core/nearest.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Scenario } from '../core/scenario.ts';
+import { settingValues } from '../core/setting.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { type AnyTarget, isServerTarget, layoutOf } from '../env/server-target.ts';
+import { locateProgram } from '../deployments/maelstrom/program.ts';
+import { type AnyTarget, isMaelstromTarget, isServerTarget, layoutOf } from '../env/server-target.ts';
 import type { Bug } from '../env/target.ts';
 import { checkCapabilities, checkPlace } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
@@ -48,11 +51,12 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   );
   checkPlace({ target: target.plugin, deployment });
   for (const nemesis of nemeses) checkCapabilities(nemesis, { target: target.plugin, deployment });
-  const layout = layoutOf(target.plugin, scenario.nodes);
+  const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
   const { available, reason } = await deployment.available(scenario.hosts);
   if (!available)
     throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
+  if (isMaelstromTarget(target.plugin)) locateProgram(target.plugin.maelstrom);
   const workloadOptions = workloadOptionsOf(scenario);
   return {
     target,

@@ -1,9 +1,11 @@
 /** Which faults can be injected. That depends mostly on the deployment, and partly on the target. */
+
 import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
+import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { type AnyTarget, isComposeTarget, isServerTarget } from '../env/server-target.ts';
+import { type AnyTarget, isComposeTarget, isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
 
 export interface TargetDeployment {
   readonly target: AnyTarget;
@@ -23,6 +25,7 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
 
 /** Not every deployment can run every external server. */
 export function checkPlace({ target, deployment }: TargetDeployment): void {
+  if (isMaelstromTarget(target)) checkMaelstromDeployment(target.maelstrom, deployment);
   if (isComposeTarget(target) && deployment.runsComposeFiles !== true)
     throw new BadInputError(
       'no-capability',
@@ -34,6 +37,19 @@ export function checkPlace({ target, deployment }: TargetDeployment): void {
   const why = reason === undefined ? '' : ` (${reason})`;
   const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on local`;
   throw new BadInputError('no-capability', message);
+}
+
+function checkMaelstromDeployment(command: MaelstromCommand, deployment: Deployment): void {
+  if (deployment.runsMaelstromNodes !== true)
+    throw new BadInputError(
+      'no-capability',
+      `Maelstrom nodes run on local or sim, not on ${deployment.name}`,
+    );
+  if (deployment.deterministic === true && !isNodeProgram(command))
+    throw new BadInputError(
+      'no-capability',
+      `the simulator runs JavaScript and TypeScript files, and ${command.program} is neither; use --on local`,
+    );
 }
 
 /** Capabilities that the target must provide. */

@@ -1,4 +1,5 @@
 /** The checkers of a scenario: those of its workload, with `--checker-option` applied. */
+
 import type { Catalog } from '../catalog.ts';
 import {
   type Checker,
@@ -9,6 +10,7 @@ import {
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
+import { settingValues } from '../core/setting.ts';
 import type { WorkloadOptions } from '../core/workload.ts';
 import { attributed } from './user-errors.ts';
 
@@ -24,6 +26,7 @@ export function workloadOptionsOf(scenario: Scenario): WorkloadOptions {
     ...(scenario.maxWritesPerKey === undefined ? {} : { maxWritesPerKey: scenario.maxWritesPerKey }),
     recoveryS: scenario.recoveryS,
     ...(consistencyModels.length === 0 ? {} : { consistencyModels }),
+    ...(scenario.isWorkloadInTarget && { settings: settingValues(scenario.settings) }),
   };
 }
 

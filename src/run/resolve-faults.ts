@@ -1,10 +1,12 @@
 /** Resolves and validates the requested faults: nemesis names and groups, rounds, and schedules. */
+
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { FaultSchedule, ScheduledFault } from '../core/fault-schedule.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
+import type { Settings } from '../core/setting.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { type AnyTarget, layoutOf } from '../env/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
@@ -21,6 +23,8 @@ export interface FaultSetting {
   readonly target: AnyTarget;
   readonly deployment: Deployment;
   readonly nodes: number;
+  /** They may name the nodes. */
+  readonly settings?: Settings | undefined;
   readonly timeLimitS: number;
 }
 
@@ -124,8 +128,11 @@ async function scheduledNemeses(schedule: FaultSchedule, setting: FaultSetting):
 }
 
 /** Replaces each role in `on` with the names of its nodes. */
-function withRolesExpanded(schedule: FaultSchedule, { target, nodes }: FaultSetting): FaultSchedule {
-  const layout = layoutOf(target, nodes);
+function withRolesExpanded(
+  schedule: FaultSchedule,
+  { target, nodes, settings }: FaultSetting,
+): FaultSchedule {
+  const layout = layoutOf(target, nodes, settings);
   const expand = (name: string) =>
     layout.some(({ role }) => role === name) ? nodesNamed([name], layout) : [name];
   return {
@@ -140,7 +147,7 @@ function malformed({ file }: FaultSchedule, { line }: ScheduledFault, problem: s
 
 function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSetting): string | undefined {
   const { atS, forS, on, settings } = fault;
-  const nodes = nodeSelectors(layoutOf(setting.target, setting.nodes));
+  const nodes = nodeSelectors(layoutOf(setting.target, setting.nodes, setting.settings));
   const known = [...Object.keys(nemesis.targets), ...nodes];
   const unknownNode = on.find((word) => !known.includes(word));
   if (unknownNode !== undefined) return unknownName(`node or target of ${nemesis.name}`, unknownNode, known);

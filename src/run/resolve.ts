@@ -2,13 +2,16 @@
  * Turns the user's input into a complete scenario: looks up names, fills in defaults, and validates every
  * number. Each error names its option.
  */
+
 import { Catalog, type Found, isPath } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
 import { SCENARIO_RANGES as RANGES, type Range } from '../core/limits.ts';
+import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
 import { nodeIds, type Scenario } from '../core/scenario.ts';
 import type { Settings } from '../core/setting.ts';
+import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
@@ -16,6 +19,7 @@ import {
   type AnyTarget,
   clientNodesOf,
   isComposeTarget,
+  isMaelstromTarget,
   isServerTarget,
   layoutOf,
 } from '../env/server-target.ts';
@@ -60,6 +64,8 @@ export function usualPlace(
   workload = Object.keys(target.clients)[0],
   on?: string,
 ): UsualPlace {
+  if (isMaelstromTarget(target))
+    return { on: isNodeProgram(target.maelstrom) ? DEFAULTS.on : 'local', threadsPerNode: 1, rate: 5 };
   // A test command is a process, and may be a whole test suite.
   if (isComposeTarget(target))
     return workload === TEST_COMMANDS
@@ -137,7 +143,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     input.hosts?.names.length ?? input.nodes ?? target.plugin.nodeCount,
     RANGES.nodes,
   );
-  const naming = nodeNaming(target.plugin, nodes);
+  const naming = nodeNaming(target.plugin, nodes, input.settings);
   const timeLimitS = checked('time-limit', input.timeLimitS ?? DEFAULTS.timeLimitS, RANGES.timeLimitS);
   await checkBug(input.bug, target, catalog);
   const workload = await chooseWorkload(input, target.plugin, catalog);
@@ -146,10 +152,14 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     target: target.plugin,
     deployment,
     nodes,
+    settings: input.settings,
     timeLimitS,
   });
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.name === 'sim';
+  const settings = resolveSettings(target.plugin, { given: input.settings ?? {}, seed, isSimulated });
+  if (isMaelstromTarget(target.plugin))
+    target.plugin.checkSettings(settingValues(settings), workload.workload);
   const nemesisIntervalS = input.nemesisIntervalS ?? usualIntervalS(faults.nemeses);
   const recoveryS = checked('recovery', input.recoveryS ?? DEFAULTS.recoveryS, RANGES.recoveryS);
   const opTimeoutS =
@@ -164,7 +174,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,
     bug: input.bug ?? null,
-    settings: resolveSettings(target.plugin, { given: input.settings ?? {}, seed, isSimulated }),
+    settings,
     nodes,
     ...naming,
     ...(input.hosts === undefined ? {} : { hosts: input.hosts }),
@@ -189,8 +199,12 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
 }
 
 /** The scenario's fields for a target that names its nodes. Such a target also fixes their number. */
-function nodeNaming(target: AnyTarget, count: number): Pick<Scenario, 'nodeNames' | 'clientNodes'> {
-  const nodeNames = layoutOf(target, count).map(({ id }) => id);
+function nodeNaming(
+  target: AnyTarget,
+  count: number,
+  settings?: Settings,
+): Pick<Scenario, 'nodeNames' | 'clientNodes'> {
+  const nodeNames = layoutOf(target, count, settings).map(({ id }) => id);
   if (nodeNames.length !== count)
     reject('nodes', `${nodeNames.length}, because the target defines ${nodeNames.join(', ')}`, count);
   const clientNodes = clientNodesOf(target, count);

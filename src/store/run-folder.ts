@@ -20,6 +20,7 @@ export const FILES = {
   schedule: 'schedule.yaml',
   trials: 'trials.jsonl',
   explanation: 'explanation.json',
+  messages: 'messages.jsonl',
   logs: 'logs',
 } as const;
 

@@ -2,9 +2,11 @@
  * Writes a run incrementally. History and logs are appended in large chunks and on `flush`; every other file
  * is written atomically. If the harness crashes, the directory is readable up to the last flushed line.
  */
+
 import { join } from 'node:path';
 import type { LogLine } from '../core/cluster.ts';
 import { assert } from '../core/errors.ts';
+import type { MessageEvent } from '../core/message-event.ts';
 import type { Op } from '../core/op.ts';
 import type { RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -12,6 +14,7 @@ import { AppendFile } from './append-file.ts';
 import { makeDirectories, writeContained } from './contained-file.ts';
 import { guarded } from './file-errors.ts';
 import { logText } from './log-line.ts';
+import { MESSAGE_EVENTS_MAX, messageLine } from './message-log.ts';
 import { OpEncoder } from './op-line.ts';
 import { createRunFolder, FILES, linkLatest, RUNS_DIR } from './run-folder.ts';
 import { safePart } from './run-name.ts';
@@ -30,6 +33,8 @@ export class RunWriter {
   readonly #encoder = new OpEncoder();
   readonly #history: AppendFile;
   readonly #logs = new Map<string, AppendFile>();
+  #messages: AppendFile | null = null;
+  #messageCount = 0;
   #opCount = 0;
   #flushedOpCount = 0;
 
@@ -69,6 +74,12 @@ export class RunWriter {
     file.append(logText(line));
   }
 
+  message(event: MessageEvent): void {
+    if (++this.#messageCount > MESSAGE_EVENTS_MAX) return;
+    this.#messages ??= new AppendFile(join(this.dir, FILES.messages), this.#safe);
+    this.#messages.append(messageLine(event));
+  }
+
   result(result: RunResult): void {
     this.flush();
     this.file(FILES.result, storedText('result', result));
@@ -89,14 +100,15 @@ export class RunWriter {
     this.#history.flush();
     this.#flushedOpCount = this.#opCount;
     for (const log of this.#logs.values()) log.flush();
+    this.#messages?.flush();
   }
 
   /** Flushes and closes every file, even after an error, and then throws the first error. Idempotent. */
   close(): void {
     const failures: unknown[] = [];
-    for (const file of [this.#history, ...this.#logs.values()]) {
+    for (const file of [this.#history, ...this.#logs.values(), this.#messages]) {
       try {
-        file.close();
+        file?.close();
       } catch (thrown) {
         failures.push(thrown);
       }

@@ -3,10 +3,12 @@
  * scenario may come from anywhere, so it can only refer to code that the user already has: a file in the
  * current project that is not itself part of stored results, or a file given on the command line.
  */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
+import { maelstromCommandOf, maelstromTargetName } from '../core/maelstrom-command.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { quoted } from '../core/shell-word.ts';
 import { isWithin } from './contained-file.ts';
@@ -35,6 +37,7 @@ export interface Authorized {
 
 /** Whether the name identifies a plug-in rather than a file. */
 export function isPluginName(name: string): boolean {
+  if (maelstromCommandOf(name) !== undefined) return false;
   return !/^\.|[/\\]|\.([cm]?[jt]sx?|ya?ml|json)$/i.test(name);
 }
 
@@ -50,15 +53,18 @@ export function authorizeModules(scenario: Scenario, request: ModuleRequest): Au
   const { origin, fields = MODULE_FIELDS, given = [], cwd = process.cwd() } = request;
   const replacements = matchGiven(scenario, given, origin);
   const needed = new Set(fields);
-  if (needed.has('workload') && scenario.isWorkloadInTarget === true) needed.add('target');
+  // The workloads of a Maelstrom target are bundled.
+  const hasOwnWorkload = scenario.isWorkloadInTarget && maelstromCommandOf(scenario.target) === undefined;
+  if (needed.has('workload') && hasOwnWorkload) needed.add('target');
   const notes: string[] = [];
   const authorize = (field: ModuleField, name: string): string => {
     if (!needed.has(field) || isPluginName(name)) return name;
     const role = ROLES[field];
     const replacement = replacements.get(name);
-    const file = replacement ?? findInProject({ name, role, origin, cwd });
+    const lookup = { name, role, origin, cwd };
     const source = replacement === undefined ? 'the current project' : 'the command line';
-    const usable = path.resolve(cwd, file) === path.resolve(cwd, name) ? name : relativeTo(cwd, file);
+    const isNode = field === 'target' && maelstromCommandOf(name) !== undefined;
+    const usable = (isNode ? usableNode : usableFile)(lookup, replacement);
     notes.push(`loading the ${role} ${quoted(usable)} from ${source}`);
     return usable;
   };
@@ -114,6 +120,24 @@ interface Lookup {
   readonly role: string;
   readonly origin: string;
   readonly cwd: string;
+}
+
+function usableFile(lookup: Lookup, replacement: string | undefined): string {
+  const { name, cwd } = lookup;
+  const file = replacement ?? findInProject(lookup);
+  return path.resolve(cwd, file) === path.resolve(cwd, name) ? name : relativeTo(cwd, file);
+}
+
+/** Arguments can make a trusted program do anything, so only the user may supply them. */
+function usableNode(lookup: Lookup, replacement: string | undefined): string {
+  if (replacement !== undefined && maelstromCommandOf(replacement) !== undefined) return replacement;
+  const { program, args } = maelstromCommandOf(lookup.name)!;
+  if (args.length > 0)
+    throw new BadInputError(
+      'untrusted-module',
+      `${lookup.origin} names a program with arguments; if you trust them, add --module ${quoted(lookup.name)}`,
+    );
+  return maelstromTargetName({ program: usableFile({ ...lookup, name: program }, replacement), args });
 }
 
 /**

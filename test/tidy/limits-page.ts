@@ -12,6 +12,7 @@ type Row = readonly [what: string, constant: string, unit: Unit, beyond: string]
 
 const REJECTED = 'rejected, exit code 254';
 const UNKNOWN = 'the verdict is unknown';
+const INVALID = 'the run ends, and is invalid';
 const OMITTED = 'the rest is omitted';
 const FAILS = 'the run ends with an error';
 
@@ -55,6 +56,19 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ],
     ['Nesting depth of a stored JSON file', 'src/core STORED_JSON_DEPTH_MAX', '', REJECTED],
     ['Size of `running.json`', 'src/deployments RUNNING_FILE_BYTES_MAX', 'bytes', REJECTED],
+  ],
+  'Maelstrom nodes': [
+    ['Characters in a message', 'src/env/maelstrom MESSAGE_CHARS_MAX', '', INVALID],
+    [
+      'Lines printed in 10 s, if also 1000 times the messages received',
+      'src/env/maelstrom FLOOD_LINES',
+      '',
+      INVALID,
+    ],
+    ['Input that a real node has not read', 'src/deployments/maelstrom BACKLOG_BYTES_MAX', 'bytes', INVALID],
+    ['Messages in flight between real nodes', 'src/deployments/maelstrom IN_FLIGHT_MAX', '', INVALID],
+    ['Standard error of all nodes, shared equally', 'src/env/maelstrom LOG_CHARS_MAX', 'bytes', OMITTED],
+    ['Sends and receipts in `messages.jsonl`', 'src/store MESSAGE_EVENTS_MAX', '', OMITTED],
   ],
   Checking: [
     ['Search steps of a checker', 'src/run STEPS_MAX', '', UNKNOWN],

@@ -1,0 +1,141 @@
+/**
+ * Checks the final reads of an eventually consistent set or counter. They are invoked with the value
+ * `"final"`, after the last update and a quiet period. A set must then contain every acknowledged element. A
+ * counter must equal the sum of the acknowledged adds and some subset of the indeterminate ones.
+ *
+ * Each final read is checked on its own, so a single replica that never catches up is found. `set-full`
+ * calls an element lost only if the very last read lacks it.
+ */
+import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import { eachClientOp } from './shared/client-ops.ts';
+import { describeOp, timesOf } from './shared/describe-op.ts';
+import { Findings, formatValue, malformed, unknownResult } from './shared/findings.ts';
+import { onlyOptions } from './shared/options.ts';
+import { counted } from './shared/wording.ts';
+
+const NAME = 'convergence';
+/** The value with which a final read is invoked. */
+export const FINAL = 'final';
+/** The widest range of possible sums that is enumerated. */
+const SPAN_MAX = 1 << 22;
+/** A witness lists every add if there are no more than this. */
+const LISTED_ADDS_MAX = 12;
+
+export function convergence(): Checker {
+  return { name: NAME, check };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'after a quiet period, every final read of a set or counter reflects all acknowledged updates',
+  anomalies: {
+    'missing-element': 'A final read lacks an element whose add was acknowledged.',
+    'wrong-sum': 'A final read is not the sum of the acknowledged adds and any of the indeterminate ones.',
+  },
+  create(options) {
+    onlyOptions(NAME, options, []);
+    return convergence();
+  },
+};
+export default plugin;
+
+/** Invocation indices. */
+interface Operations {
+  readonly acknowledged: number[];
+  readonly indeterminate: number[];
+  readonly finalReads: number[];
+}
+
+function check(history: History): CheckResult {
+  const operations: Operations = { acknowledged: [], indeterminate: [], finalReads: [] };
+  const { acknowledged, indeterminate, finalReads } = operations;
+  eachClientOp(history, ({ index, outcome }) => {
+    if (history.fAt(index) === 'read') {
+      if (outcome === 'ok' && history.valueAt(index) === FINAL) finalReads.push(index);
+    } else if (outcome !== 'fail') (outcome === 'ok' ? acknowledged : indeterminate).push(index);
+  });
+  const [first] = finalReads;
+  if (first === undefined)
+    return unknownResult(NAME, 'no final read succeeded, so there is nothing to check');
+  const late =
+    acknowledged.find((add) => history.pairOf(add) > first) ?? indeterminate.find((add) => add > first);
+  if (late !== undefined) return unknownResult(NAME, `operation ${late} does not precede the final reads`);
+  const findings = new Findings();
+  const isSet = Array.isArray(resultOf(history, first));
+  const problem = (isSet ? checkSet : checkCounter)(history, operations, findings);
+  if (problem !== undefined) return unknownResult(NAME, problem);
+  const stats = {
+    acknowledged: acknowledged.length,
+    indeterminate: indeterminate.length,
+    finalReads: finalReads.length,
+  };
+  const scope = `${counted(finalReads.length, 'final read')} after ${counted(acknowledged.length, 'acknowledged update')}`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  return { checker: NAME, valid: true, summary: `${scope}: none is missing`, anomalies: [], stats };
+}
+
+function resultOf(history: History, index: number): unknown {
+  return history.valueAt(history.pairOf(index));
+}
+
+function checkSet(history: History, { acknowledged, finalReads }: Operations, findings: Findings) {
+  for (const read of finalReads) {
+    const elements = resultOf(history, read);
+    if (!Array.isArray(elements)) return malformed({ index: read, f: 'read' }, 'did not return a list');
+    const present = new Set(elements.map((element) => JSON.stringify(element)));
+    const missing = acknowledged.filter((add) => !present.has(JSON.stringify(history.valueAt(add))));
+    if (missing.length > 0) findings.add('missing-element', () => explainMissing(history, read, missing));
+  }
+  return undefined;
+}
+
+function explainMissing(history: History, read: number, missing: readonly number[]): Omit<Anomaly, 'type'> {
+  const add = missing[0]!;
+  const element = formatValue(history.valueAt(add));
+  const at = timesOf(history, [history.pairOf(add), read]);
+  const all = formatValue(missing.map((each) => history.valueAt(each)));
+  return {
+    message: `${describeOp(history, add)} added ${element}, but ${describeOp(history, read)} a final read, lacks it`,
+    steps: [
+      `The add of ${element} was acknowledged at ${at(history.pairOf(add))}.`,
+      `The final read began at ${at(read)}, when every node should have had it.`,
+      ...(missing.length === 1 ? [] : [`It lacks ${missing.length} acknowledged elements: ${all}.`]),
+    ],
+    ops: [add, read],
+    detail: { missing: missing.length },
+  };
+}
+
+function checkCounter(history: History, operations: Operations, findings: Findings) {
+  const { acknowledged, indeterminate, finalReads } = operations;
+  const amountOf = (add: number) => history.valueAt(add) as number;
+  const odd = [...acknowledged, ...indeterminate].find((add) => !Number.isSafeInteger(amountOf(add)));
+  if (odd !== undefined) return malformed({ index: odd, f: history.fAt(odd) }, 'does not add an integer');
+  const certain = acknowledged.reduce((sum, add) => sum + amountOf(add), 0);
+  const amounts = indeterminate.map(amountOf);
+  const low = amounts.reduce((sum, amount) => sum + Math.min(0, amount), certain);
+  const high = amounts.reduce((sum, amount) => sum + Math.max(0, amount), certain);
+  if (high - low > SPAN_MAX) return 'the indeterminate adds allow too many sums to enumerate';
+  // Bit i is set if low + i is possible. Omitting a negative add is the same as adding its magnitude to low.
+  const possible = amounts.reduce((bits, amount) => bits | (bits << BigInt(Math.abs(amount))), 1n);
+  for (const read of finalReads) {
+    const value = resultOf(history, read) as number;
+    if (!Number.isSafeInteger(value))
+      return malformed({ index: read, f: 'read' }, 'did not return an integer');
+    if (value >= low && ((possible >> BigInt(value - low)) & 1n) === 1n) continue;
+    const adds = [...acknowledged, ...indeterminate];
+    const expected = low === high ? `${certain}` : `a possible sum from ${low} to ${high}`;
+    findings.add('wrong-sum', () => ({
+      message: `${describeOp(history, read)} a final read, returned ${value} instead of ${expected}`,
+      steps: [
+        `The sum of ${counted(acknowledged.length, 'acknowledged add')} is ${certain}: ${formatValue(acknowledged.map(amountOf))}.`,
+        amounts.length === 0
+          ? 'No add is indeterminate.'
+          : `No subset of the indeterminate adds, ${formatValue(amounts)}, sums to the difference of ${value - certain}.`,
+      ],
+      ops: [...(adds.length <= LISTED_ADDS_MAX ? adds.sort((a, b) => a - b) : []), read],
+      detail: { value, low, high },
+    }));
+  }
+  return undefined;
+}

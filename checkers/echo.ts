@@ -1,0 +1,73 @@
+/** Checks that every `echo` returns its argument. Without faults, an echo with no reply is an anomaly too. */
+import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import { clientFs, eachClientOp } from './shared/client-ops.ts';
+import { describeOp } from './shared/describe-op.ts';
+import { Findings, formatValue, unknownResult } from './shared/findings.ts';
+import { onlyOptions } from './shared/options.ts';
+import { counted } from './shared/wording.ts';
+
+const NAME = 'echo';
+
+export function echo(): Checker {
+  return { name: NAME, check };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'every echo returns what it was given',
+  anomalies: {
+    'wrong-echo': 'An echo returned something other than its argument.',
+    'no-echo': 'An echo failed or timed out in a run without faults.',
+  },
+  create(options) {
+    onlyOptions(NAME, options, []);
+    return echo();
+  },
+  suggest(history) {
+    const fs = clientFs(history);
+    return fs.size === 1 && fs.has('echo') ? {} : undefined;
+  },
+};
+export default plugin;
+
+/** Maelstrom's own histories record the whole body of the reply. */
+function payloadOf(value: unknown): unknown {
+  const isBody = typeof value === 'object' && value !== null && 'echo' in value && 'type' in value;
+  return isBody ? value.echo : value;
+}
+
+function check(history: History, { faults }: CheckContext): CheckResult {
+  const findings = new Findings();
+  let [attempted, echoed] = [0, 0];
+  let hasFaults = faults.length > 0;
+  for (let i = 0; i < history.length; i++) hasFaults ||= !history.isClient(i);
+  eachClientOp(history, ({ index, completion, outcome }) => {
+    if (history.fAt(index) !== 'echo') return;
+    attempted++;
+    const sent = `${describeOp(history, index)} sent ${formatValue(history.valueAt(index))}`;
+    if (outcome === 'ok') {
+      const received = payloadOf(history.valueAt(completion));
+      if (JSON.stringify(received) === JSON.stringify(history.valueAt(index))) echoed++;
+      else
+        findings.add('wrong-echo', () => ({
+          message: `${sent} and received ${formatValue(received)}`,
+          ops: [index],
+        }));
+      return;
+    }
+    const error = completion < 0 ? 'run-ended' : (history.errorAt(completion) ?? outcome);
+    if (hasFaults || error === 'run-ended') return;
+    findings.add('no-echo', () => ({ message: `${sent} and received no echo: ${error}`, ops: [index] }));
+  });
+  const stats = { attempted, echoed };
+  const scope = counted(attempted, 'echo', 'echoes');
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (echoed === 0) return unknownResult(NAME, 'no echo succeeded, so there is nothing to check');
+  return {
+    checker: NAME,
+    valid: true,
+    summary: `${scope}: ${echoed} returned unchanged`,
+    anomalies: [],
+    stats,
+  };
+}

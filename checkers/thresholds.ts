@@ -1,0 +1,99 @@
+/**
+ * Compares measurements of a history with limits: the fraction of operations that succeed, and the time until
+ * an element of a set is visible to all reads (the stable latency of `set-full`).
+ */
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  configurable,
+  type History,
+} from '../src/index.ts';
+import { setFull } from './set-full/index.ts';
+import { eachClientOp } from './shared/client-ops.ts';
+import { describeOp } from './shared/describe-op.ts';
+import { Findings, unknownResult } from './shared/findings.ts';
+import { onlyOptions, optionalPositiveOption } from './shared/options.ts';
+import type { QuantilesMs } from './shared/quantiles.ts';
+
+const NAME = 'thresholds';
+
+export interface ThresholdsOptions {
+  /** The least fraction of operations that must be `ok`. */
+  readonly availability?: number | undefined;
+  /** Limits on the median and on the greatest stable latency. */
+  readonly medianLatencyMs?: number | undefined;
+  readonly maxLatencyMs?: number | undefined;
+}
+
+export function thresholds(options: ThresholdsOptions = {}): Checker {
+  return {
+    name: NAME,
+    ...configurable(thresholds, options),
+    check: (history, context) => check(history, context, options),
+  };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'enough operations succeed, and the elements of a set become visible soon enough',
+  anomalies: {
+    'low-availability': 'A smaller fraction of the operations succeeded than is required.',
+    'high-latency': 'The median or the greatest stable latency exceeds its limit.',
+  },
+  create(options) {
+    const names = ['availability', 'medianLatencyMs', 'maxLatencyMs'];
+    onlyOptions(NAME, options, names);
+    const entries = names.map((name) => [name, optionalPositiveOption({ checker: NAME, name, options })]);
+    return thresholds(Object.fromEntries(entries));
+  },
+  measuresDurations: (options) => 'medianLatencyMs' in options || 'maxLatencyMs' in options,
+};
+export default plugin;
+
+function check(history: History, context: CheckContext, options: ThresholdsOptions): CheckResult {
+  const { availability = 0, medianLatencyMs, maxLatencyMs } = options;
+  const findings = new Findings();
+  let [count, okCount, firstFailure] = [0, 0, -1];
+  eachClientOp(history, ({ index, outcome }) => {
+    count++;
+    if (outcome === 'ok') okCount++;
+    else if (firstFailure < 0) firstFailure = index;
+  });
+  if (count === 0) return unknownResult(NAME, 'the history has no client operations');
+  const okFraction = okCount / count;
+  const measured = [`${okCount} of ${count} operations ok`];
+  if (okFraction < availability)
+    findings.add('low-availability', () => {
+      const completion = history.pairOf(firstFailure);
+      const error = (completion < 0 ? undefined : history.errorAt(completion)) ?? 'no result';
+      return {
+        message: `${okCount} of ${count} operations succeeded, and the required fraction is ${availability}`,
+        steps: [`The first that did not is ${describeOp(history, firstFailure)} which ended with: ${error}.`],
+        ops: [firstFailure],
+      };
+    });
+  const hasLatencyLimit = medianLatencyMs !== undefined || maxLatencyMs !== undefined;
+  const latency = hasLatencyLimit ? stableLatencyOf(history, context) : null;
+  if (latency !== null) {
+    measured.push(`stable latency median ${latency.p50} ms, max ${latency.max} ms`);
+    const limits = [
+      ['median', latency.p50, medianLatencyMs],
+      ['greatest', latency.max, maxLatencyMs],
+    ] as const;
+    for (const [which, ms, limitMs = Number.POSITIVE_INFINITY] of limits) {
+      const message = `the ${which} stable latency is ${ms} ms, and the limit is ${limitMs} ms`;
+      if (ms > limitMs) findings.add('high-latency', () => ({ message, ops: [] }));
+    }
+  }
+  const [scope, stats] = [measured.join('; '), { okFraction }];
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (okCount === 0) return unknownResult(NAME, 'no operation succeeded');
+  if (hasLatencyLimit && latency === null) return unknownResult(NAME, 'no element has a stable latency');
+  return { checker: NAME, valid: true, summary: scope, anomalies: [], stats };
+}
+
+function stableLatencyOf(history: History, context: CheckContext): QuantilesMs | null {
+  return (setFull().check(history, context).stats?.stableLatencyMs as QuantilesMs | undefined) ?? null;
+}

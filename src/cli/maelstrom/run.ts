@@ -1,0 +1,70 @@
+/** `faultline maelstrom`: `test` and `serve` with Maelstrom's options, and its files in the run directory. */
+import type { LogLine } from '../../core/cluster.ts';
+import { BadInputError, messageOf } from '../../core/errors.ts';
+import { unknownName } from '../../core/nearest.ts';
+import { wordsOf } from '../../core/shell-word.ts';
+import { writeMaelstromFiles } from '../../engine/maelstrom-files.ts';
+import { stableLatencyLines } from '../../text/maelstrom.ts';
+import { findingLines, nextStepLines } from '../../text/run.ts';
+import type { RecordedRun } from '../../views/seed.ts';
+import { type Command, optionsOf } from '../command.ts';
+import { Options } from '../option.ts';
+import { testSubject } from '../test.ts';
+import { maelstrom } from './command.ts';
+import { repairDashes } from './dashes.ts';
+import { maelstromScenario } from './scenario.ts';
+
+const STORE = 'store';
+const PORT = '8080';
+
+export const runMaelstrom: Command = async (given, session) => {
+  const action = given.text('action');
+  if (action === 'test') return test(given.over(optionsFrom({ runs: STORE })), session);
+  if (action === 'serve') return serve(given, session);
+  if (action === undefined)
+    throw new BadInputError(
+      'missing-argument',
+      'name an action, as in "faultline maelstrom test --bin ./node"',
+    );
+  throw new BadInputError('unknown-name', unknownName('action of maelstrom', action, ['test', 'serve']));
+};
+
+const test: Command = async (given, session) => {
+  const { terminal } = session;
+  const words = given.has('args') ? wordsOf(given.text('args')!) : [];
+  const repaired = repairDashes(words, optionsOf(maelstrom));
+  for (const warning of repaired.warnings) terminal.note(`faultline: ${warning}`);
+  const options = repaired.options.over(given);
+  const input = await maelstromScenario(options, repaired.args);
+  const logsStderr = options.flag('log-stderr');
+  const onLog = ({ node, text }: LogLine) => {
+    if (node === 'net' || logsStderr) terminal.note(`${node}: ${text}`);
+  };
+  const runStored = (run: RecordedRun) => {
+    const { result } = run;
+    terminal.print([
+      ...findingLines(result, terminal.paint),
+      ...stableLatencyLines(result),
+      ...nextStepLines(run),
+    ]);
+    try {
+      writeMaelstromFiles(run.dir, result);
+    } catch (thrown) {
+      // A failure matters more than a full disk.
+      if (result.valid !== false) throw thrown;
+      terminal.note(`faultline: ${messageOf(thrown)}`);
+    }
+  };
+  const subject = { input, count: options.whole('test-count', 1) ?? 1 };
+  return testSubject(subject, options, session, { onLog, runStored });
+};
+
+const serve: Command = async (given, session) => {
+  const [host, port = PORT] = [given.text('host'), given.text('port')];
+  const listen = host === undefined ? port : `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return (await import('../serve.ts')).serve(given.over(optionsFrom({ runs: STORE, listen })), session);
+};
+
+function optionsFrom(values: Readonly<Record<string, string>>): Options {
+  return new Options(Object.entries(values).map(([name, text]) => [name, { text, where: `--${name}` }]));
+}

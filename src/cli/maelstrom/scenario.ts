@@ -1,0 +1,85 @@
+/** Translates Maelstrom's options and defaults into a scenario. */
+import { readFileSync } from 'node:fs';
+import { BadInputError } from '../../core/errors.ts';
+import { maelstromTargetName } from '../../core/maelstrom-command.ts';
+import { nodeIds } from '../../core/scenario.ts';
+import type { Settings } from '../../core/setting.ts';
+import { MAELSTROM_SETTINGS } from '../../env/maelstrom/settings.ts';
+import type { ScenarioInput } from '../../run/resolve.ts';
+import { guarded } from '../../store/file-errors.ts';
+import { Options } from '../option.ts';
+import { scenarioInput } from '../scenario-options.ts';
+
+const NODE_COUNT = 5;
+const NEMESIS_INTERVAL_S = 10;
+/** Options that mean the same as in `faultline test`. */
+const SHARED = [
+  ...['workload', 'on', 'seed', 'concurrency', 'rate', 'time-limit', 'recovery', 'op-timeout', 'key-count'],
+  ...['nemesis', 'nemesis-targets', 'nemesis-interval', 'schedule', 'checker-option'],
+];
+/** Maelstrom ignores these in other workloads. */
+const TRANSACTIONAL = ['consistency-models', 'max-writes-per-key'];
+
+export async function maelstromScenario(options: Options, args: readonly string[]): Promise<ScenarioInput> {
+  const program = options.text('bin');
+  if (program === undefined)
+    throw new BadInputError('missing-argument', "name the node's program with --bin, as in --bin ./echo.py");
+  const workload = options.text('workload') ?? 'lin-kv';
+  const names = [...SHARED, ...(workload.startsWith('txn-') ? TRANSACTIONAL : [])];
+  const given = names.filter((name) => options.has(name)).map((name) => [name, options.text(name)!] as const);
+  const target = ['target', maelstromTargetName({ program, args })] as const;
+  const input = await scenarioInput(
+    new Options([target, ...given].map(([name, text]) => [name, { text, where: `--${name}` }])),
+  );
+  const count = options.whole('node-count', 1);
+  const nodeNames = count === undefined ? nodeNamesOf(options) : [];
+  const latencyMs = options.number('latency') ?? 0;
+  return {
+    on: 'local',
+    nemesisIntervalS: NEMESIS_INTERVAL_S,
+    ...(workload === 'lin-kv' && { opTimeoutS: Math.max(1, latencyMs / 100) }),
+    ...input,
+    nodes: count ?? nodeNames.length,
+    settings: { ...settingsOf(options), ...(count === undefined && { 'node-names': nodeNames.join(' ') }) },
+  };
+}
+
+function nodeNamesOf(options: Options): string[] {
+  const file = options.text('nodes-file');
+  const listed =
+    file === undefined ? '' : guarded({ verb: 'read', path: file }, () => readFileSync(file, 'utf8'));
+  const names = [
+    ...(listed.match(/\S+/g) ?? []),
+    ...(options.list('nodes') ?? []),
+    ...(options.list('node') ?? []),
+  ];
+  if (names.length === 1 && /^\d+$/.test(names[0]!))
+    throw new BadInputError('bad-option', `--nodes takes names; for a number, use --node-count ${names[0]}`);
+  return names.length === 0 ? nodeIds(NODE_COUNT) : names;
+}
+
+/** Validated here too, so that an error names the option that was typed. */
+function settingsOf(options: Options): Settings {
+  const settings: Record<string, string | number> = {};
+  for (const [name, setting] of Object.entries(MAELSTROM_SETTINGS)) {
+    const text = options.text(name);
+    if (text === undefined) continue;
+    const reject = (expected: string) =>
+      new BadInputError('bad-option', `--${name} must be ${expected}, not "${text}"`);
+    if ('choices' in setting) {
+      if (!setting.choices.some((each) => each === text))
+        throw reject(`one of ${setting.choices.join(', ')}`);
+      settings[name] = text;
+      continue;
+    }
+    const [value, min] = [
+      name === 'availability' && text === 'total' ? 1 : options.number(name)!,
+      'min' in setting ? setting.min : 0,
+    ];
+    if (value < min) throw reject(`at least ${min}`);
+    settings[name] = value;
+  }
+  const [send, recv] = [options.flag('log-net-send'), options.flag('log-net-recv')];
+  if (send || recv) settings['log-net'] = send && recv ? 'both' : send ? 'send' : 'recv';
+  return settings;
+}

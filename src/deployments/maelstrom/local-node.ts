@@ -1,0 +1,155 @@
+/** A Maelstrom node on this machine, across restarts. */
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import type { NodeView } from '../../core/context.ts';
+import { BadInputError, messageOf } from '../../core/errors.ts';
+import type { NodeId } from '../../core/node.ts';
+import { quoted } from '../../core/shell-word.ts';
+import type { ProgramFactory } from '../../env/env.ts';
+import type { Message } from '../../env/maelstrom/message.ts';
+import type { BridgeEnv, ProgramEvents, ViolationType } from '../../env/maelstrom/node-bridge.ts';
+import type { ManagedNode } from '../linux/backend.ts';
+import type { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { refOf } from '../linux/proc.ts';
+import type { Router } from './router.ts';
+import type { Session } from './session.ts';
+import { type StdioOptions, StdioProcess } from './stdio-process.ts';
+
+export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
+
+export interface LocalNodeOptions extends Pick<StdioOptions, 'argv' | 'cwd' | 'marker'> {
+  readonly id: NodeId;
+  readonly workload: string;
+  readonly program: ProgramFactory<Message>;
+  readonly session: Session;
+  readonly router: Router;
+  readonly registry: CleanupRegistry;
+  /** Ends the run. */
+  onError(error: unknown): void;
+}
+
+export class LocalNode implements ManagedNode {
+  readonly id: NodeId;
+  /** It has no socket: the router reaches it through its pipes. */
+  readonly address = undefined;
+  readonly #options: LocalNodeOptions;
+  #process: StdioProcess | null = null;
+  #isPaused = false;
+  #isRetired = false;
+  #onStarted: () => void = () => {};
+
+  constructor(options: LocalNodeOptions) {
+    this.id = options.id;
+    this.#options = options;
+  }
+
+  get view(): NodeView {
+    const state = this.#process === null ? 'down' : this.#isPaused ? 'paused' : 'up';
+    return { id: this.id, state, role: 'unknown' };
+  }
+
+  get pid(): number | null {
+    return this.#process?.pid ?? null;
+  }
+
+  /** Resolves when the node has completed its handshake, or has ended the run. */
+  async start(): Promise<void> {
+    if (this.#process !== null || this.#isRetired) return;
+    const { router, program, workload, cwd } = this.#options;
+    mkdirSync(cwd, { recursive: true });
+    await new Promise<void>((resolve) => {
+      this.#onStarted = resolve;
+      const host: BridgeEnv['host'] = {
+        workload,
+        launch: (events) => this.#launch(events),
+        onReady: resolve,
+        onViolation: (type, what) => void this.fail(type, what),
+      };
+      router.attach(this.id, (env) => program({ ...env, host } as BridgeEnv)).onStart();
+    });
+  }
+
+  /** Kills it first, so that the error has all that it wrote to standard error. */
+  async fail(type: ViolationType, what: string): Promise<void> {
+    const { session, onError } = this.#options;
+    if (this.#isRetired) return;
+    this.#isRetired = true;
+    await this.kill();
+    onError(session.failureOf(this.id, type, what));
+    this.#onStarted();
+  }
+
+  async kill(): Promise<number | null> {
+    const running = this.#process;
+    if (running === null) return null;
+    this.#process = null;
+    this.#isPaused = false;
+    this.#options.router.detach(this.id);
+    await running.kill();
+    return running.pid;
+  }
+
+  async wipe(): Promise<number> {
+    const { cwd } = this.#options;
+    const count = readdirSync(cwd, { recursive: true }).length;
+    rmSync(cwd, { recursive: true });
+    return count;
+  }
+
+  async pause(): Promise<number | null> {
+    if (this.#process === null || this.#isPaused) return null;
+    this.#isPaused = true;
+    return (await this.#process.signal('SIGSTOP')) ? this.pid : null;
+  }
+
+  async resume(): Promise<number | null> {
+    if (this.#process === null || !this.#isPaused) return null;
+    this.#isPaused = false;
+    return (await this.#process.signal('SIGCONT')) ? this.pid : null;
+  }
+
+  async retire(): Promise<void> {
+    this.#isRetired = true;
+    await this.kill();
+    this.#onStarted();
+    this.#options.session.logOf(this.id).takeTail();
+  }
+
+  #launch(events: ProgramEvents): (text: string) => void {
+    const { session, registry, argv, onError } = this.#options;
+    const log = session.logOf(this.id);
+    log.takeTail();
+    const isCurrent = () => this.#process === started;
+    const started: StdioProcess = new StdioProcess({
+      ...this.#options,
+      onStdout: (text) => isCurrent() && events.onStdout(text),
+      onStderr: (text) => log.push(text),
+    });
+    this.#process = started;
+    const ref = started.pid === null ? null : refOf(started.pid);
+    if (ref !== null) registry.watch(this.id, ref);
+    started.ended
+      .then(
+        (how) => isCurrent() && events.onExit(how),
+        (error: unknown) => Promise.reject(cannotStart(argv[0], error)),
+      )
+      .catch((error: unknown) => {
+        onError(error);
+        this.#onStarted();
+      });
+    return (text) => {
+      started.write(text);
+      if (started.backlogBytes <= BACKLOG_BYTES_MAX) return;
+      const cause = 'it does not read its input, or the nodes send messages without end';
+      void this.fail('flood', `has more than ${BACKLOG_BYTES_MAX >> 20} MiB of unread messages: ${cause}`);
+    };
+  }
+}
+
+/** The program exists, so ENOENT is about its interpreter. */
+function cannotStart(program: string, error: unknown): BadInputError {
+  const isInterpreter = (error as NodeJS.ErrnoException).code === 'ENOENT';
+  const cause = isInterpreter
+    ? 'the interpreter in its #! line does not exist, or that line ends with a carriage return'
+    : messageOf(error);
+  return new BadInputError('cannot-spawn', `cannot start ${quoted(program)}: ${cause}`, error);
+}

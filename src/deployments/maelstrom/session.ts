@@ -1,0 +1,64 @@
+/**
+ * What a run of Maelstrom nodes has on every deployment: the network model, the traffic counts and the logs.
+ */
+import type { NodeId } from '../../core/node.ts';
+import { NodeFailure } from '../../core/node-failure.ts';
+import type { Message } from '../../env/maelstrom/message.ts';
+import { Network } from '../../env/maelstrom/network.ts';
+import type { ViolationType } from '../../env/maelstrom/node-bridge.ts';
+import { NodeLog } from '../../env/maelstrom/node-log.ts';
+import { Traffic } from '../../env/maelstrom/traffic.ts';
+import type { ClusterSpec } from '../deployment.ts';
+
+const RECORDED_BODY_CHARS = 200;
+
+export class Session {
+  readonly network: Network;
+  readonly traffic: Traffic;
+  readonly #spec: ClusterSpec;
+  readonly #nowNs: () => number;
+  readonly #logs: ReadonlyMap<NodeId, NodeLog>;
+
+  constructor(spec: ClusterSpec, nowNs: () => number) {
+    const { nodes, settings, onLog } = spec;
+    this.#spec = spec;
+    this.#nowNs = nowNs;
+    this.network = new Network(nodes, settings);
+    this.traffic = new Traffic(Number(settings['max-msgs-per-op']), this.#record.bind(this));
+    const logOf = (node: NodeId) =>
+      new NodeLog((text) => onLog({ node, timeNs: nowNs(), text }), nodes.length);
+    this.#logs = new Map(nodes.map((node) => [node, logOf(node)]));
+  }
+
+  logOf(node: NodeId): NodeLog {
+    return this.#logs.get(node)!;
+  }
+
+  /** The error that ends the run, with the node's last lines of standard error. */
+  failureOf(node: NodeId, type: ViolationType, what: string): NodeFailure {
+    const stderr = this.logOf(node).takeTail();
+    return new NodeFailure({
+      type,
+      message: `node ${node} ${what}`,
+      steps: stderr.length === 0 ? ['It wrote nothing to stderr.'] : stderr.map((line) => `stderr: ${line}`),
+      ops: [],
+      atNs: this.#nowNs(),
+      detail: { node, atMs: this.#nowNs() / 1e6 },
+    });
+  }
+
+  #record(event: 'send' | 'recv', at: NodeId, message: Message): void {
+    const { settings, onLog, onMessage } = this.#spec;
+    const { id, dest: to, bodyText } = message;
+    const logged = settings['log-net'];
+    if (logged === event || logged === 'both')
+      onLog({ node: 'net', timeNs: this.#nowNs(), text: `${event} ${message.line.trimEnd()}` });
+    if (onMessage === undefined) return;
+    const timeNs = this.#nowNs();
+    onMessage(
+      event === 'recv'
+        ? { id, timeNs, at }
+        : { id, timeNs, at, to, body: bodyText.slice(0, RECORDED_BODY_CHARS) },
+    );
+  }
+}

@@ -1,0 +1,102 @@
+/** One operating-system process of a Maelstrom node, with its pipes and its descendants. */
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isTreeRunning, isTreeStopped, signalTree } from '../linux/process-tree.ts';
+import { MARKER_VARIABLE } from '../linux/resources.ts';
+
+/** How long to wait for the output of a dead process, whose pipes a child may be holding open. */
+const PIPES_MS = 200;
+const SIGNAL_POLL_MS = 2;
+const SIGNAL_POLLS_MAX = 2500;
+
+export interface StdioOptions {
+  readonly argv: readonly [string, ...string[]];
+  readonly cwd: string;
+  /** Inherited by all descendants, so that they can be found wherever they are re-parented. */
+  readonly marker: string;
+  onStdout(text: string): void;
+  onStderr(text: string): void;
+}
+
+export class StdioProcess {
+  /** Resolves to how it ended, once its output has been read. Rejects if it could not be started. */
+  readonly ended: Promise<string>;
+  readonly #child: ChildProcessWithoutNullStreams;
+  #unwritten = '';
+
+  constructor({ argv: [program, ...args], cwd, marker, onStdout, onStderr }: StdioOptions) {
+    // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
+    const child = spawn(program, args, {
+      cwd,
+      detached: true,
+      env: { ...process.env, [MARKER_VARIABLE]: marker },
+    });
+    this.#child = child;
+    this.ended = new Promise((resolve, reject) => {
+      child.on('error', reject);
+      child.once('exit', () => {
+        this.#killGroup();
+        setTimeout(() => this.#closePipes(), PIPES_MS).unref();
+      });
+      child.once('close', (code, signal) => resolve(signal === null ? `with code ${code}` : `on ${signal}`));
+    });
+    // Writes fail once it has exited, which is reported anyway.
+    child.stdin.on('error', () => {});
+    child.stdout.setEncoding('utf8').on('data', onStdout);
+    child.stderr.setEncoding('utf8').on('data', onStderr);
+  }
+
+  get pid(): number | null {
+    return this.#child.pid ?? null;
+  }
+
+  /** What it has been sent and has not read yet. */
+  get backlogBytes(): number {
+    return this.#child.stdin.writableLength;
+  }
+
+  /** Everything written in one turn of the event loop takes one system call. */
+  write(text: string): void {
+    if (this.#unwritten === '') process.nextTick(() => this.#flush());
+    this.#unwritten += text;
+  }
+
+  async kill(): Promise<void> {
+    if (this.#isAlive) signalTree([this.pid!], 'SIGKILL');
+    await this.ended.catch(() => {});
+  }
+
+  /** Resolves to whether the kernel confirms it. */
+  async signal(signal: 'SIGSTOP' | 'SIGCONT'): Promise<boolean> {
+    if (!this.#isAlive) return false;
+    const roots = [this.pid!];
+    signalTree(roots, signal);
+    for (let i = 0; i < SIGNAL_POLLS_MAX && this.#isAlive; i++) {
+      if (signal === 'SIGSTOP' ? isTreeStopped(roots) : isTreeRunning(roots)) return true;
+      await sleep(SIGNAL_POLL_MS);
+    }
+    return false;
+  }
+
+  get #isAlive(): boolean {
+    return this.pid !== null && this.#child.exitCode === null && this.#child.signalCode === null;
+  }
+
+  #flush(): void {
+    if (this.#child.stdin.writable) this.#child.stdin.write(this.#unwritten);
+    this.#unwritten = '';
+  }
+
+  /** Ends the orphans of a wrapper script. */
+  #killGroup(): void {
+    try {
+      process.kill(-this.pid!, 'SIGKILL');
+    } catch {
+      // The group is empty.
+    }
+  }
+
+  #closePipes(): void {
+    for (const pipe of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) pipe.destroy();
+  }
+}

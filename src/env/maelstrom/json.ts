@@ -1,0 +1,54 @@
+/**
+ * JSON that keeps 64-bit integers exact. Nodes use them as ids and timestamps, and `JSON.parse` would round
+ * distinct ones to the same number. Such an integer is represented as `{ "$integer": "DIGITS" }`.
+ */
+
+const MAY_BE_INEXACT = /\d{16}/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const INTEGER = /^-?[1-9]\d*$/;
+const WRAPPED = /\{"\$integer":"(-?\d+)"\}/g;
+
+export type JsonObject = Readonly<Record<string, unknown>>;
+
+/** Throws `SyntaxError`. */
+export function parseExact(text: string): unknown {
+  if (!MAY_BE_INEXACT.test(text)) return JSON.parse(text);
+  const wrap = (token: string) =>
+    INTEGER.test(token) && !Number.isSafeInteger(Number(token)) ? `{"$integer":"${token}"}` : token;
+  return JSON.parse(text.replace(STRING_OR_NUMBER, wrap));
+}
+
+export function stringifyExact(value: unknown): string {
+  return JSON.stringify(value).replace(WRAPPED, '$1');
+}
+
+export function isObject(value: unknown): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Equal for structurally equal values, whatever the order of their fields. */
+export function canonical(value: unknown): string {
+  return JSON.stringify(value ?? null, (_, each: unknown) =>
+    isObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
+  );
+}
+
+/** The source text of a field of a JSON object, which must be valid and have that field. */
+export function fieldText(json: string, name: string): string {
+  let [depth, valueStart, key, found] = [0, 0, '', ''];
+  for (let i = 0; i < json.length; i++) {
+    const char = json[i];
+    if (char === '"') {
+      const start = i;
+      for (i++; json[i] !== '"'; i++) if (json[i] === '\\') i++;
+      if (depth === 1 && valueStart === 0) key = JSON.parse(json.slice(start, i + 1)) as string;
+    } else if (char === '{' || char === '[') depth++;
+    else if (depth > 1) depth -= Number(char === '}' || char === ']');
+    else if (char === ':') valueStart = i + 1;
+    else if (char === ',' || char === '}') {
+      if (key === name) found = json.slice(valueStart, i).trim();
+      valueStart = 0;
+    }
+  }
+  return found;
+}

@@ -1,0 +1,132 @@
+/**
+ * Maelstrom's workloads, under its names. They belong to the target `maelstrom:PROGRAM`, whose clients are in
+ * `src/env/maelstrom/clients.ts`.
+ */
+import { convergence } from '../../checkers/convergence.ts';
+import { echo } from '../../checkers/echo.ts';
+import { linearizable } from '../../checkers/linearizable/index.ts';
+import { listAppend } from '../../checkers/list-append/index.ts';
+import { log } from '../../checkers/log/index.ts';
+import { rwRegister } from '../../checkers/rw-register/index.ts';
+import { setFull } from '../../checkers/set-full/index.ts';
+import { stats } from '../../checkers/stats.ts';
+import { thresholds } from '../../checkers/thresholds.ts';
+import { unhandledExceptions } from '../../checkers/unhandled-exceptions.ts';
+import { uniqueIds } from '../../checkers/unique-ids/index.ts';
+import {
+  type Checker,
+  type Context,
+  defineWorkload,
+  fewerSteps,
+  type Invocation,
+  mix,
+  numbersAt,
+  renumbered,
+  smallerAmounts,
+  valuesOf,
+  type Workload,
+  type WorkloadDefinition,
+  type WorkloadOptions,
+} from '../../src/index.ts';
+import register from '../register.ts';
+import { finalReads, hasQuietPeriod } from './final-phase.ts';
+import { drainLogs, logOperations } from './kafka.ts';
+import { counting } from './numbered.ts';
+import { transactions } from './transactions.ts';
+
+const READ = (): Invocation => ({ f: 'read', value: null });
+
+/** Liveness is not checked unless the user asks for `availability`. */
+function commonCheckers({ settings = {} }: WorkloadOptions): Checker[] {
+  const limit = (name: string) => Number(settings[name]) || undefined;
+  const limits = {
+    availability: limit('availability'),
+    medianLatencyMs: limit('max-median-latency'),
+    maxLatencyMs: limit('max-latency'),
+  };
+  const hasLimits = Object.values(limits).some((each) => each !== undefined);
+  return [...(hasLimits ? [thresholds(limits)] : []), stats(), unhandledExceptions()];
+}
+
+function workload(definition: WorkloadDefinition): Workload {
+  return defineWorkload({
+    ...definition,
+    checkers: (options) => [...definition.checkers(options), ...commonCheckers(options)],
+  });
+}
+
+function set(name: string, add: string, summary: string): Workload {
+  return workload({
+    name,
+    summary,
+    generator: () => mix([counting((value) => ({ f: add, value })), READ]),
+    finalGenerator: finalReads,
+    isFair: hasQuietPeriod,
+    simplifiers: [renumbered(valuesOf(add))],
+    checkers: () => [convergence(), setFull()],
+  });
+}
+
+function counter(name: string, leastDelta: number): Workload {
+  const add = ({ random }: Context): Invocation => ({
+    f: 'add',
+    value: leastDelta + random.int(5 - leastDelta),
+  });
+  return workload({
+    name,
+    summary: 'every replica of a counter converges to the sum of the adds',
+    generator: () => mix([add, READ]),
+    finalGenerator: finalReads,
+    isFair: hasQuietPeriod,
+    simplifiers: [smallerAmounts(valuesOf('add'))],
+    checkers: () => [convergence()],
+  });
+}
+
+function transactional(name: string, write: 'append' | 'w'): Workload {
+  return workload({
+    name,
+    summary: 'transactions satisfy the requested consistency models',
+    transactional: true,
+    usesKeyPool: true,
+    generator: (options) => transactions(write, options),
+    simplifiers: [fewerSteps('txn'), renumbered(numbersAt(1), 0), renumbered(numbersAt(2))],
+    checkers: ({ consistencyModels }) => [
+      (write === 'append' ? listAppend : rwRegister)(
+        consistencyModels === undefined ? {} : { consistencyModels },
+      ),
+    ],
+  });
+}
+
+const workloads: readonly Workload[] = [
+  workload({
+    name: 'echo',
+    summary: 'a node returns what it is sent',
+    generator: () => counting((number) => ({ f: 'echo', value: `Please echo ${number}` })),
+    checkers: () => [echo()],
+  }),
+  workload({
+    name: 'unique-ids',
+    summary: 'every generated id is unique',
+    generator: () => () => ({ f: 'generate', value: null }),
+    checkers: () => [uniqueIds()],
+  }),
+  set('broadcast', 'broadcast', 'every message reaches every node'),
+  set('g-set', 'add', 'every replica of a grow-only set converges to all added elements'),
+  counter('g-counter', 0),
+  counter('pn-counter', -5),
+  workload({ ...register, name: 'lin-kv', checkers: () => [linearizable({ model: 'cas-register' })] }),
+  workload({
+    name: 'kafka',
+    summary: 'logs retain every acknowledged message, once and in order',
+    generator: logOperations,
+    finalGenerator: drainLogs,
+    isFair: hasQuietPeriod,
+    checkers: () => [log()],
+  }),
+  transactional('txn-list-append', 'append'),
+  transactional('txn-rw-register', 'w'),
+];
+
+export default workloads;
