@@ -9,7 +9,6 @@ import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
 import { LocalBackend } from './local/backend.ts';
 import { LocalServerBackend } from './local/server-backend.ts';
-import { LocalMaelstromCluster } from './maelstrom/local-cluster.ts';
 
 export { healLeftovers } from './linux/leftovers.ts';
 
@@ -31,9 +30,12 @@ const local: Deployment = {
   defaultThreadsPerNode: 20,
   runsMaelstromNodes: true,
   available,
-  start(spec) {
+  async start(spec) {
     checkBuilt();
-    if (isMaelstromTarget(spec.target)) return LocalMaelstromCluster.start(spec, spec.target);
+    if (isMaelstromTarget(spec.target)) {
+      const { LocalMaelstromCluster } = await import('./maelstrom/local-cluster.ts');
+      return LocalMaelstromCluster.start(spec, spec.target);
+    }
     return RealCluster.start(spec, (backend) =>
       isServerTarget(backend.target) ? LocalServerBackend.open(backend) : LocalBackend.open(backend),
     );

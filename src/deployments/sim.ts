@@ -2,8 +2,10 @@
  * The simulator: nodes, clients, network, disks and clocks in one process, on virtual time, from one seed.
  * Needs no set-up; every failure replays bit for bit.
  */
+
 import type { Capability } from '../core/cluster.ts';
-import { isServerTarget } from '../env/server-target.ts';
+import type { MaelstromTarget } from '../env/maelstrom/target.ts';
+import { isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import { whyNotSimulated } from './sim/server-support.ts';
@@ -31,13 +33,22 @@ const sim: Deployment = {
   defaultRate: 200,
   defaultThreadsPerNode: 2,
   available: () => ({ available: true }),
-  start: (spec) => (isServerTarget(spec.target) ? startServers(spec) : new SimCluster(spec)),
+  runsMaelstromNodes: true,
+  start(spec) {
+    if (isMaelstromTarget(spec.target)) return startMaelstromNodes(spec, spec.target);
+    return isServerTarget(spec.target) ? startServers(spec) : new SimCluster(spec);
+  },
 };
 
 /** The runtime for Node programs is large, and only they need it. */
 async function startServers(spec: ClusterSpec): Promise<SimCluster> {
   const { ServerSystem } = await import('./sim/server-system.ts');
   return new SimCluster(spec, (world) => new ServerSystem(world, spec));
+}
+
+async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {
+  const { MaelstromSystem } = await import('./maelstrom/sim-system.ts');
+  return new SimCluster(spec, (world) => new MaelstromSystem(world, spec, target));
 }
 
 export default sim;

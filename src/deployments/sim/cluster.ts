@@ -1,4 +1,5 @@
 /** A cluster in the simulator: nodes and clients as processes of one `SimWorld`. */
+import type { Checker } from '../../core/checker.ts';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, TraceView } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
@@ -58,6 +59,10 @@ export class SimCluster implements Cluster {
 
   get invariants(): CheckResult | undefined {
     return this.#system.invariants;
+  }
+
+  get checkers(): readonly Checker[] {
+    return this.#system.checkers ?? [];
   }
 
   get exits(): readonly NodeExit[] {

@@ -12,7 +12,7 @@ import type { Machine, Process } from '../../env/sim/process.ts';
 import { logOutput } from './program-output.ts';
 
 /** Not inherited from the control process, so that a run does not depend on the shell that started it. */
-const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8', TZ: 'UTC' };
+export const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8', TZ: 'UTC' };
 const LAST_LINE_MAX = 300;
 
 export class SimServer {

@@ -1,4 +1,5 @@
 /** What runs on the machines of a simulated cluster. Each kind of target has its own implementation. */
+import type { Checker } from '../../core/checker.ts';
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
@@ -11,7 +12,8 @@ import type { SliceGuard } from './time.ts';
 export interface SimSystem {
   readonly guard: SliceGuard;
   /** The faults that the target itself provides. */
-  readonly faults?: Pick<Faults, 'members' | 'failpoints'>;
+  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net'>;
+  readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;
   /** Starts the nodes for the first time, and resolves when the load can begin. */

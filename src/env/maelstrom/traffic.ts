@@ -27,6 +27,7 @@ export class Traffic implements Checker {
   meter<P extends Pick<NodeProgram<Message>, 'onMessage'>>(
     env: Env<Message>,
     create: (env: Env<Message>) => P,
+    beforeSend?: (to: string) => void,
   ): P {
     const { id, nodes, peers, random, settings, disk } = env;
     const program = create({
@@ -39,6 +40,7 @@ export class Traffic implements Checker {
         message.id = ++this.#lastId;
         this.#countsOf(message).sent++;
         this.#listener('send', id, message);
+        beforeSend?.(to);
         env.send(to, message);
       },
     });

@@ -1,0 +1,161 @@
+/**
+ * Maelstrom nodes in the simulator: each is a Node program, and its messages travel through the `SimWorld`.
+ */
+import type { Checker } from '../../core/checker.ts';
+import type { Client } from '../../core/client.ts';
+import type { Faults } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { Env, NodeProgram } from '../../env/env.ts';
+import type { Message } from '../../env/maelstrom/message.ts';
+import type { BridgeEnv, ProgramEvents } from '../../env/maelstrom/node-bridge.ts';
+import { SERVICES } from '../../env/maelstrom/services.ts';
+import type { MaelstromTarget } from '../../env/maelstrom/target.ts';
+import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
+import { NodeRuntime } from '../../env/node/runtime.ts';
+import type { Machine, Process } from '../../env/sim/process.ts';
+import { SimEnv } from '../../env/sim/sim-env.ts';
+import { Storage } from '../../env/sim/storage.ts';
+import type { SimWorld } from '../../env/sim/world.ts';
+import type { ClusterSpec } from '../deployment.ts';
+import { ENVIRONMENT } from '../sim/server.ts';
+import type { SimSystem } from '../sim/system.ts';
+import type { SliceGuard } from '../sim/time.ts';
+import { locateProgram } from './program.ts';
+import { Session } from './session.ts';
+import { UnorderedLink } from './unordered-link.ts';
+
+export class MaelstromSystem implements SimSystem {
+  readonly guard: SliceGuard;
+  readonly faults: Pick<Faults, 'net'>;
+  readonly checkers: readonly Checker[];
+  readonly #world: SimWorld;
+  readonly #spec: ClusterSpec;
+  readonly #target: MaelstromTarget;
+  readonly #script: string;
+  readonly #runtime: NodeRuntime;
+  readonly #session: Session;
+  /** The nodes, the open clients, and the services that have been used. */
+  readonly #machines = new Map<NodeId, Machine>();
+
+  constructor(world: SimWorld, spec: ClusterSpec, target: MaelstromTarget) {
+    this.#world = world;
+    this.#spec = spec;
+    this.#target = target;
+    this.#script = locateProgram(target.maelstrom);
+    this.#runtime = new NodeRuntime(world);
+    this.#session = new Session(spec, () => world.nowNs);
+    this.guard = this.#runtime.turns;
+    this.faults = { net: this.#session.network };
+    this.checkers = [this.#session.traffic];
+    for (const node of spec.nodes) this.#machines.set(node, world.machine(node));
+  }
+
+  /** The load need not wait: each node holds its requests until its handshake is complete. */
+  ready(): void {
+    for (const node of this.#spec.nodes) this.boot(node);
+  }
+
+  boot(node: NodeId): void {
+    const machine = this.#world.machine(node);
+    seedDataDirectory(machine, {});
+    const process = this.#world.spawn(machine);
+    const host: BridgeEnv['host'] = {
+      workload: this.#spec.workload,
+      launch: (events) => this.#launch(process, events),
+      onReady() {},
+      onViolation: (type, what) => {
+        // What a killed program prints before its stack has unwound never happened.
+        if (!process.alive) return;
+        const failure = this.#session.failureOf(node, type, what);
+        // The throw ends a loop that floods; the abort ends the run even if the program catches it.
+        this.#runtime.turns.abort(failure);
+        throw failure;
+      },
+    };
+    const bridge = this.#attach(process, (env) => this.#target.program({ ...env, host } as BridgeEnv));
+    this.#world.begin(process, () => bridge.onStart());
+  }
+
+  roleOf(): string {
+    return 'unknown';
+  }
+
+  client(process: number, node: NodeId): Client {
+    const id = `c${process}`;
+    const machine = this.#addMachine(id, `t${process % this.#spec.concurrency}`, null);
+    const create = this.#target.clients[this.#spec.workload]!;
+    const client = this.#attach(this.#world.spawn(machine), (env) => create(env, node));
+    return {
+      servingNode: node,
+      invoke: (op, done) => client.invoke(op, done),
+      close: () => {
+        client.close();
+        this.#world.removeMachine(id);
+        this.#machines.delete(id);
+      },
+    };
+  }
+
+  close(): void {
+    this.#runtime.close();
+  }
+
+  #launch(process: Process, events: ProgramEvents): (text: string) => void {
+    const { id } = process.machine;
+    const log = this.#session.logOf(id);
+    log.takeTail();
+    const program = this.#runtime.start(process, {
+      command: { script: this.#script, args: this.#target.maelstrom.args, execArgv: [], preload: [] },
+      environment: ENVIRONMENT,
+      cwd: dataDirectory(id),
+      hasStdin: true,
+      onStdout: events.onStdout,
+      onStderr: (text) => log.push(text),
+      onExit: ({ code, signal }) => events.onExit(signal === null ? `with code ${code}` : `on ${signal}`),
+    });
+    // Input waits for an event of its own if the script has not run yet, or is running now.
+    let deferred = '';
+    let hasStarted = false;
+    const flush = () => {
+      const text = deferred;
+      [deferred, hasStarted] = ['', true];
+      program.writeStdin(text);
+    };
+    return (text) => {
+      if (hasStarted && deferred === '' && this.#runtime.turns.current === null) {
+        program.writeStdin(text);
+        return;
+      }
+      if (deferred === '') this.#world.begin(process, flush);
+      deferred += text;
+    };
+  }
+
+  #attach<P extends Pick<NodeProgram<Message>, 'onMessage'>>(
+    process: Process,
+    create: (env: Env<Message>) => P,
+  ): P {
+    const env = new SimEnv(this.#world, process, this.#target.protocol);
+    const program = this.#session.traffic.meter(env, create, (to) => this.#connect(process.machine, to));
+    process.handler = program;
+    return program;
+  }
+
+  /** A service starts with its first request, so that diagrams have no lanes for unused ones. */
+  #connect(from: Machine, address: NodeId): void {
+    if (!this.#machines.has(address) && Object.hasOwn(SERVICES, address)) {
+      // With a disk, the world treats it as a node, whose messages are numbered and observed.
+      const machine = this.#addMachine(address, address, new Storage());
+      this.#attach(this.#world.spawn(machine), SERVICES[address]!).onStart();
+    }
+    const to = this.#machines.get(address);
+    if (to !== undefined)
+      from.links[to.index] ??= new UnorderedLink(from, to, this.#world, this.#session.network);
+  }
+
+  #addMachine(id: NodeId, label: string, storage: Storage | null): Machine {
+    const machine = this.#world.addMachine(id, label, storage);
+    this.#machines.set(id, machine);
+    return machine;
+  }
+}
