@@ -2,11 +2,12 @@
  * Swarm testing: what the user did not fix is sampled per seed (which faults, how often, aimed at which
  * nodes, under what load), because one fixed mix explores the same corner again and again.
  */
+
 import type { Catalog } from '../../catalog.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
-import { isComposeTarget, isServerTarget } from '../../env/server-target.ts';
+import { isComposeTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 
 /** Default seconds of load with faults in each seed. */
@@ -34,6 +35,7 @@ export async function swarm(input: ScenarioInput, seed: number, catalog: Catalog
     concurrency: random.pick(['1n', '2n', '3n']),
     opTimeoutS: Math.max(random.pick([1, 3, 5]), slowestOpS),
     ...(isOpen(input) ? { nemeses: ['all'] } : {}),
+    ...(isMaelstromTarget(target) && maelstromSample(input, random)),
   };
   // The rate and the timeout of test commands, which are whole processes, keep their defaults.
   const { rate: _rate, opTimeoutS: _timeout, ...unpaced } = sampled;
@@ -48,6 +50,17 @@ export async function swarm(input: ScenarioInput, seed: number, catalog: Catalog
     catalog,
   );
   return narrowed(scenario, input, random, catalog);
+}
+
+/**
+ * Maelstrom's nodes rarely have durable state, and assume that no message is duplicated, so other faults must
+ * be requested. Their reads return everything ever added, so the load stays low.
+ */
+function maelstromSample({ schedule }: ScenarioInput, random: Random): Partial<ScenarioInput> {
+  return {
+    rate: random.pick([5, 20, 50]),
+    ...(schedule === undefined && { nemeses: ['partition', 'pause'] }),
+  };
 }
 
 /** Faults are sampled in the simulator only: a real deployment gets those that the user asked for. */
