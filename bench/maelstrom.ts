@@ -1,18 +1,20 @@
 /**
  * How many messages does the router of Maelstrom nodes carry, and how exact are its delays? Runs are stored.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { maelstromTargetName } from '../src/core/maelstrom-command.ts';
+import { compiledPath } from '../src/deployments/linux/paths.ts';
 import { quietContext } from '../src/engine/context.ts';
 import { recordedRun } from '../src/engine/recorded-run.ts';
 import { resolveScenario, type ScenarioInput } from '../src/run/resolve.ts';
 import { readRun } from '../src/store/stored-run.ts';
 import { type Bench, cpuMs, type Row } from './main.ts';
 
-const RELAY = fileURLToPath(new URL('./shared/relay-node.js', import.meta.url));
+const RELAY = compiledPath(fileURLToPath(new URL('./shared/relay-node.ts', import.meta.url)));
 const LATENCY_MS = 100;
 const BROADCAST = { workload: 'broadcast', nodes: 25, rate: 100, timeLimitS: 20 } as const;
 

@@ -56,6 +56,7 @@ export function drawnSetting(name: string, values: readonly SettingValue[], seed
   return new KeyedRandom(seed, `setting ${name}`).at(0).pick(values);
 }
 
+/** The values without their sources. */
 export function settingValues(chosen: ChosenSettings): Settings {
   return Object.fromEntries(Object.entries(chosen).map(([name, { value }]) => [name, value]));
 }

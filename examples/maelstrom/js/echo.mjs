@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** echo */
+/** echo: replies with the payload of the request. */
 import { Node } from './node.mjs';
 
 const node = new Node();

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""echo"""
+"""echo: replies with the payload of the request."""
 
 from node import Body, Node
 

@@ -1,4 +1,4 @@
-//! echo, unique-ids, broadcast and g-set. Build it with `rustc -O main.rs -o node`.
+//! echo, unique-ids, broadcast and g-set. Build it with `rustc -O main.rs -o node`; json.rs is its only module.
 
 mod json;
 

@@ -98,7 +98,7 @@ export const maelstrom: CommandSpec = {
   epilogue: `Examples:
   faultline maelstrom test -w echo --bin ./echo.py --node-count 1 --time-limit 10
       a tutorial's command, with "faultline maelstrom" in place of "./maelstrom"
-  faultline maelstrom test -w broadcast --bin ./node --node-count 25 --rate 100 --latency 100 --max-msgs-per-op 30
+  faultline maelstrom test -w broadcast --bin ./node --node-count 25 --rate 100 --max-msgs-per-op 30
       fail if the nodes send too many messages
   faultline maelstrom test -w g-counter --bin ./counter.js --nemesis partition --on sim
       in the simulator: a failure replays exactly, and "faultline explain store/latest" shrinks it

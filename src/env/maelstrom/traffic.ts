@@ -66,7 +66,8 @@ export class Traffic implements Checker {
       clients: { ...clients },
       servers: { ...servers, msgsPerOp: perOp(servers) },
     };
-    const summary = `${perOp(servers).toFixed(2)} messages per operation between servers (${servers.sent} sent, ${servers.received} received)`;
+    const counts = `${servers.sent} sent, ${servers.received} received`;
+    const summary = `${perOp(servers).toFixed(2)} messages per operation between servers (${counts})`;
     const limit = this.#msgsPerOpMax;
     if (limit === 0 || perOp(servers) <= limit)
       return { checker: NAME, valid: true, summary, anomalies: [], stats };
