@@ -95,7 +95,7 @@ async function main(): Promise<void> {
     protocol: target.protocol,
     cluster: spec.cluster,
     addressOf: (id) => spec.addresses[id],
-    dataFolder: spec.dataFolder,
+    dataDirectory: spec.dataDirectory,
     seed,
     settings: withSettingAliases(target.settings, spec.settings),
     findDeadLines: spec.findDeadLines ?? false,
@@ -124,7 +124,7 @@ process.stdin.setEncoding('utf8').on('data', (text: string) => questions.push(te
 process.stdin.on('end', () => process.exit(0)).on('error', () => process.exit(0));
 main().catch((error: unknown) => {
   const code = error instanceof FaultlineError ? error.code : 'cannot-start';
-  report({ control: 'failed', code, sentence: messageOf(error) });
+  report({ control: 'failed', code, errorText: messageOf(error) });
   log({ name: 'cannot-start', code, error: messageOf(error), stack: (error as Error).stack });
   process.exit(1);
 });

@@ -34,9 +34,9 @@ export async function startNodes(options: {
   await writeFile(clusterFile, JSON.stringify(cluster));
   const running: ChildProcess[] = [];
   for (const id of nodes) {
-    const dataFolder = path.join(folder, id);
-    await mkdir(dataFolder);
-    const spec = JSON.stringify({ ...cluster, id, dataFolder, listen: addresses[id] });
+    const dataDirectory = path.join(folder, id);
+    await mkdir(dataDirectory);
+    const spec = JSON.stringify({ ...cluster, id, dataDirectory, listen: addresses[id] });
     running.push(spawn(process.execPath, [HOST, spec], { stdio: ['pipe', 'ignore', 'inherit'] }));
   }
   const stop = async () => {

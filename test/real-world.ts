@@ -67,7 +67,7 @@ export class RealWorld implements ConformanceWorld {
       protocol: valueCodec(),
       cluster: this.cluster,
       addressOf: (peer) => addresses[peer],
-      dataFolder: join(this.folder, node),
+      dataDirectory: join(this.folder, node),
       onLog: (event) => this.onLog(event),
       onCrash: () => void this.#running.delete(node),
     });

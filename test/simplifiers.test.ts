@@ -1,7 +1,7 @@
 /** What a workload proposes as simpler comes to an end, and is no trap for a correct system. */
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../src/core/reproduction.ts';
-import { firstThreads, simplified } from '../src/rca/simpler-clients.ts';
+import { firstThreads, simplified } from '../src/rca/simplify-clients.ts';
 import { Catalog, planOfRun, run, swarm } from './contract/compiled.ts';
 import { sample } from './tiers.ts';
 

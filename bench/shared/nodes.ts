@@ -137,7 +137,7 @@ export class Nodes<M> {
       cluster: this.#token,
       targetPath: this.#options.targetPath,
       settings: this.#settings,
-      dataFolder: this.folderOf(id),
+      dataDirectory: this.folderOf(id),
       listen: this.#address(id),
       addresses: Object.fromEntries(this.ids.map((each) => [each, this.#address(each)])),
     };

@@ -12,7 +12,7 @@ import type { Anomaly, Verdict } from '../core/verdict.ts';
 import { quietContext } from '../engine/context.ts';
 import { type SoakRequest, soak as soakSeeds } from '../engine/soak.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
-import { RUNS_DIR } from '../store/run-folder.ts';
+import { RUNS_DIR } from '../store/run-directory.ts';
 import { plural, verdictWord } from '../text/format.ts';
 import { Painter } from '../text/painter.ts';
 import { runLines } from '../text/run.ts';

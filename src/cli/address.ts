@@ -11,6 +11,6 @@ export function addressOf(text: string, option: string, portMin = 1): Address {
   const host = at < 0 ? LOCALHOST : text.slice(0, at).replace(/^\[(.*)\]$/, '$1');
   const port = /^\d+$/.test(text.slice(at + 1)) ? Number(text.slice(at + 1)) : -1;
   if (host !== '' && port >= portMin && port <= PORT_MAX) return { host, port };
-  const sentence = `${option} takes a port such as 9464, or an address such as 0.0.0.0:9464, not "${text}"`;
-  throw new BadInputError('bad-option', sentence);
+  const errorText = `${option} takes a port such as 9464, or an address such as 0.0.0.0:9464, not "${text}"`;
+  throw new BadInputError('bad-option', errorText);
 }

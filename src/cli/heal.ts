@@ -39,7 +39,7 @@ export const heal: Command = async (options, { terminal }) => {
   for (const action of done) terminal.out(action);
   if (rejected[0] !== undefined)
     throw new BadInputError(rejected[0].code, rejected.map(({ message }) => message).join('\n'));
-  const looked = [plural(dirs.length, 'folder'), ...(hosts?.names ?? [])].join(', ');
+  const looked = [plural(dirs.length, 'run'), ...(hosts?.names ?? [])].join(', ');
   if (done.length === 0) terminal.out(`nothing to heal (looked at ${looked})`);
   return { exitCode: EXIT.valid, json: { done, folders: dirs.length } };
 };

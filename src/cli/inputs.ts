@@ -4,7 +4,7 @@ import { BadInputError } from '../core/errors.ts';
 import { JOBS_MAX } from '../core/limits.ts';
 import type { Recording } from '../engine/recorded-run.ts';
 import type { ShrinkRequest } from '../engine/shrink.ts';
-import { RUNS_DIR } from '../store/run-folder.ts';
+import { RUNS_DIR } from '../store/run-directory.ts';
 import { authorizeModules, MODULE_FIELDS, type ModuleField } from '../store/scenario-modules.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import type { Options } from './option.ts';

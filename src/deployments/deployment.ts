@@ -1,4 +1,4 @@
-/** Where a cluster runs: it makes one, and says beforehand what can be done to it. */
+/** Where a cluster runs: it starts one, and declares the faults that it can inject. */
 
 import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { Hosts } from '../core/hosts.ts';
@@ -18,7 +18,7 @@ export interface ClusterSpec {
   readonly target: AnyTarget;
   /** Module that a node of another process loads to find the target again. */
   readonly targetPath: string;
-  /** Writes a module that is not ours as one file, which any Node can load. */
+  /** Bundles a user's module into one file, which any Node can load. */
   readonly bundle: (file: string, out: string) => Promise<void>;
   readonly bug?: Bug;
   readonly bugPath?: string;
@@ -31,33 +31,33 @@ export interface ClusterSpec {
   /** Client threads; process p runs on thread p mod concurrency. */
   readonly concurrency: number;
   readonly seed: number;
-  /** Simulated runs: from some time on, the noise of another seed. */
+  /** Simulated runs: re-seeded continuations. */
   readonly forks?: readonly Fork[] | undefined;
-  /** Simulated runs: what is otherwise than seed and faults have it. */
+  /** Simulated runs: counterfactual overrides. */
   readonly whatIf?: WhatIf | undefined;
-  /** Simulated runs: is told of each message between nodes. */
+  /** Simulated runs: receives each message between nodes. */
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
-  /** Simulated runs: is told of each turn before it is taken, and null after it. */
+  /** Simulated runs: receives each turn before it is taken, and null after it. */
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
-  /** Simulated runs: is told of starts, crashes and syncs. */
+  /** Simulated runs: receives starts, crashes and syncs. */
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
   /** Receives each send and receipt, if the deployment routes the messages itself. */
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
-  /** What will be done to the cluster: a deployment prepares for that, and for no more. */
+  /** The faults that will be injected. A deployment prepares only for these. */
   readonly needs: readonly Capability[];
   /** The user has named the nodes that nemeses may select. */
   readonly hasSelectedNodes?: boolean;
   /** The planned length of the load. */
   readonly loadMs?: number;
-  /** Keep each trace entry, to find where two runs part; only deterministic deployments do. */
+  /** Retain each trace entry, to find where two runs diverge; only deterministic deployments do. */
   readonly recordTrace?: boolean;
-  /** Folder for data and logs of this run, for deployments that need one. */
+  /** Directory for data and logs of this run, for deployments that need one. */
   readonly runDir: string;
   /** Receives each line that a node logs, as it comes. */
   readonly onLog: (line: LogLine) => void;
   /** Receives the uncaught errors of clients that run in the simulator. */
   readonly onUserError?: (thrown: unknown) => void;
-  /** Is told what is being done where it may take long, as in `building the image`. */
+  /** Receives the name of each slow step, such as `building the image`. */
   readonly onPhase?: (doing: string) => void;
 }
 
@@ -71,13 +71,13 @@ export interface Deployment {
   readonly name: string;
   readonly summary: string;
   readonly capabilities: readonly Capability[];
-  /** What it can do to servers of somebody else's; left out: it cannot run them. */
+  /** Its capabilities for external servers. Omitted if it cannot run them. */
   readonly serverCapabilities?: readonly Capability[];
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: ServerTarget): string | undefined;
-  /** Operations per second that clients attempt unless told otherwise. */
+  /** The default number of operations per second. */
   readonly defaultRate: number;
-  /** Client threads per node unless told otherwise. */
+  /** The default number of client threads per node. */
   readonly defaultThreadsPerNode: number;
   /** A run is a pure function of its scenario: it replays exactly, and runs do not disturb each other. */
   readonly deterministic?: boolean;
@@ -88,8 +88,8 @@ export interface Deployment {
   available(hosts?: Hosts): MaybePromise<Availability>;
   start(spec: ClusterSpec): MaybePromise<Cluster>;
   /**
-   * Removes what runs have left behind whose control process is gone; returns what it did, in sentences. For
-   * deployments that can find it without the folder of the run.
+   * Removes what runs have left behind whose control process is gone; returns a message per action. For
+   * deployments that can find it without the run directory.
    */
   heal?(): Promise<string[]>;
 }

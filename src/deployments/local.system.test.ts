@@ -20,7 +20,7 @@ import type { LogLine } from '../core/cluster.ts';
 import type { Target } from '../env/target.ts';
 import type { ClusterSpec } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
-import { GUARDIAN_PATH } from './linux/paths.ts';
+import { WATCHDOG_PATH } from './linux/paths.ts';
 import { isAlive, type ProcessRef, refOf, stateOf } from './linux/proc.ts';
 import { LocalBackend, type LocalOptions } from './local/backend.ts';
 import local, { healLeftovers } from './local.ts';
@@ -306,10 +306,10 @@ describe('a local cluster', () => {
     await cluster.ready();
     expect((await invoke(clientOf('n1'), 'add')).count).toBe(1);
     const { pid } = JSON.parse(logs[0]!.text) as { pid: number };
-    const folder = readlinkSync(`/proc/${pid}/cwd`);
-    expect(folder).toMatch(/data.n\d$/);
+    const directory = readlinkSync(`/proc/${pid}/cwd`);
+    expect(directory).toMatch(/data.n\d$/);
     await cluster.close();
-    expect(existsSync(folder)).toBe(false);
+    expect(existsSync(directory)).toBe(false);
   });
 });
 
@@ -328,8 +328,8 @@ describe('when the control process is killed', () => {
 
   /** A control process of its own, with three nodes of which one is paused. */
   async function startControl(): Promise<{ ref: ProcessRef; kill: () => boolean }> {
-    const compiled = new URL('../local.js', pathToFileURL(GUARDIAN_PATH)).href;
-    const catalog = new URL('../../catalog/module.js', pathToFileURL(GUARDIAN_PATH)).href;
+    const compiled = new URL('../local.js', pathToFileURL(WATCHDOG_PATH)).href;
+    const catalog = new URL('../../catalog/module.js', pathToFileURL(WATCHDOG_PATH)).href;
     const env = {
       MODULE: catalog,
       LOCAL: compiled,
@@ -349,7 +349,7 @@ describe('when the control process is killed', () => {
     return { ref: refOf(child.pid!)!, kill: () => child.kill('SIGKILL') };
   }
 
-  test('the guardian ends all nodes, paused ones too, and then itself', async () => {
+  test('the watchdog ends all nodes, paused ones too, and then itself', async () => {
     const control = await startControl();
     const refs = runningIn(runDir);
     expect(refs.filter(isAlive).length).toBe(4);
@@ -360,7 +360,7 @@ describe('when the control process is killed', () => {
     expect(existsSync(join(runDir, 'running.json'))).toBe(false);
   });
 
-  test('and the guardian before it, heal ends what is left', async () => {
+  test('and the watchdog before it, heal ends what is left', async () => {
     const control = await startControl();
     const refs = runningIn(runDir);
     process.kill(refs.find(({ name }) => name === 'guardian')!.pid, 'SIGKILL');

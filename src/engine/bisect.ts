@@ -9,7 +9,7 @@ import { type Runner, type Sample, Sampler, type VariantOutcome } from '../rca/b
 import { familiesOf } from '../rca/bisect/variants.ts';
 import { bisect as search, shortHash } from '../rca/bisect.ts';
 import { isWithin } from '../store/contained-file.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import { REPRODUCTION_FORMAT } from '../store/run-formats.ts';
 import { isPluginName, modulesOf } from '../store/scenario-modules.ts';
 import { readStored } from '../store/stored-json.ts';

@@ -13,7 +13,7 @@ import type { RecordedReplay } from '../rca/recorded-replay.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import { type RunOutcome, run } from '../run.ts';
 import { writeContained } from '../store/contained-file.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';

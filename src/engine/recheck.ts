@@ -16,7 +16,7 @@ import { reproduceCommand } from '../reproduce.ts';
 import { withAssertions } from '../run/assertions.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { INTERRUPTED, type Judgement, judge } from '../run/judge.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import { isPluginName } from '../store/scenario-modules.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { faultlineVersion } from './version.ts';

@@ -8,7 +8,7 @@ import type { Scenario } from '../core/scenario.ts';
 import { assemble } from '../run/assemble.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import { RunWriter } from '../store/run-writer.ts';
 import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';

@@ -8,7 +8,7 @@ import { quoted } from '../core/shell-word.ts';
 import { shrink } from '../rca/shrink.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { shown } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';

@@ -10,7 +10,7 @@ import { messageOf } from '../core/errors.ts';
 import { FORMAT_VERSIONS, newerFormatError } from '../core/format-versions.ts';
 import { readContained, writeContained } from '../store/contained-file.ts';
 import { fileError, isMissing } from '../store/file-errors.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import type { RunSummary } from '../views/run-summary.ts';
 import { recordOf, SUMMARY_SCHEMA, summaryOf } from './summary.ts';
 

@@ -7,7 +7,7 @@ import type { FaultSource } from '../core/faults.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { containedPath } from '../store/contained-file.ts';
 import { isMissing } from '../store/file-errors.ts';
-import { FILES, LATEST } from '../store/run-folder.ts';
+import { FILES, LATEST } from '../store/run-directory.ts';
 import { readResult, readScenario } from '../store/stored-run.ts';
 import type { RunProgress, RunSummary } from '../views/run-summary.ts';
 import type { SitePage } from '../views/site.ts';

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import type { MessageEvent } from '../core/message-event.ts';
 import { containedPath } from './contained-file.ts';
 import { fileLines } from './file-lines.ts';
-import { FILES } from './run-folder.ts';
+import { FILES } from './run-directory.ts';
 
 /** Later events are not recorded. */
 export const MESSAGE_EVENTS_MAX = 2_000_000;

@@ -6,7 +6,7 @@ import { editDistance } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { fileError, isMissing } from './file-errors.ts';
-import { FILES, LATEST, RUNS_DIR } from './run-folder.ts';
+import { FILES, LATEST, RUNS_DIR } from './run-directory.ts';
 import { RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';
 import { readStored, type StoredFormat } from './stored-json.ts';
 
@@ -47,11 +47,11 @@ interface Lookup {
 }
 
 function noSuchRun(typed: string, { runsDir, names, named }: Lookup): string {
-  const folder = existsSync(typed) ? typed : existsSync(named) ? named : null;
+  const directory = existsSync(typed) ? typed : existsSync(named) ? named : null;
   const what =
-    folder === null
+    directory === null
       ? `there is no run "${typed}" in ${runsDir}`
-      : `${folder} is not a run: it has no ${FILES.scenario}`;
+      : `${directory} is not a run: it has no ${FILES.scenario}`;
   const near = nearestRuns(typed, names);
   if (near.length === 0) return `${what}; there are no runs in ${runsDir} yet`;
   return `${what}; did you mean ${near.map((name) => `"${name}"`).join(' or ')}?`;
@@ -70,8 +70,8 @@ function nearestRuns(typed: string, names: readonly string[]): string[] {
 /** Names of the run directories, newest first: a name starts with its timestamp. */
 export function runNames(runsDir: string): string[] {
   try {
-    const folders = readdirSync(runsDir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-    const names = folders.map((entry) => entry.name).filter((name) => isRun(join(runsDir, name)));
+    const directories = readdirSync(runsDir, { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    const names = directories.map((entry) => entry.name).filter((name) => isRun(join(runsDir, name)));
     return names.sort().reverse();
   } catch (thrown) {
     if (isMissing(thrown)) return [];

@@ -16,7 +16,7 @@ import { guarded } from './file-errors.ts';
 import { logText } from './log-line.ts';
 import { MESSAGE_EVENTS_MAX, messageLine } from './message-log.ts';
 import { OpEncoder } from './op-line.ts';
-import { createRunFolder, FILES, linkLatest, RUNS_DIR } from './run-folder.ts';
+import { createRunDirectory, FILES, linkLatest, RUNS_DIR } from './run-directory.ts';
 import { safePart } from './run-name.ts';
 import { storedText } from './stored-json.ts';
 
@@ -40,7 +40,7 @@ export class RunWriter {
 
   /** Creates the run directory, writes the scenario, and points `latest` at it. */
   static create({ scenario, runsDir = RUNS_DIR, startedAt }: RunWriterOptions): RunWriter {
-    const dir = createRunFolder(runsDir, scenario, startedAt);
+    const dir = createRunDirectory(runsDir, scenario, startedAt);
     const writer = new RunWriter(dir);
     try {
       writer.file(FILES.scenario, storedText('scenario', scenario));
@@ -66,9 +66,9 @@ export class RunWriter {
   log(line: LogLine): void {
     let file = this.#logs.get(line.node);
     if (file === undefined) {
-      const folder = join(this.dir, FILES.logs);
-      guarded({ verb: 'create', path: folder }, () => makeDirectories(this.dir, FILES.logs));
-      file = new AppendFile(join(folder, `${safePart(line.node)}.log`), this.#safe);
+      const directory = join(this.dir, FILES.logs);
+      guarded({ verb: 'create', path: directory }, () => makeDirectories(this.dir, FILES.logs));
+      file = new AppendFile(join(directory, `${safePart(line.node)}.log`), this.#safe);
       this.#logs.set(line.node, file);
     }
     file.append(logText(line));

@@ -12,7 +12,7 @@ import { maelstromCommandOf, maelstromTargetName } from '../core/maelstrom-comma
 import type { Scenario } from '../core/scenario.ts';
 import { quoted } from '../core/shell-word.ts';
 import { isWithin } from './contained-file.ts';
-import { FILES, RUNS_DIR } from './run-folder.ts';
+import { FILES, RUNS_DIR } from './run-directory.ts';
 
 /** The fields of a scenario that can name a file. */
 export const MODULE_FIELDS = ['target', 'workload', 'nemeses', 'bug', 'on'] as const;

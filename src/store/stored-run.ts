@@ -16,7 +16,7 @@ import { fileError, isMissing } from './file-errors.ts';
 import { fileLines } from './file-lines.ts';
 import { readTornHistoryFile } from './history-file.ts';
 import { parseLog } from './log-line.ts';
-import { FILES, RUNS_DIR } from './run-folder.ts';
+import { FILES, RUNS_DIR } from './run-directory.ts';
 import { EXPLANATION_FORMAT, PLAN_FORMAT, RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';
 import { findRun } from './run-list.ts';
 import { readStored } from './stored-json.ts';
@@ -101,15 +101,15 @@ function readLogs(dir: string): { lines: LogLine[]; truncated: boolean } {
   return { lines: lines.sort((a, b) => a.timeNs - b.timeNs), truncated };
 }
 
-function logNames(folder: string): string[] {
+function logNames(directory: string): string[] {
   try {
-    const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => !entry.isDirectory());
+    const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => !entry.isDirectory());
     return files
       .map(({ name }) => name)
       .filter((name) => name.endsWith('.log'))
       .sort();
   } catch (thrown) {
     if (isMissing(thrown)) return [];
-    throw fileError(thrown, { verb: 'read', path: folder });
+    throw fileError(thrown, { verb: 'read', path: directory });
   }
 }

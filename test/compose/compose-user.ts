@@ -8,7 +8,7 @@ import { messageOf } from '../../src/core/errors.ts';
 import { findCompose } from '../../src/deployments/compose/cli.ts';
 import compose from '../../src/deployments/compose.ts';
 import { connectEngine } from '../../src/deployments/docker/engine.ts';
-import { FOLDER_LABEL } from '../../src/deployments/docker/labels.ts';
+import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
 import { findMade } from '../../src/deployments/docker/removal.ts';
 import { COMMAND, type User } from '../cli/user.ts';
 
@@ -43,7 +43,7 @@ export function start(user: User, words: string, env: Record<string, string> = {
 /** The containers, networks, volumes and processes of this user's runs. */
 export async function leftovers(user: User): Promise<string[]> {
   const made = await findMade(await connectEngine());
-  const own = made.filter(({ labels }) => labels[FOLDER_LABEL]?.startsWith(user.dir));
+  const own = made.filter(({ labels }) => labels[DIRECTORY_LABEL]?.startsWith(user.dir));
   const isMarked = (pid: string) => {
     try {
       return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`${MARK} ${user.dir}`);

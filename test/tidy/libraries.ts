@@ -62,7 +62,7 @@ const ON_NODES = [
   'src/index.ts',
   'src/host.ts',
   'src/deployments/linux/agent.ts',
-  'src/deployments/linux/sweeper.ts',
+  'src/deployments/linux/reaper.ts',
   'src/deployments/compose/sidecar.ts',
   'src/deployments/compose/kill-command.ts',
 ];

@@ -1,7 +1,7 @@
 /** The agent in a sidecar: injects network faults into its namespace and follows the assertion files. */
 import { assert } from '../../core/errors.ts';
 import { NOTHING_SHAPED } from '../../core/shape-counts.ts';
-import { serveAgent, tell } from '../linux/agent/agent-process.ts';
+import { sendToControl, serveAgent } from '../linux/agent/agent-process.ts';
 import { Firewall } from '../linux/agent/firewall.ts';
 import { AssertionFiles } from '../linux/assertion-files.ts';
 import type { Handlers } from '../linux/protocol.ts';
@@ -14,7 +14,7 @@ let shaper: PacketShaper | undefined;
 
 const handlers: Handlers<SidecarCalls> = {
   async prepare({ outputDirectory, peers, partitions, shapes }) {
-    files = new AssertionFiles(outputDirectory, (log) => tell({ log }), 'anyone');
+    files = new AssertionFiles(outputDirectory, (log) => sendToControl({ log }), 'anyone');
     const hosts = Object.fromEntries(Object.entries(peers).map(([id, all]) => [id, all.join(',')]));
     if (partitions) firewall = new Firewall({ hosts, port: 0, dropsAllTraffic: true });
     if (shapes) shaper = new PacketShaper(peers);

@@ -44,7 +44,7 @@ export interface ContainerSpec {
 export class NodeContainer implements Machine {
   readonly node: NodeId;
   readonly host: string;
-  readonly folder = NODE_DIR;
+  readonly directory = NODE_DIR;
   readonly user = USER;
   readonly installFolder: string | undefined;
   readonly #engine: Engine;

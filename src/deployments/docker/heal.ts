@@ -1,7 +1,7 @@
 /** Removes the containers and networks of runs whose control process has died. */
 import { FaultlineError } from '../../core/errors.ts';
 import { connectEngine, type Engine } from './engine.ts';
-import { FOLDER_LABEL, isAbandoned, RUN_LABEL } from './labels.ts';
+import { DIRECTORY_LABEL, isAbandoned, RUN_LABEL } from './labels.ts';
 import { findMade, removeRun } from './removal.ts';
 
 /** Resolves to one message per run that it cleaned up. Active runs are not touched. */
@@ -9,11 +9,11 @@ export async function healEngine(): Promise<string[]> {
   const engine = await engineIfAny();
   if (engine === null) return [];
   const abandoned = (await findMade(engine)).filter(({ labels }) => isAbandoned(labels));
-  const folders = new Map(abandoned.map(({ labels }) => [labels[RUN_LABEL]!, labels[FOLDER_LABEL]]));
+  const directories = new Map(abandoned.map(({ labels }) => [labels[RUN_LABEL]!, labels[DIRECTORY_LABEL]]));
   const done: string[] = [];
-  for (const [run, folder] of folders) {
+  for (const [run, directory] of directories) {
     const names = await removeRun(engine, run);
-    if (names.length > 0) done.push(`removed ${names.join(', ')}, left behind by ${folder}`);
+    if (names.length > 0) done.push(`removed ${names.join(', ')}, left behind by ${directory}`);
   }
   return done;
 }

@@ -8,7 +8,7 @@ import { isAlive, refOf } from '../linux/proc.ts';
 
 export const RUN_LABEL = 'faultline.run';
 export const CONTROL_LABEL = 'faultline.control';
-export const FOLDER_LABEL = 'faultline.folder';
+export const DIRECTORY_LABEL = 'faultline.folder';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -17,7 +17,7 @@ export function labelsOf(run: string, runDir: string): Labels {
   return {
     [RUN_LABEL]: run,
     [CONTROL_LABEL]: [hostname(), bootId(), pid, startTicks].join(' '),
-    [FOLDER_LABEL]: runDir,
+    [DIRECTORY_LABEL]: runDir,
   };
 }
 

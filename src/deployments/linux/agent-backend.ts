@@ -124,11 +124,11 @@ export class AgentBackend implements NodeBackend {
 }
 
 function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackendOptions): AgentSetup {
-  const { folder, user } = machines.all.find((machine) => machine.node === node)!;
+  const { directory, user } = machines.all.find((machine) => machine.node === node)!;
   const hosts = Object.fromEntries(machines.all.map((machine) => [machine.node, machine.host]));
   return {
     node,
-    folder,
+    directory,
     ...(user === undefined ? {} : { user }),
     needs: spec.needs,
     hosts,
@@ -139,9 +139,9 @@ function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackend
   };
 }
 
-function specOfServer(spec: BackendSpec, { node, folder, user }: Machine, { all }: Machines): ServerSpec {
+function specOfServer(spec: BackendSpec, { node, directory, user }: Machine, { all }: Machines): ServerSpec {
   const own = serverNodes(spec, all).find(({ id }) => id === node)!;
-  return { ...serverSpec(spec, own, folder), ...(user === undefined ? {} : { user }) };
+  return { ...serverSpec(spec, own, directory), ...(user === undefined ? {} : { user }) };
 }
 
 /** The user's bundled modules, which must be copied to the node's machine. */
@@ -160,7 +160,7 @@ function hostSpec(spec: BackendSpec, machine: Machine, { machines, port }: Agent
     targetPath,
     ...(bugPath === undefined ? {} : { bugPath }),
     settings,
-    dataFolder: machine.folder,
+    dataDirectory: machine.directory,
     listen: { host: ANY_ADDRESS, port },
     monitor: { host: ANY_ADDRESS, port: port + 1 },
     findDeadLines: true,

@@ -65,8 +65,8 @@ export class AgentClient<Calls = AgentCalls> {
     if (this.#lost !== null) throw this.#lost;
     const id = this.#calls++;
     const late = setTimeout(() => {
-      const sentence = `the agent of ${this.#node} did not answer "${call}" within ${timeoutMs / 1000} s`;
-      this.#open.get(id)?.reject(new FaultlineError('agent-silent', sentence));
+      const errorText = `the agent of ${this.#node} did not answer "${call}" within ${timeoutMs / 1000} s`;
+      this.#open.get(id)?.reject(new FaultlineError('agent-silent', errorText));
     }, timeoutMs);
     try {
       return await new Promise((resolve, reject) => {
@@ -104,7 +104,7 @@ export class AgentClient<Calls = AgentCalls> {
     else if ('gone' in message) this.#events.onGone?.();
     else if ('broke' in message) this.#events.onBroke?.(message.broke);
     else if ('answer' in message) this.#open.get(message.id)?.resolve(message.answer);
-    else this.#open.get(message.id)?.reject(new FaultlineError(message.code, message.sentence));
+    else this.#open.get(message.id)?.reject(new FaultlineError(message.code, message.errorText));
   }
 
   #onErrorLine(line: string): void {

@@ -3,7 +3,7 @@
  * requests. If the control process falls silent it heals them, and when its input ends it stops the node.
  */
 
-import { serveAgent, tell } from './agent/agent-process.ts';
+import { sendToControl, serveAgent } from './agent/agent-process.ts';
 import { AgentHandlers } from './agent/handlers.ts';
 
-serveAgent(new AgentHandlers(tell));
+serveAgent(new AgentHandlers(sendToControl));

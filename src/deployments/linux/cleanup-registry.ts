@@ -4,30 +4,30 @@
  * dies, and is written to `running.json`, from which `heal` removes it if the watchdog was killed too.
  */
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
-import { Guard } from './guard.ts';
+import { CleanupWatchdog } from './cleanup-watchdog-client.ts';
 import { RunningList } from './leftovers.ts';
 import type { ProcessRef } from './proc.ts';
 import { parseResource, type Resource } from './resources.ts';
 
 export class CleanupRegistry {
-  readonly #guard: Guard;
+  readonly #watchdog: CleanupWatchdog;
   readonly #running: RunningList;
 
-  private constructor(guard: Guard, running: RunningList) {
-    this.#guard = guard;
+  private constructor(watchdog: CleanupWatchdog, running: RunningList) {
+    this.#watchdog = watchdog;
     this.#running = running;
   }
 
   static async start(runDir: string): Promise<CleanupRegistry> {
-    const guard = await Guard.start();
+    const watchdog = await CleanupWatchdog.start();
     const running = new RunningList(runDir);
     try {
       running.open();
-      const { ref } = guard;
+      const { ref } = watchdog;
       if (ref !== null) running.add('guardian', ref);
-      return new CleanupRegistry(guard, running);
+      return new CleanupRegistry(watchdog, running);
     } catch (error) {
-      await guard.close();
+      await watchdog.close();
       const message = `cannot write into the run folder ${runDir}: ${messageOf(error)}`;
       throw new FaultlineError('cannot-write', message, error);
     }
@@ -35,12 +35,12 @@ export class CleanupRegistry {
 
   /** Registers a process that must not outlive the control process. */
   watch(name: string, process: ProcessRef): void {
-    this.#guard.watch(process);
+    this.#watchdog.watch(process);
     this.#running.add(name, process);
   }
 
   forget(name: string, process: ProcessRef): void {
-    this.#guard.forget(process.pid);
+    this.#watchdog.forget(process.pid);
     this.#running.delete(name);
   }
 
@@ -48,13 +48,13 @@ export class CleanupRegistry {
   willMake(resource: Resource): void {
     assert(parseResource(resource, 'control') !== null, `heal would reject ${JSON.stringify(resource)}`);
     this.#running.addResource(resource);
-    this.#guard.addResource(resource);
+    this.#watchdog.addResource(resource);
   }
 
   /** Call after the deployment has removed its resources itself. */
   async close(): Promise<void> {
-    this.#guard.forgetResources();
-    await this.#guard.close();
+    this.#watchdog.forgetResources();
+    await this.#watchdog.close();
     this.#running.remove();
   }
 }

@@ -23,7 +23,7 @@ import { loadableModules } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { ServerAccess } from './server/access.ts';
 import { provenClockFaults } from './server/clock-faults.ts';
-import { installFolderOf } from './server/install-folder.ts';
+import { installDirectoryOf } from './server/install-directory.ts';
 
 export class RealCluster implements Cluster {
   readonly nodes: readonly NodeId[];
@@ -66,7 +66,7 @@ export class RealCluster implements Cluster {
       addressOf: (id) => nodeOf(id).address,
       onLog: (id, event: LogEvent) => state.events.onLog(id, JSON.stringify({ t: Date.now(), ...event })),
       onCrash: (id, error) => state.onClientCrash(id, error),
-      onDone: () => this.time.poke(),
+      onDone: () => this.time.checkSoon(),
       onClose: (client) => this.#clients.delete(client),
     };
     const start = (id: NodeId) => nodeOf(id).start();
@@ -81,11 +81,11 @@ export class RealCluster implements Cluster {
     try {
       const { token, events, runDir } = state;
       const files = isServerTarget(spec.target)
-        ? await installFolderOf(spec.target, runDir)
+        ? await installDirectoryOf(spec.target, runDir)
         : await loadableModules(spec, runDir);
       return new RealCluster(spec, await openBackend({ ...spec, ...files, token, events, runDir }), state);
     } catch (error) {
-      state.removeFolder();
+      state.removeDirectory();
       throw error;
     }
   }
@@ -136,7 +136,7 @@ export class RealCluster implements Cluster {
     await Promise.all([...this.#clients].map((client) => client.close()));
     await Promise.all([...this.#backend.nodes.values()].map((each) => each.retire()));
     await this.#backend.close();
-    this.#state.removeFolder();
+    this.#state.removeDirectory();
   }
 }
 
@@ -157,7 +157,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     concurrency: spec.concurrency,
     exits: () => state.exits.map(({ node, reason }) => `node ${node} ended by itself: ${reason}`),
     onLog: (id, text) => state.events.onLog(id, text),
-    onDone: () => state.time.poke(),
+    onDone: () => state.time.checkSoon(),
   });
   state.onLine = (node, text) => access.onLine({ node, text });
   return access;
@@ -173,7 +173,7 @@ class RunState {
   /** Receives each log line. */
   onLine: (node: NodeId, text: string) => void = () => {};
   readonly #spec: ClusterSpec;
-  #hasBegun = false;
+  #hasStarted = false;
 
   constructor(spec: ClusterSpec) {
     this.#spec = spec;
@@ -196,16 +196,16 @@ class RunState {
 
   /** Starts the run's clock. Building images and starting nodes does not count. */
   begin(): void {
-    if (!this.#hasBegun) this.time.restart();
-    this.#hasBegun = true;
+    if (!this.#hasStarted) this.time.restart();
+    this.#hasStarted = true;
   }
 
   get #nowNs(): number {
-    return this.#hasBegun ? this.time.nowNs() : 0;
+    return this.#hasStarted ? this.time.nowNs() : 0;
   }
 
   /** Removes the directory if it is a temporary one. */
-  removeFolder(): void {
+  removeDirectory(): void {
     if (this.#spec.runDir === '') rmSync(this.runDir, { recursive: true, force: true });
   }
 

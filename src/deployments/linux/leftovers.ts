@@ -144,7 +144,9 @@ function belongsToRun({ pid }: ProcessRef, runDir: string): boolean {
   try {
     if (readlinkSync(`/proc/${pid}/cwd`).startsWith(realpathSync(runDir) + sep)) return true;
     const argv = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-    return argv.some((token) => /\/src\/(host|deployments\/linux\/(guardian|agent))\.js$/.test(token));
+    return argv.some((token) =>
+      /\/src\/(host|deployments\/linux\/(cleanup-watchdog|guardian|agent))\.js$/.test(token),
+    );
   } catch {
     return false;
   }

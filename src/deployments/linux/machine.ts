@@ -26,7 +26,7 @@ export interface Machine {
   /** Where clients reach the node. Default: `host`. */
   readonly clientAddress?: Address;
   /** The directory for the node's files on that machine. */
-  readonly folder: string;
+  readonly directory: string;
   /** Where that machine has the files of `install.from`. Default: the same path as on this machine. */
   readonly installFolder?: string | undefined;
   /** The user that runs the node's process. Default: the agent's user. */

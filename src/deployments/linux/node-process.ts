@@ -34,7 +34,7 @@ export class NodeProcess implements Incarnation {
   #failure: FaultlineError | null = null;
   #onListening: (port: number) => void = () => {};
   /** Pending clock requests, in order. */
-  readonly #askers: ((clocks: HostClocks | null) => void)[] = [];
+  readonly #clockRequests: ((clocks: HostClocks | null) => void)[] = [];
 
   private constructor(node: string, child: ChildProcess, events: IncarnationEvents) {
     this.#node = node;
@@ -61,7 +61,7 @@ export class NodeProcess implements Incarnation {
   static spawn(spec: HostSpec, events: IncarnationEvents, wrapper: readonly string[]): NodeProcess {
     const [program, ...args] = [...wrapper, process.execPath, ...HEAP_FLAGS, HOST_PATH, JSON.stringify(spec)];
     const child = spawn(program!, args, {
-      cwd: spec.dataFolder,
+      cwd: spec.dataDirectory,
       // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe'],
@@ -98,7 +98,7 @@ export class NodeProcess implements Incarnation {
   /** Its clocks as it reads them, or null if it exits before it replies. */
   clocks(): Promise<HostClocks | null> {
     return new Promise((resolve) => {
-      this.#askers.push(resolve);
+      this.#clockRequests.push(resolve);
       void this.exited.then(() => resolve(null));
       this.#child.stdin!.write('clocks\n');
     });
@@ -127,15 +127,15 @@ export class NodeProcess implements Incarnation {
   #onReport(report: HostReport): void {
     if (report.control === 'listening') this.#onListening(report.port);
     else if (report.control === 'status') this.#events.onRole(report.role);
-    else if (report.control === 'clocks') this.#askers.shift()?.(report);
-    else this.#failure = new FaultlineError(report.code, `node ${this.#node}: ${report.sentence}`);
+    else if (report.control === 'clocks') this.#clockRequests.shift()?.(report);
+    else this.#failure = new FaultlineError(report.code, `node ${this.#node}: ${report.errorText}`);
   }
 
   #startError({ code, signal }: ProcessExit): FaultlineError {
     if (this.#failure !== null) return this.#failure;
     const how = signal === null ? `exit code ${code}` : signal;
-    const sentence = `node ${this.#node} ended while it was starting (${how}); ${this.lastWords}`;
-    return new FaultlineError('node-died', sentence);
+    const errorText = `node ${this.#node} ended while it was starting (${how}); ${this.lastWords}`;
+    return new FaultlineError('node-died', errorText);
   }
 
   #closePipes(): void {

@@ -74,7 +74,7 @@ export class NodeRunner implements ManagedNode {
 
   async #begin(): Promise<void> {
     const spec = this.#options.spec();
-    mkdirSync(spec.dataFolder, { recursive: true });
+    mkdirSync(spec.dataDirectory, { recursive: true });
     this.#ending = false;
     this.#role = 'unknown';
     const events = {
@@ -125,9 +125,9 @@ export class NodeRunner implements ManagedNode {
   wipe(): Promise<number> {
     return this.#inOrder(async () => {
       assert(this.#process === null, `node ${this.id} is not down`);
-      const { dataFolder } = this.#options.spec();
-      const names = readdirSync(dataFolder);
-      for (const name of names) rmSync(join(dataFolder, name), { recursive: true });
+      const { dataDirectory } = this.#options.spec();
+      const names = readdirSync(dataDirectory);
+      for (const name of names) rmSync(join(dataDirectory, name), { recursive: true });
       return names.length;
     });
   }

@@ -12,14 +12,14 @@ export const ROOT = packageRoot(dirname(fileURLToPath(import.meta.url)));
 const DIST = join(ROOT, 'dist');
 
 export const HOST_PATH = compiledPath(fileURLToPath(new URL('../../host.ts', import.meta.url)));
-export const GUARDIAN_PATH = compiledPath(fileURLToPath(new URL('./guardian.ts', import.meta.url)));
+export const WATCHDOG_PATH = compiledPath(fileURLToPath(new URL('./cleanup-watchdog.ts', import.meta.url)));
 export const AGENT_PATH = compiledPath(fileURLToPath(new URL('./agent.ts', import.meta.url)));
-export const SWEEPER_PATH = compiledPath(fileURLToPath(new URL('./sweeper.ts', import.meta.url)));
+export const REAPER_PATH = compiledPath(fileURLToPath(new URL('./reaper.ts', import.meta.url)));
 
 /** The nearest directory with a package.json, above both `src` and `dist`. */
-function packageRoot(folder: string): string {
-  if (existsSync(join(folder, 'package.json')) || dirname(folder) === folder) return folder;
-  return packageRoot(dirname(folder));
+function packageRoot(directory: string): string {
+  if (existsSync(join(directory, 'package.json')) || dirname(directory) === directory) return directory;
+  return packageRoot(dirname(directory));
 }
 
 /** The compiled path of one of our source files. The argument may already be under `dist`. */
@@ -29,7 +29,7 @@ export function compiledPath(source: string): string {
 }
 
 export function isBuilt(): boolean {
-  return existsSync(HOST_PATH) && existsSync(GUARDIAN_PATH);
+  return existsSync(HOST_PATH) && existsSync(WATCHDOG_PATH);
 }
 
 export function checkBuilt(): void {

@@ -4,9 +4,11 @@ import { delimiter, isAbsolute, join } from 'node:path';
 
 /** The programs that are not found. An absolute path is not looked up in PATH. */
 export function missingPrograms(names: readonly string[]): string[] {
-  const folders = (process.env.PATH ?? '').split(delimiter);
+  const directories = (process.env.PATH ?? '').split(delimiter);
   return names.filter((name) =>
-    isAbsolute(name) ? !isExecutable(name) : !folders.some((folder) => isExecutable(join(folder, name))),
+    isAbsolute(name)
+      ? !isExecutable(name)
+      : !directories.some((directory) => isExecutable(join(directory, name))),
   );
 }
 

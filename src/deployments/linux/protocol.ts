@@ -20,7 +20,7 @@ export const ABANDONED_MS = 60_000;
 export interface AgentSetup {
   readonly node: NodeId;
   /** The node's directory on its machine. Created if missing. */
-  readonly folder: string;
+  readonly directory: string;
   /** The user that runs the node's process and owns its data. Default: the agent's user. */
   readonly user?: User;
   /** The capabilities that the run uses. Only these are prepared, and an unavailable one fails at once. */
@@ -131,7 +131,7 @@ export type ToAgent =
 
 export type FromAgent =
   | { readonly id: number; readonly answer: unknown }
-  | { readonly id: number; readonly code: string; readonly sentence: string }
+  | { readonly id: number; readonly code: string; readonly errorText: string }
   /** A line of the node's log. */
   | { readonly log: string }
   | { readonly role: string }

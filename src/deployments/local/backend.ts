@@ -79,7 +79,7 @@ export class LocalBackend implements NodeBackend {
       targetPath,
       ...(bugPath === undefined ? {} : { bugPath }),
       settings,
-      dataFolder: join(runDir, 'data', id),
+      dataDirectory: join(runDir, 'data', id),
       listen: { host: LOOPBACK, port: basePort === undefined ? 0 : basePort + nodes.indexOf(id) },
       addresses: this.faults.net.addressesFor(id),
     };

@@ -18,7 +18,7 @@ export class LocalClockFaults implements ClockFaults {
   static async make({ nodes, runDir }: BackendSpec): Promise<LocalClockFaults> {
     const clocks = new Map<NodeId, NodeClock>();
     for (const node of nodes)
-      clocks.set(node, await NodeClock.make({ node, folder: join(runDir, 'data', `${node}.clock`) }, []));
+      clocks.set(node, await NodeClock.make({ node, directory: join(runDir, 'data', `${node}.clock`) }, []));
     return new LocalClockFaults(clocks);
   }
 

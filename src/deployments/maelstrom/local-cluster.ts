@@ -41,7 +41,7 @@ export class LocalMaelstromCluster implements Cluster {
   readonly #session: Session;
   readonly #router: Router;
   readonly #nodes: ReadonlyMap<NodeId, LocalNode>;
-  #hasBegun = false;
+  #hasStarted = false;
   #closed: Promise<void> | null = null;
 
   static async start(spec: ClusterSpec, target: MaelstromTarget): Promise<LocalMaelstromCluster> {
@@ -61,7 +61,7 @@ export class LocalMaelstromCluster implements Cluster {
     this.#spec = spec;
     this.#target = target;
     this.#resources = resources;
-    const session = new Session(spec, () => (this.#hasBegun ? this.time.nowNs() : 0));
+    const session = new Session(spec, () => (this.#hasStarted ? this.time.nowNs() : 0));
     const { network, traffic } = session;
     const onError = (error: unknown) => this.time.fail(error);
     const onStorm = (sender: NodeId) =>
@@ -103,7 +103,7 @@ export class LocalMaelstromCluster implements Cluster {
     this.time.hold(Promise.all(starts).then(() => (isStarted = true)));
     await this.time.runUntil(() => isStarted);
     this.time.restart();
-    this.#hasBegun = true;
+    this.#hasStarted = true;
   }
 
   client(process: number, node: NodeId): Client {

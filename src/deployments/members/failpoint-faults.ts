@@ -16,8 +16,8 @@ function toAll<M>(env: Env<M>, inner: ClientProgram<M>): ClientProgram<M> {
     invoke({ f, value }, done) {
       const { nodes, mode } = value as { nodes: readonly NodeId[]; mode: string };
       for (const node of nodes)
-        inner.invoke({ f, value: { node, mode } }, (told) =>
-          hits.set(f, (hits.get(f) ?? 0) + Number(told.value)),
+        inner.invoke({ f, value: { node, mode } }, (reported) =>
+          hits.set(f, (hits.get(f) ?? 0) + Number(reported.value)),
         );
       env.after(WAIT_MS, () => {
         const count = hits.get(f) ?? 0;

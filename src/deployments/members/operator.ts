@@ -158,14 +158,14 @@ export class Operator<M> implements ClientProgram<M> {
     // The fault ends only when all nodes have rejoined; its evidence is reported then.
     if (wish === 'join' && unanswered.length > 0)
       done({ type: 'ok', value: { count: 0, evidence: { unanswered }, error: 'timeout' } satisfies Effect });
-    else done({ type: 'ok', value: effectOf(this.#told(nodes), unanswered) });
+    else done({ type: 'ok', value: effectOf(this.#reported(nodes), unanswered) });
   }
 
   /** The unreported changes of these nodes. */
-  #told(nodes: readonly NodeId[]): readonly Change[] {
-    const told = this.#news.filter(({ node }) => nodes.includes(node));
+  #reported(nodes: readonly NodeId[]): readonly Change[] {
+    const reported = this.#news.filter(({ node }) => nodes.includes(node));
     this.#news = this.#news.filter(({ node }) => !nodes.includes(node));
-    return told;
+    return reported;
   }
 }
 

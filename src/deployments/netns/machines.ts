@@ -30,7 +30,7 @@ export class NetnsMachines implements Machines {
         new NetnsMachine(cleanup, {
           node,
           host: `${subnet}.${FIRST_NODE + i}`,
-          folder: join(spec.runDir, 'data', node),
+          directory: join(spec.runDir, 'data', node),
           namespace: `${name}-${node}`,
         }),
     );
@@ -87,22 +87,22 @@ export class NetnsMachines implements Machines {
 interface NodeNamespace {
   readonly node: NodeId;
   readonly host: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly namespace: string;
 }
 
 class NetnsMachine implements Machine {
   readonly node: NodeId;
   readonly host: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly namespace: string;
   readonly #cleanup: CleanupRegistry;
 
-  constructor(cleanup: CleanupRegistry, { node, host, folder, namespace }: NodeNamespace) {
+  constructor(cleanup: CleanupRegistry, { node, host, directory, namespace }: NodeNamespace) {
     this.#cleanup = cleanup;
     this.node = node;
     this.host = host;
-    this.folder = folder;
+    this.directory = directory;
     this.namespace = namespace;
   }
 

@@ -6,7 +6,7 @@ import { parseHostName, parseHostNames } from './host-name.ts';
 import { type Installed, Installer } from './install.ts';
 
 /** $1: Node, $2: the cleanup program, $3: faultline's directory on the host. */
-const SWEEP = '"$1" "$2" "$3"/runs/*';
+const REAP = '"$1" "$2" "$3"/runs/*';
 
 export interface ReadyHost extends Installed {
   readonly host: Host;
@@ -46,7 +46,7 @@ export class HostSet {
     return Promise.all(
       this.all.map(async (host) => {
         const installed = await installer.install(host);
-        const output = await host.run(SWEEP, [installed.node, installed.sweeper, host.survey.base]);
+        const output = await host.run(REAP, [installed.node, installed.reaper, host.survey.base]);
         return { host, ...installed, healed: output.split('\n').filter((line) => line !== '') };
       }),
     );

@@ -8,7 +8,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
-import { AGENT_PATH, ROOT, SWEEPER_PATH } from '../linux/paths.ts';
+import { AGENT_PATH, REAPER_PATH, ROOT } from '../linux/paths.ts';
 import type { Host } from './host.ts';
 
 /** Matches `engines` in package.json. */
@@ -59,7 +59,7 @@ export interface Installed {
   readonly node: string;
   /** faultline's entry points. */
   readonly agent: string;
-  readonly sweeper: string;
+  readonly reaper: string;
 }
 
 /** Installs on any number of hosts; each archive is created once, on demand. */
@@ -88,13 +88,13 @@ export class Installer {
     return {
       node: node ?? (await this.#uploadNode(host)),
       agent: join(root, relative(ROOT, AGENT_PATH)),
-      sweeper: join(root, relative(ROOT, SWEEPER_PATH)),
+      reaper: join(root, relative(ROOT, REAPER_PATH)),
     };
   }
 
   /** Uploads a server's files from a local directory; resolves to their location on each host. */
-  async uploadServer(hosts: readonly Host[], folder: string): Promise<string[]> {
-    const bytes = await archiveOf(folder, ['--sort=name', '--mtime=@0', '.']);
+  async uploadServer(hosts: readonly Host[], directory: string): Promise<string[]> {
+    const bytes = await archiveOf(directory, ['--sort=name', '--mtime=@0', '.']);
     const name = `server-${createHash('sha256').update(bytes).digest('hex').slice(0, 16)}`;
     // The archive's timestamps are zero, so without the touch it would be evicted.
     const bundle = { name, archive: async () => bytes, check: ['touch', '.'] };
@@ -118,13 +118,13 @@ export class Installer {
   }
 
   async #upload(host: Host, { name, archive, check }: Bundle): Promise<string> {
-    const folder = join(host.survey.base, name);
+    const directory = join(host.survey.base, name);
     // It may have been evicted since the host was inspected.
-    if (host.survey.installed.includes(name) && (await host.run(TOUCH, [folder])).includes('kept'))
-      return folder;
+    if (host.survey.installed.includes(name) && (await host.run(TOUCH, [directory])).includes('kept'))
+      return directory;
     this.#onPhase(`uploading ${name} to ${host.connection.name.host}`);
-    await host.run(UNPACK, [folder, ...check], { input: await archive(), timeoutMs: UPLOAD_MS_MAX });
-    return folder;
+    await host.run(UNPACK, [directory, ...check], { input: await archive(), timeoutMs: UPLOAD_MS_MAX });
+    return directory;
   }
 }
 
@@ -137,10 +137,10 @@ function isNewEnough(version: string): boolean {
 const LEFT_OUT = /\.(map|d\.ts)$/;
 const EXCLUDED = ['--exclude=*.map', '--exclude=*.d.ts'];
 
-async function archiveOf(folder: string, names: readonly string[]): Promise<Buffer> {
+async function archiveOf(directory: string, names: readonly string[]): Promise<Buffer> {
   const options = { encoding: 'buffer', stripFinalNewline: false, maxBuffer: ARCHIVE_BYTES_MAX } as const;
   const { execa } = await import('execa');
-  const { stdout } = await execa('tar', ['-ch', '-C', folder, ...names], options);
+  const { stdout } = await execa('tar', ['-ch', '-C', directory, ...names], options);
   // Level 1 gives most of the compression in a fraction of the time; the Node binary is about 100 MB.
   return promisify(gzip)(stdout, { level: 1 });
 }

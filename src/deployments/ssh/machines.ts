@@ -98,7 +98,7 @@ interface NodeSpec {
 class SshMachine implements Machine {
   readonly node: NodeId;
   readonly host: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly clientAddress: Address;
   readonly installFolder: string | undefined;
   readonly #ready: ReadyHost;
@@ -108,13 +108,13 @@ class SshMachine implements Machine {
     this.#ready = ready;
     this.node = node;
     this.host = ready.host.address;
-    this.folder = join(ready.host.survey.base, 'runs', name);
+    this.directory = join(ready.host.survey.base, 'runs', name);
     this.clientAddress = clientAddress;
   }
 
   async startAgent(): Promise<AgentStreams> {
-    const { host, node, agent, sweeper } = this.#ready;
-    const program = await host.start(AGENT, [node, agent, sweeper, this.folder]);
+    const { host, node, agent, reaper } = this.#ready;
+    const program = await host.start(AGENT, [node, agent, reaper, this.directory]);
     const { channel } = program;
     return {
       input: channel,

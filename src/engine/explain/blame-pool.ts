@@ -10,7 +10,7 @@ import { type Blame, type BlameCase, blame } from '../../rca/blame.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import type { TimeBudget } from '../time-budget.ts';
-import { sourceFolderOf } from './loader-hooks.ts';
+import { sourceDirectoryOf } from './loader-hooks.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./blame-worker${EXTENSION}`, import.meta.url));
@@ -90,7 +90,7 @@ export async function blameCaseOf(runs: Runs): Promise<BlameCase> {
       if (!(thrown instanceof BadInputError)) throw thrown;
     }
   }
-  return { ...runs, others, home: sourceFolderOf((await catalog.find('target', target)).file) };
+  return { ...runs, others, home: sourceDirectoryOf((await catalog.find('target', target)).file) };
 }
 
 function timeoutMs({ experiment: { patch, stepsMax = 0 } }: BlameJob, isCold: boolean): number {

@@ -24,7 +24,7 @@ function isOfTarget(url: string): boolean {
 }
 
 /** The source directory of a module, with a trailing separator. */
-export function sourceFolderOf(file: string): string {
+export function sourceDirectoryOf(file: string): string {
   const code = readFileSync(file, 'utf8');
   return path.dirname(locator(code, file)(code.split('\n').length, 0).file) + path.sep;
 }

@@ -10,7 +10,7 @@ import { reproduceCommand } from '../../reproduce.ts';
 import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { writeContained } from '../../store/contained-file.ts';
-import { FILES } from '../../store/run-folder.ts';
+import { FILES } from '../../store/run-directory.ts';
 import { duration, shown } from '../../text/format.ts';
 import { type ScheduleShrinking, scheduleSizeText, scheduleYaml } from '../../text/shrink-schedule.ts';
 import type { RecordedRun } from '../../views/seed.ts';

@@ -12,7 +12,7 @@ import type { Schedule } from '../../rca/schedule/schedule.ts';
 import type { RerunOutcome, Reruns } from '../../rca/schedule/shrink-schedule.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { anomaliesLike } from '../../run/trial.ts';
-import { LATEST, linkLatest } from '../../store/run-folder.ts';
+import { LATEST, linkLatest } from '../../store/run-directory.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { type Context, quietContext } from '../context.ts';

@@ -1,7 +1,7 @@
 /** After all seeds have run, reruns each kind of failure with recording, and shrinks it. */
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
-import { FILES } from '../../store/run-folder.ts';
+import { FILES } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { sizeOf, sizeText, stepLines } from '../../text/shrink.ts';
 import type { RecordedRun } from '../../views/seed.ts';

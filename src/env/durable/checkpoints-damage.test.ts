@@ -1,28 +1,34 @@
 import { describe, expect, it } from 'vitest';
 import { CorruptFileError } from './corrupt-file.ts';
-import { Keeper, Kept } from './testing/keeper.ts';
+import { CheckpointProgram, ExpectedCheckpoint } from './testing/checkpoint-program.ts';
 import { Machine } from './testing/machine.ts';
 
 /** A full checkpoint and one that builds on it. */
-function written(prefix = 'text'): { readonly files: ReadonlyMap<string, Uint8Array>; readonly kept: Kept } {
+function written(prefix = 'text'): {
+  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly kept: ExpectedCheckpoint;
+} {
   const machine = new Machine(1);
-  const kept = new Kept();
-  const keeper = new Keeper(machine.boot(), kept);
+  const kept = new ExpectedCheckpoint();
+  const program = new CheckpointProgram(machine.boot(), kept);
   machine.settle();
   for (const count of [20, 8]) {
-    for (let i = 0; i < count; i++) keeper.texts.push(`${prefix} ${i}`);
-    keeper.save();
+    for (let i = 0; i < count; i++) program.texts.push(`${prefix} ${i}`);
+    program.save();
     machine.settle();
   }
-  expect(keeper.captures).toEqual({ full: 1, partial: 1 });
+  expect(program.captures).toEqual({ full: 1, partial: 1 });
   return { files: machine.files(), kept };
 }
 
-function load(files: ReadonlyMap<string, Uint8Array>, { texts, possible }: Kept): void {
+function load(files: ReadonlyMap<string, Uint8Array>, { texts, possible }: ExpectedCheckpoint): void {
   const machine = Machine.of(files);
-  const keeper = new Keeper(machine.boot(), Object.assign(new Kept(), { texts, possible }));
+  const program = new CheckpointProgram(
+    machine.boot(),
+    Object.assign(new ExpectedCheckpoint(), { texts, possible }),
+  );
   machine.settle();
-  expect(keeper.isReady).toBe(true);
+  expect(program.isReady).toBe(true);
 }
 
 describe('damage to a checkpoint', () => {

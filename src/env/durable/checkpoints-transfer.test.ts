@@ -1,35 +1,35 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { IncomingCheckpoint } from './checkpoints/incoming-checkpoint.ts';
-import { Keeper, Kept } from './testing/keeper.ts';
+import { CheckpointProgram, ExpectedCheckpoint } from './testing/checkpoint-program.ts';
 import { Machine } from './testing/machine.ts';
 
 /** A machine with a program on it. */
 class Side {
   readonly machine: Machine;
-  keeper: Keeper;
+  program: CheckpointProgram;
 
   constructor(seed: number) {
     this.machine = new Machine(seed);
-    this.keeper = this.restart();
+    this.program = this.restart();
   }
 
-  restart(): Keeper {
-    this.keeper = new Keeper(this.machine.restart(), new Kept());
+  restart(): CheckpointProgram {
+    this.program = new CheckpointProgram(this.machine.restart(), new ExpectedCheckpoint());
     this.machine.settle();
-    return this.keeper;
+    return this.program;
   }
 
   save(sizes: readonly number[]): void {
-    const { texts } = this.keeper;
+    const { texts } = this.program;
     for (const size of sizes) texts.push(String(texts.length % 10).repeat(size));
-    this.keeper.save();
+    this.program.save();
   }
 
   /** Whether it counts now. */
   adopt(incoming: IncomingCheckpoint): boolean | undefined {
     let answer: boolean | undefined;
-    this.keeper.checkpoints.adopt(incoming, (isAdopted) => {
+    this.program.checkpoints.adopt(incoming, (isAdopted) => {
       answer = isAdopted;
     });
     this.machine.settle();
@@ -47,12 +47,12 @@ class Transfer {
   constructor(from: Side, to: Side) {
     this.#from = from;
     this.#to = to;
-    this.source = from.keeper.checkpoints.open();
+    this.source = from.program.checkpoints.open();
     this.incoming = this.begin();
   }
 
   begin(): IncomingCheckpoint {
-    this.incoming = this.#to.keeper.checkpoints.receive(this.source.checkpoint);
+    this.incoming = this.#to.program.checkpoints.receive(this.source.checkpoint);
     return this.incoming;
   }
 
@@ -80,7 +80,7 @@ it('brings a checkpoint to another node, whatever happens on the way', () => {
     const [from, to] = [new Side(1), new Side(2)];
     from.save(first);
     from.machine.settle();
-    const sent = [...from.keeper.texts];
+    const sent = [...from.program.texts];
     const transfer = new Transfer(from, to);
     for (const { length, what } of events) {
       to.machine.storage.isFull = what === 'full disk';
@@ -93,7 +93,7 @@ it('brings a checkpoint to another node, whatever happens on the way', () => {
     to.machine.storage.isFull = false;
     transfer.finish();
     expect(to.adopt(transfer.incoming)).toBe(true);
-    to.keeper.load(() => expect(to.keeper.texts).toEqual(sent));
+    to.program.load(() => expect(to.program.texts).toEqual(sent));
     to.machine.settle();
     transfer.source.close();
     from.machine.settle();
@@ -111,7 +111,7 @@ it('does not adopt what was damaged on the way', () => {
   transfer.send(50_000, 10, (range) => range.map((byte) => byte ^ 1));
   transfer.finish();
   expect(to.adopt(transfer.incoming)).toBe(false);
-  expect(to.keeper.checkpoints.current).toBeNull();
+  expect(to.program.checkpoints.current).toBeNull();
   expect(to.machine.files().size).toBe(0);
 });
 
@@ -122,8 +122,8 @@ it('lets a checkpoint that is being saved end before another is adopted', () => 
   const transfer = new Transfer(from, to);
   transfer.finish();
   to.save([200_000]);
-  expect(to.keeper.checkpoints.isSaving).toBe(true);
+  expect(to.program.checkpoints.isSaving).toBe(true);
   expect(to.adopt(transfer.incoming)).toBe(true);
-  expect(to.keeper.checkpoints.current?.number).toBe(3);
+  expect(to.program.checkpoints.current?.number).toBe(3);
   expect(to.machine.files().size).toBe(2);
 });

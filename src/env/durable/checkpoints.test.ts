@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../../test/tiers.ts';
-import { Keeper, Kept } from './testing/keeper.ts';
+import { CheckpointProgram, ExpectedCheckpoint } from './testing/checkpoint-program.ts';
 import { Machine } from './testing/machine.ts';
 
 interface Step {
@@ -30,17 +30,17 @@ const life = fc.record({
   callsUntilCrash: fc.nat(100),
 });
 
-function live(machine: Machine, keeper: Keeper, steps: readonly Step[]): void {
+function live(machine: Machine, program: CheckpointProgram, steps: readonly Step[]): void {
   for (const { texts, callbacks, saves, isFull } of steps) {
     for (let i = 0; i < callbacks && machine.step(); i++);
     if (!machine.hasPower) break;
     machine.storage.isFull = isFull;
-    if (!keeper.isReady) continue;
-    keeper.texts.push(...texts);
-    if (saves) keeper.save();
+    if (!program.isReady) continue;
+    program.texts.push(...texts);
+    if (saves) program.save();
   }
   machine.storage.isFull = false;
-  expect(keeper.failures).toEqual([]);
+  expect(program.failures).toEqual([]);
 }
 
 it('leaves the old checkpoint or the new one, whenever the program dies or the power fails', () => {
@@ -48,16 +48,16 @@ it('leaves the old checkpoint or the new one, whenever the program dies or the p
   fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {
       const machine = new Machine(seed);
-      const kept = new Kept();
+      const kept = new ExpectedCheckpoint();
       for (const { isAfterKill, steps, callsUntilCrash } of lives) {
         const env = machine.restart(isAfterKill);
         machine.callsLeft = callsUntilCrash;
-        const keeper = new Keeper(env, kept);
-        live(machine, keeper, steps);
-        captures.full += keeper.captures.full;
-        captures.partial += keeper.captures.partial;
+        const program = new CheckpointProgram(env, kept);
+        live(machine, program, steps);
+        captures.full += program.captures.full;
+        captures.partial += program.captures.partial;
       }
-      const last = new Keeper(machine.restart(), kept);
+      const last = new CheckpointProgram(machine.restart(), kept);
       machine.settle();
       expect(last.isReady).toBe(true);
       expect(machine.files().size).toBeLessThanOrEqual(2);

@@ -19,7 +19,7 @@ const life = fc.record({
 });
 
 /** All that was ever added, in order, and how many of that was answered for. */
-class Truth {
+class ExpectedJournal {
   added: { readonly name: string; readonly amount: number }[] = [];
   answered = 0;
 
@@ -40,7 +40,12 @@ class Truth {
   }
 }
 
-function start(machine: Machine, truth: Truth, isAfterKill = false, calls = Number.POSITIVE_INFINITY) {
+function start(
+  machine: Machine,
+  truth: ExpectedJournal,
+  isAfterKill = false,
+  calls = Number.POSITIVE_INFINITY,
+) {
   const counters = new Counters(machine.restart(isAfterKill), SEGMENT_BYTES);
   machine.callsLeft = calls;
   machine.onTurnEnd = () => counters.onTurnEnd();
@@ -55,7 +60,7 @@ function start(machine: Machine, truth: Truth, isAfterKill = false, calls = Numb
 it('is where it was, whenever the program dies or the power fails', () => {
   const property = fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), fc.nat(), (lives, seed) => {
     const machine = new Machine(seed);
-    const truth = new Truth();
+    const truth = new ExpectedJournal();
     for (const { isAfterKill, steps, callsUntilCrash } of lives) {
       const started = start(machine, truth, isAfterKill, callsUntilCrash);
       for (const { adds, callbacks } of steps) {
@@ -79,7 +84,7 @@ it('is where it was, whenever the program dies or the power fails', () => {
 
 it('keeps the journal short, and refuses to start without a part of it', () => {
   const machine = new Machine(1);
-  const { counters } = start(machine, new Truth());
+  const { counters } = start(machine, new ExpectedJournal());
   machine.settle();
   for (let i = 0; i < 1000; i++) {
     counters.add(NAMES[i % 3]!, 1, () => {});

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { CorruptFileError } from './corrupt-file.ts';
+import { ExpectedJournal, JournalProgram } from './testing/journal-program.ts';
 import { Machine } from './testing/machine.ts';
-import { Scribe, Truth } from './testing/scribe.ts';
 
 interface Written {
   readonly files: ReadonlyMap<string, Uint8Array>;
-  readonly truth: Truth;
+  readonly truth: ExpectedJournal;
   /** The last file, the end of its first frame and the beginning of its last one. */
   readonly last: string;
   readonly firstFrameEnd: number;
@@ -15,16 +15,16 @@ interface Written {
 /** Segments of several frames each, the first of them dropped; the last frame has one record. */
 function written(prefix = 'text'): Written {
   const machine = new Machine(1);
-  const truth = new Truth();
-  const scribe = new Scribe(machine, machine.boot(), truth);
+  const truth = new ExpectedJournal();
+  const program = new JournalProgram(machine, machine.boot(), truth);
   machine.settle();
   let lastFrameAt = 0;
   for (let i = 0; i < 60; i++) {
     lastFrameAt = [...machine.files().values()].at(-1)?.length ?? 0;
-    scribe.write(`${prefix} ${i}`);
-    scribe.journal.flush();
+    program.write(`${prefix} ${i}`);
+    program.journal.flush();
     if (i % 3 > 0) machine.settle();
-    if (i === 30) scribe.dropHalf();
+    if (i === 30) program.dropHalf();
   }
   const files = machine.files();
   const [last, content] = [...files].at(-1)!;
@@ -33,16 +33,16 @@ function written(prefix = 'text'): Written {
 }
 
 /** How many bytes of a torn end were cut off. */
-function recover(files: ReadonlyMap<string, Uint8Array>, truth: Truth, id = 'n1'): number {
+function recover(files: ReadonlyMap<string, Uint8Array>, truth: ExpectedJournal, id = 'n1'): number {
   const machine = Machine.of(files);
-  const scribe = new Scribe(machine, machine.boot('boot', id), truth);
+  const program = new JournalProgram(machine, machine.boot('boot', id), truth);
   machine.settle();
-  expect(scribe.isReady).toBe(true);
+  expect(program.isReady).toBe(true);
   return machine.events.find((event) => event.name === 'journal-recovered')!.tornBytes as number;
 }
 
-function sameTruth({ texts, kept }: Truth, durable: number): Truth {
-  return Object.assign(new Truth(), { texts, kept, durable });
+function sameTruth({ texts, kept }: ExpectedJournal, durable: number): ExpectedJournal {
+  return Object.assign(new ExpectedJournal(), { texts, kept, durable });
 }
 
 /** Cuts the last file behind its first frame: like this it was once, so that nobody can tell. */

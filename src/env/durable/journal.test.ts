@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../../test/tiers.ts';
+import { ExpectedJournal, JournalProgram } from './testing/journal-program.ts';
 import { Machine } from './testing/machine.ts';
-import { Scribe, Truth } from './testing/scribe.ts';
 
 interface Step {
   readonly texts: readonly string[];
@@ -25,31 +25,31 @@ const life = fc.record({
   callsUntilCrash: fc.nat(150),
 });
 
-function live(machine: Machine, scribe: Scribe, steps: readonly Step[]): void {
+function live(machine: Machine, program: JournalProgram, steps: readonly Step[]): void {
   for (const { texts, callbacks, drops, isFull } of steps) {
     for (let i = 0; i < callbacks && machine.step(); i++);
     if (!machine.hasPower) break;
     machine.storage.isFull = isFull;
-    if (!scribe.isReady) continue;
-    for (const text of texts) scribe.write(text);
-    if (drops) scribe.dropHalf();
-    scribe.journal.flush();
+    if (!program.isReady) continue;
+    for (const text of texts) program.write(text);
+    if (drops) program.dropHalf();
+    program.journal.flush();
   }
   machine.storage.isFull = false;
-  expect(scribe.failures).toEqual([]);
+  expect(program.failures).toEqual([]);
 }
 
 it('keeps what it called durable, whenever the program dies or the power fails, also while it recovers', () => {
   fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {
       const machine = new Machine(seed);
-      const truth = new Truth();
+      const truth = new ExpectedJournal();
       for (const { isAfterKill, steps, callsUntilCrash } of lives) {
         const env = machine.restart(isAfterKill);
         machine.callsLeft = callsUntilCrash;
-        live(machine, new Scribe(machine, env, truth), steps);
+        live(machine, new JournalProgram(machine, env, truth), steps);
       }
-      const last = new Scribe(machine, machine.restart(), truth);
+      const last = new JournalProgram(machine, machine.restart(), truth);
       machine.settle();
       expect(last.isReady).toBe(true);
     }),
@@ -58,60 +58,60 @@ it('keeps what it called durable, whenever the program dies or the power fails, 
 });
 
 /** A scribe on a machine, ready to write. */
-function scribeOn(machine: Machine, env = machine.boot()): Scribe {
-  const scribe = new Scribe(machine, env, new Truth());
+function scribeOn(machine: Machine, env = machine.boot()): JournalProgram {
+  const program = new JournalProgram(machine, env, new ExpectedJournal());
   machine.settle();
-  return scribe;
+  return program;
 }
 
 it('waits for space, and loses nothing by that', () => {
   const machine = new Machine(1);
-  const scribe = scribeOn(machine);
-  scribe.write('before');
-  scribe.journal.flush();
+  const program = scribeOn(machine);
+  program.write('before');
+  program.journal.flush();
   machine.settle();
   machine.storage.isFull = true;
   for (let i = 0; i < 100; i++) {
-    scribe.write('a text that is longer than what is left of the last block'.repeat(9));
-    scribe.journal.flush();
+    program.write('a text that is longer than what is left of the last block'.repeat(9));
+    program.journal.flush();
     for (let n = 0; n < 5; n++) machine.step();
   }
-  expect(scribe.journal.durable).toBe(1);
+  expect(program.journal.durable).toBe(1);
   machine.storage.isFull = false;
   machine.settle();
-  expect(scribe.journal.durable).toBe(101);
+  expect(program.journal.durable).toBe(101);
 });
 
 it('calls nothing durable any more once a sync has failed', () => {
   const machine = new Machine(1);
   const env = machine.boot();
-  const scribe = scribeOn(machine, env);
-  scribe.write('first');
-  scribe.journal.flush();
+  const program = scribeOn(machine, env);
+  program.write('first');
+  program.journal.flush();
   machine.settle();
   const sync = env.disk.sync.bind(env.disk);
   env.disk.sync = (file, done) => sync(file, () => done('EIO'));
-  scribe.write('second');
-  scribe.journal.flush();
+  program.write('second');
+  program.journal.flush();
   machine.settle();
   env.disk.sync = sync;
-  scribe.write('third');
-  scribe.journal.flush();
+  program.write('third');
+  program.journal.flush();
   machine.settle();
-  expect(scribe.failures).toEqual(['write EIO']);
-  expect(scribe.journal.durable).toBe(1);
+  expect(program.failures).toEqual(['write EIO']);
+  expect(program.journal.durable).toBe(1);
 });
 
 it('writes a large batch in frames, and records larger than a segment', () => {
   const machine = new Machine(1);
-  const truth = new Truth();
-  const scribe = new Scribe(machine, machine.boot(), truth);
+  const truth = new ExpectedJournal();
+  const program = new JournalProgram(machine, machine.boot(), truth);
   machine.settle();
-  for (let i = 0; i < 50; i++) scribe.write(String(i).repeat(50_000));
-  scribe.journal.flush();
+  for (let i = 0; i < 50; i++) program.write(String(i).repeat(50_000));
+  program.journal.flush();
   machine.settle();
-  expect(scribe.journal.durable).toBe(50);
+  expect(program.journal.durable).toBe(50);
   expect(Math.max(...[...machine.files().values()].map((content) => content.length))).toBeGreaterThan(4e6);
-  new Scribe(machine, machine.restart(), truth);
+  new JournalProgram(machine, machine.restart(), truth);
   machine.settle();
 });

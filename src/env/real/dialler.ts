@@ -41,7 +41,7 @@ export class Dialler {
 
   constructor(options: DiallerOptions) {
     this.#options = options;
-    const events = { onAsk: () => this.#connection?.sign(), onDead: () => this.#hangUp() };
+    const events = { onProbe: () => this.#connection?.sign(), onDead: () => this.#hangUp() };
     this.#watch = options.findDeadLines ? new Keepalive(events) : null;
   }
 

@@ -21,7 +21,7 @@ export interface HostSpec {
   readonly bugPath?: string;
   /** All settings of the target. */
   readonly settings: Settings;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   /** Port 0: one that the system chooses. */
   readonly listen: Address;
   readonly addresses: Readonly<Record<NodeId, Address>>;
@@ -79,7 +79,7 @@ export type HostReport =
   /** The reply to a clock request. */
   | ({ readonly control: 'clocks' } & HostClocks)
   /** The node could not be started; the process ends with code 1. */
-  | { readonly control: 'failed'; readonly code: string; readonly sentence: string };
+  | { readonly control: 'failed'; readonly code: string; readonly errorText: string };
 
 const REPORT_PREFIX = '{"control":';
 

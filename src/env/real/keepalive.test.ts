@@ -7,7 +7,7 @@ let watch: Keepalive;
 beforeEach(() => {
   vi.useFakeTimers();
   said = [];
-  watch = new Keepalive({ onAsk: () => said.push('ask'), onDead: () => said.push('dead') });
+  watch = new Keepalive({ onProbe: () => said.push('ask'), onDead: () => said.push('dead') });
 });
 afterEach(() => void vi.useRealTimers());
 

@@ -8,7 +8,7 @@ const QUIET_MS = 300;
 const SIGN_MS_MAX = 1000;
 
 export interface DeadLineEvents {
-  readonly onAsk: () => void;
+  readonly onProbe: () => void;
   readonly onDead: () => void;
 }
 
@@ -24,7 +24,7 @@ export class Keepalive {
   onSend(): void {
     if (this.#timer !== null) return;
     this.#wait(SIGN_MS_MAX, this.#events.onDead);
-    this.#events.onAsk();
+    this.#events.onProbe();
   }
 
   /** The peer replied, so it has received everything sent before the ping. */

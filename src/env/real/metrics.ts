@@ -39,8 +39,8 @@ export function serveMetrics(address: Address, monitored: Monitored): Promise<nu
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       const why = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
-      const sentence = `cannot serve metrics on ${address.host}:${address.port}: ${why}`;
-      reject(new FaultlineError('cannot-listen', sentence, error));
+      const errorText = `cannot serve metrics on ${address.host}:${address.port}: ${why}`;
+      reject(new FaultlineError('cannot-listen', errorText, error));
     });
     server.listen(address, () => {
       const bound = server.address();

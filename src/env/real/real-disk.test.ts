@@ -8,17 +8,17 @@ import type { DiskError } from '../disk.ts';
 import { DiskFile } from './disk-file.ts';
 import { RealDisk } from './real-disk.ts';
 
-let folder: string;
+let directory: string;
 let disk: RealDisk;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
-  disk = new RealDisk(join(folder, 'data'), (fn) => fn());
+  directory = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
+  disk = new RealDisk(join(directory, 'data'), (fn) => fn());
 });
 
 afterEach(async () => {
   await disk.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
@@ -39,7 +39,7 @@ function contentOf(file: string): Promise<number[]> {
 }
 
 test('a full disk is ENOSPC, and no sync calls what failed to be written durable', async () => {
-  symlinkSync('/dev/full', join(folder, 'data', 'full'));
+  symlinkSync('/dev/full', join(directory, 'data', 'full'));
   const answers: (DiskError | null)[] = [];
   disk.append('full', bytes(1), (error) => answers.push(error));
   disk.append('full', bytes(2), (error) => answers.push(error));
@@ -48,14 +48,14 @@ test('a full disk is ENOSPC, and no sync calls what failed to be written durable
 });
 
 test('an unwritten byte is reported by the next sync even where nobody asked for the answer of the write', async () => {
-  symlinkSync('/dev/full', join(folder, 'data', 'full'));
+  symlinkSync('/dev/full', join(directory, 'data', 'full'));
   disk.append('full', bytes(1));
   await contentOf('full').catch(() => {});
   expect(await errorOf((done) => disk.sync('full', done))).toBe('ENOSPC');
 });
 
 test('anything else that the system refuses is EIO', async () => {
-  mkdirSync(join(folder, 'data', 'folder'));
+  mkdirSync(join(directory, 'data', 'folder'));
   expect(await errorOf((done) => disk.append('folder', bytes(1), done))).toBe('EIO');
   expect(await errorOf((done) => disk.sync('folder', done))).toBe('EIO');
 });
@@ -75,13 +75,13 @@ test('what is on disk before is found, and files are closed by stop', async () =
   disk.append('f', bytes(1, 2));
   await errorOf((done) => disk.sync('f', done));
   await disk.stop();
-  disk = new RealDisk(join(folder, 'data'), (fn) => fn());
+  disk = new RealDisk(join(directory, 'data'), (fn) => fn());
   disk.append('f', bytes(3));
   expect(await contentOf('f')).toEqual([1, 2, 3]);
 });
 
 test('a file that was never opened can replace one that is open', async () => {
-  writeFileSync(join(folder, 'data', 'old'), 'x');
+  writeFileSync(join(directory, 'data', 'old'), 'x');
   disk.append('new', bytes(1));
   disk.rename('old', 'new');
   disk.append('new', bytes(2));
@@ -97,9 +97,9 @@ test('appends that were queued become one write', async () => {
 });
 
 test('a folder that cannot be made is a sentence', () => {
-  writeFileSync(join(folder, 'file'), '');
-  expect(() => new RealDisk(join(folder, 'file', 'data'), (fn) => fn())).toThrow(
-    /cannot make the data folder/,
+  writeFileSync(join(directory, 'file'), '');
+  expect(() => new RealDisk(join(directory, 'file', 'data'), (fn) => fn())).toThrow(
+    /cannot make the data directory/,
   );
 });
 
@@ -156,7 +156,7 @@ test('any mix of operations, batched as they come, does what they would do one b
   let round = 0;
   const property = fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
     await disk.stop();
-    disk = new RealDisk(join(folder, `data-${round++}`), (fn) => fn());
+    disk = new RealDisk(join(directory, `data-${round++}`), (fn) => fn());
     const model = new Map<string, number[]>();
     const expected = steps.map((each) => applyTo(model, each));
     const answers: Promise<DiskError | null>[] = [];

@@ -16,7 +16,7 @@ import { Lanes } from './lanes.ts';
 /** The number of files kept open; idle ones beyond it are closed. */
 const OPEN_FILES_MAX = 256;
 /** The lane of the directory itself; no file can have this name. */
-const FOLDER = '/';
+const DIRECTORY = '/';
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -27,7 +27,7 @@ interface DirSync {
 }
 
 export class RealDisk implements Disk {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #run: (fn: () => void) => void;
   readonly #files = new Map<string, DiskFile>();
   readonly #lanes = new Lanes<FileOp>((file, ops) => this.#runBatch(file, ops));
@@ -37,15 +37,15 @@ export class RealDisk implements Disk {
   #dirSync: DirSync | null = null;
 
   /** `run` calls the callbacks, unless the node is dead by then. */
-  constructor(folder: string, run: (fn: () => void) => void) {
-    this.#folder = folder;
+  constructor(directory: string, run: (fn: () => void) => void) {
+    this.#directory = directory;
     this.#run = run;
     try {
-      mkdirSync(folder, { recursive: true });
+      mkdirSync(directory, { recursive: true });
     } catch (error) {
       throw new FaultlineError(
         'cannot-write',
-        `cannot make the data folder ${folder}: ${messageOf(error)}`,
+        `cannot make the data folder ${directory}: ${messageOf(error)}`,
         error,
       );
     }
@@ -84,10 +84,10 @@ export class RealDisk implements Disk {
 
   list(done: (error: DiskError | null, files: readonly string[]) => void): void {
     this.#dirSync = null;
-    this.#lanes.addBarrier(FOLDER, async () => {
+    this.#lanes.addBarrier(DIRECTORY, async () => {
       let files: string[] = [];
       const error = await outcome(async () => {
-        const entries = await readdir(this.#folder, { withFileTypes: true });
+        const entries = await readdir(this.#directory, { withFileTypes: true });
         files = entries
           .filter((entry) => entry.isFile())
           .map((entry) => entry.name)
@@ -116,7 +116,7 @@ export class RealDisk implements Disk {
   }
 
   rename(from: string, to: string, done?: DiskDone): void {
-    this.#alone([from, to, FOLDER], async () => {
+    this.#alone([from, to, DIRECTORY], async () => {
       const error = await outcome(async () => {
         await rename(this.#path(from), this.#path(to));
         if (from === to) return;
@@ -133,7 +133,7 @@ export class RealDisk implements Disk {
   }
 
   remove(file: string, done?: DiskDone): void {
-    this.#alone([file, FOLDER], async () => {
+    this.#alone([file, DIRECTORY], async () => {
       const error = await outcome(async () => {
         await unlink(this.#path(file));
         this.#unreported.delete(file);
@@ -149,7 +149,7 @@ export class RealDisk implements Disk {
       return;
     }
     const group: DirSync = { done: [done], begun: false };
-    this.#alone([FOLDER, ...this.#lanes.active()], async () => {
+    this.#alone([DIRECTORY, ...this.#lanes.active()], async () => {
       group.begun = true;
       const error = await outcome(() => this.#syncFolder());
       for (const each of group.done) this.#run(() => each(error));
@@ -170,7 +170,7 @@ export class RealDisk implements Disk {
   }
 
   #alone(lanes: readonly string[], run: () => Promise<void>): void {
-    for (const lane of lanes) if (lane !== FOLDER) checkFileName(lane);
+    for (const lane of lanes) if (lane !== DIRECTORY) checkFileName(lane);
     this.#dirSync = null;
     this.#lanes.addAlone(lanes, run);
   }
@@ -200,11 +200,11 @@ export class RealDisk implements Disk {
   }
 
   async #syncFolder(): Promise<void> {
-    const folder = await open(this.#folder);
+    const directory = await open(this.#directory);
     try {
-      await folder.sync();
+      await directory.sync();
     } finally {
-      await folder.close();
+      await directory.close();
     }
   }
 
@@ -237,6 +237,6 @@ export class RealDisk implements Disk {
   }
 
   #path(file: string): string {
-    return join(this.#folder, file);
+    return join(this.#directory, file);
   }
 }

@@ -31,7 +31,7 @@ export interface RealEnvOptions<M> {
   readonly cluster: string;
   readonly addressOf: AddressBook;
   /** The directory of the disk. Without one, as for a client, every disk call fails. */
-  readonly dataFolder?: string;
+  readonly dataDirectory?: string;
   /** The seed of `random`; random by default. */
   readonly seed?: number;
   readonly settings?: Settings;
@@ -96,7 +96,7 @@ export class RealEnv<M> implements Env<M> {
   #what: unknown = 'host';
 
   constructor(options: RealEnvOptions<M>) {
-    const { id, nodes, dataFolder } = options;
+    const { id, nodes, dataDirectory } = options;
     this.id = id;
     this.nodes = nodes;
     this.peers = nodes.filter((node) => node !== id);
@@ -113,7 +113,7 @@ export class RealEnv<M> implements Env<M> {
     this.#turn = new Turn(() => this.#endTurn(), options.onTurn);
     this.#timers = new TimerQueue((fn, afterMs) => this.enter(fn, afterMs));
     this.#realDisk =
-      dataFolder === undefined ? null : new RealDisk(dataFolder, (fn) => this.enter(fn, 'disk'));
+      dataDirectory === undefined ? null : new RealDisk(dataDirectory, (fn) => this.enter(fn, 'disk'));
     this.disk = this.#realDisk ?? new NoDisk((fn) => void this.after(0, fn));
     this.#loopback = new Loopback(this.#turn, (bytes, start, end) => {
       if (!this.#deliver(id, bytes, start, end))

@@ -45,11 +45,11 @@ export class RealTime implements Time {
   }
 
   async runUntil(done: () => boolean): Promise<void> {
-    const poll = setInterval(() => this.poke(), POLL_MS);
+    const poll = setInterval(() => this.checkSoon(), POLL_MS);
     try {
       await new Promise<void>((resolve, reject) => {
         this.#waiting = { done, resolve, reject };
-        this.poke();
+        this.checkSoon();
       });
     } finally {
       clearInterval(poll);
@@ -60,13 +60,13 @@ export class RealTime implements Time {
   /** Real time does not stop, but a rejection ends the run. */
   hold(promise: Promise<unknown>): void {
     promise.then(
-      () => this.poke(),
+      () => this.checkSoon(),
       (error: unknown) => this.fail(error),
     );
   }
 
   /** Checks at once whether `runUntil` is done. */
-  poke(): void {
+  checkSoon(): void {
     const waiting = this.#waiting;
     if (waiting === null) return;
     if (this.#failure !== null) waiting.reject(this.#failure.error);
@@ -76,7 +76,7 @@ export class RealTime implements Time {
   /** Ends the current or next `runUntil` with this error. */
   fail(error: unknown): void {
     this.#failure ??= { error };
-    this.poke();
+    this.checkSoon();
   }
 
   /** No wake comes after this. */
@@ -90,7 +90,7 @@ export class RealTime implements Time {
     } catch (error) {
       this.fail(error);
     }
-    this.poke();
+    this.checkSoon();
   }
 
   #holds(waiting: Waiting): boolean {

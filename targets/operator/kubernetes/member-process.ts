@@ -18,7 +18,7 @@ async function main([name = '', ...founders]: readonly string[]): Promise<void> 
   const database = databaseOfMember(name);
   const env = envFor(database, {
     id: memberName(database, slotOf(name, ADDRESS_SLOTS)),
-    dataFolder: POD.data,
+    dataDirectory: POD.data,
     onLog,
     onCrash,
   });

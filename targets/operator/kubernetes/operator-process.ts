@@ -38,7 +38,7 @@ function optionsOf(args: string[]) {
 async function main(args: string[]): Promise<void> {
   const { backups, image, kubeconfig, cluster } = optionsOf(args);
   const id = `operator@${randomBytes(6).toString('hex')}`;
-  const env = envFor('', { id, dataFolder: backups, onLog, onCrash });
+  const env = envFor('', { id, dataDirectory: backups, onLog, onCrash });
   const { KubernetesApi, kubeconfigOf } = await loadApi();
   const api = new KubernetesApi(kubeconfigOf(kubeconfig), (fn) => env.enter(fn));
   await api.check();

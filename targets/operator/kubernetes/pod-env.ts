@@ -9,7 +9,7 @@ import { SETTINGS } from '../settings.ts';
 /** Address slots: two more than the maximum database size, since members on lost nodes keep theirs. */
 export const ADDRESS_SLOTS = 9;
 
-type PodEnvOptions = Pick<RealEnvOptions<Message>, 'id' | 'dataFolder' | 'onLog' | 'onCrash'>;
+type PodEnvOptions = Pick<RealEnvOptions<Message>, 'id' | 'dataDirectory' | 'onLog' | 'onCrash'>;
 
 /** The environment's nodes are the address slots of this database, which must be in the same namespace. */
 export function envFor(database: string, options: PodEnvOptions): RealEnv<Message> {

@@ -14,7 +14,7 @@ export interface Agent {
 }
 
 /** Sends a message to the control process. */
-export function tell(message: FromAgent): void {
+export function sendToControl(message: FromAgent): void {
   process.stdout.write(formatLine(message));
 }
 
@@ -44,9 +44,9 @@ export function serveAgent(agent: Agent): void {
 
 async function respond(id: number, handle: () => unknown): Promise<void> {
   try {
-    tell({ id, answer: (await handle()) ?? null });
+    sendToControl({ id, answer: (await handle()) ?? null });
   } catch (error) {
     const code = error instanceof FaultlineError ? error.code : 'agent-failed';
-    tell({ id, code, sentence: messageOf(error) });
+    sendToControl({ id, code, errorText: messageOf(error) });
   }
 }

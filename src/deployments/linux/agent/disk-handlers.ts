@@ -12,7 +12,7 @@ export interface NodeWithDisk {
 
 export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls> {
   return {
-    damage: (damage) => node().disk.rot.damage(damage),
+    damage: (damage) => node().disk.corruption.damage(damage),
     repair: () => node().disk.repair(),
     fill: () => node().disk.fill(),
     free: async () => {

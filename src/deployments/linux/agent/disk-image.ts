@@ -28,14 +28,14 @@ export class DiskImage {
   readonly #path: string;
   #file: FileHandle | null = null;
 
-  private constructor(folder: string) {
-    this.mountPoint = join(folder, 'disk');
-    this.#path = join(folder, 'disk.img');
+  private constructor(directory: string) {
+    this.mountPoint = join(directory, 'disk');
+    this.#path = join(directory, 'disk.img');
   }
 
   /** Throws a `FaultlineError` that says what the node's machine lacks. */
-  static async make(node: string, folder: string): Promise<DiskImage> {
-    const image = new DiskImage(folder);
+  static async make(node: string, directory: string): Promise<DiskImage> {
+    const image = new DiskImage(directory);
     const missing = missingPrograms(PROGRAMS);
     try {
       if (missing.length > 0)
@@ -48,8 +48,8 @@ export class DiskImage {
     } catch (error) {
       // A failing program prints the reason last.
       const reason = messageOf(error).split(': ').at(-1);
-      const sentence = `disk faults need root and loop devices on the machine of ${node}: ${reason}`;
-      throw new FaultlineError('no-disk-image', sentence, error);
+      const errorText = `disk faults need root and loop devices on the machine of ${node}: ${reason}`;
+      throw new FaultlineError('no-disk-image', errorText, error);
     }
   }
 

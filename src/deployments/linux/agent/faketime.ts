@@ -17,8 +17,8 @@ const FOLDERS = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
  */
 export function findFaketime(node: string): string {
   const architectures = readdirSync('/usr/lib').filter((name) => name.includes('-linux-'));
-  const folders = [...FOLDERS, ...architectures.map((name) => join('/usr/lib', name))];
-  const found = folders.map((folder) => join(folder, LIBRARY)).find((path) => existsSync(path));
+  const directories = [...FOLDERS, ...architectures.map((name) => join('/usr/lib', name))];
+  const found = directories.map((directory) => join(directory, LIBRARY)).find((path) => existsSync(path));
   if (found !== undefined) return found;
   const message = `clock faults need libfaketime, which is not installed on the machine of ${node}`;
   throw new FaultlineError('no-faketime', message);

@@ -32,12 +32,12 @@ interface Prepared {
 }
 
 export class AgentHandlers {
-  readonly #tell: (message: FromAgent) => void;
+  readonly #sendToControl: (message: FromAgent) => void;
   #prepared: Prepared | null = null;
   #spec: HostSpec | ServerSpec | null = null;
 
-  constructor(tell: (message: FromAgent) => void) {
-    this.#tell = tell;
+  constructor(sendToControl: (message: FromAgent) => void) {
+    this.#sendToControl = sendToControl;
   }
 
   readonly handlers: Handlers = {
@@ -85,12 +85,12 @@ export class AgentHandlers {
 
   async #prepare(setup: AgentSetup): Promise<null> {
     assert(this.#prepared === null, 'an agent is prepared once');
-    mkdirSync(join(setup.folder, 'modules'), { recursive: true });
-    for (const { name, text } of setup.modules) writeFileSync(join(setup.folder, 'modules', name), text);
+    mkdirSync(join(setup.directory, 'modules'), { recursive: true });
+    for (const { name, text } of setup.modules) writeFileSync(join(setup.directory, 'modules', name), text);
     const wrapper = await nodeWrapper(setup.user);
     const clock = setup.needs.includes('clock.skew') ? await NodeClock.make(setup, wrapper) : null;
     const disk = await NodeDisk.make(setup);
-    const running = new RunningList(setup.folder);
+    const running = new RunningList(setup.directory);
     running.open();
     const runner = this.#makeRunner(setup, running, () => clock?.wrap() ?? wrapper);
     const firewall = setup.needs.includes('net.partition') ? new Firewall(setup) : null;
@@ -114,11 +114,11 @@ export class AgentHandlers {
       onSpawn: (process) => running.add(node, process),
       onGone: () => {
         running.delete(node);
-        this.#tell({ gone: true });
+        this.#sendToControl({ gone: true });
       },
-      onRole: (role) => this.#tell({ role }),
-      onLog: (log) => this.#tell({ log }),
-      onUnaskedExit: (broke) => this.#tell({ broke }),
+      onRole: (role) => this.#sendToControl({ role }),
+      onLog: (log) => this.#sendToControl({ log }),
+      onUnaskedExit: (broke) => this.#sendToControl({ broke }),
     });
   }
 
@@ -126,7 +126,7 @@ export class AgentHandlers {
     const { runner, setup, disk, running } = this.#node;
     if (this.#spec === null && isServerSpec(spec))
       running.addResource({ kind: 'marked-processes', marker: spec.marker });
-    this.#spec = { ...(isServerSpec(spec) ? spec : this.#hostSpec(spec)), dataFolder: disk.dataFolder };
+    this.#spec = { ...(isServerSpec(spec) ? spec : this.#hostSpec(spec)), dataDirectory: disk.dataDirectory };
     await runner.start();
     const { pid, address } = runner;
     if (pid === null || address === undefined)
@@ -137,7 +137,8 @@ export class AgentHandlers {
   /** Adapts paths and addresses to this machine. */
   #hostSpec(spec: HostSpec): HostSpec {
     const { setup, shaper } = this.#node;
-    const here = (path: string) => (isAbsolute(path) ? join(setup.folder, 'modules', basename(path)) : path);
+    const here = (path: string) =>
+      isAbsolute(path) ? join(setup.directory, 'modules', basename(path)) : path;
     const { targetPath, bugPath } = spec;
     return {
       ...spec,
@@ -148,10 +149,10 @@ export class AgentHandlers {
   }
 
   async #collect(): Promise<string | null> {
-    const folder = dirname(this.#node.disk.dataFolder);
+    const directory = dirname(this.#node.disk.dataDirectory);
     // Reading one byte beyond the limit detects an archive that is too large.
     const pack = 'tar -cz -C "$1" data | base64 -w 0 | head -c "$2"';
-    const archive = await runCommand(['sh', '-c', pack, 'sh', folder, String(ARCHIVE_BYTES_MAX + 1)]);
+    const archive = await runCommand(['sh', '-c', pack, 'sh', directory, String(ARCHIVE_BYTES_MAX + 1)]);
     return archive.length > ARCHIVE_BYTES_MAX ? null : archive;
   }
 

@@ -10,7 +10,7 @@ export interface LeaseEvents {
 
 export class Lease {
   readonly #events: LeaseEvents;
-  #heardMs = performance.now();
+  #renewedMs = performance.now();
   #isExpired = false;
 
   constructor(events: LeaseEvents) {
@@ -19,12 +19,12 @@ export class Lease {
   }
 
   renew(): void {
-    this.#heardMs = performance.now();
+    this.#renewedMs = performance.now();
     this.#isExpired = false;
   }
 
   #look(): void {
-    const silenceMs = performance.now() - this.#heardMs;
+    const silenceMs = performance.now() - this.#renewedMs;
     if (silenceMs > ABANDONED_MS) this.#events.onAbandoned();
     if (silenceMs < LEASE_MS || this.#isExpired) return;
     this.#isExpired = true;

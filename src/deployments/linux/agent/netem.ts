@@ -18,9 +18,9 @@ const BANDS_MAX = 16;
 const PACKETS_MAX = 10_000;
 
 /** The route to another node. */
-interface Way {
+interface Route {
   readonly address: string;
-  readonly card: string;
+  readonly device: string;
   /** The band, as `tc` writes it. */
   readonly band: string;
   /** Its current shape, or null if it is healthy. */
@@ -46,7 +46,7 @@ export interface NetemOptions {
 export class Netem {
   readonly #options: NetemOptions;
   readonly #handle: string;
-  readonly #ways = new Map<NodeId, Way>();
+  readonly #routes = new Map<NodeId, Route>();
   readonly #undos: (readonly string[])[] = [];
 
   constructor(options: NetemOptions) {
@@ -61,26 +61,26 @@ export class Netem {
       throw new FaultlineError('too-many-nodes', `netem can tell ${BANDS_MAX - 1} other nodes apart`);
     for (const [node, host] of hosts) {
       const { address } = await lookup(host, { family: 4 });
-      const card = await cardTo(address);
-      const band = `${this.#handle}:${(this.#ways.size + 2).toString(16)}`;
-      this.#ways.set(node, { address, card, band, shaped: null });
+      const device = await deviceFor(address);
+      const band = `${this.#handle}:${(this.#routes.size + 2).toString(16)}`;
+      this.#routes.set(node, { address, device, band, shaped: null });
     }
-    const ways = [...this.#ways.values()];
-    for (const card of new Set(ways.map((way) => way.card))) await this.#layQueue(card);
-    for (const way of ways) await this.#filter(way);
+    const routes = [...this.#routes.values()];
+    for (const device of new Set(routes.map((route) => route.device))) await this.#addQdisc(device);
+    for (const route of routes) await this.#filter(route);
     await this.shape([...hosts.keys()], { delayMs: 1 });
     await this.unshape();
   }
 
-  async #layQueue(card: string): Promise<void> {
-    const undo = ['tc', 'qdisc', 'del', 'dev', card, 'root', 'handle', `${this.#handle}:`];
-    this.#options.willMake({ kind: 'qdisc', device: card, handle: this.#handle });
+  async #addQdisc(device: string): Promise<void> {
+    const undo = ['tc', 'qdisc', 'del', 'dev', device, 'root', 'handle', `${this.#handle}:`];
+    this.#options.willMake({ kind: 'qdisc', device, handle: this.#handle });
     const bands = ['bands', String(BANDS_MAX), 'priomap', ...new Array(BANDS_MAX).fill('0')];
-    await tc('qdisc', 'add', 'dev', card, 'root', 'handle', `${this.#handle}:`, 'prio', ...bands);
+    await tc('qdisc', 'add', 'dev', device, 'root', 'handle', `${this.#handle}:`, 'prio', ...bands);
     this.#undos.push(undo);
   }
 
-  async #filter({ card, address, band }: Way): Promise<void> {
+  async #filter({ device, address, band }: Route): Promise<void> {
     const { port, shapesAllTraffic } = this.#options;
     const toPort = [
       ['ip', 'protocol', '6', '0xff'],
@@ -90,29 +90,38 @@ export class Netem {
       'match',
       ...field,
     ]);
-    const place = ['dev', card, 'parent', `${this.#handle}:`, 'protocol', 'ip', 'prio', '1'];
+    const place = ['dev', device, 'parent', `${this.#handle}:`, 'protocol', 'ip', 'prio', '1'];
     await tc('filter', 'add', ...place, 'u32', ...toNode, 'flowid', band);
   }
 
   async shape(to: readonly NodeId[], shape: LinkShape): Promise<void> {
     const isSlow = (shape.delayMs ?? shape.jitterMs ?? shape.bytesPerSecond) !== undefined;
     for (const node of to) {
-      const way = this.#ways.get(node)!;
-      await tc('qdisc', 'replace', 'dev', way.card, 'parent', way.band, 'netem', ...netemWords(shape));
-      way.shaped = { isSlow: isSlow || way.shaped?.isSlow === true };
+      const route = this.#routes.get(node)!;
+      await tc(
+        'qdisc',
+        'replace',
+        'dev',
+        route.device,
+        'parent',
+        route.band,
+        'netem',
+        ...netemArguments(shape),
+      );
+      route.shaped = { isSlow: isSlow || route.shaped?.isSlow === true };
     }
   }
 
   /** Heals all links. Queued packets are dropped; TCP retransmits them sooner than they were due. */
   async unshape(): Promise<ShapeCounts> {
-    const shaped = [...this.#ways.values()].filter((way) => way.shaped !== null);
+    const shaped = [...this.#routes.values()].filter((route) => route.shaped !== null);
     const counts: ShapeCounts[] = [];
-    for (const way of shaped) {
-      const queues = JSON.parse(await tc('-s', '-j', 'qdisc', 'show', 'dev', way.card)) as Queue[];
-      const { packets, drops } = queues.find(({ parent }) => parent === way.band)!;
-      const delayed = way.shaped!.isSlow ? packets : 0;
-      await tc('qdisc', 'del', 'dev', way.card, 'parent', way.band);
-      way.shaped = null;
+    for (const route of shaped) {
+      const queues = JSON.parse(await tc('-s', '-j', 'qdisc', 'show', 'dev', route.device)) as Queue[];
+      const { packets, drops } = queues.find(({ parent }) => parent === route.band)!;
+      const delayed = route.shaped!.isSlow ? packets : 0;
+      await tc('qdisc', 'del', 'dev', route.device, 'parent', route.band);
+      route.shaped = null;
       counts.push({ ...NOTHING_SHAPED, delayed, lost: drops });
     }
     return sumOfCounts(counts);
@@ -124,7 +133,7 @@ export class Netem {
 }
 
 /** Our jitter only adds delay, whereas netem's is symmetric around the mean. */
-function netemWords({ delayMs = 0, jitterMs = 0, lossRatio, bytesPerSecond }: LinkShape): string[] {
+function netemArguments({ delayMs = 0, jitterMs = 0, lossRatio, bytesPerSecond }: LinkShape): string[] {
   const delay = [`${delayMs + jitterMs / 2}ms`, `${jitterMs / 2}ms`];
   return [
     ...['limit', String(PACKETS_MAX)],
@@ -135,7 +144,7 @@ function netemWords({ delayMs = 0, jitterMs = 0, lossRatio, bytesPerSecond }: Li
 }
 
 /** The interface through which an address is reached. */
-async function cardTo(address: string): Promise<string> {
+async function deviceFor(address: string): Promise<string> {
   const [route] = JSON.parse(await runCommand(['ip', '-j', 'route', 'get', address])) as { dev: string }[];
   return route!.dev;
 }

@@ -30,12 +30,12 @@ export class NodeClock {
 
   /** Throws a `FaultlineError` if libfaketime is not installed. */
   static async make(
-    { node, folder }: Pick<AgentSetup, 'node' | 'folder'>,
+    { node, directory }: Pick<AgentSetup, 'node' | 'directory'>,
     wrapper: readonly string[],
   ): Promise<NodeClock> {
     const library = findFaketime(node);
-    mkdirSync(folder, { recursive: true });
-    const file = join(folder, 'clock');
+    mkdirSync(directory, { recursive: true });
+    const file = join(directory, 'clock');
     return new NodeClock(file, await faketimeWrapper(library, file, wrapper));
   }
 

@@ -9,8 +9,8 @@ import { assert } from '../../../core/errors.ts';
 import type { User } from '../machine.ts';
 import type { AgentSetup, DiskSlowness } from '../protocol.ts';
 import { DiskImage } from './disk-image.ts';
+import { FileCorruption } from './file-corruption.ts';
 import { fillDisk, freeDisk } from './full-disk.ts';
-import { Rot } from './rot.ts';
 import { SlowDisk } from './slow-disk.ts';
 
 const NEED_IMAGE: readonly Capability[] = ['disk.full', 'disk.slow', 'disk.power-failure'];
@@ -26,24 +26,24 @@ interface OwnFileSystem {
 
 export class NodeDisk {
   /** The node's data directory. */
-  readonly dataFolder: string;
-  readonly rot: Rot;
+  readonly dataDirectory: string;
+  readonly corruption: FileCorruption;
   readonly #own: OwnFileSystem | null;
   readonly #user: User | undefined;
   #isFull = false;
   #stallMs = 0;
 
-  private constructor(folder: string, own: OwnFileSystem | null, user: User | undefined) {
+  private constructor(directory: string, own: OwnFileSystem | null, user: User | undefined) {
     this.#own = own;
     this.#user = user;
-    this.dataFolder = join(folder, 'data');
-    this.rot = new Rot(this.dataFolder);
-    this.#makeFolder();
+    this.dataDirectory = join(directory, 'data');
+    this.corruption = new FileCorruption(this.dataDirectory);
+    this.#makeDirectory();
   }
 
-  static async make({ node, folder, needs, user }: AgentSetup): Promise<NodeDisk> {
-    if (!needsOwnFileSystem(needs)) return new NodeDisk(folder, null, user);
-    const image = await DiskImage.make(node, folder);
+  static async make({ node, directory, needs, user }: AgentSetup): Promise<NodeDisk> {
+    if (!needsOwnFileSystem(needs)) return new NodeDisk(directory, null, user);
+    const image = await DiskImage.make(node, directory);
     return new NodeDisk(image.mountPoint, { image, slow: new SlowDisk(image.mountPoint) }, user);
   }
 
@@ -63,7 +63,7 @@ export class NodeDisk {
   async repair(): Promise<string[]> {
     const wasFull = this.#isFull;
     if (wasFull) await this.free();
-    const files = this.rot.repair();
+    const files = this.corruption.repair();
     if (wasFull) await this.fill();
     return files;
   }
@@ -89,24 +89,24 @@ export class NodeDisk {
   async cutPower(release: () => Promise<unknown>): Promise<number> {
     const { image, slow } = this.#fileSystem;
     await slow.end();
-    const before = sizes(this.dataFolder);
+    const before = sizes(this.dataDirectory);
     await image.cutPower(release);
     // The directory itself may not have been synced.
-    this.#makeFolder();
-    const after = sizes(this.dataFolder);
+    this.#makeDirectory();
+    const after = sizes(this.dataDirectory);
     if (this.#isFull) await this.fill();
     if (this.#stallMs > 0) await slow.begin(this.#stallMs);
     return [...before].reduce((lost, [name, size]) => lost + Math.max(0, size - (after.get(name) ?? 0)), 0);
   }
 
-  #makeFolder(): void {
-    mkdirSync(this.dataFolder, { recursive: true });
-    if (this.#user !== undefined) chownSync(this.dataFolder, this.#user.uid, this.#user.gid);
+  #makeDirectory(): void {
+    mkdirSync(this.dataDirectory, { recursive: true });
+    if (this.#user !== undefined) chownSync(this.dataDirectory, this.#user.uid, this.#user.gid);
   }
 
   async heal(): Promise<void> {
     await Promise.all([this.free(), this.unslow()]);
-    this.rot.repair();
+    this.corruption.repair();
   }
 
   /** The node has exited. */
@@ -121,8 +121,8 @@ export class NodeDisk {
   }
 }
 
-function sizes(folder: string): Map<string, number> {
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  const stats = names.map((name) => [name, statSync(join(folder, name))] as const);
+function sizes(directory: string): Map<string, number> {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  const stats = names.map((name) => [name, statSync(join(directory, name))] as const);
   return new Map(stats.filter(([, stat]) => stat.isFile()).map(([name, { size }]) => [name, size]));
 }

@@ -37,6 +37,6 @@ function commandError(argv: readonly string[], error: Error, stderr: string): Fa
   const [program] = argv;
   if ((error as NodeJS.ErrnoException).code === 'ENOENT')
     return new FaultlineError('no-such-program', `the program ${program} is not installed there`, error);
-  const complaint = stderr.trim().split('\n').at(-1) || error.message;
-  return new FaultlineError('command-failed', `"${argv.join(' ')}" failed: ${complaint}`, error);
+  const diagnostic = stderr.trim().split('\n').at(-1) || error.message;
+  return new FaultlineError('command-failed', `"${argv.join(' ')}" failed: ${diagnostic}`, error);
 }

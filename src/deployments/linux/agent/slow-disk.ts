@@ -25,12 +25,12 @@ export class SlowDisk {
    */
   constructor(mountPoint: string) {
     this.#mountPoint = mountPoint;
-    mkdirSync(this.#folder, { recursive: true });
+    mkdirSync(this.#directory, { recursive: true });
     writeFileSync(this.#probe, '.');
-    for (const path of [this.#probe, this.#folder, mountPoint]) syncPath(path);
+    for (const path of [this.#probe, this.#directory, mountPoint]) syncPath(path);
   }
 
-  get #folder(): string {
+  get #directory(): string {
     return join(this.#mountPoint, 'slow');
   }
 
@@ -43,11 +43,13 @@ export class SlowDisk {
     await this.end();
     const stallUs = Math.round(stallMs * 1000);
     await this.#remount(`min_batch_time=${stallUs},max_batch_time=${stallUs}`);
-    await runCommand(['chattr', '+D', this.#folder]);
+    await runCommand(['chattr', '+D', this.#directory]);
     this.#isOn = true;
-    const folders = ['1', '2'].map((turn) => join(this.#folder, turn));
-    const made = folders.map(make);
-    this.#strokes = Promise.all(folders.map((folder, i) => made[i]!.then(() => this.#linger(folder))));
+    const directories = ['1', '2'].map((turn) => join(this.#directory, turn));
+    const made = directories.map(make);
+    this.#strokes = Promise.all(
+      directories.map((directory, i) => made[i]!.then(() => this.#linger(directory))),
+    );
     await Promise.race(made);
   }
 
@@ -79,11 +81,11 @@ export class SlowDisk {
   }
 
   /** A new process each time: the kernel does not hold the same process's operation open twice in a row. */
-  async #linger(folder: string): Promise<void> {
+  async #linger(directory: string): Promise<void> {
     for (;;) {
-      await runCommand(['rmdir', folder]).catch(() => '');
+      await runCommand(['rmdir', directory]).catch(() => '');
       if (!this.#isOn) return;
-      await make(folder);
+      await make(directory);
     }
   }
 
@@ -93,8 +95,8 @@ export class SlowDisk {
 }
 
 /** On a full disk the directory cannot be created, and syncs do not stall. */
-async function make(folder: string): Promise<void> {
-  await runCommand(['mkdir', folder]).catch(() => '');
+async function make(directory: string): Promise<void> {
+  await runCommand(['mkdir', directory]).catch(() => '');
 }
 
 function syncPath(path: string): void {

@@ -45,7 +45,7 @@ export class DelayLine {
   }
 
   /** Delivers all frames in flight immediately. */
-  hurry(): void {
+  flushNow(): void {
     if (this.#held.length > 0) this.#deliver(this.#empty().map((held) => held.bytes));
   }
 

@@ -56,7 +56,7 @@ export class LinkProxy {
   unshape(): ShapeCounts {
     const { delayed, lost, doubled } = this.state;
     Object.assign(this.state, { shape: null, delayed: 0, lost: 0, doubled: 0 });
-    for (const pipe of this.#pipes) pipe.hurry();
+    for (const pipe of this.#pipes) pipe.flushNow();
     return { delayed, lost, doubled };
   }
 

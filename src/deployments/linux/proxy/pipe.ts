@@ -53,8 +53,8 @@ export class Pipe {
   }
 
   /** The shape was removed: delayed frames are delivered. */
-  hurry(): void {
-    this.#line.hurry();
+  flushNow(): void {
+    this.#line.flushNow();
   }
 
   /** The link was cut: frames in flight are dropped and backpressure is released. */

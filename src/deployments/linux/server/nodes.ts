@@ -41,7 +41,7 @@ export function definitionOf(target: ServerTarget, { role }: NodeLayout): Server
   return (role === undefined ? undefined : target.roles?.[role]) ?? target;
 }
 
-export function serverSpec(spec: BackendSpec, node: ServerNode, dataFolder: string): ServerSpec {
+export function serverSpec(spec: BackendSpec, node: ServerNode, dataDirectory: string): ServerSpec {
   const target = serverTarget(spec.target);
   const { ports = [], startTimeoutS = target.startTimeoutS ?? DEFAULT_TIMEOUT_S } = definitionOf(
     target,
@@ -49,7 +49,7 @@ export function serverSpec(spec: BackendSpec, node: ServerNode, dataFolder: stri
   );
   return {
     id: node.id,
-    dataFolder,
+    dataDirectory,
     listen: { host: node.host, port: ports[0] ?? NO_PORT },
     command: target.command(node),
     startTimeoutMs: startTimeoutS * 1000,

@@ -22,27 +22,28 @@ import { serverWrapper } from './wrapper.ts';
 const MARK = '.prepared';
 
 export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]): Promise<void> {
-  const { id, dataFolder, command, listen, user } = spec;
+  const { id, dataDirectory, command, listen, user } = spec;
   if (listen.port !== NO_PORT && (await isOpen(listen)))
     throw new FaultlineError(
       'node-died',
       `node ${id} cannot be started: port ${listen.port} is already in use on ${listen.host}`,
     );
-  if (existsSync(join(dataFolder, MARK))) return;
-  for (const name of readdirSync(dataFolder)) rmSync(join(dataFolder, name), { recursive: true });
-  for (const [name, text] of Object.entries(command.files ?? {})) writeDurably(join(dataFolder, name), text);
+  if (existsSync(join(dataDirectory, MARK))) return;
+  for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
+  for (const [name, text] of Object.entries(command.files ?? {}))
+    writeDurably(join(dataDirectory, name), text);
   try {
-    if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataFolder]);
+    if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? [])
       await runCommand([...wrapper, ...serverWrapper(spec), ...argv], {
-        cwd: dataFolder,
+        cwd: dataDirectory,
         environment: environmentOf(spec),
         timeoutMs: prepareTimeoutMs(spec),
       });
   } catch (error) {
     throw new FaultlineError('node-died', `node ${id} could not be prepared: ${messageOf(error)}`, error);
   }
-  writeDurably(join(dataFolder, MARK), '');
+  writeDurably(join(dataDirectory, MARK), '');
 }
 
 /** Synced, so that a simulated power failure cannot take the server's configuration. */
@@ -52,7 +53,7 @@ function writeDurably(path: string, text: string): void {
   writeSync(file, text);
   fsyncSync(file);
   closeSync(file);
-  const folder = openSync(dirname(path), 'r');
-  fsyncSync(folder);
-  closeSync(folder);
+  const directory = openSync(dirname(path), 'r');
+  fsyncSync(directory);
+  closeSync(directory);
 }

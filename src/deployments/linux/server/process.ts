@@ -61,12 +61,12 @@ export class ServerProcess implements Incarnation {
     const { run, beside = [] } = spec.command;
     const environment = environmentOf(spec);
     // Outside the data directory, which disk faults may hit.
-    const output = `${spec.dataFolder}.assertions`;
+    const output = `${spec.dataDirectory}.assertions`;
     const assertions = new AssertionFiles(output, (line) => events.onLog(line), spec.user);
     const children = [run, ...beside].map((argv, i) => {
       const [program, ...args] = [...wrapper, ...serverWrapper(spec), ...argv];
       const child = spawn(program!, args, {
-        cwd: spec.dataFolder,
+        cwd: spec.dataDirectory,
         env: { ...process.env, ...assertionEnvironment(output, `program-${i}.jsonl`), ...environment },
         // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
         detached: true,

@@ -12,7 +12,7 @@ const PREPARE_TIMEOUT_MS_MIN = 40_000;
 
 export interface ServerSpec {
   readonly id: NodeId;
-  readonly dataFolder: string;
+  readonly dataDirectory: string;
   /** The node has started when this address accepts connections. */
   readonly listen: Address;
   readonly command: ServerCommand;

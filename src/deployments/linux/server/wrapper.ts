@@ -22,10 +22,10 @@ const REMOUNT = `
 mount -n -t tmpfs -o mode=755 tmpfs "$1" && mkdir -p "$2" && mount -n --no-canonicalize --rbind . "$2" &&
 cd "$2" && shift 2 && exec "$@"`;
 
-export function serverWrapper({ command, user, dataFolder }: ServerSpec): readonly string[] {
+export function serverWrapper({ command, user, dataDirectory }: ServerSpec): readonly string[] {
   const mustHide = command.refusesRoot === true && (user?.uid ?? process.getuid?.()) === 0;
   return [
-    ...(mustHide ? [...keepReachable(dataFolder), ...NOT_ROOT] : []),
+    ...(mustHide ? [...keepReachable(dataDirectory), ...NOT_ROOT] : []),
     // Last, because a change of credentials clears the parent-death signal.
     ...(missingPrograms(['setpriv']).length === 0 ? DIES_WITH_PARENT : []),
   ];
@@ -37,8 +37,8 @@ export function serverWrapper({ command, user, dataFolder }: ServerSpec): readon
  * PostgreSQL then stays in its bin directory and creates its data there. A private mount makes that path
  * reachable.
  */
-function keepReachable(dataFolder: string): string[] {
-  const path = realpathSync(dataFolder);
+function keepReachable(dataDirectory: string): string[] {
+  const path = realpathSync(dataDirectory);
   let outermostClosed: string | undefined;
   for (let dir = dirname(path); dir !== '/'; dir = dirname(dir)) {
     const { uid, gid, mode } = statSync(dir);

@@ -4,7 +4,7 @@
  */
 import type { Disk, DiskError } from '../../disk.ts';
 import { CorruptFileError } from '../corrupt-file.ts';
-import { PartStream, type PartTaker, partBytes } from './part-stream.ts';
+import { type PartConsumer, PartStream, partBytes } from './part-stream.ts';
 import type { PartsEnd } from './part-writer.ts';
 
 /** The size of a read, unless a part is larger. */
@@ -19,7 +19,7 @@ export class PartReader {
   readonly #parts: PartStream;
   readonly #done: PartsDone;
 
-  constructor(disk: Disk, from: PartsEnd, { take, done }: { take: PartTaker; done: PartsDone }) {
+  constructor(disk: Disk, from: PartsEnd, { take, done }: { take: PartConsumer; done: PartsDone }) {
     this.#disk = disk;
     this.#from = from;
     this.#parts = new PartStream(take);

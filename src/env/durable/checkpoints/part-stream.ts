@@ -4,10 +4,10 @@ import { crc32 } from '../crc32.ts';
 import { PART_HEADER_BYTES } from './part-writer.ts';
 
 /** A part is valid only during the call. */
-export type PartTaker = (part: Uint8Array) => void;
+export type PartConsumer = (part: Uint8Array) => void;
 
 export class PartStream {
-  readonly #take: PartTaker;
+  readonly #take: PartConsumer;
   /** Of the last part so far. */
   sum = 0;
   /** Size of all parts so far. */
@@ -15,7 +15,7 @@ export class PartStream {
   /** An incomplete part. */
   readonly #rest = new Writer();
 
-  constructor(take: PartTaker) {
+  constructor(take: PartConsumer) {
     this.#take = take;
   }
 

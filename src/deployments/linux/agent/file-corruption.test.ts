@@ -3,22 +3,22 @@ import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Rot } from './rot.ts';
+import { FileCorruption } from './file-corruption.ts';
 
 const CONTENT = Buffer.alloc(20_000, 'x');
 const SAFE_BYTES = 16 * 1024;
 
 describe('damage to files at rest', () => {
-  let folder: string;
+  let directory: string;
   let file: string;
-  let rot: Rot;
+  let corruption: FileCorruption;
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'faultline-rot-'));
-    file = join(folder, 'log');
-    rot = new Rot(folder);
+    directory = mkdtempSync(join(tmpdir(), 'faultline-rot-'));
+    file = join(directory, 'log');
+    corruption = new FileCorruption(directory);
   });
-  afterEach(() => rmSync(folder, { recursive: true }));
+  afterEach(() => rmSync(directory, { recursive: true }));
 
   /** As programs replace a file: the name comes when the content is whole. */
   async function writeAside(): Promise<void> {
@@ -31,13 +31,13 @@ describe('damage to files at rest', () => {
   it('keeps away from the end of a file that is written to', () => {
     writeFileSync(file, CONTENT);
     for (let i = 0; i < 100; i++) {
-      const damage = rot.damage('flip')!;
+      const damage = corruption.damage('flip')!;
       expect(damage).toMatchObject({ file: 'log', bytes: 8 });
       expect(damage.offset).toBeLessThan(CONTENT.length - SAFE_BYTES);
     }
     expect(readFileSync(file)).not.toEqual(CONTENT);
-    expect(rot.damage('truncate')).toBe(null);
-    rot.repair();
+    expect(corruption.damage('truncate')).toBe(null);
+    corruption.repair();
     expect(readFileSync(file)).toEqual(CONTENT);
   });
 
@@ -46,7 +46,7 @@ describe('damage to files at rest', () => {
     (kind) => {
       const content = Buffer.from(CONTENT.map((_, i) => 1 + Math.floor(i / 512)));
       writeFileSync(file, content);
-      const { offset, bytes } = rot.damage(kind)!;
+      const { offset, bytes } = corruption.damage(kind)!;
       expect(offset % 512).toBe(0);
       expect(offset + bytes).toBeLessThanOrEqual(content.length - SAFE_BYTES);
       const corrupt = readFileSync(file);
@@ -54,45 +54,45 @@ describe('damage to files at rest', () => {
       expect(fill).not.toBe(content[offset]);
       expect(fill === 0).toBe(kind === 'lost-write');
       expect(corrupt).toEqual(Buffer.from(content).fill(fill, offset, offset + bytes));
-      expect(rot.repair()).toEqual(['log']);
+      expect(corruption.repair()).toEqual(['log']);
       expect(readFileSync(file)).toEqual(content);
     },
   );
 
   it('a later lost write reverts to the content at the previous one', () => {
     writeFileSync(file, CONTENT);
-    rot.damage('lost-write');
-    rot.repair();
+    corruption.damage('lost-write');
+    corruption.repair();
     writeFileSync(file, Buffer.from(CONTENT).fill('y', 512, 1024));
-    expect(rot.damage('lost-write')).toEqual({ file: 'log', offset: 512, bytes: 512 });
+    expect(corruption.damage('lost-write')).toEqual({ file: 'log', offset: 512, bytes: 512 });
     expect(readFileSync(file)).toEqual(CONTENT);
   });
 
   it('finds nothing in a file that is too short', () => {
     writeFileSync(file, CONTENT.subarray(0, SAFE_BYTES));
-    expect(rot.damage('flip')).toBe(null);
+    expect(corruption.damage('flip')).toBe(null);
   });
 
   it('cuts a file that got its name when it was whole, again and again', async () => {
     await writeAside();
     for (let i = 0; i < 3; i++) {
-      const { offset, bytes } = rot.damage('truncate')!;
+      const { offset, bytes } = corruption.damage('truncate')!;
       expect(offset + bytes).toBe(CONTENT.length);
       expect(readFileSync(file)).toEqual(CONTENT.subarray(0, offset));
-      expect(rot.repair()).toEqual(['log']);
+      expect(corruption.repair()).toEqual(['log']);
       expect(readFileSync(file)).toEqual(CONTENT);
     }
   });
 
   it('leaves alone what the program has written since', async () => {
     await writeAside();
-    rot.damage('truncate');
+    corruption.damage('truncate');
     appendFileSync(file, 'new');
     const left = readFileSync(file);
-    expect(rot.repair()).toEqual([]);
+    expect(corruption.repair()).toEqual([]);
     expect(readFileSync(file)).toEqual(left);
-    rot.damage('flip');
+    corruption.damage('flip');
     rmSync(file);
-    expect(rot.repair()).toEqual([]);
+    expect(corruption.repair()).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { runCommand } from '../agent/run-command.ts';
 const UNPACK_MS_MAX = 600_000;
 
 /** An archive is unpacked into the run directory, which thereby records what was tested. */
-export async function installFolderOf(
+export async function installDirectoryOf(
   { name, install }: ServerTarget,
   runDir: string,
 ): Promise<{ readonly installFolder?: string }> {

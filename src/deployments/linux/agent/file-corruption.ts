@@ -47,14 +47,14 @@ interface Hit extends Candidate {
   readonly after: Uint8Array;
 }
 
-export class Rot {
-  readonly #folder: string;
+export class FileCorruption {
+  readonly #directory: string;
   #hits: Hit[] = [];
   /** What a lost write reverts to: by path, the content at the previous lost write. */
   readonly #earlier = new Map<string, Uint8Array>();
 
-  constructor(folder: string) {
-    this.#folder = folder;
+  constructor(directory: string) {
+    this.#directory = directory;
   }
 
   /** Null if no file is suitable for this kind of corruption. */
@@ -63,11 +63,11 @@ export class Rot {
     if (candidates.length === 0) return null;
     const hit =
       damage === 'flip' || damage === 'truncate'
-        ? strike(candidates[randomInt(candidates.length)]!, damage)
+        ? corrupt(candidates[randomInt(candidates.length)]!, damage)
         : this.#replaceSector(candidates, damage);
     if (hit === null) return null;
     this.#hits.push(hit);
-    return { file: relative(this.#folder, hit.path), offset: hit.offset, bytes: hit.before.length };
+    return { file: relative(this.#directory, hit.path), offset: hit.offset, bytes: hit.before.length };
   }
 
   #replaceSector(candidates: readonly Candidate[], damage: 'misdirected-write' | 'lost-write'): Hit | null {
@@ -102,12 +102,12 @@ export class Rot {
     const found = new Set(this.#files());
     const repaired = this.#hits.reverse().filter((hit) => found.has(hit.path) && mend(hit));
     this.#hits = [];
-    return repaired.map(({ path }) => relative(this.#folder, path));
+    return repaired.map(({ path }) => relative(this.#directory, path));
   }
 
   #files(): string[] {
-    const names = readdirSync(this.#folder, { recursive: true, encoding: 'utf8' });
-    return names.map((name) => join(this.#folder, name)).filter((path) => statSync(path).isFile());
+    const names = readdirSync(this.#directory, { recursive: true, encoding: 'utf8' });
+    return names.map((name) => join(this.#directory, name)).filter((path) => statSync(path).isFile());
   }
 }
 
@@ -119,7 +119,7 @@ function candidate(path: string, damage: DiskDamage): Candidate | null {
   return reach > 0 ? { path, reach, isSealed, modified: mtime } : null;
 }
 
-function strike(chosen: Candidate, damage: 'flip' | 'truncate'): Hit {
+function corrupt(chosen: Candidate, damage: 'flip' | 'truncate'): Hit {
   const offset = randomInt(chosen.reach);
   return change(chosen.path, (file) => {
     const { size } = fstatSync(file);
@@ -137,15 +137,15 @@ function strike(chosen: Candidate, damage: 'flip' | 'truncate'): Hit {
 
 /** False if the program has overwritten the range since. */
 function mend({ path, offset, before, after, isSealed, modified }: Hit): boolean {
-  const isMended = change(path, (file) => {
+  const isRestored = change(path, (file) => {
     const found = read(file, offset, before.length);
     if (Buffer.compare(found, after) !== 0 || fstatSync(file).size < offset) return false;
     writeSync(file, before, 0, before.length, offset);
     return true;
   });
   // Restoring the modification time keeps the file recognizable as complete.
-  if (isMended && isSealed) utimesSync(path, modified, modified);
-  return isMended;
+  if (isRestored && isSealed) utimesSync(path, modified, modified);
+  return isRestored;
 }
 
 /** The change is synced before this returns. */

@@ -28,7 +28,7 @@ export const FILES = {
  * Creates the directory of a new run. `mkdir` is atomic, so concurrent runs cannot collide: the loser takes
  * the next millisecond as its timestamp.
  */
-export function createRunFolder(runsDir: string, scenario: Scenario, startedAt: Date): string {
+export function createRunDirectory(runsDir: string, scenario: Scenario, startedAt: Date): string {
   guarded({ verb: 'create', path: runsDir }, () => mkdirSync(runsDir, { recursive: true }));
   for (let ms = startedAt.getTime(); ; ms++) {
     const dir = join(runsDir, runName(scenario, new Date(ms)));

@@ -1,5 +1,5 @@
 /**
- * The reaper: `node sweeper.js DIRECTORY...` cleans up after killed agents and removes their node
+ * The reaper: `node reaper.js DIRECTORY...` cleans up after killed agents and removes their node
  * directories. It skips a directory whose agent is alive, and prints one line per action.
  */
 import { rmSync } from 'node:fs';
@@ -7,18 +7,18 @@ import { messageOf } from '../../core/errors.ts';
 import { healLeftovers, isLeftBehind } from './leftovers.ts';
 
 /** Null where nothing was left behind. */
-function sweep(folder: string): string[] | null {
+function sweep(directory: string): string[] | null {
   try {
-    return isLeftBehind(folder, 'node') ? healLeftovers(folder, 'node') : null;
+    return isLeftBehind(directory, 'node') ? healLeftovers(directory, 'node') : null;
   } catch (error) {
     // A power failure can tear the file; nothing that it listed survived the reboot.
     return [messageOf(error)];
   }
 }
 
-for (const folder of process.argv.slice(2)) {
-  const done = sweep(folder);
+for (const directory of process.argv.slice(2)) {
+  const done = sweep(directory);
   if (done === null) continue;
-  rmSync(folder, { recursive: true, force: true });
-  process.stdout.write([...done, `removed ${folder}`, ''].join('\n'));
+  rmSync(directory, { recursive: true, force: true });
+  process.stdout.write([...done, `removed ${directory}`, ''].join('\n'));
 }

@@ -11,21 +11,21 @@ import type { DurableEnv } from '../journal.ts';
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder() };
 
 /** What must survive a crash: the last committed checkpoint, or a later one. */
-export class Kept {
+export class ExpectedCheckpoint {
   texts: readonly string[] = [];
   /** The length of the list in each checkpoint that may survive; 0 for none. */
   possible: readonly number[] = [0];
 }
 
-export class Keeper {
+export class CheckpointProgram {
   readonly checkpoints: Checkpoints;
-  readonly #kept: Kept;
+  readonly #kept: ExpectedCheckpoint;
   texts: string[] = [];
   isReady = false;
   readonly failures: string[] = [];
   captures = { full: 0, partial: 0 };
 
-  constructor(env: DurableEnv, kept: Kept) {
+  constructor(env: DurableEnv, kept: ExpectedCheckpoint) {
     this.#kept = kept;
     const onDiskError = (operation: string, error: string) => this.failures.push(`${operation} ${error}`);
     this.checkpoints = new Checkpoints(env, { name: 'state', onDiskError });

@@ -1,11 +1,14 @@
-/** The control process's connection to the watchdog (guardian.ts): starts it and reports what to clean up. */
+/**
+ * The control process's connection to the watchdog (cleanup-watchdog.ts): starts it and reports what to clean
+ * up.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { FaultlineError } from '../../core/errors.ts';
-import { GUARDIAN_PATH } from './paths.ts';
+import { WATCHDOG_PATH } from './paths.ts';
 import { type ProcessRef, refOf } from './proc.ts';
 import type { Resource } from './resources.ts';
 
-export class Guard {
+export class CleanupWatchdog {
   readonly #child: ChildProcess;
   readonly #ended: Promise<void>;
 
@@ -16,18 +19,20 @@ export class Guard {
     child.stdin!.on('error', () => {});
   }
 
-  static async start(): Promise<Guard> {
-    const child = spawn(process.execPath, [GUARDIAN_PATH], {
+  static async start(): Promise<CleanupWatchdog> {
+    const child = spawn(process.execPath, [WATCHDOG_PATH], {
       detached: true,
       stdio: ['pipe', 'ignore', 'inherit'],
     });
     await new Promise<void>((resolve, reject) => {
       child.once('spawn', resolve);
       child.once('error', (error) =>
-        reject(new FaultlineError('cannot-spawn', `cannot start the guardian: ${error.message}`, error)),
+        reject(
+          new FaultlineError('cannot-spawn', `cannot start the cleanup watchdog: ${error.message}`, error),
+        ),
       );
     });
-    return new Guard(child);
+    return new CleanupWatchdog(child);
   }
 
   /** The watchdog process, for `running.json`. */

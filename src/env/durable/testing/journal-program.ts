@@ -9,7 +9,7 @@ import type { Machine } from './machine.ts';
 const SEGMENT_BYTES = 300;
 
 /** What must survive a crash. */
-export class Truth {
+export class ExpectedJournal {
   /** By position; those that are not durable may be lost. */
   texts: readonly string[] = [''];
   durable = 0;
@@ -17,9 +17,9 @@ export class Truth {
   kept = 1;
 }
 
-export class Scribe implements JournalOwner {
+export class JournalProgram implements JournalOwner {
   readonly journal: Journal;
-  readonly #truth: Truth;
+  readonly #truth: ExpectedJournal;
   /** By position; those that were dropped are empty at first. */
   readonly #texts: string[] = [''];
   #first = 1;
@@ -27,7 +27,7 @@ export class Scribe implements JournalOwner {
   isReady = false;
   readonly failures: string[] = [];
 
-  constructor(machine: Machine, env: DurableEnv, truth: Truth) {
+  constructor(machine: Machine, env: DurableEnv, truth: ExpectedJournal) {
     machine.onTurnEnd = () => this.journal.flush();
     this.#truth = truth;
     this.journal = new Journal(env, { name: 'log', segmentBytes: SEGMENT_BYTES, owner: this });
