@@ -29,7 +29,7 @@ const plugin: CheckerPlugin = {
   name: NAME,
   summary: 'after a quiet period, every final read of a set or counter reflects all acknowledged updates',
   anomalies: {
-    'missing-element': 'A final read lacks an element whose add was acknowledged.',
+    'lost-element': 'A final read lacks an element whose add was acknowledged.',
     'wrong-sum': 'A final read is not the sum of the acknowledged adds and any of the indeterminate ones.',
   },
   create(options) {
@@ -84,7 +84,7 @@ function checkSet(history: History, { acknowledged, finalReads }: Operations, fi
     if (!Array.isArray(elements)) return malformed({ index: read, f: 'read' }, 'did not return a list');
     const present = new Set(elements.map((element) => JSON.stringify(element)));
     const missing = acknowledged.filter((add) => !present.has(JSON.stringify(history.valueAt(add))));
-    if (missing.length > 0) findings.add('missing-element', () => explainMissing(history, read, missing));
+    if (missing.length > 0) findings.add('lost-element', () => explainMissing(history, read, missing));
   }
   return undefined;
 }

@@ -2,6 +2,7 @@
  * The HTML report: one self-contained page that needs no network. It leads with the verdict and the witness,
  * then shows the timeline. Its size is bounded, however long the run.
  */
+
 import type { ReportInput, ReportPlugin, RunResult } from '../../src/index.ts';
 import { chartFiles } from './chart-files.ts';
 import type { ChartTime } from './charts/frame.ts';
@@ -19,6 +20,7 @@ import { checksOf } from './views/checks.ts';
 import { provenanceFacts, scenarioFacts, sourceFacts } from './views/facts.ts';
 import { faultTableOf } from './views/fault-table.ts';
 import { heroOf } from './views/hero.ts';
+import { lamportView } from './views/lamport.ts';
 import { latenciesOf } from './views/latency.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
 import { nodeSpansOf } from './views/node-spans.ts';
@@ -69,6 +71,7 @@ async function render(input: ReportInput): Promise<string> {
     charts: await chartsOf(input, rates, { endMs, bands }),
     plots: await plotsOf(result.results, { endMs, bands }),
     cause: input.cause === undefined ? null : causeOf(input.cause),
+    messages: input.messages === undefined ? null : lamportView(input.messages),
     faults: faultTableOf(result, history),
     checks,
     assertions: assertionsOf(result),

@@ -10,6 +10,7 @@ const FILES: PageFiles = {
     'templates/cause.hbs',
     'templates/curve.hbs',
     'templates/suspects.hbs',
+    'templates/messages.hbs',
     'templates/lamport.hbs',
     'templates/lamport-head.hbs',
     'templates/lamport-row.hbs',

@@ -1,9 +1,11 @@
 /** Renders the report of a run from what its directory holds. The renderer is loaded on first use. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Catalog } from '../catalog.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { guarded } from '../store/file-errors.ts';
 import type { ReportInput } from '../views/report.ts';
+import { recordedMessages } from './recorded-messages.ts';
 
 const REPORT = 'html';
 
@@ -38,7 +40,14 @@ export interface RenderedReport {
   readonly text: string;
 }
 
-export async function renderReport(input: ReportInput, catalog: Catalog): Promise<RenderedReport> {
+export async function renderReport(
+  input: ReportInput & { readonly dir?: string },
+  catalog: Catalog,
+): Promise<RenderedReport> {
   const { plugin } = await catalog.find('report', REPORT);
-  return { fileName: plugin.fileName, text: await plugin.render(input) };
+  const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
+  return {
+    fileName: plugin.fileName,
+    text: await plugin.render({ ...input, ...(messages && { messages }) }),
+  };
 }

@@ -9,7 +9,7 @@ import { FILES } from './run-directory.ts';
 /** Later events are not recorded. */
 export const MESSAGE_EVENTS_MAX = 2_000_000;
 
-const TIME = /^\{"timeNs":(\d+)/;
+const HEAD = /^\{"timeNs":(\d+),"id":(\d+)/;
 const EVENT = v.object({
   timeNs: v.number(),
   id: v.number(),
@@ -22,14 +22,20 @@ export function messageLine({ timeNs, id, at, to, body }: MessageEvent): string 
   return `${JSON.stringify({ timeNs, id, at, to, body })}\n`;
 }
 
-/** The events of a time span; none if the run has no such file. Lines that are not events are skipped. */
-export function* readMessageEvents(dir: string, fromNs: number, toNs: number): Generator<MessageEvent> {
+/**
+ * The events that the predicate accepts; none if the run has no such file. Lines that are not events are
+ * skipped.
+ */
+export function* readMessageEvents(
+  dir: string,
+  isWanted: (timeNs: number, id: number) => boolean,
+): Generator<MessageEvent> {
   const file = containedPath(dir, FILES.messages);
   if (!existsSync(file)) return;
   for (const { text } of fileLines(file)) {
-    const timeNs = Number(TIME.exec(text)?.[1]);
-    if (timeNs > toNs) return;
-    const event = timeNs >= fromNs ? parsed(text) : undefined;
+    const head = HEAD.exec(text);
+    if (head === null || !isWanted(Number(head[1]), Number(head[2]))) continue;
+    const event = parsed(text);
     if (v.is(EVENT, event)) yield event;
   }
 }

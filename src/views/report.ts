@@ -16,6 +16,8 @@ export interface ReportInput {
   readonly source?: HistorySource;
   /** Set if `explain` has been run. */
   readonly cause?: Cause;
+  /** The messages around the first anomaly, if the run has recorded them. */
+  readonly messages?: LamportDiagram;
 }
 
 /** What `explain` found. */

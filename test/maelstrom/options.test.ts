@@ -26,6 +26,7 @@ describe('faultline maelstrom test', () => {
   it.each([
     ['--node-count 3 --concurrency 2n --nodes a', { nodeNames: ['n0', 'n1', 'n2'], concurrency: 6 }],
     ['-n a -n b', { nodeNames: ['a', 'b'] }],
+    ['--time-limit 12', { nemesisIntervalS: 2 }],
     ['--latency 300', { opTimeoutS: 3 }],
     ['-w echo --consistency-models serializable --no-ssh', { opTimeoutS: 5, consistencyModels: [] }],
     ['-w txn-rw-register --consistency-models read-committed', { consistencyModels: ['read-committed'] }],

@@ -41,7 +41,10 @@ export const maelstrom: CommandSpec = {
       latency: { takes: 'MS', doc: 'Mean delay of messages between nodes and services (default: 0)' },
       'latency-dist': { takes: 'NAME', doc: 'constant, uniform or exponential (default: constant)' },
       nemesis: { list: true, takes: 'NAMES', doc: 'partition, kill, pause or packet (default: none)' },
-      'nemesis-interval': { takes: 'S', doc: 'Mean seconds between two actions of a nemesis (default: 10)' },
+      'nemesis-interval': {
+        takes: 'S',
+        doc: 'Mean seconds between two actions of a nemesis (default: 10, or a sixth of a short run)',
+      },
     },
     'Checks:': {
       'consistency-models': LOAD_OPTIONS['consistency-models'],

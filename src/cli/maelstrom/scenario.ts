@@ -5,13 +5,14 @@ import { maelstromTargetName } from '../../core/maelstrom-command.ts';
 import { nodeIds } from '../../core/scenario.ts';
 import type { Settings } from '../../core/setting.ts';
 import { MAELSTROM_SETTINGS } from '../../env/maelstrom/settings.ts';
-import type { ScenarioInput } from '../../run/resolve.ts';
+import { DEFAULTS, type ScenarioInput } from '../../run/resolve.ts';
 import { guarded } from '../../store/file-errors.ts';
 import { Options } from '../option.ts';
 import { scenarioInput } from '../scenario-options.ts';
 
 const NODE_COUNT = 5;
 const NEMESIS_INTERVAL_S = 10;
+const INTERVALS_MIN = 6;
 /** Options that mean the same as in `faultline test`. */
 const SHARED = [
   ...['workload', 'on', 'seed', 'concurrency', 'rate', 'time-limit', 'recovery', 'op-timeout', 'key-count'],
@@ -36,12 +37,20 @@ export async function maelstromScenario(options: Options, args: readonly string[
   const latencyMs = options.number('latency') ?? 0;
   return {
     on: 'local',
-    nemesisIntervalS: NEMESIS_INTERVAL_S,
+    nemesisIntervalS: nemesisIntervalS(input.timeLimitS ?? DEFAULTS.timeLimitS),
     ...(workload === 'lin-kv' && { opTimeoutS: Math.max(1, latencyMs / 100) }),
     ...input,
     nodes: count ?? nodeNames.length,
     settings: { ...settingsOf(options), ...(count === undefined && { 'node-names': nodeNames.join(' ') }) },
   };
+}
+
+/**
+ * Maelstrom injects its first fault at once. Here that takes an interval or two, which a short run must have.
+ */
+function nemesisIntervalS(timeLimitS: number): number {
+  const tenths = Math.max(1, Math.round((10 * timeLimitS) / INTERVALS_MIN));
+  return Math.min(NEMESIS_INTERVAL_S, tenths / 10);
 }
 
 function nodeNamesOf(options: Options): string[] {
