@@ -27,7 +27,7 @@ const sim: Deployment = {
   name: 'sim',
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
   capabilities: CAPABILITIES,
-  serverCapabilities: CAPABILITIES,
+  serverCapabilities: [...CAPABILITIES, 'disk.loss'],
   whyNotServer: whyNotSimulated,
   deterministic: true,
   defaultRate: 200,

@@ -122,6 +122,11 @@ export interface ServerTarget extends NodeDefinition {
    * whose effect it proves.
    */
   readonly readClock?: (node: ServerNode) => Promise<number>;
+  /**
+   * A minority of the nodes may restart with an empty data directory without losing acknowledged data.
+   * Enables the `lost-disk` nemesis in the simulator.
+   */
+  readonly survivesLostDisks?: boolean;
   /** Clients by workload name. */
   readonly clients: Readonly<Record<string, ServerClient>>;
   /** The target's own workloads. */

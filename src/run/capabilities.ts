@@ -14,9 +14,12 @@ export interface TargetDeployment {
 
 export function capabilitiesOf({ target, deployment }: TargetDeployment): readonly Capability[] {
   if (isServerTarget(target))
-    return (deployment.serverCapabilities ?? []).filter(
-      (each) => each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
-    );
+    return (deployment.serverCapabilities ?? [])
+      .filter(
+        (each) =>
+          each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
+      )
+      .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);
   const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
   if (target.survivesLostDisks) own.push('disk.loss');
@@ -64,13 +67,17 @@ export function checkCapabilities(nemesis: Nemesis, place: TargetDeployment): vo
   const known = capabilitiesOf(place);
   const lacking = nemesis.needs.filter((need) => !known.includes(need));
   if (lacking.length === 0) return;
-  if (isServerTarget(target) && lacking.every((need) => deployment.serverCapabilities?.includes(need)))
+  if (
+    isServerTarget(target) &&
+    lacking.every((need) => need === 'clock.skew' && deployment.serverCapabilities?.includes(need))
+  )
     throw new BadInputError(
       'no-capability',
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to define readClock(node), which proves ` +
         'that the server sees the wrong time; see "Clock faults" in docs/guides/testing-a-server.md',
     );
   const reason = lacking
+    .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)
     .map((need) =>
       need.startsWith('failpoint.') ? `whose nodes can fail on demand (${need})` : OF_TARGETS[need],
     )

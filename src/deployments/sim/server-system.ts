@@ -9,6 +9,7 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
+import { FileTree } from '../../env/node/fs/file-tree.ts';
 import { addressOf, isListening } from '../../env/node/net/modules.ts';
 import type { NodeProgram } from '../../env/node/program.ts';
 import { NodeRuntime } from '../../env/node/runtime.ts';
@@ -56,6 +57,7 @@ export class ServerSystem implements SimSystem {
     this.guard = this.#runtime.turns;
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
+    FileTree.of(world).expose(installFolder);
     const machines = spec.nodes.map((node) => ({
       node,
       host: addressOf(world.machine(node)),

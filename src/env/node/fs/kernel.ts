@@ -34,8 +34,7 @@ export class Kernel {
     this.host = host;
     this.tree = FileTree.of(host.world);
     this.#dataPrefix = `${dataDirectory(host.process.machine.id)}/`;
-    const script = this.process.argv[1];
-    if (script !== undefined) this.tree.expose(script);
+    for (const path of [this.process.argv[1], host.cwd()]) if (path !== undefined) this.tree.expose(path);
   }
 
   get process(): NodeJS.Process {
