@@ -28,7 +28,7 @@ export class CleanupRegistry {
       return new CleanupRegistry(watchdog, running);
     } catch (error) {
       await watchdog.close();
-      const message = `cannot write into the run folder ${runDir}: ${messageOf(error)}`;
+      const message = `cannot write into the run directory ${runDir}: ${messageOf(error)}`;
       throw new FaultlineError('cannot-write', message, error);
     }
   }

@@ -181,7 +181,7 @@ class RunState {
     try {
       mkdirSync(join(this.runDir, 'data'), { recursive: true });
     } catch (error) {
-      const message = `cannot write into the run folder ${this.runDir}: ${messageOf(error)}`;
+      const message = `cannot write into the run directory ${this.runDir}: ${messageOf(error)}`;
       throw new FaultlineError('cannot-write', message, error);
     }
     this.events = {

@@ -45,7 +45,7 @@ export class RealDisk implements Disk {
     } catch (error) {
       throw new FaultlineError(
         'cannot-write',
-        `cannot make the data folder ${directory}: ${messageOf(error)}`,
+        `cannot make the data directory ${directory}: ${messageOf(error)}`,
         error,
       );
     }
