@@ -41,7 +41,9 @@ interface NameChange {
 export class Storage {
   readonly root = new Directory();
   /** Not yet durable, oldest first. */
-  #changes: NameChange[] = [];
+  readonly #changes = new Set<NameChange>();
+  /** The same changes by the directories that they edit, so that a sync does not visit the others. */
+  readonly #changesOf = new Map<Directory, Set<NameChange>>();
   #changeCount = 0;
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
@@ -68,7 +70,7 @@ export class Storage {
   }
 
   get isUnsynced(): boolean {
-    return (this.isStrict && this.#changes.length > 0) || hasUnsyncedFile(this.root);
+    return (this.isStrict && this.#changes.size > 0) || hasUnsyncedFile(this.root);
   }
 
   // ---- faults -----------------------------------------------------------------------------------
@@ -137,7 +139,7 @@ export class Storage {
     const count = this.#files().length;
     this.root.entries.clear();
     this.root.durable.clear();
-    this.#changes = [];
+    this.#dropChanges();
     this.isInitialized = false;
     return count;
   }
@@ -203,19 +205,26 @@ export class Storage {
       if (edit.entry !== null) edit.entry.links++;
       apply(edit, edit.directory.entries);
     }
-    this.#changes.push({ number: this.#changeCount++, edits, isBarrier });
+    const change = { number: this.#changeCount++, edits, isBarrier };
+    this.#changes.add(change);
+    for (const { directory } of edits)
+      this.#changesOf.set(directory, (this.#changesOf.get(directory) ?? new Set()).add(change));
   }
 
   // ---- durability -------------------------------------------------------------------------------
 
   /** The number of name changes that are not durable. */
   get nameChangeCount(): number {
-    return this.#changes.length;
+    return this.#changes.size;
   }
 
   /** Makes the oldest `count` name changes durable. */
   namesSynced(count: number): void {
-    for (const change of this.#changes.splice(0, count)) persist(change);
+    const remaining = this.#changes.size - count;
+    for (const change of this.#changes) {
+      if (this.#changes.size <= remaining) return;
+      this.#persist(change);
+    }
   }
 
   /** Identifies the name changes so far, for `syncDirectory`. */
@@ -228,34 +237,48 @@ export class Storage {
    * between directories is atomic, so it takes the earlier changes of the other directory with it.
    */
   syncDirectory(directory: Directory, mark: number): boolean {
-    const directories = new Set([directory]);
-    const synced = new Set<NameChange>();
-    let isPastBarrier = false;
-    for (const change of this.#changes.toReversed()) {
-      if (change.number >= mark) continue;
-      if (!isPastBarrier && !change.edits.some((edit) => directories.has(edit.directory))) continue;
-      synced.add(change);
-      for (const edit of change.edits) directories.add(edit.directory);
-      if (change.isBarrier) isPastBarrier = true;
+    const sizeBefore = this.#changes.size;
+    this.#persistBefore(this.#changesOf.get(directory), mark);
+    return this.#changes.size < sizeBefore;
+  }
+
+  #persistBefore(changes: Iterable<NameChange> | undefined, mark: number): void {
+    for (const change of changes ?? []) {
+      if (change.number >= mark) return;
+      if (change.isBarrier) this.#persistBefore(this.#changes, change.number);
+      for (const edit of change.edits)
+        this.#persistBefore(this.#changesOf.get(edit.directory), change.number);
+      this.#persist(change);
     }
-    for (const change of this.#changes) if (synced.has(change)) persist(change);
-    this.#changes = this.#changes.filter((change) => !synced.has(change));
-    return synced.size > 0;
+  }
+
+  #persist(change: NameChange): void {
+    this.#changes.delete(change);
+    for (const edit of change.edits) {
+      apply(edit, edit.directory.durable);
+      const others = this.#changesOf.get(edit.directory);
+      if (others?.delete(change) && others.size === 0) this.#changesOf.delete(edit.directory);
+    }
+  }
+
+  #dropChanges(): void {
+    this.#changes.clear();
+    this.#changesOf.clear();
   }
 
   /** Makes everything durable. */
   keepAll(): void {
-    this.namesSynced(this.#changes.length);
+    this.namesSynced(this.#changes.size);
     for (const [, inode] of this.#files()) inode.synced(inode.pendingCount);
   }
 
   /** A power failure. A prefix of the unsynced changes may survive. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
     const named = this.isStrict ? this.#files() : [];
-    const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.length + 1);
+    const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.size + 1);
     this.namesSynced(kept);
-    const lostEdits = this.#changes.splice(0).flatMap((change) => change.edits);
-    for (const directory of new Set(lostEdits.map((edit) => edit.directory))) revert(directory);
+    for (const directory of this.#changesOf.keys()) revert(directory);
+    this.#dropChanges();
     const entries = entriesBelow(this.root);
     for (const [, entry] of entries) entry.links = 0;
     for (const [, entry] of entries) entry.links++;
@@ -282,10 +305,6 @@ export class Storage {
 function apply({ name, entry }: Edit, names: Map<string, Entry>): void {
   if (entry === null) names.delete(name);
   else names.set(name, entry);
-}
-
-function persist({ edits }: NameChange): void {
-  for (const edit of edits) apply(edit, edit.directory.durable);
 }
 
 function revert(directory: Directory): void {
