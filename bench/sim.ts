@@ -40,7 +40,7 @@ async function once(input: ScenarioInput): Promise<Sample> {
     onLog: () => {},
   });
   const interpreter = new Interpreter({
-    generator: scheduleOf(scenario, parts, history),
+    generator: scheduleOf(scenario, parts, { history }),
     concurrency: scenario.concurrency,
     cluster,
     nemeses: parts.nemeses,

@@ -48,9 +48,9 @@ export async function plantedBugs(
 }
 
 /**
- * The seeds of `faultline soak TARGET --bug NAME`, up to the first that the bug's checker fails. All in this
- * process: a fresh one would spend more on compiling the simulator than on most bugs. `likely`: a seed that
- * is tried before the others.
+ * The seeds of `faultline soak TARGET --bug NAME --search random`, up to the first that the bug's checker
+ * fails. All in this process: a fresh one would spend more on compiling the simulator than on most bugs.
+ * `likely`: a seed that is tried before the others.
  */
 export async function soakedBug(words: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
   const catalog = new Catalog();
@@ -69,7 +69,9 @@ export async function* scenariosOf(
   likely: number,
 ): AsyncGenerator<Scenario> {
   const catalog = new Catalog();
-  const options = new Options(Object.entries(words).map(([where, text]) => [where, { text, where }]));
+  const options = new Options(
+    Object.entries({ ...words, search: 'random' }).map(([where, text]) => [where, { text, where }]),
+  );
   const { input, seeds } = await soakInput(options, catalog);
   const all = Array.from({ length: seeds }, (_, seed) => seed);
   for (const seed of all.sort((a, b) => Number(b === likely) - Number(a === likely)))

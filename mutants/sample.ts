@@ -9,8 +9,8 @@ import path from 'node:path';
 import { DIST } from './faultline.ts';
 import { type Mutation, mutationsOf, switchable } from './operators.ts';
 
-/** Parts of a target that are not its program: bugs of their own, and what only tests use. */
-const LEFT_OUT = /(^|\/)(bugs|testing)\/|careless|unchecked|with-harness|\.test\./;
+/** Parts of a target that are not its program: planted bugs, invariants and test helpers. */
+const LEFT_OUT = /(^|\/)(bugs|testing|invariants)(\/|\.js)|careless|unchecked|with-harness|\.test\./;
 
 export interface Mutant {
   /** Of the file, the change and its line: it stays when other lines change, and so does the sample. */
@@ -24,11 +24,11 @@ export interface Mutant {
   readonly line: string;
 }
 
-export function sampleOf(target: string, count: number): Mutant[] {
-  const all = readdirSync(path.join(DIST, 'targets', target), { recursive: true })
+export function sampleOf(target: string, count: number, dist = DIST): Mutant[] {
+  const all = readdirSync(path.join(dist, 'targets', target), { recursive: true })
     .map((name) => `targets/${target}/${String(name).split(path.sep).join('/')}`)
     .filter((file) => file.endsWith('.js') && !LEFT_OUT.test(file))
-    .flatMap(mutantsIn);
+    .flatMap((file) => mutantsIn(file, dist));
   const byId = new Map(all.map((mutant) => [mutant.id, mutant]));
   return [...byId.keys()]
     .sort()
@@ -36,9 +36,9 @@ export function sampleOf(target: string, count: number): Mutant[] {
     .map((id) => byId.get(id)!);
 }
 
-function mutantsIn(file: string): Mutant[] {
-  const code = readFileSync(path.join(DIST, file), 'utf8');
-  const map = new SourceMap(JSON.parse(readFileSync(path.join(DIST, `${file}.map`), 'utf8')));
+function mutantsIn(file: string, dist: string): Mutant[] {
+  const code = readFileSync(path.join(dist, file), 'utf8');
+  const map = new SourceMap(JSON.parse(readFileSync(path.join(dist, `${file}.map`), 'utf8')));
   const lines = code.split('\n');
   return mutationsOf(code).map((mutation) => {
     const before = code.slice(0, mutation.start).split('\n');
@@ -51,16 +51,16 @@ function mutantsIn(file: string): Mutant[] {
 }
 
 /** Gives its folder. The switch knows a mutant by its place in the list. */
-export function projectWith(mutants: readonly Mutant[]): string {
+export function projectWith(mutants: readonly Mutant[], dist = DIST): string {
   const copy = mkdtempSync(path.join(tmpdir(), 'faultline-mutant-'));
-  cpSync(DIST, path.join(copy, 'dist'), { recursive: true });
+  cpSync(dist, path.join(copy, 'dist'), { recursive: true });
   for (const name of ['node_modules', 'package.json', 'reports'])
-    symlinkSync(path.join(DIST, '..', name), path.join(copy, name));
+    symlinkSync(path.join(dist, '..', name), path.join(copy, name));
   for (const file of new Set(mutants.map((each) => each.file))) {
     const own = mutants.flatMap((each, number) => (each.file === file ? [{ ...each.mutation, number }] : []));
     writeFileSync(
       path.join(copy, 'dist', file),
-      switchable(readFileSync(path.join(DIST, file), 'utf8'), own),
+      switchable(readFileSync(path.join(dist, file), 'utf8'), own),
     );
   }
   return copy;

@@ -16,6 +16,7 @@ const diskSlow: Nemesis = {
   faults: [PAIR],
   targets: VICTIMS,
   settings: { stallMs: 'maximum stall per sync in milliseconds' },
+  triggered: (_, random) => ({ stallMs: random.pick(STALLS_MS) }),
   generator: (options) =>
     hitAndHeal({
       ...PAIR,

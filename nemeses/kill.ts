@@ -14,6 +14,7 @@ const kill: Nemesis = {
   needs: ['process.kill'],
   faults: [PAIR],
   targets: VICTIMS,
+  triggered: () => ({}),
   generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {

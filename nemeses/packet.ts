@@ -44,6 +44,9 @@ function shapeOf(kind: string, random: Random): LinkShape {
   }
 }
 
+/** Long enough for a message to outlive a timeout, a lease or a term. */
+const TRIGGERED_DELAYS_MS = [50, 250, 700, 2000] as const;
+
 type Direction = 'from' | 'to' | 'both';
 
 /** Asymmetric faults matter: a leader that can send but not receive is hard to replace. */
@@ -80,6 +83,11 @@ const packet: Nemesis = {
     const all = cluster.nodes.map((node) => node.id);
     return { links: linksOf(nodes, all, 'both').map(({ from, to }) => [from, to]) };
   },
+  triggered: ({ node, links }, random) => ({
+    nodes: [node],
+    shape: { delayMs: random.pick(TRIGGERED_DELAYS_MS) },
+    links: links.map(({ from, to }) => [from, to]),
+  }),
   generator: ({ intervalMs, targets }) =>
     aboutEvery(
       intervalMs,

@@ -15,6 +15,7 @@ const pause: Nemesis = {
   needs: ['process.pause'],
   faults: [PAIR],
   targets: VICTIMS,
+  triggered: () => ({}),
   generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {

@@ -14,6 +14,7 @@ const power: Nemesis = {
   needs: ['disk.power-failure'],
   faults: [PAIR],
   targets: VICTIMS,
+  triggered: () => ({}),
   generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {

@@ -20,6 +20,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('nemesis-interval', scenario.nemesisIntervalS, usualIntervalS(scenario.nemeses));
   if (scenario.quiet !== undefined) option('quiet', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
   if (scenario.rotates === true) words.push('--rotate');
+  option('trigger', scenario.triggers?.join(',') ?? '');
   option('schedule', scenario.schedule?.file ?? '');
   option('bug', scenario.bug ?? '');
   option('set', givenSettings(scenario).join(','));
@@ -30,6 +31,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('rate', scenario.rate);
   option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
   option('recovery', scenario.recoveryS, DEFAULTS.recoveryS);
+  option('recovery-rate', scenario.recoveryRate ?? '');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
   option('ops-per-key', scenario.opsPerKey, DEFAULTS.opsPerKey);
   option('key-count', scenario.keyCount, DEFAULTS.keyCount);
@@ -39,6 +41,7 @@ export function reproduceCommand(scenario: Scenario): string {
   const checkerOptions = Object.entries(scenario.checkerOptions ?? {}).map((pair) => pair.join('='));
   option('checker-option', checkerOptions.join(','));
   option('seed', scenario.seed);
+  option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
   return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');
 }
 

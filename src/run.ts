@@ -29,6 +29,7 @@ import { withHang } from './run/hang.ts';
 import { type Judgement, judge } from './run/judge.ts';
 import { nodeFailed } from './run/node-failure.ts';
 import { scheduleOf } from './run/schedule.ts';
+import { idleTriggers } from './run/triggered-faults.ts';
 import { UserErrors } from './run/user-errors.ts';
 
 /** Records a run as it happens. */
@@ -105,6 +106,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
       nemeses: parts.nemeses,
       exits: cluster.exits,
       invariants: cluster.invariants,
+      ...(cluster.triggers && { idleTriggers: idleTriggers(request.scenario.triggers!, history) }),
       interrupted,
       ...(notReady === undefined ? {} : { notReady }),
       lastWords: cluster.lastWords?.() ?? [],
@@ -163,6 +165,15 @@ async function startCluster(
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,
+    // A plan already contains the faults that the triggers injected.
+    ...(scenario.triggers !== undefined &&
+      request.plan === undefined && {
+        triggers: {
+          patterns: scenario.triggers,
+          intervalMs: scenario.nemesisIntervalS * 1000,
+          eligibleNodes: parts.eligibleNodes,
+        },
+      }),
     onSend: request.onSend,
     onTurn: request.onTurn,
     onNodeEvent: request.onNodeEvent,
@@ -195,14 +206,16 @@ async function drive({
   userErrors,
 }: Stage): Promise<FaultlineError | undefined> {
   const { scenario, plan, recorder } = request;
+  const { triggers } = cluster;
   const counts = { ok: 0, fail: 0, info: 0 };
   const interpreter = new Interpreter({
-    generator: plan === undefined ? scheduleOf(scenario, parts, history) : planGenerator(plan),
+    generator: plan === undefined ? scheduleOf(scenario, parts, { history, triggers }) : planGenerator(plan),
     concurrency: scenario.concurrency,
     cluster,
     nemeses: parts.nemeses,
     eligibleNodes: parts.eligibleNodes,
     seed: scenario.seed,
+    forks: scenario.forks,
     opTimeoutMs: scenario.opTimeoutS * 1000,
     record(op) {
       const index = history.append(op);
@@ -212,6 +225,7 @@ async function drive({
       return index;
     },
   });
+  if (triggers !== undefined) triggers.onFire = () => interpreter.poll();
   request.onBegin?.({
     nowNs: () => cluster.time.nowNs(),
     counts: () => counts,

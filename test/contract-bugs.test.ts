@@ -1,6 +1,6 @@
 /**
- * Every planted bug is caught as a user would catch it: by a soak within the bug's seed budget, by the
- * checker that the bug names, with a failure that replays and disappears without the bug. The seed recorded
+ * Every planted bug is caught as a user would catch it: by a random soak within the bug's seed budget, by
+ * the checker that the bug names, with a failure that replays and disappears without it. The seed recorded
  * by `npm run mutants` is tried first. `npm test` takes one bug per target, and `npm run test:all` every bug.
  */
 import { readFileSync } from 'node:fs';

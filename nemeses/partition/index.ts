@@ -51,6 +51,7 @@ const partition: Nemesis = {
   endsTogether: true,
   targets: TARGETS,
   aimedAt: (nodes, cluster) => faultValue(split('given', nodes, idsOf(cluster))),
+  triggered: ({ node, links }) => faultValue({ shape: 'given', nodes: [node], links }),
   generator: ({ intervalMs, targets }) =>
     spaced(
       { firstNs: Math.round(intervalMs * 1e6), gapNs: gapNs(intervalMs * 1e6) },

@@ -35,6 +35,8 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   /** Default: 20. */
   readonly seeds?: number;
   readonly firstSeed?: number;
+  /** Default: `guided` in the simulator. `random`: independent seeds, with faults at random times. */
+  readonly search?: 'guided' | 'random';
 }
 
 /** The verdict over all seeds, with the details of the first that is not valid, or else of the last. */
@@ -61,14 +63,19 @@ export async function run(tested: Tested): Promise<TestOutcome> {
 }
 
 /** Runs seeds until one is invalid. Throws `BadInputError` if they cannot be run. */
-export async function soak({ seeds = SEEDS, firstSeed = 0, ...tested }: TestedSeeds): Promise<TestOutcome> {
+export async function soak({
+  seeds = SEEDS,
+  firstSeed = 0,
+  search,
+  ...tested
+}: TestedSeeds): Promise<TestOutcome> {
   if (!(seeds >= 1)) throw new BadInputError('bad-option', `seeds must be at least 1, not ${seeds}`);
-  return execute(tested, { open: 'sampled', firstSeed, seeds });
+  return execute(tested, { open: 'sampled', search, firstSeed, seeds });
 }
 
 async function execute(
   { target, bug = null, runsDir = RUNS_DIR, signal, ...options }: Tested,
-  range: Pick<SoakRequest, 'open' | 'firstSeed' | 'seeds'>,
+  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds'>,
 ): Promise<TestOutcome> {
   const input = { ...options, target: nameOf(target), bug: bug === null ? null : nameOf(bug) };
   const recording = { runsDir, report: (input.on ?? DEFAULTS.on) === DEFAULTS.on };

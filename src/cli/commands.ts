@@ -88,19 +88,23 @@ const soak: CommandSpec = {
   summary: 'Run many seeds; omitted options are sampled per seed',
   groups: {
     'Seeds:': {
-      seeds: { takes: 'N', doc: "Seeds to run (default: 100; with --bug the bug's own budget)" },
+      seeds: { takes: 'N', doc: 'Seeds to run (default: 100, or the budget of a planted bug)' },
       'first-seed': { takes: 'N', doc: 'The first seed (default: 0)' },
       jobs: {
         short: 'j',
         takes: 'N',
         doc: 'Seeds at a time (default: one per core; 1 outside the simulator)',
       },
+      search: {
+        takes: 'NAME',
+        doc: 'guided (default in the simulator): triggers, and branches from rare states; random: neither',
+      },
       'keep-going': {
         short: 'k',
         doc: 'Continue after an invalid seed, to count the failures',
       },
     },
-    'What:': without(TARGET_OPTIONS, 'seed'),
+    'What:': without(TARGET_OPTIONS, 'seed', 'branch'),
     'Load (sampled if omitted):': LOAD_OPTIONS,
     'Faults (sampled if omitted):': FAULT_OPTIONS,
     'Hosts (--on ssh):': HOST_OPTIONS,
@@ -356,6 +360,6 @@ export const OVERVIEW = `Examples:
 ${EXIT_CODES}
 Colours are for terminals only; NO_COLOR=1 turns them off.`;
 
-function without(specs: OptionSpecs, name: string): OptionSpecs {
-  return Object.fromEntries(Object.entries(specs).filter(([each]) => each !== name));
+function without(specs: OptionSpecs, ...names: string[]): OptionSpecs {
+  return Object.fromEntries(Object.entries(specs).filter(([each]) => !names.includes(each)));
 }

@@ -3,6 +3,7 @@
  * stay undefined: `test` takes their defaults, and `soak` samples them.
  */
 import { BadInputError } from '../core/errors.ts';
+import type { Fork } from '../core/random.ts';
 import type { QuietWindows } from '../core/scenario.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
 import { hostsInput } from './host-options.ts';
@@ -32,6 +33,11 @@ export const TARGET_OPTIONS = {
     doc: "Nodes of the cluster (default: the target's own number, mostly 5); hosts with --on ssh",
   },
   seed: { short: 's', takes: 'N', doc: 'Determines every random choice (default: random, and printed)' },
+  branch: {
+    list: true,
+    takes: 'S:SEED',
+    doc: 'From this virtual second on, take the random choices from another seed; a soak prints it',
+  },
 } as const satisfies OptionSpecs;
 
 export const LOAD_OPTIONS = {
@@ -54,6 +60,7 @@ export const LOAD_OPTIONS = {
     takes: 'S',
     doc: `Seconds that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS})`,
   },
+  'recovery-rate': { takes: 'N', doc: 'Operations per second after the time limit (default: as --rate)' },
   'op-timeout': {
     takes: 'S',
     doc: `Seconds that a client waits for a response (default: ${DEFAULTS.opTimeoutS})`,
@@ -98,6 +105,11 @@ export const FAULT_OPTIONS = {
     takes: 'S',
     doc: `Mean seconds between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}; longer with many kinds)`,
   },
+  trigger: {
+    list: true,
+    takes: 'EVENTS',
+    doc: 'Simulator: add faults right after events: any, start, role, log, file, send, unsynced-send; also log:NAME',
+  },
   quiet: {
     takes: 'S/S',
     doc: 'Time to recover: 10/60 keeps the last 10 s of every 60 s free of faults',
@@ -127,6 +139,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     rate: options.number('rate'),
     timeLimitS: options.number('time-limit'),
     recoveryS: options.number('recovery'),
+    recoveryRate: options.number('recovery-rate'),
     opTimeoutS: options.number('op-timeout'),
     opsPerKey: options.number('ops-per-key'),
     keyCount: options.number('key-count'),
@@ -137,12 +150,24 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     nemeses: options.list('nemesis'),
     nemesisTargets: options.list('nemesis-targets'),
     nemesisIntervalS: options.number('nemesis-interval'),
+    triggers: options.list('trigger'),
+    forks: options.list('branch')?.map(forkOf),
     quiet: quietOf(options),
     rotates: options.flag('rotate') || undefined,
     schedule: schedule === undefined ? undefined : await readSchedule(schedule),
   };
   const present = Object.entries(given).filter(([, value]) => value !== undefined);
   return { target: targetOf(options), ...(Object.fromEntries(present) as Partial<ScenarioInput>) };
+}
+
+/** `3.25:17`: the random choices of seed 17, from 3.25 s on. */
+function forkOf(text: string): Fork {
+  const match = /^(\d{1,7}(?:\.\d+)?):(\d{1,16})$/.exec(text);
+  if (match !== null) return { atNs: Math.round(Number(match[1]) * 1e9), seed: Number(match[2]) };
+  throw new BadInputError(
+    'bad-option',
+    `--branch must be a time in seconds and a seed, as in 3.25:17, not "${text}"`,
+  );
 }
 
 /** `10/60`: ten seconds of every minute. */

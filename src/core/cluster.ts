@@ -11,6 +11,7 @@ import type { NewOp } from './history.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
+import type { TriggerSource } from './trigger.ts';
 import type { CheckResult } from './verdict.ts';
 
 /**
@@ -248,6 +249,8 @@ export interface Cluster {
   readonly exits: readonly NodeExit[];
   /** The result of the target's state invariants so far, if it has any and the deployment can check them. */
   readonly invariants?: CheckResult | undefined;
+  /** Set if the run has triggers. */
+  readonly triggers?: TriggerSource | undefined;
   /** The latest client errors and node log lines, as messages. Only for external servers. */
   lastWords?(): readonly string[];
   /** Receives each recorded operation, so that the trace covers it. */

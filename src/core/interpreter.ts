@@ -22,6 +22,7 @@ import { isPromise } from './maybe-promise.ts';
 import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node.ts';
 import type { Completion, Op, OpType } from './op.ts';
+import type { Fork } from './random.ts';
 import { restrictedView } from './victims.ts';
 
 /** What to execute, on which cluster, and where to record it. */
@@ -34,6 +35,8 @@ export interface InterpreterOptions {
   readonly eligibleNodes?: readonly NodeId[] | null;
   readonly nemeses: readonly Nemesis[];
   readonly seed: number;
+  /** From each of these times on, the generators draw from another seed. */
+  readonly forks?: readonly Fork[] | undefined;
   /** After this long without a response, an operation is `info` and its process is retired. */
   readonly opTimeoutMs: number;
   /** Records an event and returns its index in the history. */
@@ -90,6 +93,11 @@ export class Interpreter {
 
   start(): void {
     this.#wakeAt(this.#options.cluster.time.nowNs());
+  }
+
+  /** Polls the generator again at this instant, because something that it waits for has happened. */
+  poll(): void {
+    if (!this.#isFinished) this.#wakeAt(this.#options.cluster.time.nowNs());
   }
 
   /** Starts no more operations; those in flight end as `info` with the error `run-ended`. */

@@ -3,13 +3,14 @@
  * The generator chooses the nodes from the cluster view and records them in the operation, so the plan
  * states what was really done and a replay makes no choices.
  */
-import type { Capability, Cluster, Effect } from './cluster.ts';
+import type { Capability, Cluster, Effect, Link } from './cluster.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { GeneratorLike } from './generator.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Invocation } from './op.ts';
+import type { Random } from './random.ts';
 
 /** How often a nemesis injects faults, and into which nodes. */
 export interface NemesisOptions {
@@ -27,6 +28,14 @@ export interface FaultPair {
   readonly end: string;
   /** Numeric fields in the value of `begin` that set the fault's strength. Shrinking tries smaller ones. */
   readonly strengths?: readonly string[];
+}
+
+/** Where a triggered fault is aimed: a node fault at `nodes`, a network fault at the `links` of `node`. */
+export interface TriggerAim {
+  readonly nodes: readonly NodeId[];
+  /** The node whose event fired the trigger. */
+  readonly node: NodeId;
+  readonly links: readonly Link[];
 }
 
 export interface Nemesis {
@@ -52,6 +61,11 @@ export interface Nemesis {
   readonly settings?: Readonly<Record<string, string>>;
   /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
   aimedAt?(nodes: readonly NodeId[], cluster: ClusterView): Readonly<Record<string, unknown>>;
+  /**
+   * Lets triggers inject the first of its `faults`, at any time and on any nodes. Returns further fields
+   * of the operation's value. If they include `links`, the heal names no nodes.
+   */
+  triggered?(aim: TriggerAim, random: Random): Readonly<Record<string, unknown>>;
   /** The values that `NemesisOptions.targets` may contain, each with a one-line description. */
   readonly targets: Readonly<Record<string, string>>;
   /** Those of `targets` that apply only if the user names them. A soak never picks them at random. */

@@ -32,6 +32,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly rotates?: boolean;
   /** Faults at fixed times, instead of a random schedule. */
   readonly schedule?: FaultSchedule;
+  /** Events at which further faults are injected; see `trigger.ts`. */
+  readonly triggers?: readonly string[];
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** A planted bug of the target, or null for the correct program. */
@@ -48,6 +50,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly concurrency: number;
   /** Operations per second that all clients together attempt. */
   readonly rate: number;
+  /** The rate after the time limit, if it differs. */
+  readonly recoveryRate?: number;
   /** Seconds of load with faults; recovery and final reads come after. */
   readonly timeLimitS: number;
   /** Seconds after the last heal within which the system must respond again. */
@@ -61,7 +65,7 @@ export interface Scenario extends KeyPoolOptions {
   readonly seed: number;
   /** The reproduction file that is being replayed. */
   readonly file?: string;
-  /** Re-seeding points; set only by `shrink` and `explain`. */
+  /** Re-seeding points: the branches of a guided soak, and those of `shrink` and `explain`. */
   readonly forks?: readonly Fork[];
   /** Counterfactual overrides; set only by `explain`. */
   readonly whatIf?: WhatIf;

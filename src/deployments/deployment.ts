@@ -9,6 +9,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { Fork } from '../core/random.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
+import type { TriggerSpec } from '../core/trigger.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
 import type { AnyTarget, ServerTarget } from '../env/server-target.ts';
@@ -35,6 +36,8 @@ export interface ClusterSpec {
   readonly forks?: readonly Fork[] | undefined;
   /** Simulated runs: counterfactual overrides. */
   readonly whatIf?: WhatIf | undefined;
+  /** Simulated runs: the events that fire triggers. */
+  readonly triggers?: TriggerSpec | undefined;
   /** Simulated runs: receives each message between nodes. */
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   /** Simulated runs: receives each turn before it is taken, and null after it. */

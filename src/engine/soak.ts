@@ -5,6 +5,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
+import { unknownName } from '../core/nearest.ts';
 import { assemble } from '../run/assemble.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import {
@@ -16,15 +17,21 @@ import {
 } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { type Recording, storeFailure } from './recorded-run.ts';
+import { GuidedSearch } from './search/guided-search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { ALL } from './seeds/swarm.ts';
 import { verdictOf } from './verdict.ts';
 
+export const SEARCHES = ['guided', 'random'] as const;
+export type Search = (typeof SEARCHES)[number];
+
 export interface SoakRequest {
   readonly input: ScenarioInput;
   /** Whether what the input leaves open is sampled per seed, or takes its default. */
   readonly open: 'sampled' | 'default';
+  /** How sampled seeds are chosen. Default: `guided` in the simulator, where alone it is possible. */
+  readonly search?: Search | undefined;
   readonly firstSeed: number;
   readonly seeds: number;
   /** Worker processes for simulated seeds; by default one per core. With 0 they run in this process. */
@@ -40,19 +47,21 @@ export interface SoakRequest {
 export async function soak(request: SoakRequest, context: Context): Promise<SoakResult> {
   const { input, open, firstSeed, seeds } = request;
   const { observer, signal } = context;
-  const { subject, execution } = await planSoak(request, context);
+  const { subject, execution, isGuided } = await planSoak(request, context);
   request.onStart?.(subject);
   const startMs = performance.now();
   const results: SeedResult[] = [];
   const runs = new Map<number, RecordedRun>();
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds({ seeds, budgetMs: null });
+  const search = isGuided ? new GuidedSearch(input) : null;
   await runSeeds(
     {
-      jobs: seedRange({ input, open, seed: firstSeed }, seeds),
+      jobs: search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds),
       execution,
       ...(tracker && { tracker }),
       onOutcome(outcome) {
+        search?.add(outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
         results.push(result);
@@ -93,24 +102,36 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
 
 /** Validates what can be validated before the first seed. */
 async function planSoak(
-  { input, open, firstSeed, seeds, workers, recording }: SoakRequest,
+  { input, open, search, firstSeed, seeds, workers, recording }: SoakRequest,
   { catalog }: Context,
-): Promise<{ readonly subject: SoakSubject; readonly execution: Execution }> {
+): Promise<{ readonly subject: SoakSubject; readonly execution: Execution; readonly isGuided: boolean }> {
+  if (search !== undefined && !SEARCHES.includes(search))
+    throw new BadInputError('unknown-name', unknownName('search', String(search), SEARCHES));
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
   const { deployment } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
   const subject = { target, workload, bug, on, firstSeed, seeds, jobs: 1 };
   if (deployment.deterministic !== true) {
-    if ((workers ?? 1) <= 1) return { subject, execution: { kind: 'recorded', recording } };
+    if (search === 'guided')
+      throw new BadInputError(
+        'bad-option',
+        `--search guided works only in the simulator, not with --on ${on}`,
+      );
+    if ((workers ?? 1) <= 1) return { subject, execution: { kind: 'recorded', recording }, isGuided: false };
     throw new BadInputError(
       'bad-option',
       `--jobs must be 1 on ${on}: concurrent real runs disturb each other`,
     );
   }
   const jobs = Math.min(seeds, workers ?? availableParallelism());
-  if (jobs === 0) return { subject, execution: { kind: 'inline' } };
-  return { subject: { ...subject, jobs }, execution: { kind: 'parallel', workers: jobs, ordered: true } };
+  const isGuided = open === 'sampled' && search !== 'random';
+  if (jobs === 0) return { subject, execution: { kind: 'inline' }, isGuided };
+  return {
+    subject: { ...subject, jobs },
+    execution: { kind: 'parallel', workers: jobs, ordered: true },
+    isGuided,
+  };
 }
 
 async function rerun(

@@ -44,6 +44,7 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
     ...neverEffective(results)
       .filter((name) => !isSampled || attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX)
       .map((name) => `the nemesis "${name}" had no proven effect in any seed`),
+    ...neverTriggered(results).map((name) => `the trigger "${name}" injected no fault in any seed`),
     ...incompleteness(set),
     ...unmetAssertions(set),
     ...(skipped.size > 0 && counted.length === 0 ? ['no fault had a proven effect in any seed'] : []),
@@ -83,10 +84,19 @@ function neverEffective(results: readonly CheckedSeed[]): string[] {
   return [...new Set(results.flatMap(({ scenario }) => scenario.nemeses))].filter((n) => !effective.has(n));
 }
 
+function neverTriggered(results: readonly CheckedSeed[]): string[] {
+  const named = results[0]?.idleTriggers ?? [];
+  return named.filter((name) => results.every(({ idleTriggers }) => idleTriggers?.includes(name)));
+}
+
 /** The seed is unknown for the sole reason that none of its faults had an effect. */
-function isOnlyIdle({ valid, idleNemeses, scenario, reasons }: CheckedSeed): boolean {
+function isOnlyIdle({ valid, idleNemeses, idleTriggers = [], scenario, reasons }: CheckedSeed): boolean {
   const { length } = idleNemeses;
-  return valid === 'unknown' && length === scenario.nemeses.length && reasons.length === length;
+  return (
+    valid === 'unknown' &&
+    length === scenario.nemeses.length &&
+    reasons.length === length + idleTriggers.length
+  );
 }
 
 function attemptsOf(name: string, results: readonly CheckedSeed[]): number {

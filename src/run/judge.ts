@@ -27,6 +27,8 @@ export interface Evidence {
   readonly exits: readonly NodeExit[];
   /** The result of the target's state invariants, if they were checked. */
   readonly invariants?: CheckResult | undefined;
+  /** The triggers that the user named, and that injected no fault. */
+  readonly idleTriggers?: readonly string[];
   /** The node logs, if they were retained. */
   readonly logs?: readonly LogLine[];
   /** Set if the system made no progress in virtual time. */
@@ -47,6 +49,8 @@ export interface Judgement {
   readonly validApart: Verdict;
   /** The nemeses without a proven effect. */
   readonly idleNemeses: readonly string[];
+  /** Named triggers that injected no fault. `validApart` disregards them too. */
+  readonly idleTriggers?: readonly string[];
   readonly reasons: readonly string[];
   readonly results: readonly CheckResult[];
   readonly faults: readonly FaultRecord[];
@@ -54,7 +58,7 @@ export interface Judgement {
 }
 
 export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgement {
-  const { history, nemeses, logs } = evidence;
+  const { history, nemeses, logs, idleTriggers = [] } = evidence;
   // A system that never started cannot be checked.
   if (evidence.notReady !== undefined) return notTested(history, [evidence.notReady]);
   const counts = countOutcomes(history);
@@ -75,10 +79,16 @@ export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgeme
   const unknown = (reasons: readonly unknown[]): Verdict => (reasons.length === 0 ? true : 'unknown');
   const validApart = mergeVerdicts([...results.map((each) => each.valid), unknown(uncertain)]);
   return {
-    valid: mergeVerdicts([validApart, unknown(idle)]),
+    valid: mergeVerdicts([validApart, unknown(idle), unknown(idleTriggers)]),
     validApart,
     idleNemeses: idle.map(({ name }) => name),
-    reasons: [...reasonsOf(results), ...uncertain, ...idle.map(({ reason }) => reason)],
+    ...(idleTriggers.length > 0 && { idleTriggers }),
+    reasons: [
+      ...reasonsOf(results),
+      ...uncertain,
+      ...idle.map(({ reason }) => reason),
+      ...idleTriggers.map((name) => `the trigger "${name}" injected no fault`),
+    ],
     results,
     faults,
     counts,

@@ -26,6 +26,7 @@ import {
 import { checkPlace } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';
+import { resolveSearch } from './resolve-search.ts';
 import { resolveSettings } from './resolve-settings.ts';
 
 /** A scenario as given: only the target is required. */
@@ -170,6 +171,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...workload,
     ...(input.checkerOptions === undefined ? {} : { checkerOptions: input.checkerOptions }),
     ...faults,
+    ...(await resolveSearch(input, { catalog, deployment, faults })),
     nemesisTargets: input.nemesisTargets ?? [],
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,
@@ -187,6 +189,9 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
       input.rate ?? usual.rate ?? Math.min(deployment.defaultRate, usual.rateMax ?? Infinity),
       RANGES.rate,
     ),
+    ...(input.recoveryRate !== undefined && {
+      recoveryRate: checked('recovery-rate', input.recoveryRate, RANGES.rate),
+    }),
     timeLimitS,
     recoveryS,
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),

@@ -9,29 +9,39 @@ import { asked } from '../core/generators/ask.ts';
 import { between } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
 import { onceAnswered } from '../core/generators/once-answered.ts';
+import type { Gap } from '../core/generators/paced.ts';
 import { phases } from '../core/generators/phases.ts';
 import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
+import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history.ts';
 import type { Nemesis, NemesisOptions } from '../core/nemesis.ts';
 import type { Scenario } from '../core/scenario.ts';
+import type { TriggerSource } from '../core/trigger.ts';
 import type { Parts } from './assemble.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { type Round, roundsOf } from './rounds.ts';
 import { firstFault, scheduledFaults } from './scheduled-faults.ts';
+import { triggeredFaults } from './triggered-faults.ts';
 
 const NS_PER_S = 1e9;
 /** The longest make-up attempt: the fault lasts two thirds of it, and the system settles in the rest. */
 const ATTEMPT_S_MAX = 3;
 
-/** `history` is that of the run in progress. The workload's final reads may depend on it. */
-export function scheduleOf(scenario: Scenario, parts: Parts, history: History): GeneratorLike {
+/** What the schedule may read of the run in progress. */
+export interface LiveRun {
+  /** The workload's final reads may depend on it. */
+  readonly history: History;
+  readonly triggers?: TriggerSource | undefined;
+}
+
+export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers }: LiveRun): GeneratorLike {
   const { nemeses, workload, workloadOptions } = parts;
   const recoveryS = nemeses.length === 0 ? 0 : scenario.recoveryS;
-  const faults = (startNs: number) => onNemesis(regularFaults(scenario, nemeses, startNs));
+  const faults = (startNs: number) => onNemesis(regularFaults(scenario, { nemeses, triggers }, startNs));
   const main = mainPhase({
-    load: stagger(NS_PER_S / scenario.rate, workload.generator(workloadOptions)),
+    load: paced(scenario, workload.generator(workloadOptions)),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : onceAnswered(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
@@ -46,6 +56,13 @@ export function scheduleOf(scenario: Scenario, parts: Parts, history: History): 
   );
 }
 
+function paced({ rate, recoveryRate, timeLimitS }: Scenario, load: GeneratorLike): GeneratorLike {
+  if (recoveryRate === undefined) return stagger(NS_PER_S / rate, load);
+  const gapNs: Gap = (random, { timeNs }) =>
+    random.int((2 * NS_PER_S) / (timeNs < timeLimitS * NS_PER_S ? rate : recoveryRate));
+  return spaced({ firstNs: 0, gapNs }, load);
+}
+
 /** Creates the generator only when its first operation is due. */
 function lazy(create: () => GeneratorLike): Generator {
   const generator: Generator = { op: (context) => asked(create(), context), update: () => generator };
@@ -56,22 +73,33 @@ function nemesisOptions({ nemesisIntervalS, nemesisTargets }: Scenario): Nemesis
   return { intervalMs: nemesisIntervalS * 1000, targets: nemesisTargets };
 }
 
-function regularFaults(scenario: Scenario, nemeses: readonly Nemesis[], startNs: number): GeneratorLike {
+function regularFaults(
+  scenario: Scenario,
+  { nemeses, triggers }: Pick<Parts, 'nemeses'> & Pick<LiveRun, 'triggers'>,
+  startNs: number,
+): GeneratorLike {
   const { schedule } = scenario;
   const options = nemesisOptions(scenario);
   if (schedule !== undefined)
     return concat(scheduledFaults(schedule.faults, nemeses, startNs), healing(nemeses, options));
-  return concat(...roundsOf(scenario, nemeses, startNs).map((round) => faultsOfRound(round, options)));
+  return concat(
+    ...roundsOf(scenario, nemeses, startNs).map((round) => faultsOfRound(round, options, triggers)),
+  );
 }
 
-function faultsOfRound({ beginNs, endNs, nemeses }: Round, options: NemesisOptions): GeneratorLike {
+function faultsOfRound(
+  { beginNs, endNs, nemeses }: Round,
+  options: NemesisOptions,
+  triggers: TriggerSource | undefined,
+): GeneratorLike {
   const intervalNs = Math.min(options.intervalMs * 1e6, (endNs - beginNs) / 4);
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faults = nemeses.map((each, i) => {
     const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
     return between({ beginNs: firstNs, endNs }, each.generator(options));
   });
-  return concat(between({ beginNs, endNs }, any(...faults)), healing(nemeses, options));
+  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses);
+  return concat(between({ beginNs, endNs }, any(...faults, triggered)), healing(nemeses, options));
 }
 
 /** Attempts are sized so that a nemesis that cannot take effect costs about one more time limit at most. */

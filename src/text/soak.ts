@@ -21,9 +21,8 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
   const { target, workload, bug, on } = subject;
   const { counts, faults, ownMs } = totals;
-  const listed = results.filter(
-    ({ seed }) => seed !== failure?.result.scenario.seed && !skippedSeeds.includes(seed),
-  );
+  const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
+  const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const skipped = `  ${plural(skippedSeeds.length, 'seed')} not counted: the sampled faults had no effect`;
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
   const time = `${duration(ownMs)} ${on === 'sim' ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;

@@ -16,6 +16,7 @@ export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
 }
 
 export interface SeedResult {
+  /** For a branch, the seed of its last part; `scenario.seed` is that of its first. */
   readonly seed: number;
   /**
    * The verdict of the seed as one of many. A nemesis without effect does not count against it as long as
@@ -24,6 +25,8 @@ export interface SeedResult {
   readonly valid: Verdict;
   /** Nemeses without a proven effect. */
   readonly idleNemeses: readonly string[];
+  /** Named triggers that injected no fault; omitted if there are none. Decided over all seeds too. */
+  readonly idleTriggers?: readonly string[];
   readonly reasons: readonly string[];
   readonly scenario: Scenario;
   readonly traceHash: string | null;

@@ -16,7 +16,7 @@ const ENTRIES = [
   /^targets\/[^/]+\/bugs\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /\.test\.ts$/,
   /^bench\/[^/]+\.ts$/,
-  /^mutants\/main\.ts$/,
+  /^mutants\/(blind\/)?main\.ts$/,
   /^examples\/(npm\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
   /^checkers\/.*\/testing\/[^/]+\.fuzz\.ts$/,

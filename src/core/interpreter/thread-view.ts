@@ -4,12 +4,13 @@
  * generators must not retain it.
  */
 import type { ClusterView, Context, ThreadId } from '../context.ts';
-import { hash3, hashString, KeyedRandom, seedBits } from '../random.ts';
+import { type Fork, hash3, hashString, KeyedRandom, seedBits } from '../random.ts';
 import { ThreadSet } from '../thread-set.ts';
 
 export interface RunStateOptions {
   readonly concurrency: number;
   readonly seed: number;
+  readonly forks?: readonly Fork[] | undefined;
   readonly cluster: { readonly view: ClusterView };
 }
 
@@ -18,19 +19,22 @@ export class RunState {
   readonly concurrency: number;
   readonly cluster: { readonly view: ClusterView };
   readonly free: ThreadSet;
-  readonly random: KeyedRandom;
+  random: KeyedRandom;
   /** Process of each client thread. */
   readonly processes: number[];
   timeNs = 0;
   /** Operations invoked so far: the bucket that all draws are keyed by. */
   opCount = 0;
   readonly #threadKey: number;
+  /** Those that have not been reached yet. */
+  readonly #forks: Fork[];
 
   constructor(options: RunStateOptions) {
     this.concurrency = options.concurrency;
     this.cluster = options.cluster;
     this.free = ThreadSet.of(options.concurrency, () => true);
     this.random = new KeyedRandom(options.seed, 'generator');
+    this.#forks = [...(options.forks ?? [])];
     this.processes = Array.from({ length: options.concurrency }, (_, thread) => thread);
     this.#threadKey = hash3(seedBits(options.seed), hashString('thread'), 0);
   }
@@ -38,6 +42,8 @@ export class RunState {
   /** Starts a poll at `timeNs`, and resets the draws. */
   begin(timeNs: number): void {
     this.timeNs = timeNs;
+    while (this.#forks.length > 0 && this.#forks[0]!.atNs <= timeNs)
+      this.random = new KeyedRandom(this.#forks.shift()!.seed, 'generator');
     this.random.at(this.opCount);
   }
 

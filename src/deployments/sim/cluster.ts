@@ -9,6 +9,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { CheckResult } from '../../core/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { KIND } from '../../env/sim/trace.ts';
+import { SimTriggers } from '../../env/sim/triggers.ts';
 import { SimWorld } from '../../env/sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { EnvSystem } from './env-system.ts';
@@ -29,6 +30,7 @@ export class SimCluster implements Cluster {
   readonly faults: SimFaults & Faults;
   readonly view: ClusterView;
   readonly world: SimWorld;
+  readonly triggers: SimTriggers | undefined;
   readonly #system: SimSystem;
 
   constructor(spec: ClusterSpec, createSystem: SimSystemFactory = (world) => new EnvSystem(world, spec)) {
@@ -45,6 +47,8 @@ export class SimCluster implements Cluster {
       recordTrace: spec.recordTrace ?? false,
       onLog: (node, timeNs, event) => spec.onLog({ node, timeNs, text: logText(event) }),
     });
+    this.triggers = spec.triggers && new SimTriggers(this.world, { ...spec, ...spec.triggers });
+    if (this.triggers !== undefined) this.world.observers.push(this.triggers);
     this.#system = createSystem(this.world);
     this.clientNodes = this.#system.clientNodes ?? spec.nodes;
     this.time = new SimTime(this.world, this.#system.guard);

@@ -93,6 +93,7 @@ export class ServerSystem implements SimSystem {
 
   #log(node: NodeId, text: string): void {
     this.#access?.onLine({ node, text });
+    this.#world.observeOutput(this.#world.machine(node), text);
     this.#runtime.turns.outside(() => this.#spec.onLog({ node, timeNs: this.#world.nowNs, text }));
   }
 

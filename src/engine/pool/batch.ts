@@ -1,8 +1,11 @@
 /** The job queue of one `WorkerPool.run`. Buffers results and emits them in submission order. */
 
+/** In place of a job: the next one depends on a result that is still outstanding. */
+export const WAIT = Symbol('wait');
+
 export interface BatchOptions<Job, Result> {
   /** Consumed lazily, when a worker is free. */
-  readonly jobs: Iterable<Job>;
+  readonly jobs: Iterable<Job | typeof WAIT>;
   /** Ends the batch at once. */
   readonly signal?: AbortSignal | undefined;
   /** No job starts after this signal; jobs in flight are asked to cancel, and their results are awaited. */
@@ -21,7 +24,7 @@ export interface Task<Job> {
 export class Batch<Job, Result> {
   readonly finished: Promise<void>;
   readonly #options: BatchOptions<Job, Result>;
-  readonly #jobs: Iterator<Job>;
+  readonly #jobs: Iterator<Job | typeof WAIT>;
   readonly #buffered = new Map<number, readonly [Result, Job]>();
   #submitted = 0;
   #emitted = 0;
@@ -45,6 +48,7 @@ export class Batch<Job, Result> {
   next(): Task<Job> | null {
     if (this.#isOver || this.#isExhausted) return null;
     const { done, value } = this.#jobs.next();
+    if (value === WAIT) return null;
     if (done !== true) return { job: value, index: this.#submitted++ };
     this.drain();
     return null;

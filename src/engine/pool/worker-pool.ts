@@ -60,7 +60,7 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
     };
     deadline?.addEventListener('abort', cancel);
     while (this.#workers.size < this.#options.size) this.#spawn();
-    for (const worker of this.#workers) this.#dispatch(worker);
+    this.#dispatchAll();
     await batch.finished.finally(() => deadline?.removeEventListener('abort', cancel));
   }
 
@@ -85,6 +85,11 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
 
   #guard(handling: Promise<void>): void {
     handling.catch((thrown) => this.#batch?.fail(thrown));
+  }
+
+  /** A result may release jobs for several idle workers. */
+  #dispatchAll(): void {
+    for (const worker of this.#workers) this.#dispatch(worker);
   }
 
   #dispatch(worker: Worker<Job, Result>): void {
@@ -119,7 +124,7 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
       if (message.kind === 'error') batch.fail(deserializeError(message.error));
       else batch.complete(task, await decode(message.result, task.job));
     }
-    this.#dispatch(worker);
+    this.#dispatchAll();
   }
 
   async #lose(worker: Worker<Job, Result>, exit: string): Promise<void> {

@@ -6,14 +6,16 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
-import { FaultlineError } from '../../core/errors.ts';
+import { assert, FaultlineError } from '../../core/errors.ts';
 import { reproduceCommand } from '../../reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position, SeedTracker } from '../context.ts';
+import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
-import { runSeed, type SeedSpec, scenarioOf } from './seed.ts';
+import { runUnrecorded, type SeedSpec, scenarioOf } from './seed.ts';
+import type { ReachedState } from './state-coverage.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const WORKER = fileURLToPath(new URL(`./seed-worker${EXTENSION}`, import.meta.url));
@@ -25,7 +27,7 @@ export const WORKER_SILENCE_MS = 300_000;
 
 export interface SeedJob {
   readonly spec: SeedSpec;
-  /** Collect the states that the run reaches; in worker processes only. */
+  /** Collect the states that the run reaches, unless it is stored. */
   readonly coverage?: boolean;
   readonly position?: Position;
 }
@@ -35,7 +37,7 @@ export interface SeedSuccess {
   readonly wallMs: number;
   /** Set if the run was stored. */
   readonly run?: RecordedRun;
-  readonly states?: readonly number[];
+  readonly states?: readonly ReachedState[];
 }
 
 /** The seed could not be run, so nothing is known about the system. */
@@ -63,7 +65,7 @@ export type Execution =
 
 export interface SeedLoop<Job extends SeedJob> {
   /** Consumed lazily: a job may depend on the outcomes so far. */
-  readonly jobs: Iterable<Job>;
+  readonly jobs: Iterable<Job | typeof WAIT>;
   readonly execution: Execution;
   /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have hung. */
   readonly deadline?: AbortSignal;
@@ -77,6 +79,7 @@ export async function runSeeds<Job extends SeedJob>(loop: SeedLoop<Job>, context
   if (execution.kind === 'parallel') return runInWorkers(loop, execution, context);
   for (const job of loop.jobs) {
     if (context.signal.aborted || deadline?.aborted) return;
+    assert(job !== WAIT, 'no outcome is outstanding');
     const outcome = await runHere(job, execution.kind === 'recorded' ? execution.recording : null, context);
     tracker?.add('error' in outcome ? null : outcome.result);
     if (loop.onOutcome(outcome, job)) return;
@@ -89,7 +92,7 @@ async function runHere(job: SeedJob, recording: Recording | null, context: Conte
   const startMs = performance.now();
   const wallMs = () => performance.now() - startMs;
   try {
-    if (recording === null) return { result: await runSeed(spec, { catalog, signal }), wallMs: wallMs() };
+    if (recording === null) return await runUnrecorded(job, { catalog, signal });
     const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
     const { seed, ...run } = await recordedRun({ ...subject, ...recording, position }, context);
     return { result: seed, run, wallMs: wallMs() };
@@ -114,7 +117,7 @@ async function runInWorkers<Job extends SeedJob>(
         : outcome,
     async onCrash({ spec }, cause) {
       const { reproduce } = await seedError(null, spec, catalog);
-      const seed = 'scenario' in spec ? spec.scenario.seed : spec.seed;
+      const seed = 'scenario' in spec ? (spec.seed ?? spec.scenario.seed) : spec.seed;
       const message = `the worker that ran seed ${seed} died (${cause})`;
       const hint = reproduce === null ? '' : `; to run it alone: ${reproduce}`;
       return { error: new FaultlineError('worker-died', message + hint), reproduce };
@@ -143,7 +146,7 @@ async function seedError(error: unknown, spec: SeedSpec, catalog: Catalog): Prom
 }
 
 /** Jobs for `count` consecutive seeds. */
-export function* seedRange(first: Extract<SeedSpec, { seed: number }>, count: number): Generator<SeedJob> {
+export function* seedRange(first: Extract<SeedSpec, { input: unknown }>, count: number): Generator<SeedJob> {
   for (let i = 0; i < count; i++) {
     const spec = { ...first, seed: first.seed + i };
     yield count === 1 ? { spec } : { spec, position: { number: i + 1, count } };

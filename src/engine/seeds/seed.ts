@@ -8,19 +8,25 @@ import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { metricsOf } from '../../views/metrics.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
+import { sampleScenario } from '../search/sampler.ts';
+import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
 /** One in this many sampled seeds is replayed even if it passes, to catch nondeterminism early. */
 const VERIFY_EVERY = 20;
 
 export type SeedSpec =
-  /** What the input leaves open is sampled from the seed, or takes its default. */
-  | { readonly input: ScenarioInput; readonly seed: number; readonly open: 'sampled' | 'default' }
-  | { readonly scenario: Scenario; readonly plan?: Plan };
+  /**
+   * What the input leaves open is sampled from the seed, for a guided or a random soak, or is the default.
+   */
+  | { readonly input: ScenarioInput; readonly seed: number; readonly open: 'guided' | 'sampled' | 'default' }
+  /** A branch has a `seed` of its own, by which its soak knows it. */
+  | { readonly scenario: Scenario; readonly plan?: Plan; readonly seed?: number };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {
   if ('scenario' in spec) return spec.scenario;
   const { input, seed, open } = spec;
+  if (open === 'guided') return sampleScenario(input, seed, catalog);
   return open === 'sampled' ? swarm(input, seed, catalog) : resolveScenario({ ...input, seed }, catalog);
 }
 
@@ -29,12 +35,28 @@ export async function runSeed(
   options: { readonly catalog: Catalog } & Pick<RunRequest, 'signal' | 'recorder'>,
 ): Promise<SeedResult> {
   const scenario = await scenarioOf(spec, options.catalog);
-  if ('scenario' in spec) return checkedRun({ ...spec, ...options });
+  if ('scenario' in spec)
+    return { ...(await checkedRun({ ...spec, ...options })), seed: spec.seed ?? scenario.seed };
   return checkedRun({
     scenario,
     ...options,
-    recordTrace: spec.open === 'sampled' && spec.seed % VERIFY_EVERY === 0,
+    recordTrace: spec.open !== 'default' && spec.seed % VERIFY_EVERY === 0,
   });
+}
+
+/** Runs a seed, and with `coverage` collects the states that it reaches. */
+export async function runUnrecorded(
+  { spec, coverage = false }: { readonly spec: SeedSpec; readonly coverage?: boolean },
+  options: { readonly catalog: Catalog; readonly signal: AbortSignal },
+): Promise<{
+  readonly result: SeedResult;
+  readonly wallMs: number;
+  readonly states?: readonly ReachedState[];
+}> {
+  const startMs = performance.now();
+  const recorder = coverage ? new StateCoverage() : null;
+  const result = await runSeed(spec, { ...options, ...(recorder && { recorder }) });
+  return { result, wallMs: performance.now() - startMs, ...(recorder && { states: recorder.states }) };
 }
 
 /** Runs a scenario, and replays it if it fails or `recordTrace` is set. */
@@ -46,13 +68,14 @@ export async function checkedRun(request: RunRequest): Promise<SeedResult> {
 }
 
 export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: Replayed | null): SeedResult {
-  const { idleNemeses, reasons, results } = outcome;
+  const { idleNemeses, idleTriggers, reasons, results } = outcome;
   const valid = idleNemeses.length < scenario.nemeses.length ? outcome.validApart : outcome.valid;
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
     ...afterReplay({ valid, reasons }, replayed),
     idleNemeses,
+    ...(idleTriggers && { idleTriggers }),
     scenario,
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,

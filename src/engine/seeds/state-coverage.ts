@@ -1,36 +1,59 @@
 /**
- * Approximates the states that a run reaches by its log events: each pair of consecutive events on a node,
- * and each three in the whole cluster. Line coverage says where a program was; these say how it got there.
+ * Approximates the states that a run reaches by short sequences of its events: two in a row on a node, and
+ * three in the whole cluster. An event is a log line or a fault. Each outcome of an assertion is a state too.
+ * Line coverage says where a program was; these say how it got there.
  */
+import { parseAssertionLine } from '../../core/assertion.ts';
 import type { LogLine } from '../../core/cluster.ts';
-import { hashString } from '../../core/random.ts';
+import type { NewOp } from '../../core/history.ts';
+import { logEventName } from '../../core/log-event-name.ts';
+import type { FaultValue } from '../../core/nemesis.ts';
+import { hash3, hashString } from '../../core/random.ts';
 import type { Recorder } from '../../run.ts';
 
 /** More would only bloat the stored results. */
 const STATES_MAX = 1000;
 
+/** The hash of a state, and when the run first reached it. */
+export type ReachedState = readonly [state: number, atNs: number];
+
 export class StateCoverage implements Recorder {
   readonly dir = '';
-  readonly #seen = new Set<number>();
-  readonly #latest = new Map<string, string>();
-  #before: readonly [string, string] = ['', ''];
+  readonly #seen = new Map<number, number>();
+  /** The latest event of each node, and the latest two log events of the cluster. */
+  readonly #latest = new Map<string, number>();
+  #previous = 0;
+  #beforePrevious = 0;
 
-  op(): void {}
-
-  log({ node, text }: LogLine): void {
-    const name = text.split(' ', 1)[0]!;
-    this.#see(`${this.#latest.get(node) ?? ''} ${name}`);
-    this.#latest.set(node, name);
-    this.#see([...this.#before, name].join(' '));
-    this.#before = [this.#before[1], name];
+  /** A fault is no state by itself, but gives context to the node's next event. */
+  op({ process, type, f, value }: NewOp): void {
+    if (process !== 'nemesis' || type !== 'invoke') return;
+    const { nodes = [] } = (value ?? {}) as Partial<FaultValue>;
+    for (const node of nodes) this.#latest.set(node, hashString(f));
   }
 
-  #see(step: string): void {
-    if (this.#seen.size < STATES_MAX) this.#seen.add(hashString(step));
+  log({ node, text, timeNs }: LogLine): void {
+    const assertion = parseAssertionLine(text);
+    if (assertion !== undefined) {
+      if ('hit' in assertion && assertion.hit)
+        this.#see(hash3(hashString(assertion.message), Number(assertion.condition), 1), timeNs);
+      return;
+    }
+    const event = hashString(logEventName(text));
+    this.#see(hash3(this.#latest.get(node) ?? 0, event, 0), timeNs);
+    this.#latest.set(node, event);
+    // The same event on several nodes counts once, or the cluster's size would look like novelty.
+    if (event === this.#previous) return;
+    this.#see(hash3(this.#beforePrevious, this.#previous, event), timeNs);
+    this.#beforePrevious = this.#previous;
+    this.#previous = event;
   }
 
-  /** Hashes of all sequences. */
-  get seen(): readonly number[] {
+  #see(state: number, timeNs: number): void {
+    if (this.#seen.size < STATES_MAX && !this.#seen.has(state)) this.#seen.set(state, timeNs);
+  }
+
+  get states(): readonly ReachedState[] {
     return [...this.#seen];
   }
 }

@@ -63,7 +63,7 @@ it('states are the steps from one thing to the next, whoever takes them', () => 
   const seen = (...lines: readonly (readonly [string, string])[]) => {
     const states = new StateCoverage();
     for (const [node, text] of lines) states.log({ node, text, timeNs: 0 });
-    return new Set(states.seen);
+    return new Set(states.states.map(([state]) => state));
   };
   const one = seen(['n1', 'elected term=1'], ['n2', 'follows']);
   expect(seen(['n3', 'elected term=7'], ['n1', 'follows'])).toEqual(one);

@@ -70,7 +70,7 @@ export function lineOf({ cell, place }: Unit, outcome: SeedOutcome): UnitLine {
     reasons: result.reasons.slice(0, REASONS_MAX),
     anomalies: [...new Set(kinds)].map((kind) => JSON.parse(kind)),
     wallMs: Math.round(wallMs),
-    ...(states && { states }),
+    ...(states && { states: states.map(([state]) => state) }),
     ...(run && { run: path.basename(run.dir) }),
   };
 }

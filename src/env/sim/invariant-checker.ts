@@ -61,6 +61,7 @@ export class InvariantChecker implements WorldObserver {
 
   afterTurn(machine: Machine): void {
     const node = this.#nodes[machine.index] as RunningNode<unknown>;
+    if (node.program === null) return;
     this.#turns++;
     try {
       for (const monitor of this.#monitors) monitor.afterTurn?.(node);

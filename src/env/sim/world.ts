@@ -5,6 +5,7 @@
  */
 import type { NodeExit } from '../../core/cluster.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
+import { logEventName } from '../../core/log-event-name.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { NodeEvent, NodeHappening } from '../../core/node-event.ts';
 import { type Fork, hash3, hashString, type Noise, type Random, TimeKeyedRandom } from '../../core/random.ts';
@@ -43,8 +44,10 @@ export interface WorldOptions {
 export interface WorldObserver {
   /** The node has handled an event, and is still running. */
   afterTurn(machine: Machine): void;
+  /** `message` is undefined for a packet of a Node program. */
   onSend(from: Machine, to: NodeId, message: unknown): void;
   onLog?(machine: Machine, name: string): void;
+  onHappening?(machine: Machine, what: NodeHappening): void;
 }
 
 /** More events per simulated second than this are a livelock. */
@@ -292,6 +295,7 @@ export class SimWorld {
   transmit(from: Machine, receiver: Process, packet: Packet): number {
     const to = receiver.machine;
     if (from === to) return this.#enqueuePacket(from, receiver, packet, this.nowNs + NO_LINK_NS);
+    if (from.storage !== null) for (const each of this.observers) each.onSend(from, to.id, undefined);
     const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
     const fate = number === null ? NO_OVERRIDE : this.#whatIf.fateOf(number);
     const link = this.link(from, to);
@@ -346,8 +350,16 @@ export class SimWorld {
     this.#onLog?.(machine.id, this.nowNs, withCause(event, from, from === null ? caller : payload));
   }
 
-  tell({ id: node, storage }: Machine, what: NodeHappening): void {
-    if (storage !== null) this.#onNodeEvent?.({ ...what, node, timeNs: this.nowNs });
+  /** Shows observers a line of output of a Node program. */
+  observeOutput(machine: Machine, text: string): void {
+    if (machine.storage !== null)
+      for (const each of this.observers) each.onLog?.(machine, logEventName(text));
+  }
+
+  tell(machine: Machine, what: NodeHappening): void {
+    if (machine.storage === null) return;
+    this.#onNodeEvent?.({ ...what, node: machine.id, timeNs: this.nowNs });
+    for (const each of this.observers) each.onHappening?.(machine, what);
   }
 
   // ---- time -------------------------------------------------------------------------------------
@@ -392,7 +404,7 @@ export class SimWorld {
       if (event.from === null) (payload as () => void)();
       else process.handler?.onMessage(event.from, payload as never);
       if (process.alive) process.handler?.onTurnEnd?.();
-      if (process.handler !== null && process.machine.storage !== null)
+      if (process.alive && process.machine.storage !== null)
         for (const each of this.observers) each.afterTurn(process.machine);
     } catch (error) {
       this.#exit(process, error);

@@ -1,0 +1,74 @@
+/**
+ * Samples the fresh scenarios of a guided soak. It refines the swarm of `../seeds/swarm.ts` to find more per
+ * CPU second: heavy runs are short, the recovery period has little load, and faults are aimed by triggers.
+ */
+import type { Catalog } from '../../catalog.ts';
+import { KeyedRandom, type Random } from '../../core/random.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import { ANY_TRIGGER } from '../../core/trigger.ts';
+import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
+import type { ScenarioInput } from '../../run/resolve.ts';
+import { canTrigger } from '../../run/resolve-search.ts';
+import { ALL, swarm } from '../seeds/swarm.ts';
+
+interface Load {
+  readonly rate: number;
+  readonly timeLimitS: number;
+  readonly threads: readonly string[];
+}
+
+const FEW = ['1n', '2n', '3n'];
+const LIGHT: Load = { rate: 10, timeLimitS: 30, threads: FEW };
+const MODERATE: Load = { rate: 30, timeLimitS: 20, threads: FEW };
+const BUSY: Load = { rate: 120, timeLimitS: 12, threads: FEW };
+const HEAVY: Load = { rate: 400, timeLimitS: 6, threads: ['2n', '3n', '6n'] };
+const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
+/** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
+const LOADS = [LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
+/** Enough for the liveness checks. */
+const RECOVERY_RATE = 20;
+/** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
+const SERVER_RATE_MAX = 400;
+const TRIGGERED_RATIO = 0.65;
+
+/** What the input gives stays; the rest is sampled from the seed. */
+export async function sampleScenario(
+  input: ScenarioInput,
+  seed: number,
+  catalog: Catalog,
+): Promise<Scenario> {
+  const random = new KeyedRandom(seed, 'search').at(0);
+  const { plugin: target } = await catalog.target(input.target);
+  const served = Object.keys(target.clients);
+  const workload = input.workload === ALL ? inTurn(served, seed) : input.workload;
+  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
+  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
+  const load = isLoadOpen && sampleLoad(target, workload ?? served[0]!, random);
+  const scenario = await swarm({ ...load, ...input, ...(workload && { workload }) }, seed, catalog);
+  // Triggers choose their own victims and times.
+  const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
+  const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
+  if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
+  return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+function areOpen(...options: readonly unknown[]): boolean {
+  return options.every((given) => given === undefined);
+}
+
+function sampleLoad(target: AnyTarget, workload: string, random: Random): Partial<ScenarioInput> {
+  // Their cost grows faster than their load, so the swarm has special rates for them.
+  if (isMaelstromTarget(target)) return {};
+  const rateMax = isServerTarget(target) ? SERVER_RATE_MAX : (target.defaultRateMax?.[workload] ?? Infinity);
+  const { rate, timeLimitS, threads } = random.pick(
+    LOADS.filter((each) => each === LIGHT || each.rate <= rateMax),
+  );
+  const recovery = rate > RECOVERY_RATE && { recoveryRate: RECOVERY_RATE };
+  return { rate, timeLimitS, concurrency: random.pick(threads), ...recovery };
+}
+
+/** Each item once in every block of seeds, in random order. Independent draws would miss some for long. */
+function inTurn(items: readonly string[], seed: number): string {
+  const block = Math.floor(seed / items.length);
+  return new KeyedRandom(block, 'workload order').at(0).shuffle(items)[seed % items.length]!;
+}

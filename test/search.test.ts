@@ -1,0 +1,161 @@
+/** Triggers, branches and the guided soak. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import type { Op, SentMessage } from '../src/index.ts';
+import type { ScenarioInput } from '../src/run/resolve.ts';
+import { InProcessUser } from './cli/in-process.ts';
+import { planOfRun, resolveScenario, run } from './contract/compiled.ts';
+
+const BASE = {
+  target: 'raft',
+  nodes: 3,
+  rate: 20,
+  timeLimitS: 6,
+  recoveryS: 3,
+  nemesisIntervalS: 0.5,
+  seed: 1,
+};
+
+async function test(input: Partial<ScenarioInput>) {
+  const scenario = await resolveScenario({ ...BASE, ...input });
+  const ops: Op[] = [];
+  const logs: { node: string; timeNs: number; text: string }[] = [];
+  const sent: SentMessage[] = [];
+  const recorder = { dir: '', op: (op: object) => ops.push(op as Op), log: logs.push.bind(logs) };
+  const outcome = await run({ scenario, recorder, onSend: (message) => sent.push(message) });
+  const triggered = ops
+    .filter(({ type, process }) => type === 'invoke' && process === 'nemesis')
+    .map(({ f, timeNs, value }) => ({
+      f,
+      timeNs,
+      ...(value as { trigger?: string; nodes: string[]; links?: [] }),
+    }))
+    .filter(({ trigger }) => trigger !== undefined);
+  return { ...outcome, scenario, ops, logs, sent, triggered };
+}
+
+describe('a trigger', () => {
+  it('injects a fault right after its event, and a plan replays it', async () => {
+    const outcome = await test({ nemeses: ['partition', 'kill'], triggers: ['log:became-leader'] });
+    const { triggered, logs, scenario } = outcome;
+    expect(triggered.length).toBeGreaterThan(0);
+    for (const { timeNs, nodes, trigger } of triggered) {
+      const event = logs.find((line) => line.timeNs === timeNs - 1 && line.text.startsWith('became-leader'));
+      expect(nodes).toContain(event?.node);
+      expect(trigger).toBe('log:became-leader');
+    }
+    expect(outcome.valid).toBe(true);
+    expect(outcome.faults.every(({ untilMs }) => untilMs !== null)).toBe(true);
+    const replay = await run({ scenario, plan: planOfRun(outcome, scenario) });
+    expect(replay.trace!.hash).toBe(outcome.trace!.hash);
+  });
+
+  it('replays if its event is caused by another fault at the same instant', async () => {
+    const outcome = await test({ nemeses: ['kill'], triggers: ['start'] });
+    const { scenario, triggered, trace } = outcome;
+    expect(triggered.length).toBeGreaterThan(0);
+    expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
+  });
+
+  it('cuts the power while the write behind a message is unsynced', async () => {
+    const { triggered, faults } = await test({ nemeses: ['power'], triggers: ['unsynced-send:append'] });
+    const hits = faults.filter(({ atMs }) => triggered.some(({ timeNs }) => timeNs / 1e6 === atMs));
+    const losses = hits.filter(({ evidence }) => Number(evidence.unsyncedBytesLost) > 0);
+    expect(losses.length).toBeGreaterThan(hits.length / 2);
+  });
+
+  it('delays single links, and covers several kinds of events', async () => {
+    const { triggered } = await test({ nemeses: ['packet'], triggers: ['send', 'role'], timeLimitS: 12 });
+    expect(triggered.some(({ links }) => links?.length === 1)).toBe(true);
+    expect(new Set(triggered.map(({ trigger }) => trigger)).size).toBeGreaterThan(3);
+  });
+
+  it('fires on the file operations and packets of an unmodified Node program', async () => {
+    const target = fileURLToPath(new URL('../examples/npm/write-file-atomic/target.ts', import.meta.url));
+    const triggers = ['file:rename', 'send', 'start'];
+    const outcome = await test({ target, on: 'sim', nodes: 1, nemeses: ['kill'], triggers, recoveryS: 1 });
+    const { scenario, triggered, trace } = outcome;
+    expect(new Set(triggered.map(({ trigger }) => trigger))).toEqual(new Set(triggers));
+    expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
+  });
+
+  it('spares the nodes that --nemesis-targets excludes', async () => {
+    const { triggered } = await test({ nemeses: ['kill'], triggers: ['send'], nemesisTargets: ['n2'] });
+    expect(new Set(triggered.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));
+  });
+
+  it('that never fires makes a run and a soak unknown', async () => {
+    const { valid, reasons } = await test({ nemeses: ['kill'], triggers: ['log:became-laeder'] });
+    expect({ valid, reasons }).toEqual({
+      valid: 'unknown',
+      reasons: ['the trigger "log:became-laeder" injected no fault'],
+    });
+    const words = 'soak raft --nemesis kill --trigger log:typo,send --nodes 3 --rate 20 -t 3 --seeds 2 -j 1';
+    expect(await new InProcessUser().asks(words)).toMatchObject({
+      valid: 'unknown',
+      reasons: ['the trigger "log:typo" injected no fault in any seed'],
+    });
+  });
+});
+
+it('a branch repeats its parent up to its time, and then differs in operations and latencies', async () => {
+  const faults = { nemeses: ['kill', 'partition'], triggers: ['any'] };
+  const atNs = 3e9;
+  const [parent, branch] = [await test(faults), await test({ ...faults, forks: [{ atNs, seed: 9 }] })];
+  const past = ({ ops, sent }: typeof parent) => [
+    ops.filter(({ timeNs }) => timeNs < atNs),
+    sent.filter(({ sentNs }) => sentNs < atNs),
+  ];
+  const later = ({ ops }: typeof parent) =>
+    ops.filter(({ timeNs, type }) => timeNs > atNs && type === 'invoke');
+  expect(past(branch)).toEqual(past(parent));
+  expect(later(branch).slice(0, 5)).not.toEqual(later(parent).slice(0, 5));
+  const replay = await run({ scenario: branch.scenario, plan: planOfRun(branch, branch.scenario) });
+  expect(replay.trace!.hash).toBe(branch.trace!.hash);
+});
+
+it('the recovery rate applies after the time limit', async () => {
+  const { ops } = await test({
+    nemeses: ['clock'],
+    rate: 200,
+    recoveryRate: 10,
+    timeLimitS: 2,
+    recoveryS: 4,
+  });
+  const count = (fromS: number, toS: number) =>
+    ops.filter(({ type, timeNs }) => type === 'invoke' && timeNs >= fromS * 1e9 && timeNs < toS * 1e9).length;
+  expect(count(1, 2)).toBeGreaterThan(150);
+  expect(count(3, 6)).toBeGreaterThan(15);
+  expect(count(3, 6)).toBeLessThan(50);
+});
+
+it('a guided soak branches, does not depend on --jobs, and prints commands that reproduce its seeds', async () => {
+  type Seed = { seed: number; reproduce: string; traceHash: string };
+  const user = new InProcessUser();
+  const target = fileURLToPath(new URL('./fixtures/my-target.ts', import.meta.url));
+  const words = `soak ${target} --seeds 30 --rate 10 -t 4 --nemesis kill`;
+  const seeds = (await user.asks(`${words} --jobs 1`)).seeds as Seed[];
+  expect((await user.asks(`${words} --jobs 2`)).seeds).toEqual(seeds);
+  expect(seeds.map(({ seed }) => seed)).toEqual(Array.from({ length: 30 }, (_, i) => i));
+  for (const option of ['--branch', '--trigger any']) {
+    const { reproduce, traceHash } = seeds.find((each) => each.reproduce.includes(option))!;
+    expect(await user.asks(`${reproduce.replace('npx faultline ', '')} --no-report`)).toMatchObject({
+      traceHash,
+    });
+  }
+});
+
+it.each([
+  ['test raft --nemesis kill --trigger lgo', /trigger "lgo".*log/s],
+  ['test raft --nemesis kill --trigger start:now', /write "start" without a name/],
+  ['test raft --nemesis clock --trigger any', /--trigger needs a fault to inject; add one of .*kill/],
+  ['test raft --nemesis kill --trigger any --on local', /--trigger works only in the simulator/],
+  ['test raft --branch 5', /--branch must be a time in seconds and a seed/],
+  ['test raft --branch 5:1,2:2', /ascending order/],
+  ['test raft --recovery-rate 0', /--recovery-rate must be/],
+  ['soak raft --search smart', /search "smart".*guided/s],
+  ['soak raft --search guided --on local', /--search guided works only in the simulator/],
+])('rejects %s', async (words, message) => {
+  const { exitCode, stderr } = await new InProcessUser().types(words);
+  expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
+});
