@@ -39,6 +39,12 @@ describe('a program that', () => {
     ['never listens', 'await new Promise(() => setInterval(() => {}, 1000));', 2, /did not open port 8080/],
     ['has a syntax error', 'const = 1;', 2, /SyntaxError.*server\.mjs:1:7/],
     ['imports a missing package', "import 'not-installed';", 2, /Cannot find package 'not-installed'/],
+    [
+      'only probes a TLS socket, as got does',
+      "import tls from 'tls'; import s from 'stream'; new tls.TLSSocket(new s.PassThrough())._handle._parentWrap;",
+      0,
+      /^VALID/,
+    ],
     ['leaks timers', 'setInterval(() => setInterval(() => {}, 50), 50);', 0, /^VALID/],
     ['polls with setImmediate', 'const poll = () => setImmediate(poll); poll();', 0, /^VALID/],
     ['only imports child_process', "import { exec } from 'node:child_process'; void exec;", 0, /^VALID/],
@@ -94,6 +100,17 @@ describe('a program that', () => {
     const { exitCode, output } = await outcomeOf(files);
     expect(output).toMatch(/native addon \S+a\.node, required by \S+native\.cjs, .*use --on local/);
     expect(exitCode).toBe(254);
+  });
+
+  it('uses the decorators that its tsconfig.json selects', async () => {
+    const { log } = await outcomeOf({
+      ...filesWith("import './decorated.ts';"),
+      'tsconfig.json': '{ "extends": "./base.json" }',
+      'base.json': '{ /* legacy */ "compilerOptions": { "experimentalDecorators": true } }',
+      'decorated.ts':
+        "const d = (_: object, name: string) => console.log('on', name);\nclass A { @d m() {} }\nawait 0;",
+    });
+    expect(log()).toMatch(/ on m\n/);
   });
 
   it('is written in TypeScript, with stacks that point into its source', async () => {

@@ -14,7 +14,7 @@ import type { ProgramHost } from './program-host.ts';
 const PURE: ReadonlySet<string> = new Set([
   ...['assert', 'assert/strict', 'buffer', 'constants', 'diagnostics_channel', 'events', 'path/win32'],
   ...['punycode', 'querystring', 'readline', 'readline/promises', 'string_decoder', 'util/types'],
-  ...['stream', 'stream/consumers', 'stream/promises', 'stream/web'],
+  ...['stream', 'stream/consumers', 'stream/promises'],
   ...['_stream_duplex', '_stream_passthrough', '_stream_readable', '_stream_transform', '_stream_writable'],
 ]);
 

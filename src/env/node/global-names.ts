@@ -20,6 +20,8 @@ export const SIMULATED_GLOBALS = [
   'WebSocket',
   'EventSource',
   'WebAssembly',
+  'CompressionStream',
+  'DecompressionStream',
   'WeakRef',
   'FinalizationRegistry',
   'MessageChannel',

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type * as Timers from 'node:timers';
 import { simulatedDate } from './builtins/date.ts';
 import { rejecting } from './builtins/unsupported.ts';
+import { compressionStreams } from './builtins/zlib.ts';
 import { SIMULATED_GLOBALS, type SimulatedGlobal } from './global-names.ts';
 import type { ProgramHost } from './program-host.ts';
 
@@ -48,6 +49,7 @@ export function createGlobals(host: ProgramHost, observer: GlobalObserver): Fiel
   });
   const timers = host.builtin<typeof Timers>('timers');
   const web = host.builtin<Fields>('fetch');
+  const [CompressionStream, DecompressionStream] = compressionStreams(host);
   const simulated: Record<SimulatedGlobal, unknown> = {
     globalThis: global,
     global,
@@ -69,6 +71,8 @@ export function createGlobals(host: ProgramHost, observer: GlobalObserver): Fiel
     WebSocket: web.WebSocket,
     EventSource: web.EventSource,
     WebAssembly: SYNCHRONOUS_WEB_ASSEMBLY,
+    CompressionStream,
+    DecompressionStream,
     WeakRef: StrongRef,
     FinalizationRegistry: NoFinalization,
     MessageChannel: rejecting(host, 'MessageChannel'),

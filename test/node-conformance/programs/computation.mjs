@@ -22,6 +22,19 @@ try {
   console.log(error.code);
 }
 
+const hmacKey = await crypto.subtle.importKey(
+  'raw',
+  Buffer.from('key'),
+  { name: 'HMAC', hash: 'SHA-256' },
+  false,
+  ['sign', 'verify'],
+);
+const signature = await crypto.subtle.sign('HMAC', hmacKey, Buffer.from('x'));
+const verify = (data) => crypto.subtle.verify('HMAC', hmacKey, signature, Buffer.from(data));
+console.log(Buffer.from(signature).toString('hex'), await verify('x'), await verify('y'));
+
+const compressed = new Blob(['web streams']).stream().pipeThrough(new CompressionStream('gzip'));
+console.log(await text(compressed.pipeThrough(new DecompressionStream('gzip'))));
 const plain = 'some text, '.repeat(20_000);
 console.log(String(await promisify(zlib.gunzip)(await promisify(zlib.gzip)(plain))) === plain);
 const chunks = Readable.from([plain.slice(0, 100), plain.slice(100)]);

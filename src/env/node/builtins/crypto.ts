@@ -1,10 +1,10 @@
 /** `node:crypto` and Web Crypto. Hashes and ciphers are the real ones; randomness comes from the seed. */
 import crypto from 'node:crypto';
 import type { ProgramHost } from '../program-host.ts';
-import { afterJob, withCallback } from './thread-pool.ts';
+import { type Bytes, subtleCrypto, viewOf } from './subtle-crypto.ts';
+import { withCallback } from './thread-pool.ts';
 import { overriding, rejecting } from './unsupported.ts';
 
-type Bytes = ArrayBuffer | ArrayBufferView;
 type AnyFunction = (...args: never[]) => unknown;
 
 /** These draw from OpenSSL's generator, which cannot be seeded. */
@@ -13,29 +13,7 @@ const RANDOMIZED = [
   ...['createDiffieHellman', 'createDiffieHellmanGroup', 'getDiffieHellman', 'createECDH', 'publicEncrypt'],
 ];
 
-function viewOf(bytes: Bytes): Uint8Array {
-  return ArrayBuffer.isView(bytes)
-    ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    : new Uint8Array(bytes);
-}
-
 function webcrypto(host: ProgramHost): object {
-  const digest = (algorithm: string | { name: string }, data: Bytes): Promise<ArrayBuffer> =>
-    new Promise((resolve) => {
-      const name = typeof algorithm === 'string' ? algorithm : algorithm.name;
-      const bytes = crypto.createHash(name.replace('-', '')).update(viewOf(data)).digest();
-      afterJob(host, () => resolve(new Uint8Array(bytes).buffer));
-    });
-  const others = [
-    'encrypt',
-    'decrypt',
-    'sign',
-    'verify',
-    'generateKey',
-    'deriveKey',
-    'deriveBits',
-    'importKey',
-  ];
   return {
     getRandomValues<T extends ArrayBufferView>(array: T): T {
       host.entropy.fill(viewOf(array));
@@ -48,10 +26,7 @@ function webcrypto(host: ProgramHost): object {
       bytes[8] = (bytes[8]! & 0x3f) | 0x80;
       return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
     },
-    subtle: {
-      digest,
-      ...Object.fromEntries(others.map((name) => [name, rejecting(host, `crypto.subtle.${name}`)])),
-    },
+    subtle: subtleCrypto(host),
   };
 }
 

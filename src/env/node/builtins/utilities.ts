@@ -6,6 +6,7 @@ import url from 'node:url';
 import util from 'node:util';
 import type { ProgramHost } from '../program-host.ts';
 import { overriding, rejecting, unsupportedModule } from './unsupported.ts';
+import { compressionStreams } from './zlib.ts';
 
 function simulatedPath(host: ProgramHost): object {
   const resolve = (...parts: string[]): string => path.posix.resolve(host.cwd(), ...parts);
@@ -61,6 +62,11 @@ function simulatedV8(host: ProgramHost): object {
   return { ...unsupportedModule(host, 'v8'), serialize, deserialize, Serializer, Deserializer };
 }
 
+function simulatedWebStreams(host: ProgramHost): object {
+  const [CompressionStream, DecompressionStream] = compressionStreams(host);
+  return overriding(process.getBuiltinModule('stream/web'), { CompressionStream, DecompressionStream });
+}
+
 export const UTILITY_MODULES: Readonly<Record<string, (host: ProgramHost) => object>> = {
   path: simulatedPath,
   'path/posix': (host) => host.builtin('path'),
@@ -70,6 +76,7 @@ export const UTILITY_MODULES: Readonly<Record<string, (host: ProgramHost) => obj
   module: simulatedModule,
   async_hooks: simulatedAsyncHooks,
   v8: simulatedV8,
+  'stream/web': simulatedWebStreams,
   tty: (host) => ({ ...unsupportedModule(host, 'tty'), isatty: () => false }),
   worker_threads: (host) => ({
     ...unsupportedModule(host, 'worker_threads'),

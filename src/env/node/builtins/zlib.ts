@@ -1,5 +1,5 @@
 /** `node:zlib`: the real compressors, driven synchronously instead of on the thread pool. */
-import type { Transform, TransformCallback } from 'node:stream';
+import { Duplex, type Transform, type TransformCallback } from 'node:stream';
 import zlib from 'node:zlib';
 import type { NodeHost } from '../host.ts';
 import { afterJob, withCallback } from './thread-pool.ts';
@@ -65,6 +65,27 @@ function flushFlagOf(stream: ZlibStream, chunk: Buffer): number {
   // `flush()` writes an empty buffer that carries its flag.
   const [marker] = chunk.length === 0 ? Object.getOwnPropertySymbols(chunk) : [];
   return marker === undefined ? stream._defaultFlushFlag : Reflect.get(chunk, marker);
+}
+
+const FORMATS: Readonly<Record<string, readonly [string, string]>> = {
+  gzip: ['createGzip', 'createGunzip'],
+  deflate: ['createDeflate', 'createInflate'],
+  'deflate-raw': ['createDeflateRaw', 'createInflateRaw'],
+};
+
+/** `CompressionStream` and `DecompressionStream`, on the simulated module. */
+export function compressionStreams(host: NodeHost): readonly unknown[] {
+  return [0, 1].map(
+    (direction) =>
+      class {
+        constructor(format: string) {
+          const create = FORMATS[format]?.[direction];
+          if (create === undefined)
+            throw new TypeError(`The argument 'format' is invalid. Received '${format}'`);
+          Object.assign(this, Duplex.toWeb(host.builtin<Record<string, () => Duplex>>('zlib')[create]!()));
+        }
+      },
+  );
 }
 
 export const ZLIB_MODULES = { zlib: simulatedZlib } as const;

@@ -82,7 +82,8 @@ function compile(file: string): Omit<Entry, 'version'> {
       // As in Node, a file of no declared type may be an ES module. Otherwise the error is raised again.
     }
   }
-  const { code, sourceMap, hasTopLevelAwait, imports } = transform(text, file);
+  const tsconfig = needsCompiler ? nearestFile('tsconfig.json', file) : undefined;
+  const { code, sourceMap, hasTopLevelAwait, imports } = transform(text, file, tsconfig);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
   const instantiate = wrap(code, file, hasTopLevelAwait ? 'async function' : 'function', isEsModule);
   const kind = { isTransformed: true, isEsModule, hasInterop: needsCompiler && !isModule };
@@ -103,10 +104,17 @@ function wrap(code: string, filename: string, keyword: string, isStrict = false)
 
 function isDeclaredModule(file: string): boolean {
   if (/\.[cm][jt]s$/.test(file)) return /\.m[jt]s$/.test(file);
-  for (let directory = path.dirname(file); ; directory = path.dirname(directory)) {
-    const manifest = path.join(directory, 'package.json');
-    if (existsSync(manifest))
-      return JSON.parse(readFileSync(manifest, 'utf8').replace(/^\uFEFF/, '')).type === 'module';
-    if (directory === path.dirname(directory)) return false;
-  }
+  const manifest = nearestFile('package.json', file);
+  return (
+    manifest !== undefined &&
+    JSON.parse(readFileSync(manifest, 'utf8').replace(/^\uFEFF/, '')).type === 'module'
+  );
+}
+
+/** The file of this name in the nearest directory above `from`. */
+function nearestFile(name: string, from: string): string | undefined {
+  const directory = path.dirname(from);
+  if (directory === from) return undefined;
+  const file = path.join(directory, name);
+  return existsSync(file) ? file : nearestFile(name, directory);
 }

@@ -2,7 +2,15 @@
  * Converts ES modules and TypeScript to CommonJS, one file at a time. Node evaluates an ES module once per
  * process, whereas a function can be called again for every start of every node.
  */
-import { type BuildFailure, type Loader, type Message, transformSync } from 'esbuild';
+import path from 'node:path';
+import {
+  type BuildFailure,
+  buildSync,
+  type Loader,
+  type Message,
+  type TransformOptions,
+  transformSync,
+} from 'esbuild';
 
 export interface Transformed {
   /** Uses `require` for static imports, and the names in `GENERATED` for the rest. */
@@ -29,20 +37,25 @@ const STATIC_IMPORT =
   /^(?:var \S+ = (?:__toESM\d*\()?|__reExport\d*\(\S+, )?require\(("(?:[^"\\]|\\.)*")\)/gm;
 
 /** Throws a `SyntaxError` that gives the position. */
-export function transform(source: string, file: string): Transformed {
+export function transform(source: string, file: string, tsconfig?: string): Transformed {
   try {
-    return convert(source, file, false);
+    return convert(source, { file, tsconfig }, false);
   } catch (error) {
     const { errors = [] } = error as Partial<BuildFailure>;
     const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
     if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
-    return convert(withoutAwaits(source, awaits), file, true);
+    return convert(withoutAwaits(source, awaits), { file, tsconfig }, true);
   }
 }
 
-function convert(source: string, file: string, hasTopLevelAwait: boolean): Transformed {
-  const { code, map } = transformSync(source, {
-    loader: (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader,
+interface Input {
+  readonly file: string;
+  readonly tsconfig: string | undefined;
+}
+
+function runEsbuild(contents: string, { file, tsconfig }: Input): { code: string; map: string } {
+  const loader = (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader;
+  const options = {
     format: 'cjs',
     target: `node${process.versions.node}`,
     supported: { 'dynamic-import': false },
@@ -50,7 +63,18 @@ function convert(source: string, file: string, hasTopLevelAwait: boolean): Trans
     sourcemap: 'external',
     sourcesContent: false,
     logLevel: 'silent',
-  });
+  } satisfies TransformOptions;
+  if (tsconfig === undefined) return transformSync(contents, { ...options, loader });
+  // Only a build reads a tsconfig.json and those that it extends.
+  const absWorkingDir = path.dirname(file);
+  const build = { ...options, stdin: { contents, loader }, tsconfig, absWorkingDir, outfile: 'out.js' };
+  const { outputFiles } = buildSync({ ...build, write: false });
+  const textOf = (suffix: string) => outputFiles.find((each) => each.path.endsWith(suffix))!.text;
+  return { code: textOf('.js'), map: textOf('.map') };
+}
+
+function convert(source: string, input: Input, hasTopLevelAwait: boolean): Transformed {
+  const { code, map } = runEsbuild(source, input);
   // Padded, so that the source map stays correct.
   const dynamic = code.replace(DYNAMIC_IMPORT, (call) => `((${GENERATED.import}(`.padStart(call.length));
   return {

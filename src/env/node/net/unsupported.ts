@@ -5,6 +5,7 @@
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import { createRequire } from 'node:module';
+import { PassThrough } from 'node:stream';
 import type { NodeHost } from '../host.ts';
 import { legacyClass } from './legacy-class.ts';
 
@@ -24,9 +25,23 @@ export function createTls(host: NodeHost): object {
   const defaults = ['CIPHERS', 'ECDH_CURVE', 'MIN_VERSION', 'MAX_VERSION'].map((name) => `DEFAULT_${name}`);
   return {
     ...harmless('tls', [...defaults, 'checkServerIdentity', 'createSecureContext', 'getCiphers']),
-    ...rejecting(host, 'tls.', ['connect', 'createServer', 'Server', 'TLSSocket']),
+    ...rejecting(host, 'tls.', ['connect', 'createServer', 'Server']),
+    TLSSocket: tlsSocket(host),
     rootCertificates: [],
   };
+}
+
+/**
+ * `got` wraps a plain stream in a TLS socket while it loads, only to find one of Node's private classes. Such
+ * a socket is rejected when it is used.
+ */
+function tlsSocket(host: NodeHost): unknown {
+  const reject = () => host.unsupported('tls.TLSSocket');
+  return legacyClass('TLSSocket', EventEmitter, (socket, wrapped?: unknown) => {
+    if (!(wrapped instanceof PassThrough)) reject();
+    const _handle = { _parentWrap: { constructor: reject } };
+    Object.assign(socket, { _handle, on: reject, once: reject, write: reject, end: reject, pipe: reject });
+  });
 }
 
 export function createHttps(host: NodeHost): object {
