@@ -15,6 +15,7 @@ import { readRun } from '../src/store/stored-run.ts';
 import { type Bench, cpuMs, type Row } from './main.ts';
 
 const RELAY = compiledPath(fileURLToPath(new URL('./shared/relay-node.ts', import.meta.url)));
+const EXAMPLE = fileURLToPath(new URL('../../examples/maelstrom/js/broadcast.mjs', import.meta.url));
 const LATENCY_MS = 100;
 const BROADCAST = { workload: 'broadcast', nodes: 25, rate: 100, timeLimitS: 20 } as const;
 
@@ -66,11 +67,34 @@ async function delays(distribution: string): Promise<Row> {
   };
 }
 
+/** The example node, which sends batches, and one that sends each message on its own. */
+async function simulated(what: string, program: string): Promise<Row> {
+  const { result, usedCpuMs, messages } = await measured(program, {
+    ...BROADCAST,
+    on: 'sim',
+    settings: { latency: LATENCY_MS },
+  });
+  return {
+    what: `simulated broadcast, 25 nodes, ${what}`,
+    figures: {
+      messages,
+      timesRealTime: result.durationMs / result.wallMs,
+      perCpuTime: result.durationMs / usedCpuMs,
+    },
+  };
+}
+
 const maelstrom: Bench = {
   about:
-    'Maelstrom nodes: throughput of the router, with the CPU time of faultline; delays as the nodes see them.',
+    'Maelstrom nodes: throughput of the router, with the CPU time of faultline; delays as the nodes see them; simulation speed.',
   async measure() {
-    return [await throughput(), await delays('constant'), await delays('exponential')];
+    return [
+      await throughput(),
+      await delays('constant'),
+      await delays('exponential'),
+      await simulated('batches', EXAMPLE),
+      await simulated('single messages', RELAY),
+    ];
   },
 };
 

@@ -7,7 +7,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { User } from '../cli/user.ts';
 
 const TEST = 'maelstrom test -w echo --bin ./node.sh --node-count 2 --rate 20 --no-report';
-const INIT = `read -r init
+const INIT = `read -r init </dev/stdin
 id=$(echo "$init" | sed 's/.*"node_id":"\\([^"]*\\)".*/\\1/')
 say() { echo "{\\"src\\":\\"$id\\",\\"dest\\":\\"$1\\",\\"body\\":$2}"; }
 say c00 '{"type":"init_ok","in_reply_to":1}'`;
@@ -15,7 +15,9 @@ say c00 '{"type":"init_ok","in_reply_to":1}'`;
 const CHILDREN = 'sleep 600 &\n(setsid sleep 600 &)';
 
 function userWith(script: string): User {
-  const user = new User({ 'node.sh': `#!/bin/sh\necho 'my last words' >&2\n${CHILDREN}\n${script}\n` });
+  const user = new User({
+    'node.sh': `#!/bin/sh\necho 'my last words' >/dev/stderr\n${CHILDREN}\n${script}\n`,
+  });
   chmodSync(path.join(user.dir, 'node.sh'), 0o755);
   return user;
 }

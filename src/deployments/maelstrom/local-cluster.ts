@@ -42,6 +42,7 @@ export class LocalMaelstromCluster implements Cluster {
   readonly #router: Router;
   readonly #nodes: ReadonlyMap<NodeId, LocalNode>;
   #hasStarted = false;
+  #error: { readonly thrown: unknown } | null = null;
   #closed: Promise<void> | null = null;
 
   static async start(spec: ClusterSpec, target: MaelstromTarget): Promise<LocalMaelstromCluster> {
@@ -63,9 +64,12 @@ export class LocalMaelstromCluster implements Cluster {
     this.#resources = resources;
     const session = new Session(spec, () => (this.#hasStarted ? this.time.nowNs() : 0));
     const { network, traffic } = session;
-    const onError = (error: unknown) => this.time.fail(error);
+    const onError = (thrown: unknown) => {
+      this.#error ??= { thrown };
+      this.time.fail(thrown);
+    };
     const onStorm = (sender: NodeId) =>
-      void this.#node(sender).fail(
+      this.#node(sender).fail(
         'flood',
         `is part of a message storm: over ${IN_FLIGHT_MAX} messages are in flight`,
       );
@@ -119,11 +123,20 @@ export class LocalMaelstromCluster implements Cluster {
     };
   }
 
+  /** Rejects if a node has failed, which may happen after the last operation. */
   async heal(): Promise<void> {
+    await this.#throwIfFailed();
     this.#session.network.heal();
     this.#session.network.unshape();
     await this.faults.process.resume!(this.nodes);
     await this.faults.process.start(this.nodes);
+    await this.#throwIfFailed();
+  }
+
+  /** The first failure is the cause; others may follow from it. */
+  async #throwIfFailed(): Promise<void> {
+    await Promise.all([...this.#nodes.values()].map((node) => node.failure));
+    if (this.#error !== null) throw this.#error.thrown;
   }
 
   close(): Promise<void> {

@@ -33,6 +33,7 @@ export class LocalNode implements ManagedNode {
   readonly address = undefined;
   readonly #options: LocalNodeOptions;
   #process: StdioProcess | null = null;
+  #failure: Promise<void> | null = null;
   #isPaused = false;
   #isRetired = false;
   #onStarted: () => void = () => {};
@@ -62,20 +63,26 @@ export class LocalNode implements ManagedNode {
         workload,
         launch: (events) => this.#launch(events),
         onReady: resolve,
-        onViolation: (type, what) => void this.fail(type, what),
+        onViolation: (type, what) => this.fail(type, what),
       };
       router.attach(this.id, (env) => program({ ...env, host } as BridgeEnv)).onStart();
     });
   }
 
-  /** Kills it first, so that the error has all that it wrote to standard error. */
-  async fail(type: ViolationType, what: string): Promise<void> {
+  /** Ends the run. The node is killed first, so that the error has all that it wrote to standard error. */
+  fail(type: ViolationType, what: string): void {
     const { session, onError } = this.#options;
     if (this.#isRetired) return;
     this.#isRetired = true;
-    await this.kill();
-    onError(session.failureOf(this.id, type, what));
-    this.#onStarted();
+    this.#failure = this.kill().then(() => {
+      onError(session.failureOf(this.id, type, what));
+      this.#onStarted();
+    });
+  }
+
+  /** Resolves when a failure that has been detected is reported. */
+  get failure(): Promise<void> | null {
+    return this.#failure;
   }
 
   async kill(): Promise<number | null> {
@@ -109,7 +116,7 @@ export class LocalNode implements ManagedNode {
 
   async retire(): Promise<void> {
     this.#isRetired = true;
-    await this.kill();
+    await Promise.all([this.kill(), this.#failure]);
     this.#onStarted();
     this.#options.session.logOf(this.id).takeTail();
   }
@@ -140,7 +147,7 @@ export class LocalNode implements ManagedNode {
       started.write(text);
       if (started.backlogBytes <= BACKLOG_BYTES_MAX) return;
       const cause = 'it does not read its input, or the nodes send messages without end';
-      void this.fail('flood', `has more than ${BACKLOG_BYTES_MAX >> 20} MiB of unread messages: ${cause}`);
+      this.fail('flood', `has more than ${BACKLOG_BYTES_MAX >> 20} MiB of unread messages: ${cause}`);
     };
   }
 }

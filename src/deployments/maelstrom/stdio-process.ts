@@ -1,8 +1,12 @@
 /** One operating-system process of a Maelstrom node, with its pipes and its descendants. */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTreeRunning, isTreeStopped, signalTree } from '../linux/process-tree.ts';
 import { MARKER_VARIABLE } from '../linux/resources.ts';
+import { openPipes, type Pipes } from './pipes.ts';
 
 /** How long to wait for the output of a dead process, whose pipes a child may be holding open. */
 const PIPES_MS = 200;
@@ -21,29 +25,36 @@ export interface StdioOptions {
 export class StdioProcess {
   /** Resolves to how it ended, once its output has been read. Rejects if it could not be started. */
   readonly ended: Promise<string>;
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: ChildProcess;
+  readonly #pipes: Pipes;
   #unwritten = '';
 
   constructor({ argv: [program, ...args], cwd, marker, onStdout, onStderr }: StdioOptions) {
-    // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
-    const child = spawn(program, args, {
-      cwd,
-      detached: true,
-      env: { ...process.env, [MARKER_VARIABLE]: marker },
-    });
-    this.#child = child;
-    this.ended = new Promise((resolve, reject) => {
-      child.on('error', reject);
-      child.once('exit', () => {
-        this.#killGroup();
-        setTimeout(() => this.#closePipes(), PIPES_MS).unref();
-      });
-      child.once('close', (code, signal) => resolve(signal === null ? `with code ${code}` : `on ${signal}`));
-    });
+    const pipes = openPipes();
+    const env = { ...process.env, [MARKER_VARIABLE]: marker };
+    this.#pipes = pipes;
     // Writes fail once it has exited, which is reported anyway.
-    child.stdin.on('error', () => {});
-    child.stdout.setEncoding('utf8').on('data', onStdout);
-    child.stderr.setEncoding('utf8').on('data', onStderr);
+    pipes.stdin.on('error', () => {});
+    pipes.stdout.setEncoding('utf8').on('data', onStdout);
+    pipes.stderr.setEncoding('utf8').on('data', onStderr);
+    const drained = Promise.all([once(pipes.stdout, 'close'), once(pipes.stderr, 'close')]);
+    try {
+      // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
+      this.#child = spawn(program, args, { cwd, env, detached: true, stdio: [...pipes.childFds] });
+    } catch (error) {
+      this.#closePipes();
+      throw error;
+    } finally {
+      for (const fd of pipes.childFds) closeSync(fd);
+    }
+    this.ended = this.#awaitEnd(drained).finally(() => this.#closePipes());
+  }
+
+  async #awaitEnd(drained: Promise<unknown>): Promise<string> {
+    const [code, signal] = await once(this.#child, 'exit');
+    this.#killGroup();
+    await Promise.race([drained, sleep(PIPES_MS)]);
+    return signal === null ? `with code ${code}` : `on ${signal}`;
   }
 
   get pid(): number | null {
@@ -52,7 +63,7 @@ export class StdioProcess {
 
   /** What it has been sent and has not read yet. */
   get backlogBytes(): number {
-    return this.#child.stdin.writableLength;
+    return this.#pipes.stdin.writableLength;
   }
 
   /** Everything written in one turn of the event loop takes one system call. */
@@ -83,7 +94,7 @@ export class StdioProcess {
   }
 
   #flush(): void {
-    if (this.#child.stdin.writable) this.#child.stdin.write(this.#unwritten);
+    if (this.#pipes.stdin.writable) this.#pipes.stdin.write(this.#unwritten);
     this.#unwritten = '';
   }
 
@@ -97,6 +108,6 @@ export class StdioProcess {
   }
 
   #closePipes(): void {
-    for (const pipe of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) pipe.destroy();
+    for (const pipe of [this.#pipes.stdin, this.#pipes.stdout, this.#pipes.stderr]) pipe.destroy();
   }
 }
