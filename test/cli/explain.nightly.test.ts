@@ -27,7 +27,7 @@ describe('what would have become of it', () => {
   let explained: Explained;
 
   beforeAll(async () => {
-    await user.asks('soak raft --bug stale-read --no-report');
+    await user.asks('soak raft --bug stale-read --search random --no-report');
     run = `runs/${user.runs()[0]}`;
     explained = (await user.asks(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);

@@ -27,7 +27,7 @@ describe('a run that fails', () => {
   let shrunk: Shrunk;
 
   beforeAll(async () => {
-    await user.asks('soak raft --bug stale-read --no-report');
+    await user.asks('soak raft --bug stale-read --search random --no-report');
     run = `runs/${user.runs()[0]}`;
     shrunk = (await user.asks(`shrink ${run} --no-report`)) as unknown as Shrunk;
   }, TIMEOUT_MS);
