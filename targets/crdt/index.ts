@@ -1,10 +1,12 @@
 /** The `crdt` target: an always-writable, convergent, geo-replicated store. See README.md. */
+
 import type { Target } from '../../src/index.ts';
 import { CausalClient } from './clients/causal.ts';
 import { CrdtClient } from './clients/crdt.ts';
 import { MembershipClient } from './clients/membership.ts';
 import { MonotonicClient } from './clients/monotonic.ts';
 import { SequenceClient } from './clients/sequence.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { CrdtNode } from './node.ts';
 import { distanceMs } from './regions.ts';
@@ -16,6 +18,7 @@ const crdt: Target<Message> = {
   protocol,
   nodeCount: 6,
   program: (env) => new CrdtNode(env),
+  invariants,
   membership: (env) => new MembershipClient(env),
   distanceMs,
   settings: SETTINGS,

@@ -110,6 +110,11 @@ export class CrdtNode implements NodeProgram<Message> {
     this.#requests.flush();
   }
 
+  /** For invariants. */
+  get state(): Readonly<ReplicaState> {
+    return this.#state;
+  }
+
   role(): string {
     if (this.#membership.isServing) return this.#peers.isRelay ? 'relay' : 'replica';
     return this.#membership.isMember ? 'joining' : 'out';

@@ -1,5 +1,7 @@
 /** The `limiter` target: a distributed rate limiter whose nodes share one global budget. See README.md. */
-import type { Target } from '../../src/index.ts';
+
+import type { ObservedCluster, Target } from '../../src/index.ts';
+import { RaftInvariants } from '../raft/index.ts';
 import { GoodputClient } from './clients/goodput.ts';
 import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
@@ -14,6 +16,12 @@ const limiter: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new LimiterNode(env),
+  invariants: (cluster: ObservedCluster<LimiterNode>) =>
+    new RaftInvariants(cluster, {
+      groupOf: (node) => node.server.group,
+      messageOf: (sent: Message) => (sent.kind === 'raft' ? sent.message : undefined),
+      stateOf: (node) => node.server.replicatedState(),
+    }),
   settings: SETTINGS,
   clients: {
     permits: (env, node) => new PermitsClient(env, node),

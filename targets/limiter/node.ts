@@ -181,6 +181,11 @@ export class LimiterNode implements NodeProgram<Message> {
     this.#raft.onTurnEnd();
   }
 
+  /** For invariants. */
+  get server(): RaftServer {
+    return this.#raft;
+  }
+
   role(): string {
     return this.#raft.role() === 'leader' ? 'coordinator' : 'gate';
   }

@@ -1,5 +1,7 @@
 /** The broker program: wires its parts together and dispatches messages to them. */
+
 import { assert, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
+import type { RaftGroup } from '../raft/index.ts';
 import { Calls } from './broker/calls.ts';
 import { Fetches } from './broker/fetches.ts';
 import { Writes } from './broker/produce.ts';
@@ -11,6 +13,7 @@ import { Rules } from './metadata/changes.ts';
 import type { MetadataMessage } from './metadata/messages.ts';
 import { MetadataQuorum } from './metadata/quorum.ts';
 import type { ReplicaMessage } from './replication/messages.ts';
+import type { Replica } from './replication/replica.ts';
 import { ROLES, type Roles } from './replication/replica.ts';
 import { Replicas } from './replication/replicas.ts';
 import { type Reply, type Request, rejected } from './requests.ts';
@@ -202,6 +205,16 @@ export class LogNode implements NodeProgram<Message> {
   /** True if this broker's metadata has the topic. */
   hasTopic(name: string): boolean {
     return this.#quorum.state.topics.some((topic) => topic.name === name);
+  }
+
+  /** For invariants. */
+  get metadataGroup(): RaftGroup {
+    return this.#quorum.group;
+  }
+
+  /** For invariants. */
+  get replicas(): Iterable<Replica> {
+    return this.#replicas.all;
   }
 
   role(): string {

@@ -1,4 +1,5 @@
 /** The `operator` target: a database operator and a bundled Kubernetes to run it on. See README.md. */
+
 import type { Target } from '../../src/index.ts';
 import raft from '../raft/index.ts';
 import { RolloutClient } from './clients/rollout.ts';
@@ -6,6 +7,7 @@ import { tableClient } from './clients/table.ts';
 import { FailpointClient } from './failpoints/client.ts';
 import { FAILPOINTS } from './failpoints/failpoints.ts';
 import { KubeGateway } from './gateway/gateway.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { OperatorNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -16,6 +18,7 @@ const operator: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new OperatorNode(env),
+  invariants,
   gateway: (env, node) => new KubeGateway(env, node),
   failpoints: { names: FAILPOINTS, client: (env) => new FailpointClient(env) },
   settings: SETTINGS,

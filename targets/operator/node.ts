@@ -2,7 +2,9 @@
  * The node program: an API server, a kubelet, a vault replica and an operator candidate. They communicate by
  * messages as if on separate machines, but messages to the same node bypass the network.
  */
+
 import { type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
+import type { RaftGroup } from '../raft/index.ts';
 import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
 import type { ApiMessage } from './api/messages.ts';
@@ -120,6 +122,11 @@ export class OperatorNode implements NodeProgram<Message> {
       this.#server.endTurn();
       if (this.#toSelf.length === 0) return;
     }
+  }
+
+  /** For invariants. */
+  get apiGroup(): RaftGroup {
+    return this.#server.group;
   }
 
   role(): string {

@@ -55,6 +55,11 @@ export class SchedulerNode implements NodeProgram<Message> {
     this.#coordinator.onTurnEnd();
   }
 
+  /** For invariants. */
+  get server(): Coordinator {
+    return this.#coordinator;
+  }
+
   role(): string {
     return this.#coordinator.role();
   }

@@ -1,6 +1,7 @@
 /** The `stream` target: a stateful stream processor on top of the log. See README.md. */
-import type { Target } from '../../src/index.ts';
-import { LOG_SETTINGS } from '../log/index.ts';
+
+import type { ObservedCluster, Target } from '../../src/index.ts';
+import { LOG_SETTINGS, logInvariants } from '../log/index.ts';
 import { BankClient } from './clients/bank.ts';
 import { CounterClient } from './clients/counter.ts';
 import { EffectsClient } from './clients/effects.ts';
@@ -15,6 +16,11 @@ const stream: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new StreamNode(env),
+  invariants: (cluster: ObservedCluster<StreamNode>) =>
+    logInvariants(cluster, {
+      brokerOf: (node) => node.broker,
+      messageOf: (sent: Message) => (sent.kind === 'log' ? sent.message : undefined),
+    }),
   operator: (env, node) => new Operator(env, node),
   settings: {
     ...LOG_SETTINGS,

@@ -27,6 +27,10 @@ export class LogHost {
     this.link = new BrokerClient(inner, env.id);
   }
 
+  get broker(): LogNode {
+    return this.#node;
+  }
+
   start(): void {
     this.#node.onStart();
   }

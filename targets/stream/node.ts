@@ -1,5 +1,7 @@
 /** The node program: a log broker, plus a runner for each job. */
+
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
+import type { LogNode } from '../log/index.ts';
 import type { Job } from './api/job.ts';
 import { JOB_PARTS, type JobParts, JobRunner } from './job-runner.ts';
 import { JOBS } from './jobs/jobs.ts';
@@ -67,6 +69,11 @@ export class StreamNode implements NodeProgram<Message> {
     });
     this.#runners.set(job, runner);
     runner.start();
+  }
+
+  /** For invariants. */
+  get broker(): LogNode {
+    return this.#log.broker;
   }
 
   role(): string {

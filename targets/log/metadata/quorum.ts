@@ -84,6 +84,10 @@ export class MetadataQuorum implements GroupOwner {
     return known?.incarnation === this.#incarnation ? known.registration : 0;
   }
 
+  get group(): RaftGroup {
+    return this.#group;
+  }
+
   get isController(): boolean {
     return this.#group.isLeader;
   }

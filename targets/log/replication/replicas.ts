@@ -54,6 +54,10 @@ export class Replicas {
     return this.#all.get(partition);
   }
 
+  get all(): Iterable<Replica> {
+    return this.#all.values();
+  }
+
   onMessages(from: NodeId, messages: readonly ReplicaMessage[]): void {
     const node = 1 + this.#env.nodes.indexOf(from);
     for (const message of messages) {

@@ -141,6 +141,10 @@ export class ApiServer implements GroupOwner {
   /** Pending writes get no response. Their clients time out and must re-read to learn the outcome. */
   onLeadershipLost(): void {}
 
+  get group(): RaftGroup {
+    return this.#group;
+  }
+
   get isLeader(): boolean {
     return this.#group.isLeader;
   }
