@@ -26,7 +26,7 @@ const GROUP_WINDOWS = [4000, 32_000];
 /** Of groups. */
 const STEADY = { perS: 1000, underWayMax: 40, seconds: 2, since: 'begun' } as const;
 /** Reads of one key, until its cache has noticed. */
-const HOT = { window: 64, patienceMs: 5000 };
+const HOT = { window: 64, timeoutMs: 5000 };
 
 const keys = Array.from({ length: KEYS }, (_, number) => keyOf(number, KEYS));
 const order = zipf({ keys: KEYS, exponent: EXPONENT, count: 1 << 20 });
@@ -82,7 +82,7 @@ async function hotRow(nodes: Nodes<Message>): Promise<Row> {
   await new Promise<void>((resolve, reject) => {
     const next = (): void => {
       if (load.replicas > 1) resolve();
-      else if (performance.now() - startMs > HOT.patienceMs) reject(new Error('the key was never hot'));
+      else if (performance.now() - startMs > HOT.timeoutMs) reject(new Error('the key was never hot'));
       else load.get(reads++, next);
     };
     for (let i = 0; i < HOT.window; i++) next();

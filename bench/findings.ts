@@ -33,10 +33,10 @@ export default bench;
 
 function rowOf(file: string, exitCode: number): Row {
   const runs = Array.from({ length: TIMES }, () => {
-    const begunMs = performance.now();
+    const startMs = performance.now();
     const command = [path.join(ROOT, 'dist/src/cli.js'), 'test', '--config', file, '--no-report'];
     const { status } = spawnSync(process.execPath, command, { cwd: ROOT, stdio: 'ignore' });
-    return { isRight: status === exitCode, seconds: (performance.now() - begunMs) / 1000 };
+    return { isRight: status === exitCode, seconds: (performance.now() - startMs) / 1000 };
   });
   return {
     what: path.relative(SERVERS, file),

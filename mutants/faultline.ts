@@ -1,18 +1,18 @@
-/** The command, in a process of its own, whose answer is read as data. */
+/** Runs the CLI in a child process, and parses its JSON output. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Where the compiled project is. */
+/** The directory of the compiled project. */
 export const DIST = fileURLToPath(new URL('..', import.meta.url));
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
-/** Short runs under a light load: in the same time they meet more faults, and more settings. */
+/** Short runs under a light load cover more faults and settings in the same time. */
 export const SHORT_RUN = { timeLimitS: 10, rate: 50 } as const;
 
-/** The words for a soak of all workloads of a target. */
+/** The arguments for a soak of all workloads of a target. */
 export function soakOf(target: string, seeds: number, firstSeed = 0): string[] {
   const range = ['--seeds', String(seeds), '--first-seed', String(firstSeed)];
   const short = ['--time-limit', String(SHORT_RUN.timeLimitS), '--rate', String(SHORT_RUN.rate)];
@@ -29,10 +29,10 @@ export interface Soaked {
   readonly error?: { readonly message: string };
 }
 
-/** What `--json` prints; null where the process said nothing. */
-export async function faultline(words: readonly string[]): Promise<Soaked | null> {
+/** The output of `--json`, or null if the process printed nothing. */
+export async function faultline(argv: readonly string[]): Promise<Soaked | null> {
   const runs = mkdtempSync(path.join(tmpdir(), 'faultline-mutants-'));
-  const args = [path.join(DIST, 'src/cli.js'), ...words, '--json', '--runs', runs];
+  const args = [path.join(DIST, 'src/cli.js'), ...argv, '--json', '--runs', runs];
   try {
     const text = await new Promise<string>((resolve) => {
       execFile(process.execPath, args, { maxBuffer: OUTPUT_BYTES_MAX }, (_, stdout) => resolve(stdout));

@@ -1,8 +1,7 @@
 /**
- * `npm run mutants -- [--minutes N] [--only TARGET] [--part NAME] [--sample N] [--seeds N]`: do the checkers
- * deserve belief? First every planted bug, then mechanical mutants, then seeds of the correct targets for as
- * long as there is time. What is known from before is kept in `mutants/results.json` and not done again, so
- * that a night can go on with it.
+ * `npm run mutants`: measures how well the checkers detect bugs. It runs every planted bug, then mechanical
+ * mutants, then seeds of the correct targets until the time is up. Results are stored in
+ * `mutants/results.json` and not repeated, so a later run resumes.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -19,7 +18,7 @@ const FILE = path.join(DIST, '../mutants/results.json');
 const PAGE = path.join(DIST, '../.cache/mutation-score.md');
 const USAGE =
   'usage: npm run mutants -- [--minutes N] [--only TARGET] [--part NAME] [--sample N] [--seeds N]';
-/** Seeds of a correct target at a time. */
+/** Seeds of a correct target per batch. */
 const SLICE = 50;
 const REPLAY_SLICE = 20;
 const REPLAYED_EVERY = 10;
@@ -37,7 +36,7 @@ class Mutants {
     return this.#results;
   }
 
-  /** Keeps a result at once: a night that is broken off has not been for nothing. */
+  /** Stores results at once, so that an interrupted run loses nothing. */
   keep(more: Partial<Results>): void {
     this.#results = { ...this.#results, ...more };
     writeFileSync(FILE, `${JSON.stringify(this.#results, null, 2)}\n`);
@@ -54,22 +53,22 @@ interface Options {
   readonly parts: readonly string[];
 }
 
-/** A text is the complaint. */
-function optionsFrom(words: readonly string[]): Options | string {
+/** Returns an error message if the arguments are invalid. */
+function optionsFrom(argv: readonly string[]): Options | string {
   const given = { '--minutes': MINUTES, '--sample': SAMPLE, '--seeds': SEEDS };
   const known = new Catalog().names('target');
   let targets: readonly string[] = known;
   let parts: readonly string[] = PARTS;
-  for (let i = 0; i < words.length; i += 2) {
-    const [word, value] = [words[i]!, words[i + 1]];
-    if (word === '--only' && value !== undefined) {
+  for (let i = 0; i < argv.length; i += 2) {
+    const [flag, value] = [argv[i]!, argv[i + 1]];
+    if (flag === '--only' && value !== undefined) {
       if (!known.includes(value)) return unknownName('target', value, known);
       targets = [value];
-    } else if (word === '--part' && value !== undefined) {
+    } else if (flag === '--part' && value !== undefined) {
       if (!PARTS.some((part) => part === value)) return unknownName('part', value, PARTS);
       parts = [value];
-    } else if (word in given && value !== undefined && Number(value) >= 0)
-      given[word as keyof typeof given] = Number(value);
+    } else if (flag in given && value !== undefined && Number(value) >= 0)
+      given[flag as keyof typeof given] = Number(value);
     else return USAGE;
   }
   return { minutes: given['--minutes'], sample: given['--sample'], seeds: given['--seeds'], targets, parts };
@@ -128,7 +127,7 @@ async function mechanical(
   });
 }
 
-/** A tenth of the seeds is run in two processes each, and must go the same way in both. */
+/** A tenth of the seeds run in two processes each, and must have the same trace hash in both. */
 async function replays(
   mutants: Mutants,
   target: string,

@@ -1,7 +1,7 @@
 /**
- * Changes that nobody planted. All of a sample are built into one copy of the target, behind a switch (mutant
- * schemata: Untch, Offutt and Harrold, ISSTA 1993), so that a warm process tries one after the other. A soak
- * of the correct target shows which seeds get to each of them, and only those are run again.
+ * Runs mechanical mutants. A whole sample is compiled into one copy of the target, behind a switch (mutant
+ * schemata: Untch, Offutt and Harrold, ISSTA 1993), so that a warm process can try one after another. A soak
+ * of the correct target shows which seeds reach each mutant, and only those are run again.
  */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
@@ -11,12 +11,12 @@ import { WorkerPool } from '../src/engine/pool/worker-pool.ts';
 import { ALL, swarm } from '../src/engine/seeds/swarm.ts';
 import { SHORT_RUN } from './faultline.ts';
 import { type Mutant, projectWith } from './sample.ts';
-import type { MutantAnswer, MutantOrder } from './worker.ts';
+import type { MutantJob, MutantOutcome } from './worker.ts';
 
-/** Seeds of the soak, and how many of those that get to it a mutant must survive. */
+/** The seeds of that soak, and how many of those that reach a mutant it must survive. */
 export const SOAKED_SEEDS = 50;
 export const TRIED_SEEDS = 16;
-/** A mutant hangs where a seed takes so many times as long as the slowest did without it, and this long. */
+/** A mutant hangs if a seed takes this many times as long as the slowest correct one, and this long. */
 const HANG = 8;
 const HANG_MS_MIN = 20_000;
 const CORRECT_MS_MAX = 300_000;
@@ -24,11 +24,11 @@ const CORRECT_MS_MAX = 300_000;
 export interface MutantResult extends Pick<Mutant, 'id' | 'place' | 'line'> {
   readonly target: string;
   readonly what: string;
-  /** How it was noticed: a checker, `crash`, `hang`, or the verdict `unknown`; null: it was not. */
+  /** What killed it: a checker, `crash`, `hang`, or the verdict `unknown`. Null if it survived. */
   readonly noticedBy: string | null;
-  /** False: every run had the very trace that it has without the change. */
+  /** False if every run had the same trace hash as without the mutation. */
   readonly changesRuns: boolean;
-  /** False: no seed gets there. */
+  /** False if no seed executes the mutated code. */
   readonly isReached: boolean;
 }
 
@@ -40,8 +40,8 @@ export interface Sampling {
   onResult(result: MutantResult): void;
 }
 
-type Pool = WorkerPool<MutantOrder, MutantAnswer>;
-type Seed = MutantAnswer & { readonly scenario: Scenario };
+type Pool = WorkerPool<MutantJob, MutantOutcome>;
+type Seed = MutantOutcome & { readonly scenario: Scenario };
 
 export async function tryMutants({ target, mutants, jobs, signal, onResult }: Sampling): Promise<void> {
   const project = projectWith(mutants);
@@ -53,7 +53,7 @@ export async function tryMutants({ target, mutants, jobs, signal, onResult }: Sa
     hangMs = Math.max(hangMs, ...seeds.map(({ wallMs }) => HANG * wallMs));
     for (const [number, { id, place, line, mutation }] of mutants.entries()) {
       if (signal.aborted) return;
-      // What is done once, when the target is loaded, takes a process that has not loaded it yet.
+      // Code that runs when the target is loaded needs a process that has not loaded it yet.
       const isAtLoad = seeds.some(({ atLoad }) => number in atLoad);
       const reaching = isAtLoad ? seeds : seeds.filter(({ passed }) => number in passed);
       const pool = isAtLoad ? newPool() : warm;
@@ -68,10 +68,10 @@ export async function tryMutants({ target, mutants, jobs, signal, onResult }: Sa
   }
 }
 
-function poolIn(project: string, size: number, limitMs: (order: MutantOrder) => number): Pool {
-  const answerFor = async (_: MutantOrder, how: string): Promise<MutantAnswer> => {
+function poolIn(project: string, size: number, limitMs: (job: MutantJob) => number): Pool {
+  const outcomeFor = async (_: MutantJob, how: string): Promise<MutantOutcome> => {
     return {
-      complaint: how === 'SIGKILL' ? 'hang' : 'crash',
+      failure: how === 'SIGKILL' ? 'hang' : 'crash',
       traceHash: null,
       passed: {},
       atLoad: {},
@@ -83,45 +83,45 @@ function poolIn(project: string, size: number, limitMs: (order: MutantOrder) => 
     size,
     purpose: 'runs mutants',
     timeoutMs: limitMs,
-    onCrash: answerFor,
+    onCrash: outcomeFor,
   });
 }
 
-/** The seeds that are valid without any mutant. As in a night, each workload runs without faults too. */
+/** The seeds that are valid without any mutant. Each workload also runs once without faults. */
 async function soaked(target: string, pool: Pool): Promise<Seed[]> {
   const catalog = new Catalog();
-  const orders: MutantOrder[] = [];
+  const jobs: MutantJob[] = [];
   for (let seed = 0; seed < SOAKED_SEEDS; seed++)
-    orders.push({
+    jobs.push({
       scenario: await swarm({ target, workload: ALL, ...SHORT_RUN }, seed, catalog),
       mutant: null,
     });
-  for (const workload of new Set(orders.map(({ scenario }) => scenario.workload)))
-    orders.push({
+  for (const workload of new Set(jobs.map(({ scenario }) => scenario.workload)))
+    jobs.push({
       scenario: await swarm({ target, workload, nemeses: [], ...SHORT_RUN }, 0, catalog),
       mutant: null,
     });
   const seeds: Seed[] = [];
   await pool.run({
-    jobs: orders,
-    inOrder: (answer, { scenario }) => seeds.push({ ...answer, scenario }) === orders.length,
+    jobs,
+    inOrder: (outcome, { scenario }) => seeds.push({ ...outcome, scenario }) === jobs.length,
   });
-  const bad = seeds.find(({ complaint }) => complaint !== null && complaint !== 'unknown');
+  const bad = seeds.find(({ failure }) => failure !== null && failure !== 'unknown');
   if (bad !== undefined)
     throw new Error(
-      `seed ${bad.scenario.seed} of ${target} fails without a mutant (${bad.complaint}); mend that first`,
+      `seed ${bad.scenario.seed} of ${target} fails without a mutant (${bad.failure}); fix that first`,
     );
-  return seeds.filter(({ complaint }) => complaint === null);
+  return seeds.filter(({ failure }) => failure === null);
 }
 
 /**
- * The workloads take turns: each with its run without faults, where nothing excuses a timeout, and then with
- * the seeds that pass the place most often.
+ * Interleaves the workloads. Each starts with its fault-free run, where nothing excuses a timeout, and
+ * continues with the seeds that execute the mutated code most often.
  */
 function likeliest(seeds: readonly Seed[], mutant: number): Seed[] {
-  const isCalm = ({ scenario }: Seed) => Number(scenario.nemeses.length === 0);
+  const isFaultFree = ({ scenario }: Seed) => Number(scenario.nemeses.length === 0);
   const passes = ({ passed }: Seed) => passed[mutant] ?? 0;
-  const sorted = seeds.toSorted((a, b) => isCalm(b) - isCalm(a) || passes(b) - passes(a));
+  const sorted = seeds.toSorted((a, b) => isFaultFree(b) - isFaultFree(a) || passes(b) - passes(a));
   const turnOf = (seed: Seed) =>
     sorted.filter(({ scenario }) => scenario.workload === seed.scenario.workload).indexOf(seed);
   return sorted.toSorted((a, b) => turnOf(a) - turnOf(b)).slice(0, TRIED_SEEDS);
@@ -132,16 +132,16 @@ async function tried(
   seeds: readonly Seed[],
   pool: Pool,
 ): Promise<Pick<MutantResult, 'noticedBy' | 'changesRuns'>> {
-  const answers: MutantAnswer[] = [];
+  const outcomes: MutantOutcome[] = [];
   await pool.run({
     jobs: seeds.map(({ scenario }) => ({ scenario, mutant })),
-    inOrder(answer) {
-      answers.push(answer);
-      return answer.complaint !== null;
+    inOrder(outcome) {
+      outcomes.push(outcome);
+      return outcome.failure !== null;
     },
   });
   return {
-    noticedBy: answers.at(-1)?.complaint ?? null,
-    changesRuns: answers.some(({ traceHash }, i) => traceHash !== seeds[i]!.traceHash),
+    noticedBy: outcomes.at(-1)?.failure ?? null,
+    changesRuns: outcomes.some(({ traceHash }, i) => traceHash !== seeds[i]!.traceHash),
   };
 }

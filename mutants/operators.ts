@@ -1,20 +1,19 @@
 /**
- * Small changes to a program that compile and are likely to be wrong, as mutation testing has them: a
- * boundary moved, a condition turned round, a step left out. They are made in the compiled text, so that
- * nothing needs to be built again.
+ * Mutation operators: move a boundary, negate a condition, remove a call. They apply to the compiled
+ * JavaScript, so nothing needs to be rebuilt.
  */
 import { type AnyNode, parse } from 'acorn';
 
 export interface Mutation {
-  /** What is put in the place of this expression. */
+  /** The range of the expression, and its replacement. */
   readonly start: number;
   readonly end: number;
   readonly text: string;
-  /** What was done: `< became <=`. */
+  /** A description, such as `< became <=`. */
   readonly what: string;
 }
 
-/** The operator that takes the place of each. */
+/** The replacement of each operator. */
 const OPERATORS: Readonly<Record<string, string>> = {
   '<': '<=',
   '<=': '<',
@@ -27,23 +26,23 @@ const OPERATORS: Readonly<Record<string, string>> = {
   '&&': '||',
   '||': '&&',
 };
-/** Calls whose absence nobody could notice, or which are there for those who read logs. */
+/** Logging and assertions: removing them changes no behaviour. */
 const IDLE_CALLS = /^(this\.)?(#?env\.)?(log|assert)\(|\.log\(|^assert\(|^super\(/;
 
-/** All of a module, in the order of its text. */
+/** All mutations of a module, in source order. */
 export function mutationsOf(code: string): Mutation[] {
   const found: Mutation[] = [];
   const program = parse(code, { ecmaVersion: 2022, sourceType: 'module' });
   visit(program, (node) => {
     const mutation = mutationAt(node, code);
     if (mutation !== null) found.push(mutation);
-    // What an assertion checks never happens, and what is logged nobody judges.
+    // No checker sees the arguments of an assertion or a log call.
     return !(node.type === 'ExpressionStatement' && IDLE_CALLS.test(code.slice(node.start, node.end)));
   });
   return found;
 }
 
-/** Whether it is made in a function, and not in what a module or class begins with. */
+/** Whether the mutation is inside a function, and not in the initialization of a module or class. */
 export function isInFunction({ start, end }: Mutation, code: string): boolean {
   let isIn = false;
   visit(parse(code, { ecmaVersion: 2022, sourceType: 'module' }), (node) => {
@@ -64,7 +63,7 @@ function visit(node: AnyNode, enter: (node: AnyNode) => boolean): void {
 function mutationAt(node: AnyNode, code: string): Mutation | null {
   if (node.type === 'BinaryExpression' || node.type === 'LogicalExpression') {
     const other = OPERATORS[node.operator];
-    // Texts are joined by a plus, too, and a minus there is a crash at once.
+    // A plus also concatenates strings, where a minus is a trivial mutant.
     const isText = node.operator === '+' && /['"`]/.test(code.slice(node.start, node.end));
     if (other === undefined || isText) return null;
     const at = code.indexOf(node.operator, node.left.end);
@@ -96,10 +95,10 @@ function mutationAt(node: AnyNode, code: string): Mutation | null {
   return null;
 }
 
-/** The global function that says whether the mutant of a number is on. */
+/** The global function that returns whether the mutant with a given number is enabled. */
 export const SWITCH = '__isMutant';
 
-/** The code with all of these in it, each behind the switch. They may lie within each other. */
+/** The code with all these mutations, each behind the switch. They may be nested. */
 export function switchable(
   code: string,
   mutations: readonly (Mutation & { readonly number: number })[],

@@ -1,6 +1,5 @@
 /**
- * Planted bugs, each with its own budget of seeds, and the correct targets, where every failure is a false
- * alarm.
+ * Runs each planted bug within its seed budget, and the correct targets, where a failure is a false alarm.
  */
 
 import { Catalog } from '../src/catalog.ts';
@@ -16,9 +15,9 @@ export interface PlantedResult {
   readonly target: string;
   readonly bug: string;
   readonly caughtBy: string;
-  /** Whether the checker that it names has found it, in a run that does not fail without it. */
+  /** Whether the checker that it names found it, in a run that passes without the bug. */
   readonly isCaught: boolean;
-  /** Seeds until then, and their length in their own time. */
+  /** The seeds that this took, and their virtual time. */
   readonly seeds: number;
   readonly ownMs: number;
 }
@@ -28,9 +27,9 @@ export interface CorrectResult {
   readonly seeds: number;
   readonly firstSeed: number;
   readonly ownMs: number;
-  /** Commands that show the false alarms. */
+  /** The commands that reproduce the false alarms. */
   readonly alarms: readonly string[];
-  /** Seeds of which the checkers could not tell. */
+  /** Seeds with an unknown verdict. */
   readonly unknown: number;
 }
 
@@ -52,25 +51,25 @@ export async function plantedBugs(
  * fails. All in this process: a fresh one would spend more on compiling the simulator than on most bugs.
  * `likely`: a seed that is tried before the others.
  */
-export async function soakedBug(words: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
+export async function soakedBug(subject: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
   const catalog = new Catalog();
-  const { caughtBy } = (await catalog.findBug(await catalog.target(words.target), words.bug)).plugin;
+  const { caughtBy } = (await catalog.findBug(await catalog.target(subject.target), subject.bug)).plugin;
   const results: SeedResult[] = [];
-  for await (const scenario of scenariosOf(words, likely)) {
+  for await (const scenario of scenariosOf(subject, likely)) {
     results.push(await checkedRun({ scenario, catalog, recordTrace: scenario.seed === likely }));
     if (results.at(-1)!.anomalies.some(({ checker }) => checker === caughtBy)) break;
   }
   return results;
 }
 
-/** Those that a soak of the bug runs, the `likely` seed first. */
+/** The scenarios of a random soak of the bug, the `likely` seed first. */
 export async function* scenariosOf(
-  words: { target: string; bug: string },
+  subject: { target: string; bug: string },
   likely: number,
 ): AsyncGenerator<Scenario> {
   const catalog = new Catalog();
   const options = new Options(
-    Object.entries({ ...words, search: 'random' }).map(([where, text]) => [where, { text, where }]),
+    Object.entries({ ...subject, search: 'random' }).map(([where, text]) => [where, { text, where }]),
   );
   const { input, seeds } = await soakInput(options, catalog);
   const all = Array.from({ length: seeds }, (_, seed) => seed);
@@ -78,7 +77,7 @@ export async function* scenariosOf(
     yield await swarm(input, seed, catalog);
 }
 
-/** Why the same run fails without the bug too, in which case it has caught something else; mostly nothing. */
+/** The reasons if the same run also fails without the bug, and so caught something else. */
 export async function failureWithoutBug({ scenario }: SeedResult): Promise<readonly string[]> {
   const { valid, reasons } = await checkedRun({
     scenario: { ...scenario, bug: null },
@@ -101,14 +100,14 @@ export async function tryBug(
 }
 
 export async function tryCorrect(target: string, seeds: number, firstSeed: number): Promise<CorrectResult> {
-  const answer = await faultline([...soakOf(target, seeds, firstSeed), '--keep-going']);
-  if (answer?.totals === undefined)
-    throw new Error(`the soak of ${target} has failed: ${answer?.error?.message ?? 'it said nothing'}`);
-  const alarms = (answer.seeds ?? [])
+  const outcome = await faultline([...soakOf(target, seeds, firstSeed), '--keep-going']);
+  if (outcome?.totals === undefined)
+    throw new Error(`the soak of ${target} has failed: ${outcome?.error?.message ?? 'no output'}`);
+  const alarms = (outcome.seeds ?? [])
     .filter(({ valid }) => valid === false)
     .map(({ reproduce }) => reproduce);
-  const { ownMs, unknown } = answer.totals;
-  return { target, seeds: answer.totals.seeds, firstSeed, ownMs, alarms, unknown };
+  const { ownMs, unknown } = outcome.totals;
+  return { target, seeds: outcome.totals.seeds, firstSeed, ownMs, alarms, unknown };
 }
 
 /** Random scenarios that were run in two processes each. */
@@ -116,15 +115,15 @@ export interface ReplayResult {
   readonly target: string;
   readonly seeds: number;
   readonly firstSeed: number;
-  /** Commands of those whose trace hashes were not the same. */
+  /** The commands of those whose trace hashes differed. */
   readonly different: readonly string[];
 }
 
 export async function tryReplay(target: string, seeds: number, firstSeed: number): Promise<ReplayResult> {
-  const words = [...soakOf(target, seeds, firstSeed), '--keep-going'];
-  const [first, second] = [await faultline(words), await faultline(words)];
+  const subject = [...soakOf(target, seeds, firstSeed), '--keep-going'];
+  const [first, second] = [await faultline(subject), await faultline(subject)];
   if (first?.seeds?.length !== seeds || second?.seeds?.length !== seeds)
-    throw new Error(`the seeds of ${target} from ${firstSeed} did not all come to their end`);
+    throw new Error(`the seeds of ${target} from ${firstSeed} did not all finish`);
   const others = second.seeds;
   const different = first.seeds.filter(({ traceHash }, i) => traceHash !== others[i]!.traceHash);
   return { target, seeds, firstSeed, different: different.map(({ reproduce }) => reproduce) };

@@ -1,6 +1,4 @@
-/**
- * A sample of all small mutations of a target's own code, and a copy of the project that has them built in.
- */
+/** Samples the mutations of a target's code, and builds a copy of the project that contains them. */
 import { createHash } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
@@ -10,24 +8,24 @@ import { DIST } from './faultline.ts';
 import { type Mutation, mutationsOf, switchable } from './operators.ts';
 
 /** Parts of a target that are not its program: planted bugs, invariants and test helpers. */
-const LEFT_OUT = /(^|\/)(bugs|testing|invariants)(\/|\.js)|careless|unchecked|with-harness|\.test\./;
+const EXCLUDED = /(^|\/)(bugs|testing|invariants)(\/|\.js)|careless|unchecked|with-harness|\.test\./;
 
 export interface Mutant {
-  /** Of the file, the change and its line: it stays when other lines change, and so does the sample. */
+  /** A hash of the file, the line's text and the change, so that edits elsewhere keep the sample stable. */
   readonly id: string;
-  /** The compiled one, from the project's folder. */
+  /** The compiled file, relative to `dist`. */
   readonly file: string;
   readonly mutation: Mutation;
-  /** Place in the source: `targets/kv/node.ts:12`. */
+  /** The source position, such as `targets/kv/node.ts:12`. */
   readonly place: string;
-  /** The line as it was. */
+  /** The original line. */
   readonly line: string;
 }
 
 export function sampleOf(target: string, count: number, dist = DIST): Mutant[] {
   const all = readdirSync(path.join(dist, 'targets', target), { recursive: true })
     .map((name) => `targets/${target}/${String(name).split(path.sep).join('/')}`)
-    .filter((file) => file.endsWith('.js') && !LEFT_OUT.test(file))
+    .filter((file) => file.endsWith('.js') && !EXCLUDED.test(file))
     .flatMap((file) => mutantsIn(file, dist));
   const byId = new Map(all.map((mutant) => [mutant.id, mutant]));
   return [...byId.keys()]
@@ -50,7 +48,7 @@ function mutantsIn(file: string, dist: string): Mutant[] {
   });
 }
 
-/** Gives its folder. The switch knows a mutant by its place in the list. */
+/** Returns the directory of the copy. The switch identifies a mutant by its index in the list. */
 export function projectWith(mutants: readonly Mutant[], dist = DIST): string {
   const copy = mkdtempSync(path.join(tmpdir(), 'faultline-mutant-'));
   cpSync(dist, path.join(copy, 'dist'), { recursive: true });

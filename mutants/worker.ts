@@ -5,17 +5,17 @@ import { serveJobs } from '../src/engine/pool/worker.ts';
 import { checkedRun } from '../src/engine/seeds/seed.ts';
 import { SWITCH } from './operators.ts';
 
-export interface MutantOrder {
+export interface MutantJob {
   readonly scenario: Scenario;
-  /** Null: none. */
+  /** Null to run the correct program. */
   readonly mutant: number | null;
 }
 
-export interface MutantAnswer {
-  /** A checker, `unknown`, `crash` or `hang`; null where the run is valid. */
-  readonly complaint: string | null;
+export interface MutantOutcome {
+  /** A checker, `unknown`, `crash` or `hang`; null if the run is valid. */
+  readonly failure: string | null;
   readonly traceHash: string | null;
-  /** How often the place of each mutant was passed: in the run, and while the target was loaded. */
+  /** How often each mutant's code was executed: in the run, and while the target was loaded. */
   readonly passed: Readonly<Record<number, number>>;
   readonly atLoad: Readonly<Record<number, number>>;
   readonly wallMs: number;
@@ -23,7 +23,7 @@ export interface MutantAnswer {
 
 const catalog = new Catalog();
 
-/** Gives the counts from now on. */
+/** Returns the execution counts from now on. */
 function switchOn(mutant: number | null): Record<number, number> {
   const passed: Record<number, number> = {};
   const isOn = (asked: number) => {
@@ -34,17 +34,17 @@ function switchOn(mutant: number | null): Record<number, number> {
   return passed;
 }
 
-serveJobs(async ({ scenario, mutant }: MutantOrder): Promise<MutantAnswer> => {
-  const begunMs = performance.now();
+serveJobs(async ({ scenario, mutant }: MutantJob): Promise<MutantOutcome> => {
+  const startMs = performance.now();
   const atLoad = switchOn(mutant);
   try {
     await catalog.target(scenario.target);
     const passed = switchOn(mutant);
     const { valid, anomalies, traceHash } = await checkedRun({ scenario, catalog });
-    const complaint = valid === true ? null : (anomalies[0]?.checker ?? 'unknown');
-    return { complaint, traceHash, passed, atLoad, wallMs: performance.now() - begunMs };
+    const failure = valid === true ? null : (anomalies[0]?.checker ?? 'unknown');
+    return { failure, traceHash, passed, atLoad, wallMs: performance.now() - startMs };
   } catch (thrown) {
     if (mutant === null) throw thrown;
-    return { complaint: 'crash', traceHash: null, passed: {}, atLoad, wallMs: 0 };
+    return { failure: 'crash', traceHash: null, passed: {}, atLoad, wallMs: 0 };
   }
 });

@@ -10,9 +10,9 @@ import {
   type Nemesis,
   type NodeId,
   type Random,
+  selectorsFrom,
   VICTIMS,
   victims,
-  wordsFrom,
 } from '../src/index.ts';
 
 const RESET = 'reset-clocks';
@@ -38,8 +38,8 @@ function offsetMs(random: Random, doublings: number): number {
 }
 
 function begin(targets: readonly string[], { cluster, random }: Context): Invocation {
-  const kind = random.pick(wordsFrom(targets, KINDS));
-  const target = random.pick(wordsFrom(targets, VICTIMS));
+  const kind = random.pick(selectorsFrom(targets, KINDS));
+  const target = random.pick(selectorsFrom(targets, VICTIMS));
   const value = { nodes: victims(target, cluster, random), target };
   if (kind === 'drift') return { f: 'drift-clock', value: { ...value, ratio: random.pick(DRIFT_RATIOS) } };
   if (kind === 'bump') return { f: 'bump-clock', value: { ...value, offsetMs: offsetMs(random, DOUBLINGS) } };

@@ -8,13 +8,13 @@ import {
   type CrashPoint,
   type FileStep,
   healAll,
-  hitAndHeal,
+  injectAndHeal,
   type Nemesis,
   type NodeId,
   type Random,
+  selectorsFrom,
   VICTIMS,
   whenDone,
-  wordsFrom,
 } from '../src/index.ts';
 
 const PAIR = { begin: 'crash-at', end: 'restart-crashed' } as const;
@@ -42,13 +42,13 @@ const crashPoint: Nemesis = {
   faults: [PAIR],
   targets: { ...VICTIMS, ...STEPS },
   generator: (options) =>
-    hitAndHeal({
+    injectAndHeal({
       ...PAIR,
       ...options,
       briefMs: BRIEF_MS,
       how: (random: Random) => ({
         before: random.pick(
-          wordsFrom(options.targets, options.targets.includes('sync-file') ? STEPS : DEFAULT_STEPS),
+          selectorsFrom(options.targets, options.targets.includes('sync-file') ? STEPS : DEFAULT_STEPS),
         ),
         occurrence: random.pick(OCCURRENCES),
       }),

@@ -22,9 +22,9 @@ import {
   type Nemesis,
   type NodeId,
   restartExited,
+  selectorsFrom,
   victims,
   whenDone,
-  wordsFrom,
 } from '../src/index.ts';
 
 const BEGIN = 'corrupt-disk';
@@ -92,7 +92,7 @@ class Corruptions implements Generator {
     const { nodes } = cluster;
     const isFull = this.#faulty.length >= Math.max(1, nodes.length - majorityOf(nodes.length));
     const candidates = isFull ? nodes.filter((node) => this.#faulty.includes(node.id)) : nodes;
-    return victims(random.pick(wordsFrom(this.#targets, SELECTORS)), { nodes: candidates }, random)[0];
+    return victims(random.pick(selectorsFrom(this.#targets, SELECTORS)), { nodes: candidates }, random)[0];
   }
 }
 

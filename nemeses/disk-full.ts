@@ -5,7 +5,7 @@
  */
 import {
   healAll,
-  hitAndHeal,
+  injectAndHeal,
   type Nemesis,
   type NodeId,
   restartExited,
@@ -23,7 +23,7 @@ const diskFull: Nemesis = {
   faults: [PAIR],
   nodesMayExit: true,
   targets: VICTIMS,
-  generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
+  generator: (options) => injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {
     const { nodes } = op.value as { nodes: readonly NodeId[] };

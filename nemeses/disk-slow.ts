@@ -2,7 +2,7 @@
  * Slow disks: every sync may stall, as on a worn drive or a shared volume. No data is lost. This exposes
  * systems that mistake a slow node for a dead one, or let one slow disk hold up the whole cluster.
  */
-import { healAll, hitAndHeal, type Nemesis, type NodeId, type Random, VICTIMS } from '../src/index.ts';
+import { healAll, injectAndHeal, type Nemesis, type NodeId, type Random, VICTIMS } from '../src/index.ts';
 
 const PAIR = { begin: 'slow-disk', end: 'unslow-disk', strengths: ['stallMs'] } as const;
 const BRIEF_MS = 1000;
@@ -18,7 +18,7 @@ const diskSlow: Nemesis = {
   settings: { stallMs: 'maximum stall per sync in milliseconds' },
   triggered: (_, random) => ({ stallMs: random.pick(STALLS_MS) }),
   generator: (options) =>
-    hitAndHeal({
+    injectAndHeal({
       ...PAIR,
       ...options,
       briefMs: BRIEF_MS,

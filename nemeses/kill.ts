@@ -2,7 +2,7 @@
  * Kills nodes with SIGKILL and restarts them. What they wrote to disk survives. To lose unsynced writes as
  * well, use the `power` nemesis.
  */
-import { healAll, hitAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
+import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
 const PAIR = { begin: 'kill', end: 'start' } as const;
 /** Models a supervisor that restarts a crashed process at once. */
@@ -15,7 +15,7 @@ const kill: Nemesis = {
   faults: [PAIR],
   targets: VICTIMS,
   triggered: () => ({}),
-  generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
+  generator: (options) => injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {
     const { nodes } = op.value as { nodes: readonly NodeId[] };

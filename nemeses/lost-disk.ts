@@ -17,8 +17,8 @@ import {
   majorityOf,
   type Nemesis,
   type NodeId,
+  selectorsFrom,
   whenDone,
-  wordsFrom,
 } from '../src/index.ts';
 
 const LOSE = 'lose-disk';
@@ -50,7 +50,7 @@ class DiskLosses implements Generator {
     const minority = cluster.nodes.length - majorityOf(cluster.nodes.length);
     const faulty =
       this.#faulty ?? random.shuffle(eligibleNodes(cluster).map(({ id }) => id)).slice(0, minority);
-    const isOne = random.pick(wordsFrom(this.#targets, SELECTORS)) === 'one-disk';
+    const isOne = random.pick(selectorsFrom(this.#targets, SELECTORS)) === 'one-disk';
     const next = isOne && faulty.length > 0 ? [random.pick(faulty)] : faulty;
     const isReplacing = this.#lost.length > 0;
     const op = { f: isReplacing ? REPLACE : LOSE, value: { nodes: isReplacing ? this.#lost : next } };

@@ -19,9 +19,9 @@ import {
   type Nemesis,
   type NodeId,
   once,
+  selectorsFrom,
   victims,
   whenDone,
-  wordsFrom,
 } from '../src/index.ts';
 
 const LEAVE = 'remove-member';
@@ -82,7 +82,7 @@ class MembershipChanges implements Generator {
   }
 
   get #mayWipe(): boolean {
-    return wordsFrom(this.#targets, REJOIN_MODES).includes('wiped');
+    return selectorsFrom(this.#targets, REJOIN_MODES).includes('wiped');
   }
 
   /** The members that can be removed now. */
@@ -90,7 +90,7 @@ class MembershipChanges implements Generator {
     const { nodes } = cluster;
     const removable = nodes.length - majorityOf(nodes.length) - this.#removed.length;
     const members = nodes.filter((node) => !this.#removed.includes(node.id));
-    const selector = random.pick(wordsFrom(this.#targets, SELECTORS));
+    const selector = random.pick(selectorsFrom(this.#targets, SELECTORS));
     return victims(selector, { nodes: members }, random).slice(0, removable);
   }
 

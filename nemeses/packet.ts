@@ -13,9 +13,9 @@ import {
   type Nemesis,
   type NodeId,
   type Random,
+  selectorsFrom,
   VICTIMS,
   victims,
-  wordsFrom,
 } from '../src/index.ts';
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -62,11 +62,11 @@ function linksOf(nodes: readonly NodeId[], all: readonly NodeId[], direction: Di
 
 function begin(targets: readonly string[]) {
   return ({ cluster, random }: Context): Invocation => {
-    const target = random.pick(wordsFrom(targets, VICTIMS));
+    const target = random.pick(selectorsFrom(targets, VICTIMS));
     const nodes = victims(target, cluster, random);
     const all = cluster.nodes.map((node) => node.id);
     const links = linksOf(nodes, all, random.pick(DIRECTIONS)).map(({ from, to }) => [from, to]);
-    const shape = shapeOf(random.pick(wordsFrom(targets, KINDS)), random);
+    const shape = shapeOf(random.pick(selectorsFrom(targets, KINDS)), random);
     return { f: 'start-packet', value: { nodes, target, shape, links } };
   };
 }

@@ -3,7 +3,7 @@
  * respond, and resumes unaware that time has passed. The classic case is a leader that is deposed while
  * paused.
  */
-import { healAll, hitAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
+import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
 const PAIR = { begin: 'pause', end: 'resume' } as const;
 /** Models a long garbage collection pause. */
@@ -16,7 +16,7 @@ const pause: Nemesis = {
   faults: [PAIR],
   targets: VICTIMS,
   triggered: () => ({}),
-  generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
+  generator: (options) => injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {
     const { nodes } = op.value as { nodes: readonly NodeId[] };

@@ -3,7 +3,7 @@
  * unsynced writes. Only this fault exposes a system that acknowledges before syncing and relies on the
  * other replicas for durability.
  */
-import { healAll, hitAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
+import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
 const PAIR = { begin: 'cut-power', end: 'restore-power' } as const;
 const BRIEF_MS = 40;
@@ -15,7 +15,7 @@ const power: Nemesis = {
   faults: [PAIR],
   targets: VICTIMS,
   triggered: () => ({}),
-  generator: (options) => hitAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
+  generator: (options) => injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {
     const { nodes } = op.value as { nodes: readonly NodeId[] };

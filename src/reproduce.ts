@@ -5,19 +5,19 @@ import type { Hosts } from './core/hosts.ts';
 import type { Scenario } from './core/scenario.ts';
 import { distinctSettings } from './core/setting.ts';
 import { quoted } from './core/shell-word.ts';
-import { DEFAULTS, usualIntervalS } from './run/resolve.ts';
+import { DEFAULTS, defaultIntervalS } from './run/resolve.ts';
 
 /** A command line for a shell. */
 export function reproduceCommand(scenario: Scenario): string {
   if (scenario.file !== undefined) return ['npx', 'faultline', 'test', quoted(scenario.file)].join(' ');
   const words = ['npx', 'faultline', 'test', scenario.target];
-  const option = (name: string, value: string | number, usual?: string | number) => {
-    if (value !== usual && value !== '') words.push(`--${name}`, String(value));
+  const option = (name: string, value: string | number, fallback?: string | number) => {
+    if (value !== fallback && value !== '') words.push(`--${name}`, String(value));
   };
   option('workload', scenario.workload);
   option('nemesis', scenario.schedule === undefined ? scenario.nemeses.join(',') : '');
   option('nemesis-targets', scenario.nemesisTargets.join(','));
-  option('nemesis-interval', scenario.nemesisIntervalS, usualIntervalS(scenario.nemeses));
+  option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
   if (scenario.quiet !== undefined) option('quiet', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
   if (scenario.rotates === true) words.push('--rotate');
   option('trigger', scenario.triggers?.join(',') ?? '');

@@ -23,10 +23,10 @@ import type { SentMessage } from './core/sent-message.ts';
 import { settingsInForce } from './core/setting.ts';
 import type { Turn } from './core/turn.ts';
 import { isServerTarget } from './env/server-target.ts';
+import { type Analysis, analyze } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { withAssertions, withClientAssertions } from './run/assertions.ts';
 import { withHang } from './run/hang.ts';
-import { type Judgement, judge } from './run/judge.ts';
 import { nodeFailed } from './run/node-failure.ts';
 import { scheduleOf } from './run/schedule.ts';
 import { idleTriggers } from './run/triggered-faults.ts';
@@ -69,7 +69,7 @@ export interface Progress {
   activeFaults(): readonly FaultRecord[];
 }
 
-export interface RunOutcome extends Judgement {
+export interface RunOutcome extends Analysis {
   readonly history: History;
   readonly trace: Cluster['trace'];
   readonly durationMs: number;
@@ -110,14 +110,14 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
       interrupted,
       ...(notReady === undefined ? {} : { notReady }),
       lastWords: cluster.lastWords?.() ?? [],
-      isForeign: isServerTarget(parts.target.plugin),
+      isExternal: isServerTarget(parts.target.plugin),
       ...(logs === undefined ? {} : { logs }),
     };
     const livelock = abort?.code === 'livelock' ? { livelock: abort.message } : {};
-    const checked = judge({ ...evidence, ...livelock }, [...parts.checkers, ...(cluster.checkers ?? [])]);
-    const judgement = abort instanceof HangError ? withHang(checked, abort) : checked;
+    const checked = analyze({ ...evidence, ...livelock }, [...parts.checkers, ...(cluster.checkers ?? [])]);
+    const analysis = abort instanceof HangError ? withHang(checked, abort) : checked;
     const source = { history, logs: assertionLines, catalog: request.catalog ?? new Catalog() };
-    const asserted = await withAssertions(judgement, source);
+    const asserted = await withAssertions(analysis, source);
     return { ...(await userErrors.applyTo(asserted)), history, trace: cluster.trace, durationMs };
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;

@@ -139,14 +139,14 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
       ...(nemesis === 'all' && EXHAUSTIVE ? {} : { rate: 50 }),
       seed: 1,
     };
-    const { validApart, idleNemeses, reasons, counts } = await compiled.run({
+    const { validIgnoringIdle, idleNemeses, reasons, counts } = await compiled.run({
       scenario: await compiled.resolveScenario(input, catalog),
       catalog,
     });
     // Under all other faults a program may never get as far as a failpoint; each has a run of its own.
     const excused = nemesis === 'all' ? (target.failpoints?.names ?? []) : [];
     const idle = idleNemeses.filter((each) => !excused.includes(each));
-    expect({ validApart, idle }, reasons.join('; ')).toEqual({ validApart: true, idle: [] });
+    expect({ validIgnoringIdle, idle }, reasons.join('; ')).toEqual({ validIgnoringIdle: true, idle: [] });
     expect(counts.ok).toBeGreaterThan(50);
   });
 });

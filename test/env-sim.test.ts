@@ -47,7 +47,7 @@ class World implements ConformanceWorld {
   }
 
   mend(): void {
-    for (const link of this.#cut) this.#world.mend(link);
+    for (const link of this.#cut) this.#world.heal(link);
     this.#cut.clear();
   }
 

@@ -48,11 +48,11 @@ export function shrunkCase(mistake: Mistake): Promise<ShrunkCase> {
     const original = await failingRun(mistake);
     const { pairs, simplifiers } = await pluginsOf(original, catalog);
     const known = new Map<string, Trial>();
-    const begunMs = performance.now();
-    const trials = trialsUntil(begunMs + 1000 * SHRINK_S, known);
+    const startMs = performance.now();
+    const trials = trialsUntil(startMs + 1000 * SHRINK_S, known);
     const order = { reproduction: original, pairs, simplifiers, trials };
     const { reproduction: smallest, isMinimal } = (await shrink(order))!;
-    const wallMs = performance.now() - begunMs;
+    const wallMs = performance.now() - startMs;
     const correct = { ...smallest, scenario: { ...smallest.scenario, bug: null } };
     const failsWithoutBug = mistake.kind === 'planted' && (await tryOut(correct, catalog)).fails;
     return { original, smallest, pairs, isMinimal, runs: known.size, wallMs, failsWithoutBug };

@@ -58,9 +58,9 @@ export class Replays {
       // As in the command, loading the program does not count.
       if (!this.#hasNew) await this.#lab.observe(failing, [{ run: failing }]);
       this.#hasNew = true;
-      const begunMs = performance.now();
+      const startMs = performance.now();
       const [observed] = await this.#lab.observe(failing, [experiment]);
-      this.#known.set(key, { observed: observed!, ms: performance.now() - begunMs });
+      this.#known.set(key, { observed: observed!, ms: performance.now() - startMs });
     }
     return this.#known.get(key)!;
   }

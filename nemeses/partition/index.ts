@@ -11,8 +11,8 @@ import {
   type NodeId,
   once,
   type Random,
+  selectorsFrom,
   spaced,
-  wordsFrom,
 } from '../../src/index.ts';
 import { chooseCut, faultValue, idsOf, SHAPES, split } from './shapes.ts';
 import { BEGIN, BeginSuccession, END } from './succession.ts';
@@ -55,7 +55,7 @@ const partition: Nemesis = {
   generator: ({ intervalMs, targets }) =>
     spaced(
       { firstNs: Math.round(intervalMs * 1e6), gapNs: gapNs(intervalMs * 1e6) },
-      partitions(wordsFrom(targets, TARGETS)),
+      partitions(selectorsFrom(targets, TARGETS)),
     ),
   finalGenerator: () => ({ f: END, value: { nodes: [] } }),
   invoke(op, cluster) {

@@ -12,7 +12,7 @@ import type { CheckContext, Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { CheckResult } from '../core/verdict.ts';
 import type { ReadHistory } from '../formats/read.ts';
-import { STEPS_MAX } from '../run/judge.ts';
+import { STEPS_MAX } from '../run/analysis.ts';
 import { defineModel, type ModelDefinition } from './checkers/define-model.ts';
 import { type Operations, toHistory } from './checkers/to-history.ts';
 

@@ -3,10 +3,10 @@ import type { Context } from './context.ts';
 import type { Asked, Generator } from './generator.ts';
 import { asked } from './generators/ask.ts';
 import { aboutEvery } from './generators/spaced.ts';
-import { healAll } from './hit-and-heal.ts';
+import { healAll } from './inject-and-heal.ts';
 import type { FaultPair, Nemesis } from './nemesis.ts';
 import type { NodeId } from './node.ts';
-import { eligibleNodes, wordsFrom } from './victims.ts';
+import { eligibleNodes, selectorsFrom } from './victims.ts';
 
 class OnAndOff implements Generator {
   readonly #pair: FaultPair;
@@ -49,7 +49,7 @@ export function failpointNemesis({
     faults: [pair],
     endsLast: true,
     generator: (options) =>
-      aboutEvery(options.intervalMs, new OnAndOff(pair, wordsFrom(options.targets, targets))),
+      aboutEvery(options.intervalMs, new OnAndOff(pair, selectorsFrom(options.targets, targets))),
     finalGenerator: () => healAll(pair.end),
     invoke({ f, value }, { faults }) {
       const { nodes, mode } = value as { nodes: readonly NodeId[]; mode: string };

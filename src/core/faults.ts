@@ -72,7 +72,7 @@ export function faultsOf(history: History, nemeses: readonly FaultSource[]): Fau
     const f = history.fAt(index);
     const nemesis = beginnings.get(f);
     if (history.typeAt(index) === 'invoke') {
-      if (nemesis !== undefined) drafts.push(begun(history, index, nemesis));
+      if (nemesis !== undefined) drafts.push(injected(history, index, nemesis));
     } else if (history.errorAt(index) === undefined) {
       const begins = endings.get(f);
       if (begins !== undefined) end(history, index, drafts, begins);
@@ -81,7 +81,7 @@ export function faultsOf(history: History, nemeses: readonly FaultSource[]): Fau
   return drafts.map(({ left: _, ...record }) => record);
 }
 
-function begun(history: History, invocation: number, nemesis: string): Draft {
+function injected(history: History, invocation: number, nemesis: string): Draft {
   const completion = history.pairOf(invocation);
   const outcome = outcomeOf(history.valueAt(completion === NONE ? invocation : completion));
   const error = completion === NONE ? undefined : history.errorAt(completion);

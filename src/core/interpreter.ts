@@ -158,8 +158,8 @@ export class Interpreter {
 
   /** Starts all operations that are due, and returns the time of the next. */
   #beginDue(): number {
-    for (let begun = 0; begun < OPS_PER_WAKE; begun++) {
-      const answer = this.#ask();
+    for (let started = 0; started < OPS_PER_WAKE; started++) {
+      const answer = this.#poll();
       if (this.#isFinished) return Infinity;
       if (answer === 'pending') return this.#pollNs();
       this.#idleSinceNs = undefined;
@@ -178,7 +178,7 @@ export class Interpreter {
     return this.#nextFullWakeNs();
   }
 
-  #ask(): Step | NoStep {
+  #poll(): Step | NoStep {
     this.#state.begin(this.#options.cluster.time.nowNs());
     try {
       return this.#generator?.op(this.#context) ?? null;
@@ -198,7 +198,7 @@ export class Interpreter {
     if (nowNs - this.#idleSinceNs < POLLING_NS_MAX) return nowNs + POLL_NS;
     throw new FaultlineError(
       'generator-broken',
-      `The generator has been pending for ${POLLING_NS_MAX / 1e9} s with no operation under way, ` +
+      `The generator has been pending for ${POLLING_NS_MAX / 1e9} s with no operation in flight, ` +
         'so it waits for something that never comes.',
     );
   }
@@ -216,7 +216,7 @@ export class Interpreter {
     );
   }
 
-  #tell(op: Op, thread: ThreadId): void {
+  #update(op: Op, thread: ThreadId): void {
     if (this.#generator === null) return;
     this.#state.begin(op.timeNs);
     try {
@@ -315,6 +315,6 @@ export class Interpreter {
     op.index = this.#options.record(op);
     this.#isRecording = false;
     if (this.#isStopping) this.#endRun();
-    else this.#tell(op, thread);
+    else this.#update(op, thread);
   }
 }

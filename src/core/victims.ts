@@ -27,8 +27,8 @@ export function isLeading(node: NodeView): boolean {
 }
 
 /** The given selectors that this nemesis supports, or all of its selectors if none was given. */
-export function wordsFrom(given: readonly string[], own: Readonly<Record<string, string>>): string[] {
-  const chosen = given.filter((word) => word in own);
+export function selectorsFrom(given: readonly string[], own: Readonly<Record<string, string>>): string[] {
+  const chosen = given.filter((selector) => selector in own);
   return chosen.length > 0 ? chosen : Object.keys(own);
 }
 
@@ -60,17 +60,22 @@ export function someLeader(cluster: ClusterView, random: Random): NodeId | undef
 }
 
 /** Applies a selector of `VICTIMS` to the eligible nodes, preferring those that are up. Falls back to one. */
-export function victims(word: string, cluster: ClusterView, random: Random): NodeId[] {
+export function victims(selector: string, cluster: ClusterView, random: Random): NodeId[] {
   const eligible = eligibleNodes(cluster);
   const running = eligible.filter((node) => node.state === 'up');
   const candidates = random.shuffle(running.length > 0 ? running : eligible);
-  const selected = select(word, candidates, eligible.length, random);
+  const selected = select(selector, candidates, eligible.length, random);
   return (selected.length > 0 ? selected : candidates.slice(0, 1)).map((node) => node.id);
 }
 
-function select(word: string, up: readonly NodeView[], size: number, random: Random): readonly NodeView[] {
+function select(
+  selector: string,
+  up: readonly NodeView[],
+  size: number,
+  random: Random,
+): readonly NodeView[] {
   const majority = majorityOf(size);
-  switch (word) {
+  switch (selector) {
     case 'minority':
       return up.slice(0, 1 + random.int(Math.max(1, size - majority)));
     case 'majority':
@@ -89,3 +94,6 @@ function select(word: string, up: readonly NodeView[], size: number, random: Ran
       return up.slice(0, 1);
   }
 }
+
+/** @deprecated Use `selectorsFrom`. */
+export const wordsFrom: typeof selectorsFrom = selectorsFrom;

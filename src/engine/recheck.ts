@@ -13,33 +13,30 @@ import { RESULT_VERSION, type RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { mergeVerdicts } from '../core/verdict.ts';
 import { reproduceCommand } from '../reproduce.ts';
+import { type Analysis, analyze, INTERRUPTED } from '../run/analysis.ts';
 import { withAssertions } from '../run/assertions.ts';
 import { checkersOf } from '../run/checkers.ts';
-import { INTERRUPTED, type Judgement, judge } from '../run/judge.ts';
 import { FILES } from '../store/run-directory.ts';
 import { isPluginName } from '../store/scenario-modules.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { faultlineVersion } from './version.ts';
 
-export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Judgement> {
+export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Analysis> {
   const { scenario, history, logs, result } = stored;
   const checkers = await checkersOf(scenario, catalog);
   const interrupted = result === null || result.reasons.includes(INTERRUPTED);
   const nemeses = await nemesesOf(scenario, catalog);
-  const isForeign = isServer(stored, catalog);
-  const checked = judge({ history, nemeses, exits: [], logs, interrupted, isForeign }, checkers);
-  const judgement = await withAssertions(checked, { history, logs, catalog });
+  const isExternal = isServer(stored, catalog);
+  const checked = analyze({ history, nemeses, exits: [], logs, interrupted, isExternal }, checkers);
+  const analysis = await withAssertions(checked, { history, logs, catalog });
   const kept = (result?.results ?? []).filter(
-    ({ checker }) => !judgement.results.some((each) => each.checker === checker),
+    ({ checker }) => !analysis.results.some((each) => each.checker === checker),
   );
   return {
-    ...judgement,
-    valid: mergeVerdicts([judgement.valid, ...kept.map((each) => each.valid)]),
-    reasons: [
-      ...kept.filter((each) => each.valid !== true).map((each) => each.summary),
-      ...judgement.reasons,
-    ],
-    results: [...judgement.results, ...kept],
+    ...analysis,
+    valid: mergeVerdicts([analysis.valid, ...kept.map((each) => each.valid)]),
+    reasons: [...kept.filter((each) => each.valid !== true).map((each) => each.summary), ...analysis.reasons],
+    results: [...analysis.results, ...kept],
   };
 }
 
@@ -59,8 +56,8 @@ export async function nemesesOf(scenario: Scenario, catalog: Catalog): Promise<N
 }
 
 /** The result of a run that did not come to its end, as far as its history tells. */
-export function partialResult({ dir, scenario, history }: StoredRun, judgement: Judgement): RunResult {
-  const { valid, reasons, results, faults, counts } = judgement;
+export function partialResult({ dir, scenario, history }: StoredRun, analysis: Analysis): RunResult {
+  const { valid, reasons, results, faults, counts } = analysis;
   return {
     version: RESULT_VERSION,
     valid,

@@ -5,7 +5,7 @@
 import type { Catalog } from '../catalog.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Provenance, RunResult } from '../core/run-result.ts';
-import { INTERRUPTED } from '../run/judge.ts';
+import { INTERRUPTED } from '../run/analysis.ts';
 import { run } from '../run.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { verdictWord } from '../text/format.ts';

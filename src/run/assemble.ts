@@ -16,7 +16,7 @@ import type { Deployment } from '../deployments/deployment.ts';
 import { locateProgram } from '../deployments/maelstrom/program.ts';
 import { type AnyTarget, isMaelstromTarget, isServerTarget, layoutOf } from '../env/server-target.ts';
 import type { Bug } from '../env/target.ts';
-import { checkCapabilities, checkPlace } from './capabilities.ts';
+import { checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { eligibleNodesOf } from './node-targets.ts';
 
@@ -49,7 +49,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   const nemeses = await Promise.all(
     scenario.nemeses.map(async (name) => (await catalog.find('nemesis', name)).plugin),
   );
-  checkPlace({ target: target.plugin, deployment });
+  checkDeployment({ target: target.plugin, deployment });
   for (const nemesis of nemeses) checkCapabilities(nemesis, { target: target.plugin, deployment });
   const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });

@@ -7,7 +7,7 @@ import type { Time } from '../core/time.ts';
 import { mergeVerdicts } from '../core/verdict.ts';
 import { withAssertionSink } from '../env/assertions/ambient.ts';
 import { loggingTo } from '../env/assertions/reporter.ts';
-import { checkSafely, type Judgement, STEPS_MAX } from './judge.ts';
+import { type Analysis, checkSafely, STEPS_MAX } from './analysis.ts';
 
 const CHECKER = 'assertions';
 
@@ -21,22 +21,22 @@ export interface AssertionSource {
  * Adds the result of the assertion checker, if the logs contain an assertion. A violation counts even if the
  * system never became ready or no operation succeeded.
  */
-export async function withAssertions(judgement: Judgement, source: AssertionSource): Promise<Judgement> {
+export async function withAssertions(analysis: Analysis, source: AssertionSource): Promise<Analysis> {
   const { history, logs, catalog } = source;
-  if (judgement.results.some(({ checker }) => checker === CHECKER)) return judgement;
-  if (!logs.some(({ text }) => parseAssertionLine(text) !== undefined)) return judgement;
+  if (analysis.results.some(({ checker }) => checker === CHECKER)) return analysis;
+  if (!logs.some(({ text }) => parseAssertionLine(text) !== undefined)) return analysis;
   const checker = (await catalog.find('checker', CHECKER)).plugin.create({});
-  const context = { faults: judgement.faults, stepsMax: STEPS_MAX, logs };
+  const context = { faults: analysis.faults, stepsMax: STEPS_MAX, logs };
   const result = checkSafely(checker, () => checker.check(history, context));
   const reason = `${CHECKER}: ${result.anomalies[0]?.message ?? result.summary}`;
-  const { reasons } = judgement;
+  const { reasons } = analysis;
   const withReason = result.valid === false ? [reason, ...reasons] : [...reasons, reason];
   return {
-    ...judgement,
-    valid: mergeVerdicts([judgement.valid, result.valid]),
-    validApart: mergeVerdicts([judgement.validApart, result.valid]),
+    ...analysis,
+    valid: mergeVerdicts([analysis.valid, result.valid]),
+    validIgnoringIdle: mergeVerdicts([analysis.validIgnoringIdle, result.valid]),
     reasons: result.valid === true ? reasons : withReason,
-    results: result.valid === false ? [result, ...judgement.results] : [...judgement.results, result],
+    results: result.valid === false ? [result, ...analysis.results] : [...analysis.results, result],
   };
 }
 

@@ -27,7 +27,7 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
 }
 
 /** Not every deployment can run every external server. */
-export function checkPlace({ target, deployment }: TargetDeployment): void {
+export function checkDeployment({ target, deployment }: TargetDeployment): void {
   if (isMaelstromTarget(target)) checkMaelstromDeployment(target.maelstrom, deployment);
   if (isComposeTarget(target) && deployment.runsComposeFiles !== true)
     throw new BadInputError(
@@ -62,9 +62,9 @@ const OF_TARGETS: Readonly<Partial<Record<Capability, string>>> = {
 };
 
 /** Rejects an unsupported nemesis before anything starts. */
-export function checkCapabilities(nemesis: Nemesis, place: TargetDeployment): void {
-  const { target, deployment } = place;
-  const known = capabilitiesOf(place);
+export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): void {
+  const { target, deployment } = setup;
+  const known = capabilitiesOf(setup);
   const lacking = nemesis.needs.filter((need) => !known.includes(need));
   if (lacking.length === 0) return;
   if (

@@ -1,10 +1,10 @@
 /** A target that keeps a simulated run from ending has failed: a hang is a verdict, not an error. */
 import { HANG, type HangError } from '../core/hang-error.ts';
 import type { CheckResult } from '../core/verdict.ts';
-import type { Judgement } from './judge.ts';
+import type { Analysis } from './analysis.ts';
 
 /** The hang comes first: whatever else is wrong with the truncated history may follow from it. */
-export function withHang(judgement: Judgement, { message, atNs, frames }: HangError): Judgement {
+export function withHang(analysis: Analysis, { message, atNs, frames }: HangError): Analysis {
   const steps = frames.map((frame) => `at ${frame}`);
   const result: CheckResult = {
     checker: HANG,
@@ -14,11 +14,11 @@ export function withHang(judgement: Judgement, { message, atNs, frames }: HangEr
   };
   const reason = `${HANG}: ${[message, ...steps.slice(0, 1)].join(', ')}`;
   return {
-    ...judgement,
+    ...analysis,
     valid: false,
-    validApart: false,
-    reasons: [reason, ...judgement.reasons],
-    results: [result, ...judgement.results],
+    validIgnoringIdle: false,
+    reasons: [reason, ...analysis.reasons],
+    results: [result, ...analysis.results],
   };
 }
 

@@ -3,7 +3,7 @@ import { faultsOf } from '../core/faults.ts';
 import type { History } from '../core/history.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
-import { countOutcomes, type Judgement } from './judge.ts';
+import { type Analysis, countOutcomes } from './analysis.ts';
 
 const CHECKER = 'node-protocol';
 
@@ -12,10 +12,10 @@ export function nodeFailed(
   { anomaly }: NodeFailure,
   history: History,
   nemeses: readonly Nemesis[],
-): Judgement {
+): Analysis {
   return {
     valid: false,
-    validApart: false,
+    validIgnoringIdle: false,
     idleNemeses: [],
     reasons: [`${CHECKER}: ${anomaly.message}`],
     results: [{ checker: CHECKER, valid: false, summary: 'a node ended the run', anomalies: [anomaly] }],

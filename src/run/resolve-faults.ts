@@ -11,11 +11,11 @@ import type { Deployment } from '../deployments/deployment.ts';
 import { type AnyTarget, layoutOf } from '../env/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { nodeSelectors, nodesNamed } from './node-targets.ts';
-import { roundCount, roundsOfTurn } from './rounds.ts';
+import { roundCount, roundsPerRotation } from './rounds.ts';
 import { nemesisFor } from './scheduled-faults.ts';
 
 /** The default for `--rotate` without `--quiet`. */
-export const USUAL_QUIET: QuietWindows = { lengthS: 10, everyS: 60 };
+export const DEFAULT_QUIET: QuietWindows = { lengthS: 10, everyS: 60 };
 
 /** What the faults must fit. */
 export interface FaultSetting {
@@ -49,9 +49,9 @@ export async function resolveFaults(input: FaultInput, setting: FaultSetting): P
     };
   }
   const nemeses = await nemesisNames(input.nemeses ?? [], setting);
-  const quiet = input.quiet ?? (input.rotates ? USUAL_QUIET : undefined);
+  const quiet = input.quiet ?? (input.rotates ? DEFAULT_QUIET : undefined);
   if (quiet === undefined) return { nemeses };
-  checkRounds(quiet, input.rotates ? roundsOfTurn(nemeses.length) : 1, setting.timeLimitS);
+  checkRounds(quiet, input.rotates ? roundsPerRotation(nemeses.length) : 1, setting.timeLimitS);
   return { nemeses, quiet, ...(input.rotates ? { rotates: true } : {}) };
 }
 

@@ -23,7 +23,7 @@ import {
   isServerTarget,
   layoutOf,
 } from '../env/server-target.ts';
-import { checkPlace } from './capabilities.ts';
+import { checkDeployment } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';
 import { resolveSearch } from './resolve-search.ts';
@@ -49,7 +49,7 @@ export const DEFAULTS = {
 } as const;
 
 /** A target's default deployment, and its default load if that differs from the deployment's. */
-interface UsualPlace {
+interface TargetDefaults {
   readonly on: string;
   readonly threadsPerNode?: number;
   readonly rate?: number;
@@ -60,11 +60,11 @@ interface UsualPlace {
 }
 
 /** External servers are slower than programs on `Env`, and need less load to show anomalies. */
-export function usualPlace(
+export function targetDefaults(
   target: AnyTarget,
   workload = Object.keys(target.clients)[0],
   on?: string,
-): UsualPlace {
+): TargetDefaults {
   if (isMaelstromTarget(target))
     return { on: isNodeProgram(target.maelstrom) ? DEFAULTS.on : 'local', threadsPerNode: 1, rate: 5 };
   // A test command is a process, and may be a whole test suite.
@@ -81,7 +81,7 @@ export function usualPlace(
 const NEMESES_AT_ONCE = 5;
 
 /** The default interval of each nemesis. It grows with their number, or the system would never be healthy. */
-export function usualIntervalS(nemeses: readonly string[]): number {
+export function defaultIntervalS(nemeses: readonly string[]): number {
   return Math.round(DEFAULTS.nemesisIntervalS * Math.max(1, nemeses.length / NEMESES_AT_ONCE));
 }
 
@@ -135,9 +135,9 @@ async function chooseWorkload(
 /** The complete scenario. Throws `BadInputError`. */
 export async function resolveScenario(input: ScenarioInput, catalog = new Catalog()): Promise<Scenario> {
   const target = await catalog.target(input.target);
-  const usual = usualPlace(target.plugin, input.workload, input.on);
-  const { plugin: deployment } = await catalog.find('deployment', input.on ?? usual.on);
-  checkPlace({ target: target.plugin, deployment });
+  const defaults = targetDefaults(target.plugin, input.workload, input.on);
+  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaults.on);
+  checkDeployment({ target: target.plugin, deployment });
   checkHosts(input.hosts, deployment);
   const nodes = checked(
     'nodes',
@@ -161,12 +161,12 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   const settings = resolveSettings(target.plugin, { given: input.settings ?? {}, seed, isSimulated });
   if (isMaelstromTarget(target.plugin))
     target.plugin.checkSettings(settingValues(settings), workload.workload);
-  const nemesisIntervalS = input.nemesisIntervalS ?? usualIntervalS(faults.nemeses);
+  const nemesisIntervalS = input.nemesisIntervalS ?? defaultIntervalS(faults.nemeses);
   const recoveryS = checked('recovery', input.recoveryS ?? DEFAULTS.recoveryS, RANGES.recoveryS);
   const opTimeoutS =
-    usual.overtimeS === undefined
+    defaults.overtimeS === undefined
       ? DEFAULTS.opTimeoutS
-      : Math.min(timeLimitS + recoveryS + usual.overtimeS, RANGES.opTimeoutS.max);
+      : Math.min(timeLimitS + recoveryS + defaults.overtimeS, RANGES.opTimeoutS.max);
   return {
     ...workload,
     ...(input.checkerOptions === undefined ? {} : { checkerOptions: input.checkerOptions }),
@@ -181,12 +181,12 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...naming,
     ...(input.hosts === undefined ? {} : { hosts: input.hosts }),
     concurrency: parseConcurrency(
-      input.concurrency ?? `${usual.threadsPerNode ?? deployment.defaultThreadsPerNode}n`,
+      input.concurrency ?? `${defaults.threadsPerNode ?? deployment.defaultThreadsPerNode}n`,
       naming.clientNodes?.length ?? nodes,
     ),
     rate: checked(
       'rate',
-      input.rate ?? usual.rate ?? Math.min(deployment.defaultRate, usual.rateMax ?? Infinity),
+      input.rate ?? defaults.rate ?? Math.min(deployment.defaultRate, defaults.rateMax ?? Infinity),
       RANGES.rate,
     ),
     ...(input.recoveryRate !== undefined && {

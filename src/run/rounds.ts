@@ -14,7 +14,7 @@ export interface Round extends Stretch {
 const NS_PER_S = 1e9;
 
 /** The number of rounds in a full rotation: one per nemesis, and one for all of them together. */
-export function roundsOfTurn(nemesisCount: number): number {
+export function roundsPerRotation(nemesisCount: number): number {
   return nemesisCount > 1 ? nemesisCount + 1 : 1;
 }
 
@@ -27,7 +27,7 @@ export function roundsOf(scenario: Scenario, nemeses: readonly Nemesis[], startN
   const { timeLimitS, quiet, rotates } = scenario;
   const endNs = startNs + timeLimitS * NS_PER_S;
   if (quiet === undefined) return [{ beginNs: startNs, endNs, nemeses }];
-  const rotation = roundsOfTurn(nemeses.length);
+  const rotation = roundsPerRotation(nemeses.length);
   return Array.from({ length: roundCount(timeLimitS, quiet) }, (_, i) => {
     const beginNs = startNs + i * quiet.everyS * NS_PER_S;
     const alone = nemeses[i % rotation];

@@ -4,11 +4,11 @@
  * the load continues for the recovery period. Make-up faults (see `main-phase.ts`) and final reads follow.
  */
 import type { Generator, GeneratorLike } from '../core/generator.ts';
+import { afterFirstSuccess } from '../core/generators/after-first-success.ts';
 import { any } from '../core/generators/any.ts';
 import { asked } from '../core/generators/ask.ts';
 import { between } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
-import { onceAnswered } from '../core/generators/once-answered.ts';
 import type { Gap } from '../core/generators/paced.ts';
 import { phases } from '../core/generators/phases.ts';
 import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
@@ -43,7 +43,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
   const main = mainPhase({
     load: paced(scenario, workload.generator(workloadOptions)),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
-    faults: nemeses.length === 0 ? null : onceAnswered(scenario.timeLimitS * NS_PER_S, faults),
+    faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],

@@ -31,7 +31,7 @@ async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catal
   return {
     fails: true,
     provenNs: provenNs(history, anomaly),
-    witness: placesOf(history, anomaly),
+    witness: planIndicesOf(history, anomaly),
     traceHash,
   };
 }
@@ -58,14 +58,14 @@ function provenNs(history: History, { ops, atNs }: Anomaly): number {
 }
 
 /** The indices of the witness among all invocations, which are its indices in the plan. */
-function placesOf(history: History, { ops }: Anomaly): number[] {
+function planIndicesOf(history: History, { ops }: Anomaly): number[] {
   const wanted = new Set(ops);
-  const places: number[] = [];
-  let place = 0;
+  const positions: number[] = [];
+  let position = 0;
   for (let i = 0; i < history.length; i++) {
     if (history.typeAt(i) !== 'invoke') continue;
-    if (wanted.has(i)) places.push(place);
-    place++;
+    if (wanted.has(i)) positions.push(position);
+    position++;
   }
-  return places;
+  return positions;
 }

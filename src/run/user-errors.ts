@@ -6,7 +6,7 @@ import { runTrapped } from '../catalog/error-trap.ts';
 import { describeUserError, hasUserFrame, userStack } from '../catalog/user-stack.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import { type CheckResult, mergeVerdicts } from '../core/verdict.ts';
-import type { Judgement } from './judge.ts';
+import type { Analysis } from './analysis.ts';
 
 /** Codes with which the interpreter and the simulator report a plug-in that broke its contract. */
 const CONTRACT_VIOLATIONS: readonly string[] = ['generator-broken', 'client-broken', 'nondeterminism'];
@@ -53,13 +53,13 @@ export class UserErrors {
   }
 
   /** Adds the recorded errors to the run's results. An invalid verdict stays invalid. */
-  async applyTo(judgement: Judgement): Promise<Judgement> {
-    if (!this.#hasUserCode) return judgement;
+  async applyTo(analysis: Analysis): Promise<Analysis> {
+    if (!this.#hasUserCode) return analysis;
     // Node reports unhandled rejections between macrotasks, and a simulated run may not have yielded yet.
     await new Promise((resolve) => setImmediate(resolve));
     const errors = [...this.#errors.values()];
     const [first] = errors;
-    if (first === undefined) return judgement;
+    if (first === undefined) return analysis;
     const summary = first.summary + (this.#count === 1 ? '' : ` (${this.#count} errors in total)`);
     const result: CheckResult = {
       checker: CHECKER,
@@ -70,11 +70,11 @@ export class UserErrors {
     };
     const reason = `${CHECKER}: ${summary}`;
     return {
-      ...judgement,
-      valid: mergeVerdicts([judgement.valid, 'unknown']),
-      validApart: mergeVerdicts([judgement.validApart, 'unknown']),
-      reasons: judgement.valid === false ? [...judgement.reasons, reason] : [reason, ...judgement.reasons],
-      results: [...judgement.results, result],
+      ...analysis,
+      valid: mergeVerdicts([analysis.valid, 'unknown']),
+      validIgnoringIdle: mergeVerdicts([analysis.validIgnoringIdle, 'unknown']),
+      reasons: analysis.valid === false ? [...analysis.reasons, reason] : [reason, ...analysis.reasons],
+      results: [...analysis.results, result],
     };
   }
 

@@ -59,7 +59,7 @@ const TOPICS: readonly (readonly [string, RegExp])[] = [
   ['Message codecs', /^src\/env\/wire\//],
   ['Simulated targets', /^src\/(env\/|core\/(node|setting|time)\.)/],
   ['Workloads and generators', /^src\/core\/(generator|context|workload|simplifier|plan|random)/],
-  ['Nemeses', /^src\/core\/(nemesis|cluster|fault|failpoint|hit-and-heal|victims|ended-nodes|evidence)/],
+  ['Nemeses', /^src\/core\/(nemesis|cluster|fault|failpoint|inject-and-heal|victims|ended-nodes|evidence)/],
   ['Histories and verdicts', /^src\/core\/(op|history|checker|verdict)\./],
   ['Errors', /^src\/core\/errors\./],
   ['Scenarios and results', /^src\/core\/(scenario|hosts|run-result)\./],

@@ -43,7 +43,7 @@ describe('layers', () => {
     ['src/env/sim/x.ts', '../real/x.ts', 'src/env/real/x.ts', 'sim may not import real'],
     ['src/store/x.ts', '../run.ts', 'src/run.ts', 'store may not import run'],
     ['src/rca/shrink.ts', '../verify.ts', 'src/verify.ts', 'rca may not import run'],
-    ['src/run/judge.ts', '../cli/main.ts', 'src/cli/main.ts', 'run may not import cli'],
+    ['src/run/analysis.ts', '../cli/main.ts', 'src/cli/main.ts', 'run may not import cli'],
     ['src/core/op.ts', '../index.ts', 'src/index.ts', 'core may not import sdk'],
     ['src/catalog.ts', '../nemeses/kill.ts', 'nemeses/kill.ts', 'catalog may not import nemeses'],
     ['nemeses/kill.ts', '../src/core/op.ts', 'src/core/op.ts', 'sees nothing of src but src/index.ts'],

@@ -2,7 +2,7 @@
 import type { Random } from '../../core/random.ts';
 import { DROPPED, type Network } from '../../env/maelstrom/network.ts';
 import { Link, LOST } from '../../env/sim/network.ts';
-import { type Fate, NO_OVERRIDE } from '../../env/sim/overrides.ts';
+import { type MessageOverride, NO_OVERRIDE } from '../../env/sim/overrides.ts';
 import type { Machine } from '../../env/sim/process.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 
@@ -20,8 +20,12 @@ export class UnorderedLink extends Link {
     this.#random = random;
   }
 
-  override arrivalNs(nowNs: number, bytes: number, { isSpared, lateMs }: Fate = NO_OVERRIDE): number {
-    const transmission = { from: this.from.id, to: this.to.id, bytes, nowMs: nowNs / 1e6, isSpared };
+  override arrivalNs(
+    nowNs: number,
+    bytes: number,
+    { isForced, lateMs }: MessageOverride = NO_OVERRIDE,
+  ): number {
+    const transmission = { from: this.from.id, to: this.to.id, bytes, nowMs: nowNs / 1e6, isForced };
     const delayMs = this.#network.delayMs(transmission, this.#random);
     if (delayMs === DROPPED) return LOST;
     return nowNs + Math.ceil(1e6 * (delayMs + lateMs + OVERHEAD_MS + this.#random.exponential(OVERHEAD_MS)));

@@ -17,8 +17,8 @@ import type { Clock } from '../../env/sim/process.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 import { type NodeSwitch, SimDiskFaults } from './disk-faults.ts';
 
-const DOOM_NS = 1_000_000;
-const DOOM_CALLS_MAX = 8;
+const KILL_DELAY_NS_MAX = 1_000_000;
+const KILL_CALLS_MAX = 8;
 
 function effect(count: number, evidence: Readonly<Record<string, unknown>>): Effect {
   return { count, evidence };
@@ -49,7 +49,7 @@ class SimNetFaults implements NetFaults {
 
   heal(): Effect {
     let stopped = 0;
-    for (const link of this.#cut) stopped += this.#world.mend(link);
+    for (const link of this.#cut) stopped += this.#world.heal(link);
     this.#cut.clear();
     return effect(stopped, { messagesStopped: stopped });
   }
@@ -78,7 +78,7 @@ class SimNetFaults implements NetFaults {
 class SimProcessFaults implements ProcessFaults, NodeSwitch {
   readonly #world: SimWorld;
   readonly #boot: (node: NodeId) => void;
-  readonly #doomed = new Set<NodeId>();
+  readonly #dying = new Set<NodeId>();
   readonly #random: Random;
 
   constructor(world: SimWorld, boot: (node: NodeId) => void) {
@@ -88,7 +88,7 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
   }
 
   isDown(node: NodeId): boolean {
-    return this.#doomed.has(node) || this.#world.machine(node).process === null;
+    return this.#dying.has(node) || this.#world.machine(node).process === null;
   }
 
   /** Half of the kills strike between two events, the others within a handler, a moment later. */
@@ -99,15 +99,15 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
       const machine = this.#world.machine(node);
       if (atOnce) this.#world.kill(machine);
       else {
-        this.#world.doom(machine, this.#random.int(DOOM_CALLS_MAX), DOOM_NS);
-        this.#doomed.add(node);
+        this.#world.killSoon(machine, this.#random.int(KILL_CALLS_MAX), KILL_DELAY_NS_MAX);
+        this.#dying.add(node);
       }
     }
     return effect(up.length, { killed: up });
   }
 
   cutPower(node: NodeId): number {
-    this.#doomed.delete(node);
+    this.#dying.delete(node);
     return this.#world.crash(this.#world.machine(node));
   }
 
@@ -129,7 +129,7 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
   }
 
   end(node: NodeId): void {
-    this.#doomed.delete(node);
+    this.#dying.delete(node);
     this.#world.kill(this.#world.machine(node));
   }
 

@@ -5,7 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { type FaultRecord, faultsOf } from '../../core/faults.ts';
 import type { History } from '../../core/history.ts';
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts';
-import { checkSafely, STEPS_MAX } from '../../run/judge.ts';
+import { checkSafely, STEPS_MAX } from '../../run/analysis.ts';
 import { shown } from '../../store/line-error.ts';
 import { shownName } from '../../text/format.ts';
 import type { Context } from '../context.ts';

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../core/checker.ts';
 import type { History } from '../../core/history.ts';
 import { quoted } from '../../core/shell-word.ts';
 import type { CheckResult } from '../../core/verdict.ts';
-import { checkSafely } from '../../run/judge.ts';
+import { checkSafely } from '../../run/analysis.ts';
 import type { Choice } from './checker-selection.ts';
 
 const REGISTER_MODELS: readonly unknown[] = ['register', 'cas-register'];

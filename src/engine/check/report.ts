@@ -8,7 +8,7 @@ import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import { RESULT_VERSION, type RunResult } from '../../core/run-result.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { countOutcomes } from '../../run/judge.ts';
+import { countOutcomes } from '../../run/analysis.ts';
 import { guarded } from '../../store/file-errors.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { provenanceOf } from '../provenance.ts';

@@ -1,7 +1,7 @@
 /** A worker process of the seed loop: runs simulated seeds, one at a time. */
 import { Catalog } from '../../catalog.ts';
 import { HANG } from '../../core/hang-error.ts';
-import { INTERRUPTED } from '../../run/judge.ts';
+import { INTERRUPTED } from '../../run/analysis.ts';
 import { serializeError } from '../pool/serialized-error.ts';
 import { serveJobs } from '../pool/worker.ts';
 import { runUnrecorded } from './seed.ts';

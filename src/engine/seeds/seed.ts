@@ -69,7 +69,7 @@ export async function checkedRun(request: RunRequest): Promise<SeedResult> {
 
 export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: Replayed | null): SeedResult {
   const { idleNemeses, idleTriggers, reasons, results } = outcome;
-  const valid = idleNemeses.length < scenario.nemeses.length ? outcome.validApart : outcome.valid;
+  const valid = idleNemeses.length < scenario.nemeses.length ? outcome.validIgnoringIdle : outcome.valid;
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,

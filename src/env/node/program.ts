@@ -204,7 +204,7 @@ export class NodeProgram implements ProgramHost, Tenant {
     if (!this.isAlive) return;
     const { machine } = this.process;
     this.world.trace.add(this.world.nowNs, KIND.log, machine.index, hashString(text));
-    this.world.tell(machine, { kind, text });
+    this.world.emit(machine, { kind, text });
   }
 
   unsupported(api: string): never {

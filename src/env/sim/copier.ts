@@ -2,7 +2,7 @@
 import type { Protocol } from '../env.ts';
 import { Reader } from '../wire/reader.ts';
 import { Writer } from '../wire/writer.ts';
-import type { Parcel } from './network.ts';
+import type { Envelope } from './network.ts';
 
 export class Copier {
   readonly #writer = new Writer(1 << 16);
@@ -25,7 +25,7 @@ export class Copier {
   /**
    * Decodes the last message. Doing that at once is equivalent to decoding on arrival, and needs no buffer.
    */
-  parcel<M>(protocol: Protocol<M>, digest: number, cause: number): Parcel {
+  envelope<M>(protocol: Protocol<M>, digest: number, cause: number): Envelope {
     const { buffer, length: bytes } = this.#writer;
     return { message: protocol.decode(this.#reader.reset(buffer, 0, bytes)), digest, bytes, cause };
   }

@@ -23,7 +23,7 @@ function trap(holder: object, names: readonly string[], prefix: string): Trap[] 
   }));
 }
 
-function refusal(label: string): () => never {
+function forbidden(label: string): () => never {
   return () => {
     throw new FaultlineError(
       'nondeterminism',
@@ -35,7 +35,7 @@ function refusal(label: string): () => never {
 /** One guard serves one world. Arming does not nest. */
 export class Guard {
   readonly #traps: readonly Trap[];
-  readonly #refusals: readonly (() => never)[];
+  readonly #replacements: readonly (() => never)[];
 
   constructor() {
     this.#traps = [
@@ -46,12 +46,12 @@ export class Guard {
       ...trap(process, ['nextTick', 'hrtime', 'uptime'], 'process.'),
       ...trap(crypto, ['getRandomValues', 'randomUUID'], 'crypto.'),
     ];
-    this.#refusals = this.#traps.map((each) => refusal(each.label));
+    this.#replacements = this.#traps.map((each) => forbidden(each.label));
   }
 
   arm(): void {
     this.#traps.forEach((each, i) => {
-      each.holder[each.name] = this.#refusals[i];
+      each.holder[each.name] = this.#replacements[i];
     });
   }
 

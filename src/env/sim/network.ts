@@ -7,11 +7,11 @@ import type { LinkShape } from '../../core/cluster.ts';
 import { hashString, type Random } from '../../core/random.ts';
 import { NOTHING_SHAPED, type ShapeCounts } from '../../core/shape-counts.ts';
 import type { Conditions } from './conditions.ts';
-import { type Fate, NO_OVERRIDE } from './overrides.ts';
+import { type MessageOverride, NO_OVERRIDE } from './overrides.ts';
 import type { Machine } from './process.ts';
 
 /** A message in flight, with the size and digest of its encoding. */
-export interface Parcel {
+export interface Envelope {
   readonly message: unknown;
   readonly digest: number;
   readonly bytes: number;
@@ -50,7 +50,7 @@ export class Link {
   /** Messages blocked since the link was cut. */
   stopped = 0;
   /** Messages held until the link is healed. */
-  held: Parcel[] = [];
+  held: Envelope[] = [];
   #shape: LinkShape | null = null;
   #counts = { ...NOTHING_SHAPED };
   /** When a rate-limited link finishes sending what is queued. */
@@ -72,7 +72,7 @@ export class Link {
   }
 
   /** Heals the link and returns the held messages. */
-  mend(): Parcel[] {
+  heal(): Envelope[] {
     const held = this.held;
     this.cut = false;
     this.held = [];
@@ -80,9 +80,9 @@ export class Link {
   }
 
   /** Blocks a message. */
-  stop(parcel: Parcel): void {
+  stop(envelope: Envelope): void {
     this.stopped++;
-    if (this.#holds && this.held.length < HELD_MAX) this.held.push(parcel);
+    if (this.#holds && this.held.length < HELD_MAX) this.held.push(envelope);
   }
 
   shape(shape: LinkShape): void {
@@ -98,30 +98,30 @@ export class Link {
   }
 
   /** The arrival time of a message sent now; LOST if the shape drops it. */
-  arrivalNs(nowNs: number, bytes: number, fate: Fate = NO_OVERRIDE): number {
-    const delayNs = this.#delayNs(nowNs, bytes, fate);
+  arrivalNs(nowNs: number, bytes: number, override: MessageOverride = NO_OVERRIDE): number {
+    const delayNs = this.#delayNs(nowNs, bytes, override);
     if (delayNs === LOST) return LOST;
     this.#lastArrivalNs = Math.max(nowNs + delayNs, this.#lastArrivalNs);
     return this.#lastArrivalNs;
   }
 
   /** The arrival time of a packet sent now; LOST if the link is cut or its shape drops the packet. */
-  packetArrivalNs(nowNs: number, packet: Packet, fate: Fate): number {
-    if (this.cut && !fate.isSpared) {
+  packetArrivalNs(nowNs: number, packet: Packet, override: MessageOverride): number {
+    if (this.cut && !override.isForced) {
       this.stopped++;
       return LOST;
     }
-    const delayNs = this.#delayNs(nowNs, packet.bytes, fate);
+    const delayNs = this.#delayNs(nowNs, packet.bytes, override);
     return delayNs === LOST ? LOST : Math.max(nowNs + delayNs, packet.notBeforeNs);
   }
 
-  #delayNs(nowNs: number, bytes: number, { isSpared, lateMs }: Fate): number {
+  #delayNs(nowNs: number, bytes: number, { isForced, lateMs }: MessageOverride): number {
     const conditions = this.#conditions;
     const random = this.#random;
     let ms = lateMs + this.distanceMs + conditions.netBaseMs + random.exponential(conditions.netMeanMs);
     if (conditions.tailRatio > 0 && random.chance(conditions.tailRatio))
       ms += random.exponential(conditions.tailMs);
-    if (this.#shape !== null && !isSpared) {
+    if (this.#shape !== null && !isForced) {
       const extraMs = this.#extraMs(this.#shape, nowNs, bytes);
       if (extraMs === LOST) {
         this.#counts.lost++;

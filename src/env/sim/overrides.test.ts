@@ -40,7 +40,7 @@ function arrivals(whatIf: WhatIf): Arrival[] {
   });
   const link = world.link(world.machine('n1'), world.machine('n2'));
   at(world, 100, () => link.sever(world.nowNs));
-  at(world, 500, () => void link.mend());
+  at(world, 500, () => void link.heal());
   at(world, 2000, () => {});
   return seen;
 }

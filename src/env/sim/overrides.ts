@@ -7,31 +7,32 @@ import type { WhatIf } from '../../core/what-if.ts';
 import type { Conditions } from './conditions.ts';
 
 /** The override for one message. */
-export interface Fate {
+export interface MessageOverride {
   readonly isLost: boolean;
   /** No network fault affects it. */
-  readonly isSpared: boolean;
+  readonly isForced: boolean;
   readonly lateMs: number;
 }
 
-export const NO_OVERRIDE: Fate = { isLost: false, isSpared: false, lateMs: 0 };
+export const NO_OVERRIDE: MessageOverride = { isLost: false, isForced: false, lateMs: 0 };
 
 export class Overrides {
-  readonly #fates = new Map<number, Fate>();
+  readonly #messages = new Map<number, MessageOverride>();
   readonly #durable: ReadonlySet<NodeId>;
   /** Clock faults have no effect either. */
   readonly hasTrueClocks: boolean;
 
   constructor({ lost = [], late, delivered = [], durable = [], trueClocks = false }: WhatIf = {}) {
-    for (const number of lost) this.#fates.set(number, { ...NO_OVERRIDE, isLost: true });
-    for (const number of delivered) this.#fates.set(number, { ...NO_OVERRIDE, isSpared: true });
-    for (const number of late?.numbers ?? []) this.#fates.set(number, { ...NO_OVERRIDE, lateMs: late!.byMs });
+    for (const number of lost) this.#messages.set(number, { ...NO_OVERRIDE, isLost: true });
+    for (const number of delivered) this.#messages.set(number, { ...NO_OVERRIDE, isForced: true });
+    for (const number of late?.numbers ?? [])
+      this.#messages.set(number, { ...NO_OVERRIDE, lateMs: late!.byMs });
     this.#durable = new Set(durable);
     this.hasTrueClocks = trueClocks;
   }
 
-  fateOf(message: number): Fate {
-    return this.#fates.get(message) ?? NO_OVERRIDE;
+  overrideOf(message: number): MessageOverride {
+    return this.#messages.get(message) ?? NO_OVERRIDE;
   }
 
   /** Whether this node's unsynced writes survive a crash. */

@@ -35,7 +35,7 @@ class Lane {
   lastNs = 0;
   /** When the last requested sync ends, and whether it has started. */
   syncEndNs = 0;
-  hasBegun = true;
+  hasStarted = true;
 }
 
 /** What a sync covers: it marks what is pending when it starts, and makes that durable when it ends. */
@@ -110,21 +110,21 @@ export class SimDisk implements Disk {
   }
 
   read(file: string, done: DiskRead): void {
-    this.#look(file, NO_BYTES, (inode) => inode.content(), done);
+    this.#inspect(file, NO_BYTES, (inode) => inode.content(), done);
   }
 
   readPart(file: string, offset: number, length: number, done: DiskRead): void {
     checkOffset(offset);
     checkOffset(length);
-    this.#look(file, NO_BYTES, (inode) => inode.content(offset, length), done);
+    this.#inspect(file, NO_BYTES, (inode) => inode.content(offset, length), done);
   }
 
   size(file: string, done: (error: DiskError | null, bytes: number) => void): void {
-    this.#look(file, 0, (inode) => inode.size, done);
+    this.#inspect(file, 0, (inode) => inode.size, done);
   }
 
   /** Calls back later with the current content, or with `none`. */
-  #look<T>(file: string, none: T, see: (inode: Inode) => T, done: ReadDone<T>): void {
+  #inspect<T>(file: string, none: T, see: (inode: Inode) => T, done: ReadDone<T>): void {
     const opened = this.#open(file, false);
     if (opened === null) return;
     const { inode } = opened;
@@ -202,7 +202,7 @@ export class SimDisk implements Disk {
 
   /** Joins the sync that has not started yet, or schedules one after any in flight. */
   #join(lane: Lane, what: Syncable, { file, done }: Sync): void {
-    if (!lane.hasBegun) {
+    if (!lane.hasStarted) {
       this.#complete(lane, 0, () => done(null));
       return;
     }
@@ -210,9 +210,9 @@ export class SimDisk implements Disk {
     let count = 0;
     const begin = () => {
       count = what.pendingCount;
-      lane.hasBegun = true;
+      lane.hasStarted = true;
     };
-    lane.hasBegun = false;
+    lane.hasStarted = false;
     if (waitNs === 0) begin();
     else this.#host.later(waitNs, begin);
     this.#complete(lane, waitNs + this.#storage.syncNs(this.#random, this.#conditions), () => {

@@ -60,7 +60,7 @@ export class SimEnv<M> implements Env<M> {
               nowNs: () => world.nowNs,
               later,
               crash: () => void world.crash(machine),
-              synced: (file) => world.tell(machine, { kind: 'synced', file }),
+              synced: (file) => world.emit(machine, { kind: 'synced', file }),
             },
             { random: machine.random, conditions: world.conditions },
           );

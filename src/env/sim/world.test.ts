@@ -96,7 +96,7 @@ describe('the simulated world', () => {
       link.sever(each.nowNs);
       runUntilNs(each, 1e9);
       expect(count).toBe(0);
-      expect(each.mend(link)).toBe(1);
+      expect(each.heal(link)).toBe(1);
       runUntilNs(each, 2e9);
       received.add(count);
     }
@@ -114,7 +114,7 @@ describe('the simulated world', () => {
       return () => {};
     });
     runUntilNs(each, 1e6);
-    each.doom(each.machine('n1'), 4, 1e9);
+    each.killSoon(each.machine('n1'), 4, 1e9);
     runUntilNs(each, 2e9);
     expect(received).toBe(4);
     expect(each.machine('n1').process).toBeNull();

@@ -19,8 +19,8 @@ import { type Caller, withCause } from '../log-cause.ts';
 import { type Conditions, drawConditions } from './conditions.ts';
 import { Copier } from './copier.ts';
 import { EventQueue, SimEvent } from './event-queue.ts';
-import { Link, LOST, type Packet, type Parcel } from './network.ts';
-import { type Fate, NO_OVERRIDE, Overrides } from './overrides.ts';
+import { type Envelope, Link, LOST, type Packet } from './network.ts';
+import { type MessageOverride, NO_OVERRIDE, Overrides } from './overrides.ts';
 import { Clock, type Machine, Process } from './process.ts';
 import { Storage } from './storage.ts';
 import { KIND, Trace } from './trace.ts';
@@ -153,7 +153,7 @@ export class SimWorld {
     // Assertions stay out of the trace: adding one to a program must not change its runs.
     machine.process = new Process(machine, (event) => this.#onLog?.(machine.id, this.nowNs, event));
     this.trace.add(this.nowNs, KIND.start, machine.index, 0);
-    this.tell(machine, { kind: 'started' });
+    this.emit(machine, { kind: 'started' });
     return machine.process;
   }
 
@@ -166,7 +166,7 @@ export class SimWorld {
   kill(machine: Machine): void {
     if (machine.process === null) return;
     this.trace.add(this.nowNs, KIND.crash, machine.index, 0);
-    this.tell(machine, { kind: 'killed' });
+    this.emit(machine, { kind: 'killed' });
     this.#end(machine);
   }
 
@@ -175,7 +175,7 @@ export class SimWorld {
     this.kill(machine);
     if (this.#whatIf.isDurable(machine.id)) machine.storage?.keepAll();
     const bytes = machine.storage?.crash(machine.random, this.conditions.loseAllRatio) ?? 0;
-    if (bytes > 0) this.tell(machine, { kind: 'lost-writes', bytes });
+    if (bytes > 0) this.emit(machine, { kind: 'lost-writes', bytes });
     return bytes;
   }
 
@@ -183,7 +183,7 @@ export class SimWorld {
    * Kills the process at some `Env` call during its next event, or after `withinNs` at the latest. A SIGKILL
    * does not wait for a handler to return either.
    */
-  doom(machine: Machine, calls: number, withinNs: number): void {
+  killSoon(machine: Machine, calls: number, withinNs: number): void {
     const process = machine.process;
     if (process === null) return;
     process.callsLeft = calls;
@@ -243,43 +243,43 @@ export class SimWorld {
     const to = this.#machines.get(toId);
     const digest = this.#copier.encode(message, protocol);
     if (to === undefined) return;
-    const parcel = this.#copier.parcel(protocol, digest, this.#turn);
+    const envelope = this.#copier.envelope(protocol, digest, this.#turn);
     const from = process.machine;
-    if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, parcel.message);
-    if (from.storage === null || to.storage === null) this.#carry(from, to, parcel);
-    else this.#carryNumbered(from, to, parcel);
+    if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, envelope.message);
+    if (from.storage === null || to.storage === null) this.#carry(from, to, envelope);
+    else this.#carryNumbered(from, to, envelope);
   }
 
   /** Messages between nodes are numbered, so that a counterfactual can name one. */
-  #carryNumbered(from: Machine, to: Machine, parcel: Parcel): void {
+  #carryNumbered(from: Machine, to: Machine, envelope: Envelope): void {
     const number = this.#sentCount++;
-    const arrivalNs = this.#carry(from, to, parcel, this.#whatIf.fateOf(number));
+    const arrivalNs = this.#carry(from, to, envelope, this.#whatIf.overrideOf(number));
     this.#onSend?.({
       number,
       from: from.id,
       to: to.id,
       sentNs: this.nowNs,
       arrivesNs: arrivalNs === LOST ? null : arrivalNs,
-      message: parcel.message,
+      message: envelope.message,
     });
   }
 
   /** Returns the arrival time, or LOST if it is dropped or held by a cut link. */
-  #carry(from: Machine, to: Machine, parcel: Parcel, fate: Fate = NO_OVERRIDE): number {
-    if (fate.isLost) return LOST;
-    if (from === to) return this.#enqueue(to, from.id, parcel, this.nowNs + NO_LINK_NS);
+  #carry(from: Machine, to: Machine, envelope: Envelope, override: MessageOverride = NO_OVERRIDE): number {
+    if (override.isLost) return LOST;
+    if (from === to) return this.#enqueue(to, from.id, envelope, this.nowNs + NO_LINK_NS);
     const link = this.link(from, to);
-    if (link.cut && !fate.isSpared) {
-      link.stop(parcel);
+    if (link.cut && !override.isForced) {
+      link.stop(envelope);
       return LOST;
     }
-    const arrivalNs = link.arrivalNs(this.nowNs, parcel.bytes, fate);
+    const arrivalNs = link.arrivalNs(this.nowNs, envelope.bytes, override);
     if (arrivalNs === LOST) return LOST;
-    if (link.doubles()) this.#enqueue(to, from.id, parcel, arrivalNs);
-    return this.#enqueue(to, from.id, parcel, arrivalNs);
+    if (link.doubles()) this.#enqueue(to, from.id, envelope, arrivalNs);
+    return this.#enqueue(to, from.id, envelope, arrivalNs);
   }
 
-  #enqueue(to: Machine, from: NodeId, { message, digest, cause }: Parcel, arrivalNs: number): number {
+  #enqueue(to: Machine, from: NodeId, { message, digest, cause }: Envelope, arrivalNs: number): number {
     // Nobody listens on a machine without a process: the connection is refused.
     if (to.process === null) return LOST;
     const event = new SimEvent(arrivalNs, this.#seq++, to.process, from, message, digest);
@@ -297,9 +297,9 @@ export class SimWorld {
     if (from === to) return this.#enqueuePacket(from, receiver, packet, this.nowNs + NO_LINK_NS);
     if (from.storage !== null) for (const each of this.observers) each.onSend(from, to.id, undefined);
     const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
-    const fate = number === null ? NO_OVERRIDE : this.#whatIf.fateOf(number);
+    const override = number === null ? NO_OVERRIDE : this.#whatIf.overrideOf(number);
     const link = this.link(from, to);
-    const arrivalNs = fate.isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, fate);
+    const arrivalNs = override.isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, override);
     if (arrivalNs !== LOST) {
       if (link.doubles()) this.#enqueuePacket(from, receiver, packet, arrivalNs);
       this.#enqueuePacket(from, receiver, packet, arrivalNs);
@@ -336,9 +336,9 @@ export class SimWorld {
   }
 
   /** Heals a link and delivers what it held. Returns the number of messages that it blocked. */
-  mend(link: Link): number {
+  heal(link: Link): number {
     const stopped = link.cut ? link.stopped : 0;
-    for (const parcel of link.mend()) this.#carry(link.from, link.to, parcel);
+    for (const envelope of link.heal()) this.#carry(link.from, link.to, envelope);
     return stopped;
   }
 
@@ -356,7 +356,7 @@ export class SimWorld {
       for (const each of this.observers) each.onLog?.(machine, logEventName(text));
   }
 
-  tell(machine: Machine, what: NodeHappening): void {
+  emit(machine: Machine, what: NodeHappening): void {
     if (machine.storage === null) return;
     this.#onNodeEvent?.({ ...what, node: machine.id, timeNs: this.nowNs });
     for (const each of this.observers) each.onHappening?.(machine, what);
@@ -428,7 +428,7 @@ export class SimWorld {
       return;
     }
     this.exits.push({ node: machine.id, timeNs: this.nowNs, reason: messageOf(error) });
-    this.tell(machine, { kind: 'exited' });
+    this.emit(machine, { kind: 'exited' });
     const stack = error instanceof Error ? (error.stack ?? '') : '';
     this.#onLog?.(machine.id, this.nowNs, { name: 'exited', reason: messageOf(error), stack });
   }

@@ -194,7 +194,7 @@ export class DescriptorCalls {
         const hadChanges = entry instanceof Inode ? entry.syncUpTo(mark) : storage.syncDirectory(entry, mark);
         kernel.record(syscall, path);
         if (!hadChanges || machine === null) return;
-        world.tell(machine, { kind: 'synced', file: entry instanceof Inode ? kernel.label(path) : null });
+        world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? kernel.label(path) : null });
       };
       return {
         durationNs: storage.syncNs(kernel.random, world.conditions),

@@ -184,7 +184,7 @@ describe('a killed program', () => {
     const states = [0, 1, 2].map((calls) => {
       const { world, machine, fs } = start();
       seedDataDirectory(machine, { f: 'old' });
-      world.doom(machine, calls, 1e6);
+      world.killSoon(machine, calls, 1e6);
       const write = () => fs.writeFileSync('f', 'new');
       if (calls < 2) expect(write).toThrow('has ended');
       else write();

@@ -49,7 +49,7 @@ class Pair {
 
   /** Returns the number of blocked packets. */
   heal(): number {
-    return this.links.reduce((sum, link) => sum + this.world.mend(link), 0);
+    return this.links.reduce((sum, link) => sum + this.world.heal(link), 0);
   }
 
   runFor(seconds: number): void {

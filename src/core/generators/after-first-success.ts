@@ -10,21 +10,21 @@ import { lift } from './lift.ts';
 /** Makes the generator that follows; `startNs` is when the first client operation was invoked. */
 type Make = (startNs: number) => GeneratorLike;
 
-class OnceAnswered extends Combinator {
+class AfterFirstSuccess extends Combinator {
   readonly #make: Make;
-  readonly #patienceNs: number;
+  readonly #timeoutNs: number;
   readonly #startNs: number | undefined;
 
-  constructor(make: Make, patienceNs: number, startNs?: number) {
+  constructor(make: Make, timeoutNs: number, startNs?: number) {
     super();
     this.#make = make;
-    this.#patienceNs = patienceNs;
+    this.#timeoutNs = timeoutNs;
     this.#startNs = startNs;
   }
 
   op({ timeNs }: Context): Step | NoStep {
     if (this.#startNs === undefined) return 'pending';
-    const endNs = this.#startNs + this.#patienceNs;
+    const endNs = this.#startNs + this.#timeoutNs;
     return timeNs < endNs ? endNs : null;
   }
 
@@ -32,13 +32,16 @@ class OnceAnswered extends Combinator {
     if (op.process === 'nemesis') return this;
     const startNs = this.#startNs ?? op.timeNs;
     if (op.type === 'ok') return lift(this.#make(startNs));
-    return this.#startNs === undefined ? new OnceAnswered(this.#make, this.#patienceNs, startNs) : this;
+    return this.#startNs === undefined ? new AfterFirstSuccess(this.#make, this.#timeoutNs, startNs) : this;
   }
 }
 
 /**
  * The generator from `make`, once a client operation has succeeded; empty if none does within the timeout.
  */
-export function onceAnswered(patienceNs: number, make: Make): GeneratorLike {
-  return new OnceAnswered(make, patienceNs);
+export function afterFirstSuccess(timeoutNs: number, make: Make): GeneratorLike {
+  return new AfterFirstSuccess(make, timeoutNs);
 }
+
+/** @deprecated Use `afterFirstSuccess`. */
+export const onceAnswered: typeof afterFirstSuccess = afterFirstSuccess;

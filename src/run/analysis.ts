@@ -38,18 +38,18 @@ export interface Evidence {
   /** The latest client errors and node log lines, reported if nothing succeeded. */
   readonly lastWords?: readonly string[];
   /** The nodes are external servers, for which an exit need not violate any guarantee. */
-  readonly isForeign?: boolean;
+  readonly isExternal?: boolean;
   /** Set if the user ended the run early. */
   readonly interrupted?: boolean;
 }
 
-export interface Judgement {
+export interface Analysis {
   readonly valid: Verdict;
   /** The verdict when nemeses without an effect are disregarded. */
-  readonly validApart: Verdict;
+  readonly validIgnoringIdle: Verdict;
   /** The nemeses without a proven effect. */
   readonly idleNemeses: readonly string[];
-  /** Named triggers that injected no fault. `validApart` disregards them too. */
+  /** Named triggers that injected no fault. `validIgnoringIdle` disregards them too. */
   readonly idleTriggers?: readonly string[];
   readonly reasons: readonly string[];
   readonly results: readonly CheckResult[];
@@ -57,30 +57,30 @@ export interface Judgement {
   readonly counts: Counts;
 }
 
-export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgement {
+export function analyze(evidence: Evidence, checkers: readonly Checker[]): Analysis {
   const { history, nemeses, logs, idleTriggers = [] } = evidence;
   // A system that never started cannot be checked.
   if (evidence.notReady !== undefined) return notTested(history, [evidence.notReady]);
   const counts = countOutcomes(history);
   // An external server that never responds may be broken, or its client may be.
-  if (evidence.isForeign && counts.ok === 0) return notTested(history, unknownReasons(evidence, counts));
+  if (evidence.isExternal && counts.ok === 0) return notTested(history, unknownReasons(evidence, counts));
   const faults = faultsOf(history, nemeses);
   const context = { faults, stepsMax: STEPS_MAX, ...(logs === undefined ? {} : { logs }) };
   const results = [
     ...checkers.map((checker) =>
       checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
     ),
-    ...nodeExits(unexcused(evidence.exits, faults, nemeses), evidence.isForeign ? 'unknown' : false),
+    ...nodeExits(unexcused(evidence.exits, faults, nemeses), evidence.isExternal ? 'unknown' : false),
     ...livelock(evidence.livelock),
     ...(evidence.invariants === undefined ? [] : [evidence.invariants]),
   ];
   const uncertain = unknownReasons(evidence, counts);
   const idle = idleAmong(nemeses, faults);
   const unknown = (reasons: readonly unknown[]): Verdict => (reasons.length === 0 ? true : 'unknown');
-  const validApart = mergeVerdicts([...results.map((each) => each.valid), unknown(uncertain)]);
+  const validIgnoringIdle = mergeVerdicts([...results.map((each) => each.valid), unknown(uncertain)]);
   return {
-    valid: mergeVerdicts([validApart, unknown(idle), unknown(idleTriggers)]),
-    validApart,
+    valid: mergeVerdicts([validIgnoringIdle, unknown(idle), unknown(idleTriggers)]),
+    validIgnoringIdle,
     idleNemeses: idle.map(({ name }) => name),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     reasons: [
@@ -95,10 +95,10 @@ export function judge(evidence: Evidence, checkers: readonly Checker[]): Judgeme
   };
 }
 
-function notTested(history: History, reasons: readonly string[]): Judgement {
+function notTested(history: History, reasons: readonly string[]): Analysis {
   return {
     valid: 'unknown',
-    validApart: 'unknown',
+    validIgnoringIdle: 'unknown',
     idleNemeses: [],
     reasons,
     results: [],
@@ -135,8 +135,8 @@ export function countOutcomes(history: History): Counts {
 }
 
 function unknownReasons(evidence: Evidence, counts: Counts): string[] {
-  const { interrupted = false, lastWords = [], isForeign = false } = evidence;
-  const silence = isForeign && !interrupted ? silenceAtEnd(evidence.history) : undefined;
+  const { interrupted = false, lastWords = [], isExternal = false } = evidence;
+  const silence = isExternal && !interrupted ? silenceAtEnd(evidence.history) : undefined;
   return [
     ...(counts.ok === 0 ? ['no operation succeeded, so nothing was tested', ...lastWords] : []),
     ...(counts.ok === 0 || silence === undefined ? [] : [silence, ...lastWords]),
@@ -146,13 +146,13 @@ function unknownReasons(evidence: Evidence, counts: Counts): string[] {
 
 /** A message if the last success came long before the last invocation. */
 function silenceAtEnd(history: History): string | undefined {
-  let [lastOkNs, lastAskedNs] = [0, 0];
+  let [lastOkNs, lastInvokedNs] = [0, 0];
   for (let i = 0; i < history.length; i++) {
     if (!history.isClient(i)) continue;
     if (history.typeAt(i) === 'ok') lastOkNs = history.timeNsAt(i);
-    if (history.typeAt(i) === 'invoke') lastAskedNs = history.timeNsAt(i);
+    if (history.typeAt(i) === 'invoke') lastInvokedNs = history.timeNsAt(i);
   }
-  if (lastAskedNs - lastOkNs < SILENCE_NS) return undefined;
+  if (lastInvokedNs - lastOkNs < SILENCE_NS) return undefined;
   return `nothing has succeeded since ${(lastOkNs / 1e9).toFixed(1)} s, and the end was not tested`;
 }
 

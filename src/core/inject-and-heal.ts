@@ -12,26 +12,27 @@ import type { FaultPair, NemesisOptions } from './nemesis.ts';
 import type { NodeId } from './node.ts';
 import type { Invocation } from './op.ts';
 import type { Random } from './random.ts';
-import { eligibleNodes, VICTIMS, victims, wordsFrom } from './victims.ts';
+import { eligibleNodes, selectorsFrom, VICTIMS, victims } from './victims.ts';
 
 const HEAL_RATIO = 0.6;
 const SOME_RATIO = 0.3;
 const BRIEF_RATIO = 0.3;
 
-export interface HitAndHeal extends FaultPair, NemesisOptions {
+/** The operations of a node fault, and how to choose them. */
+export interface InjectAndHeal extends FaultPair, NemesisOptions {
   /** Three in ten faults last at most this long, as when a supervisor restarts a crashed process. */
   readonly briefMs: number;
   /** Additional fields for the value of the operation that injects the fault. */
   readonly how?: (random: Random) => Readonly<Record<string, unknown>>;
 }
 
-class HitsAndHeals implements Generator {
-  readonly #config: HitAndHeal;
-  readonly #hit: readonly NodeId[];
+class InjectAndHealGenerator implements Generator {
+  readonly #config: InjectAndHeal;
+  readonly #affected: readonly NodeId[];
 
-  constructor(config: HitAndHeal, hit: readonly NodeId[]) {
+  constructor(config: InjectAndHeal, affected: readonly NodeId[]) {
     this.#config = config;
-    this.#hit = hit;
+    this.#affected = affected;
   }
 
   op(context: Context): Asked {
@@ -39,9 +40,9 @@ class HitsAndHeals implements Generator {
     if (typeof step !== 'object' || step === null) return step;
     const [op] = step;
     const { nodes } = op.value as { nodes: readonly NodeId[] };
-    const others = this.#hit.filter((node) => !nodes.includes(node));
-    const hit = op.f === this.#config.begin ? [...others, ...nodes] : others;
-    return [op, new HitsAndHeals(this.#config, hit)];
+    const others = this.#affected.filter((node) => !nodes.includes(node));
+    const affected = op.f === this.#config.begin ? [...others, ...nodes] : others;
+    return [op, new InjectAndHealGenerator(this.#config, affected)];
   }
 
   update(): Generator {
@@ -51,28 +52,34 @@ class HitsAndHeals implements Generator {
   #next({ cluster, random }: Context): Invocation {
     const { begin, end, targets, how } = this.#config;
     const noneUp = eligibleNodes(cluster).every((node) => node.state !== 'up');
-    if (noneUp || (this.#hit.length > 0 && random.chance(HEAL_RATIO)))
-      return { f: end, value: { nodes: this.#someHit(random) } };
-    const target = random.pick(wordsFrom(targets, VICTIMS));
+    if (noneUp || (this.#affected.length > 0 && random.chance(HEAL_RATIO)))
+      return { f: end, value: { nodes: this.#someAffected(random) } };
+    const target = random.pick(selectorsFrom(targets, VICTIMS));
     const nodes = victims(target, cluster, random);
     return { f: begin, value: { nodes, target, ...how?.(random) } };
   }
 
-  #someHit(random: Random): readonly NodeId[] {
-    if (!random.chance(SOME_RATIO)) return this.#hit;
-    return random.shuffle(this.#hit).slice(0, 1 + random.int(this.#hit.length));
+  #someAffected(random: Random): readonly NodeId[] {
+    if (!random.chance(SOME_RATIO)) return this.#affected;
+    return random.shuffle(this.#affected).slice(0, 1 + random.int(this.#affected.length));
   }
 }
 
 /** Endlessly injects the fault into nodes chosen by the selectors of `VICTIMS`, and heals them. */
-export function hitAndHeal(config: HitAndHeal): GeneratorLike {
+export function injectAndHeal(config: InjectAndHeal): GeneratorLike {
   const meanNs = Math.round(config.intervalMs * 1e6);
   const gapNs = (random: Random, op: Invocation): number =>
     random.int(op.f === config.begin && random.chance(BRIEF_RATIO) ? config.briefMs * 1e6 : 2 * meanNs);
-  return spaced({ firstNs: meanNs, gapNs }, new HitsAndHeals(config, []));
+  return spaced({ firstNs: meanNs, gapNs }, new InjectAndHealGenerator(config, []));
 }
 
 /** Heals every node, whether or not it was affected. */
 export function healAll(end: string): GeneratorLike {
   return once(({ cluster }: Context) => ({ f: end, value: { nodes: cluster.nodes.map((node) => node.id) } }));
 }
+
+/** @deprecated Use `InjectAndHeal`. */
+export type HitAndHeal = InjectAndHeal;
+
+/** @deprecated Use `injectAndHeal`. */
+export const hitAndHeal: typeof injectAndHeal = injectAndHeal;
