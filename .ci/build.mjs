@@ -1,7 +1,7 @@
 /**
- * `npm run build`: compiles the sources into `dist/` incrementally, and does nothing if `dist/` is current.
- * A stamp in `.cache/` holds one digest of the sources and one of the output. Tests use it to detect a stale
- * `dist/`.
+ * `npm run build`: compiles the sources into `dist/` incrementally and bundles the `check` command. It does
+ * nothing if `dist/` is current. A stamp in `.cache/` holds one digest of the sources and one of the output.
+ * Tests use it to detect a stale `dist/`.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -12,7 +12,8 @@ import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const CONFIG = 'tsconfig.build.json';
-const SETTINGS = [CONFIG, 'tsconfig.json', 'package.json', 'package-lock.json'];
+const BUNDLER = '.ci/bundle.mjs';
+const SETTINGS = [CONFIG, BUNDLER, 'tsconfig.json', 'package.json', 'package-lock.json'];
 const STAMP = '.cache/build-stamp.json';
 const BUILD_INFO = '.cache/build.tsbuildinfo';
 const NOT_COMPILED = /\.test\.ts$|[\\/]testing[\\/]/;
@@ -45,9 +46,11 @@ function compile(root, stdio) {
     '--tsBuildInfoFile',
     BUILD_INFO,
   ];
-  const ok = spawnSync(process.execPath, args, { cwd: root, stdio }).status === 0;
-
+  const run = (argv) => spawnSync(process.execPath, argv, { cwd: root, stdio }).status === 0;
+  const isCompiled = run(args);
   removeOrphans(root);
+  const ok = isCompiled && run([path.join(ROOT, BUNDLER)]);
+
   fs.mkdirSync(path.join(root, '.cache'), { recursive: true });
   const stamp = { sources: ok ? sources : null, output: outputDigest(root) };
   fs.writeFileSync(path.join(root, STAMP), JSON.stringify(stamp));

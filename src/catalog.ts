@@ -6,9 +6,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { loadComposeFile, loadComposeModule } from './catalog/compose.ts';
+import type * as Compose from './catalog/compose.ts';
 import { importOwn, importUser } from './catalog/module.ts';
 import { currentPath } from './catalog/moved-paths.ts';
+import { PRELOADED } from './catalog/preloaded.ts';
 import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
@@ -105,7 +106,8 @@ export class Catalog {
     const file = known.get(name);
     if (file === undefined)
       throw new BadInputError('unknown-name', unknownName(kind, name, [...known.keys()]));
-    const plugin = (await importOwn(file)).default as Kinds[K] | undefined;
+    const preloaded = PRELOADED.get(file.slice(ROOT.length).replaceAll(path.sep, '/'));
+    const plugin = (preloaded ?? (await importOwn(file)).default) as Kinds[K] | undefined;
     assert(plugin?.name === name, `the default export of ${file} must have the name "${name}"`);
     return {
       plugin: (kind === 'server' ? withRolesResolved(plugin as ServerTarget) : plugin) as Kinds[K],
@@ -122,10 +124,10 @@ export class Catalog {
     }
     if (isPath(name)) {
       const file = currentPath(path.resolve(name));
-      if (/\.ya?ml$/.test(file)) return this.#compose(file, () => loadComposeFile(file));
+      if (/\.ya?ml$/.test(file)) return this.#compose(file, (compose) => compose.loadComposeFile(file));
       const plugin = existsSync(file) ? (await this.#imported(file)).default : undefined;
       if (isObject(plugin) && 'compose' in plugin)
-        return this.#compose(file, () => loadComposeModule(plugin, file));
+        return this.#compose(file, (compose) => compose.loadComposeModule(plugin, file));
       return this.#fromPath(
         isObject(plugin) && ['command', 'roles', 'ports'].some((field) => field in plugin)
           ? 'server'
@@ -151,8 +153,11 @@ export class Catalog {
   }
 
   /** Loading a Compose target runs Compose, so it is done once. */
-  async #compose(file: string, load: () => Promise<ServerTarget>): Promise<Found<ServerTarget>> {
-    const loaded = this.#composeTargets.get(file) ?? load();
+  async #compose(
+    file: string,
+    load: (compose: typeof Compose) => Promise<ServerTarget>,
+  ): Promise<Found<ServerTarget>> {
+    const loaded = this.#composeTargets.get(file) ?? import('./catalog/compose.ts').then(load);
     this.#composeTargets.set(file, loaded);
     return { plugin: await loaded, file };
   }

@@ -1,11 +1,13 @@
 /** Loads the history that `check` and `export` work on: a stored run, or a file written by any tool. */
 import { existsSync, statSync } from 'node:fs';
+import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import { FORMATS, type FormatName, formatNamed, readHistory } from '../formats/read.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
+import { FILES } from '../store/run-folder.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
 import { shown } from '../text/format.ts';
@@ -50,9 +52,8 @@ const KEY_TUPLES: readonly KeyTuplesOption[] = ['auto', 'yes', 'no'];
 /** Throws `BadInputError`. */
 export function loadHistory(request: HistoryRequest): LoadedHistory {
   const { name, runsDir, fileOption: given } = request;
-  if (isFile(name)) return loadFile(request);
+  if (isHistoryFile(name)) return loadFile(request);
   const run = runNamed(name, runsDir);
-  if (run === undefined) return loadFile(request);
   if (given !== undefined) {
     const message = `${given} is for history files, and ${shown(run.dir)} is a stored run`;
     throw new BadInputError('bad-option', message);
@@ -70,8 +71,7 @@ export function loadHistory(request: HistoryRequest): LoadedHistory {
   };
 }
 
-/** Undefined for a directory that holds the history of another tool. */
-function runNamed(name: string, runsDir: string): StoredRun | undefined {
+function runNamed(name: string, runsDir: string): StoredRun {
   try {
     return readRun(name, runsDir);
   } catch (thrown) {
@@ -79,16 +79,18 @@ function runNamed(name: string, runsDir: string): StoredRun | undefined {
     if (!existsSync(name)) {
       throw new BadInputError(thrown.code, `there is no file ${name}, and ${thrown.message}`, thrown);
     }
-    if (historyFilesIn(name).length > 0) return undefined;
     throw new BadInputError(thrown.code, `${thrown.message}, and no history.edn of another tool`, thrown);
   }
 }
 
-/** A missing path with the extension of a history is meant as a file. */
-function isFile(name: string): boolean {
+/** True for a file or the directory of another tool; false for what may be a stored run. */
+export function isHistoryFile(name: string): boolean {
   if (name === STANDARD_INPUT) return true;
   const stats = statSync(name, { throwIfNoEntry: false });
-  return stats === undefined ? /\.(jsonl?|edn|log|txt|[ct]sv|gz)$/.test(name) : !stats.isDirectory();
+  // A missing path with the extension of a history is meant as a file.
+  if (stats === undefined) return /\.(jsonl?|edn|log|txt|[ct]sv|gz)$/.test(name);
+  if (!stats.isDirectory()) return true;
+  return !existsSync(path.join(name, FILES.scenario)) && historyFilesIn(name).length > 0;
 }
 
 function loadFile(request: HistoryRequest): LoadedHistory {

@@ -1,0 +1,46 @@
+/** `check` of a file runs from a bundle, which must behave as the separate modules do. */
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { isStandalone } from '../../src/cli/standalone.ts';
+import { COMMAND, User } from './user.ts';
+
+const STALE = path.join(import.meta.dirname, '../fixtures/histories/csv/history.csv');
+
+describe('the bundle', () => {
+  it('gives the same result and report; --debug runs without it', async () => {
+    const user = new User();
+    const { elapsedMs: _, ...bundled } = await user.asks(`check ${STALE}`);
+    expect(user.read('runs/history.csv.report.html')).toContain('<svg');
+    expect(await user.asks(`check ${STALE} --debug`)).toMatchObject({ ...bundled, exitCode: 1 });
+  });
+
+  it('loads no module from outside itself', async () => {
+    const hooks = `import { appendFileSync } from 'node:fs';
+      export const load = (url, context, next) => (appendFileSync('loaded', url + '\\n'), next(url, context));`;
+    const user = new User({
+      'hooks.mjs': hooks,
+      'register.mjs': "import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);",
+    });
+    const argv = ['--import', './register.mjs', COMMAND, 'check', STALE, '--no-report'];
+    expect((await execa(process.execPath, argv, { cwd: user.dir, reject: false })).exitCode).toBe(1);
+    const files = user
+      .read('loaded')
+      .split('\n')
+      .filter((url) => url.startsWith('file:'));
+    expect(files.filter((url) => !url.includes('/dist/bundle/'))).toEqual([pathToFileURL(COMMAND).href]);
+  });
+
+  it("is not used where a user's module may be loaded", async () => {
+    const run = new User({ 'scenario.json': '{}', 'history.edn': '' }).dir;
+    expect(await isStandalone(['check', STALE, '--checker', 'linearizable'])).toBe(true);
+    for (const args of [
+      [STALE, '--checker', './mine.ts'],
+      [STALE, '--config', 'a.yaml'],
+      [STALE, 'latest'],
+      [run],
+    ])
+      expect(await isStandalone(['check', ...args]), args.join(' ')).toBe(false);
+  });
+});
