@@ -48,7 +48,7 @@ export class History {
   readonly #keys = new Interner<Key>();
   readonly #errors = new Interner<string>();
   readonly #nodes = new Interner<string>();
-  /** The pending invocation of each process. */
+  /** The pending invocation of each process, or `NONE`: deleting entries would make the map rehash. */
   readonly #open = new Map<number, number>();
 
   static of(ops: Iterable<NewOp>): History {
@@ -84,15 +84,16 @@ export class History {
   }
 
   #pairUp(index: number, process: number, op: NewOp): void {
-    const open = this.#open.get(process);
+    const open = this.#open.get(process) ?? NONE;
     this.#pair[index] = NONE;
     if (op.type === 'invoke') {
-      assert(open === undefined, `process ${op.process} invoked ${op.f} while an operation was under way`);
+      if (open !== NONE)
+        assert(false, `process ${op.process} invoked ${op.f} while an operation was under way`);
       this.#open.set(process, index);
       return;
     }
-    assert(open !== undefined, `${op.type} of ${op.f} by process ${op.process} without an invocation`);
-    this.#open.delete(process);
+    if (open === NONE) assert(false, `${op.type} of ${op.f} by process ${op.process} without an invocation`);
+    this.#open.set(process, NONE);
     this.#pair[index] = open;
     this.#pair[open] = index;
   }

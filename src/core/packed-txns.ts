@@ -27,6 +27,20 @@ export const LENGTH_NULL = -1;
 export const LENGTH_INT = -2;
 
 const UNPACKED = -1;
+/** Between these sizes the array grows eightfold: copying touches pages, while unused ones cost nothing. */
+const LEAP_WORDS = { from: 2 ** 20, to: 2 ** 26 } as const;
+const RECENT_KEYS = 1024;
+
+/**
+ * A transaction that a reader has parsed straight into words, so that no arrays are allocated for it. The
+ * layout is that of `PackedTxns`, except that keys are integers and names are indices into `fs`. It is
+ * reused: the packer copies it.
+ */
+export class TxnBuffer {
+  readonly words = new Int32Array(16_384);
+  readonly fs: string[] = [];
+  end = 0;
+}
 
 /** Packs the transactions of one history. */
 export class TxnPacker {
@@ -34,9 +48,11 @@ export class TxnPacker {
   #end = 0;
   readonly #fs = new Interner<string>();
   readonly #keys = new Interner<Key>();
+  #recentKeys: Int32Array | undefined;
 
   /** Returns the offset of the packed value, or -1 if it is not a transaction or does not fit. */
   pack(value: unknown): number {
+    if (value instanceof TxnBuffer) return this.#copy(value);
     if (!Array.isArray(value) || value.length === 0 || !Array.isArray(value[0])) return UNPACKED;
     const start = this.#end;
     this.#push(value.length);
@@ -46,6 +62,32 @@ export class TxnPacker {
       return UNPACKED;
     }
     return start;
+  }
+
+  #copy({ words: source, fs, end }: TxnBuffer): number {
+    if (this.#end + end > this.#words.length) this.#reserve(end);
+    const words = this.#words;
+    const start = this.#end;
+    for (let i = 0; i < end; i++) words[start + i] = source[i]!;
+    for (let at = 1; at < end; ) {
+      words[start + at] = this.#fs.code(fs[source[at]!]!);
+      words[start + at + 1] = this.#integerKeyCode(source[at + 1]!);
+      const length = source[at + 2]!;
+      at += 3 + (length === LENGTH_NULL ? 0 : length === LENGTH_INT ? 1 : length);
+    }
+    this.#end += end;
+    return start;
+  }
+
+  /** Few keys are in use at a time, so most are found without hashing. */
+  #integerKeyCode(key: number): number {
+    this.#recentKeys ??= new Int32Array(RECENT_KEYS);
+    const slot = key & (RECENT_KEYS - 1);
+    const recent = this.#recentKeys[slot]!;
+    if (this.#keys.values[recent] === key) return recent;
+    const code = this.#keys.code(key);
+    this.#recentKeys[slot] = code;
+    return code;
   }
 
   #packed(micro: unknown): boolean {
@@ -83,7 +125,7 @@ export class TxnPacker {
 
   #reserve(count: number): void {
     let size = this.#words.length;
-    while (size < this.#end + count) size *= 2;
+    while (size < this.#end + count) size *= size >= LEAP_WORDS.from && size < LEAP_WORDS.to ? 8 : 2;
     if (size === this.#words.length) return;
     const bigger = new Int32Array(size);
     bigger.set(this.#words.subarray(0, this.#end));

@@ -5,8 +5,9 @@
 import { LineError, shown } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
+import { EdnOpReader } from './edn-op-reader.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
-import type { HistoryFormat } from './format.ts';
+import type { HistoryFormat, RecordSink } from './format.ts';
 
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
 
@@ -22,7 +23,7 @@ export const edn: HistoryFormat = {
   },
 
   read(window, sink) {
-    readEdnItems(window, (fields) => sink.add(fields));
+    readEdnItems(window, sink);
   },
 };
 
@@ -45,16 +46,18 @@ function withoutComments(head: string): string {
   return text;
 }
 
-function readEdnItems(window: TextWindow, take: (fields: OpFields) => void): void {
+function readEdnItems(window: TextWindow, sink: RecordSink): void {
   const reader = new EdnReader(window);
   const closing = CLOSING[reader.peek()];
   if (closing !== undefined) reader.skip();
+  const fast = new EdnOpReader(window);
   for (;;) {
+    while (fast.readInto(sink));
     const sign = reader.peek();
     if (sign === '' && closing === undefined) return;
     if (sign === closing) break;
     if (sign === '') throw new LineError(`the text ends before the ${closing} of its list: it was cut off`);
-    take(recordOf(reader.next()));
+    sink.add(recordOf(reader.next()));
   }
   reader.skip();
   const more = reader.next();

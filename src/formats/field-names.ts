@@ -185,7 +185,7 @@ export class FieldNames {
 
 /** The error for a record that lacks a required field. */
 export function missingField(field: Field, expected: string, record: OpFields): LineError {
-  const has = `the record has ${listOf(Object.keys(record)) || 'no fields'}`;
+  const has = `the record has ${listOf(Object.keys(record).filter((name) => record[name] !== undefined)) || 'no fields'}`;
   return new LineError(
     `"${field}" is missing; it must be ${expected} (${has}; map one with --fields ${field}=NAME)`,
   );

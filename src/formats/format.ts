@@ -9,8 +9,10 @@ export const UNENDED = 'the last line has no end: if the file was cut off there,
 export interface RecordSink {
   /** A record with any field names. */
   add(record: OpFields): void;
-  /** A record that has only `type`, `process`, `f`, `value`, `key`, `time`, `index` and `error`. */
+  /** A record that has only `type`, `process`, `f`, `value`, `key`, `time`, `index`, `error` and `node`. */
   addStandard(fields: OpFields): void;
+  /** Whether `addStandard` now accepts a `TxnBuffer` as the value of a client's `txn`. */
+  readonly takesTxnBuffers: boolean;
   /** The records that follow are final reads, made after the system had time to converge. */
   startFinalPhase(): void;
   /** Reports an assumption. */

@@ -51,6 +51,11 @@ export class Intake {
     return this.#builder.history.length;
   }
 
+  /** True once it is settled that values are not tuples. */
+  get ignoresValues(): boolean {
+    return this.#tuples.isRuledOut;
+  }
+
   /** The process's invocation that has not completed yet. */
   pending(process: ProcessId): Op | undefined {
     const index = this.#builder.underWay(process);
@@ -61,15 +66,24 @@ export class Intake {
   add(fields: EventFields): void {
     const type = typeField(fields.type);
     const process = processField(fields.process);
-    const value =
-      (fields.f ?? 'txn') === 'txn' ? withFullReads(fields.value ?? null) : (fields.value ?? null);
+    const given = fields.value ?? null;
+    const value = Array.isArray(given) && (fields.f ?? 'txn') === 'txn' ? withFullReads(given) : given;
     const f = nameField(fields.f ?? this.#impliedName(type, process, value));
-    const plain: ParsedOp = { index: undefined, type, process, f, value, timeNs: this.#timeOf(fields.time) };
-    const key = fields.key ?? this.#impliedKey(type, process);
-    const isPlain = (key ?? fields.error ?? fields.node ?? null) === null;
-    const op = isPlain
-      ? plain
-      : { ...plain, ...keyFields(key), ...errorFields(fields.error), ...nodeFields(fields.node) };
+    const timeNs = this.#timeOf(fields.time);
+    const { key } = keyFields(fields.key ?? this.#impliedKey(type, process));
+    const { node } = nodeFields(fields.node);
+    // Absent fields are undefined: spreading them in would cost as much as parsing the line.
+    const op = {
+      index: undefined,
+      type,
+      process,
+      f,
+      value,
+      timeNs,
+      key,
+      error: errorOf(fields.error),
+      node,
+    } as ParsedOp;
     if (process === 'nemesis') this.#addFault(op);
     else this.#builder.add(this.#tuples.seen(op, this.#builder));
   }
@@ -135,23 +149,23 @@ function isMicroOps(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every(isMicroOp);
 }
 
-function isMicroOp(micro: unknown): boolean {
+function isMicroOp(micro: unknown): micro is unknown[] {
   return Array.isArray(micro) && micro.length >= 2 && typeof micro[0] === 'string';
 }
 
 /** Elle accepts `[:r key]` for `[:r key nil]`. */
-function withFullReads(value: unknown): unknown {
-  if (!Array.isArray(value) || !Array.isArray(value[0]) || !value.some(isShortRead)) return value;
-  const isTxn = value.every((micro) => isShortRead(micro) || (isMicroOp(micro) && micro.length === 3));
+function withFullReads(value: readonly unknown[]): unknown {
+  if (!Array.isArray(value[0]) || !value.some(isShortRead)) return value;
+  const isTxn = value.every((micro) => isMicroOp(micro) && (micro.length === 3 || isShortRead(micro)));
   return isTxn ? value.map((micro) => (isShortRead(micro) ? [...micro, null] : micro)) : value;
 }
 
-function isShortRead(micro: unknown): boolean {
+function isShortRead(micro: unknown): micro is unknown[] {
   return Array.isArray(micro) && micro.length === 2 && micro[0] === 'r';
 }
 
 /** Errors of any shape are converted to strings. */
-function errorFields(error: unknown): { readonly error?: string } {
-  if (error === undefined || error === null) return {};
-  return { error: typeof error === 'string' ? error : JSON.stringify(error) };
+function errorOf(error: unknown): string | undefined {
+  if (error === undefined || error === null) return undefined;
+  return typeof error === 'string' ? error : JSON.stringify(error);
 }

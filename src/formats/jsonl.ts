@@ -26,8 +26,8 @@ export const jsonl: HistoryFormat = {
   read(window, sink) {
     readOpLines(
       window,
-      ({ index, type, process, f, value, key, error, timeNs }) =>
-        sink.addStandard({ index, type, process, f, value, key, error, time: timeNs }),
+      ({ index, type, process, f, value, key, error, node, timeNs }) =>
+        sink.addStandard({ index, type, process, f, value, key, error, node, time: timeNs }),
       (line) => sink.add(objectOf(line)),
     );
   },

@@ -59,6 +59,10 @@ export class KeyTuples {
     this.#count++;
   }
 
+  get isRuledOut(): boolean {
+    return this.#option !== 'yes' && !this.#fits;
+  }
+
   /** Whether the values of the operations seen are tuples. */
   get areTuples(): boolean {
     return this.#count > 0 && (this.#option === 'yes' || (this.#fits && this.#isShown));

@@ -5,6 +5,7 @@
  */
 import type { History } from '../core/history.ts';
 import type { OpType, ProcessId } from '../core/op.ts';
+import { TxnBuffer } from '../core/packed-txns.ts';
 import { LineError, shown } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields } from '../store/op-parser.ts';
 import { type FieldMapping, FieldNames, missingField, type NamedFields } from './field-names.ts';
@@ -46,10 +47,11 @@ interface Event {
   readonly value: unknown;
   readonly key: unknown;
   readonly error: unknown;
+  readonly node?: unknown;
   time: number;
   /** Set only on events that wait to be sorted. */
   line?: number;
-  isFinal?: boolean;
+  readonly isFinal?: boolean;
 }
 
 /** A record that only wraps the history has one of these fields. */
@@ -94,8 +96,14 @@ export class Records implements RecordSink {
     this.#isFinalPhase = true;
   }
 
+  /** Not while events are held back, or while their values are still being inspected. */
+  get takesTxnBuffers(): boolean {
+    const isDirect = this.#shape === 'events' && this.#options.order !== 'times' && !this.#names.isMapped;
+    return isDirect && this.#intake.ignoresValues;
+  }
+
   addStandard(fields: OpFields): void {
-    if (this.#names.isMapped || this.#shape === 'calls') this.add(fields);
+    if (this.#names.isMapped || this.#shape === 'calls') this.add(withoutAbsent(fields));
     else this.#addEvent(fields, undefined);
   }
 
@@ -137,9 +145,10 @@ export class Records implements RecordSink {
       value: record === undefined ? fields.value : this.#valueOf(fields, record, type),
       key: fields.key,
       error: fields.error,
+      node: (record ?? (fields as OpFields)).node,
       time: this.#timeOf(fields.time),
+      isFinal: record?.['final?'] === true || this.#isFinalPhase,
     };
-    if (record?.['final?'] === true || this.#isFinalPhase) event.isFinal = true;
     if (process !== 'nemesis') this.#inspect(event, fields, record);
     if (this.#options.order === 'times') {
       event.line = this.#options.line();
@@ -207,7 +216,8 @@ export class Records implements RecordSink {
 
   #accept(event: Event): void {
     const intake = this.#intake;
-    if (event.type === 'ok' && (event.value === false || isRecord(event.value))) {
+    const { value } = event;
+    if (event.type === 'ok' && (value === false || (!(value instanceof TxnBuffer) && isRecord(value)))) {
       const invocation = intake.pending(event.process);
       if (invocation !== undefined) checkSuccess(invocation.f, invocation.value, event.value);
     }
@@ -334,6 +344,10 @@ export class Records implements RecordSink {
       notes.push(`invocations whose process is null are skipped, as in Jepsen: ${this.#withoutProcess}`);
     return notes;
   }
+}
+
+function withoutAbsent(fields: OpFields): OpFields {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
 function isCall({ type, start, time, end }: NamedFields): boolean {

@@ -44,7 +44,7 @@ export function isError(error: unknown): boolean {
 }
 
 export function functionOf(f: unknown): unknown {
-  if (typeof f !== 'string' || FUNCTIONS.has(f)) return f;
+  if (f === 'txn' || typeof f !== 'string' || FUNCTIONS.has(f)) return f;
   const plain = f.toLowerCase().replace(/^:/, '');
   return FUNCTIONS.has(plain) ? plain : f;
 }

@@ -60,7 +60,7 @@ export function indexField(index: unknown): number | undefined {
 }
 
 export function typeField(type: unknown): OpType {
-  if (OP_TYPES.includes(type as OpType)) return type as OpType;
+  if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return type;
   throw wrong('type', type, `one of ${OP_TYPES.join(', ')}`);
 }
 

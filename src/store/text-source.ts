@@ -17,7 +17,7 @@ export interface Source {
   chunks(): Iterable<string>;
 }
 
-const CHUNK_BYTES = 256 * 1024;
+const CHUNK_BYTES = 96 * 1024;
 /** Limit for input that is held in memory: the content of a gzip file or of a pipe. */
 const UNPACKED_BYTES_MAX = 2 ** 31 - 1;
 const RETRY_MS = 5;

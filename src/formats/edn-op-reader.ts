@@ -1,0 +1,273 @@
+/**
+ * Fast path for operations as Jepsen prints them: a map of the standard fields whose values are integers,
+ * keywords, plain strings, `nil` and vectors of these. It scans bytes and builds no intermediate map. On
+ * anything else it gives up, and the operation takes the general path, which also produces the errors.
+ */
+import { LENGTH_INT, LENGTH_NULL, TxnBuffer } from '../core/packed-txns.ts';
+import type { OpFields } from '../store/op-parser.ts';
+import type { TextWindow } from '../store/text-window.ts';
+import type { RecordSink } from './format.ts';
+
+const SPACE = 32;
+const QUOTE = 34;
+const COMMA = 44;
+const MINUS = 45;
+const ZERO = 48;
+const COLON = 58;
+const OPEN_VECTOR = 91;
+const BACKSLASH = 92;
+const CLOSE_VECTOR = 93;
+const LETTER_I = 105;
+const LETTER_L = 108;
+const LETTER_N = 110;
+const OPEN_MAP = 123;
+const CLOSE_MAP = 125;
+/** Stands for the end of the window and for every character beyond ASCII. */
+const STOP = 127;
+
+/** Every integer with this many digits is exact. */
+const DIGITS_MAX = 15;
+const DEPTH_MAX = 8;
+const NAME_SLOTS = 1024;
+/** V8 copies a slice up to this length; a longer one would keep the whole window alive. */
+const COPIED_CHARS_MAX = 12;
+
+const BLANK = 1;
+const DELIMITER = 2;
+const NAME = 3;
+const CLASSES = new Uint8Array(256).map((_, code) => {
+  if (code <= SPACE || code === COMMA) return BLANK;
+  if (code === CLOSE_VECTOR || code === CLOSE_MAP) return DELIMITER;
+  return code < STOP && !'";()[{'.includes(String.fromCharCode(code)) ? NAME : 0;
+});
+
+const FIELDS = ['index', 'type', 'process', 'f', 'value', 'time', 'key', 'error', 'node'] as const;
+const [PROCESS, F, VALUE] = [2, 3, 4];
+const TAG = Buffer.from('#jepsen.history.Op');
+
+export class EdnOpReader {
+  readonly #window: TextWindow;
+  /** The text that `#bytes` holds. */
+  #text = '';
+  #bytes = Buffer.of(STOP);
+  #at = 0;
+  /**
+   * Recent names by hash, with their bytes packed into numbers for comparison, and their place in `FIELDS`.
+   */
+  readonly #names = new Array<string>(NAME_SLOTS).fill('');
+  readonly #heads = new Int32Array(NAME_SLOTS);
+  readonly #tails = new Int32Array(NAME_SLOTS);
+  readonly #fieldOf = new Int8Array(NAME_SLOTS);
+  /** The slot of the last keyword; -1 if it was too long for one. */
+  #slot = -1;
+  readonly #fields = new Array<unknown>(FIELDS.length).fill(undefined);
+  readonly #txn = new TxnBuffer();
+
+  constructor(window: TextWindow) {
+    this.#window = window;
+  }
+
+  /** Passes the next operation to the sink and advances the window; or returns false and does neither. */
+  readInto(sink: RecordSink): boolean {
+    const op = this.#read(sink.takesTxnBuffers);
+    if (op !== undefined) sink.addStandard(op);
+    return op !== undefined;
+  }
+
+  #read(mayPack: boolean): OpFields | undefined {
+    const window = this.#window;
+    if (window.text !== this.#text) this.#load(window.text);
+    const bytes = this.#bytes;
+    let at = window.at;
+    while (CLASSES[bytes[at]!] === BLANK) at++;
+    const start = at;
+    if (bytes[at] === TAG[0] && TAG.every((code, i) => bytes[start + i] === code)) at += TAG.length;
+    if (bytes[at++] !== OPEN_MAP) return undefined;
+    const fields = this.#fields;
+    for (let i = 0; i < fields.length; i++) fields[i] = undefined;
+    for (;;) {
+      while (CLASSES[bytes[at]!] === BLANK) at++;
+      if (bytes[at] === CLOSE_MAP) break;
+      if (bytes[at] !== COLON || this.#keyword(bytes, at + 1) === undefined || this.#slot < 0)
+        return undefined;
+      const field = this.#fieldOf[this.#slot]!;
+      if (field < 0 || fields[field] !== undefined) return undefined;
+      at = this.#at;
+      while (CLASSES[bytes[at]!] === BLANK) at++;
+      const isPacked = field === VALUE && mayPack && fields[F] === 'txn' && this.#readTxn(bytes, at);
+      const value = isPacked ? this.#txn : this.#value(bytes, at, 0);
+      if (value === undefined) return undefined;
+      fields[field] = value;
+      at = this.#at;
+    }
+    // The nemesis's values are inspected, so they cannot be packed.
+    if (fields[VALUE] === this.#txn && typeof fields[PROCESS] !== 'number') return this.#read(false);
+    window.mark = start;
+    window.at = at + 1;
+    return {
+      index: fields[0],
+      type: fields[1],
+      process: fields[2],
+      f: fields[3],
+      value: fields[4],
+      time: fields[5],
+      key: fields[6],
+      error: fields[7],
+      node: fields[8],
+    };
+  }
+
+  /** One byte per character, so that offsets are those of the text. */
+  #load(text: string): void {
+    if (this.#bytes.length <= text.length) this.#bytes = Buffer.allocUnsafeSlow(2 * text.length + 1);
+    const isAscii = Buffer.byteLength(text) === text.length;
+    this.#bytes.write(isAscii ? text : text.replace(/[\u0080-\uffff]/g, '\x7F'), 'latin1');
+    this.#bytes[text.length] = STOP;
+    this.#text = text;
+  }
+
+  /** The value that starts at `at`, with `#at` set to its end; undefined to give up. So are the following. */
+  #value(bytes: Buffer, at: number, depth: number): unknown {
+    const code = bytes[at]!;
+    if ((code - ZERO) >>> 0 < 10) return this.#natural(bytes, at);
+    if (code === COLON) return this.#keyword(bytes, at + 1);
+    if (code === OPEN_VECTOR) return depth < DEPTH_MAX ? this.#vector(bytes, at + 1, depth + 1) : undefined;
+    if (code === QUOTE) return this.#string(bytes, at + 1);
+    if (code === MINUS) {
+      const number = this.#natural(bytes, at + 1);
+      return number ? -number : undefined;
+    }
+    if (!isNil(bytes, at)) return undefined;
+    this.#at = at + 3;
+    return endsToken(bytes[at + 3]!) ? null : undefined;
+  }
+
+  #natural(bytes: Buffer, from: number): number | undefined {
+    let at = from;
+    let number = 0;
+    for (let digit = bytes[at]! - ZERO; digit >>> 0 < 10; digit = bytes[++at]! - ZERO)
+      number = number * 10 + digit;
+    const digits = at - from;
+    if (digits === 0 || digits > DIGITS_MAX || !endsToken(bytes[at]!)) return undefined;
+    this.#at = at;
+    return digits > 1 && bytes[from] === ZERO ? undefined : number;
+  }
+
+  #vector(bytes: Buffer, from: number, depth: number): unknown[] | undefined {
+    const items: unknown[] = [];
+    for (let at = from; ; at = this.#at) {
+      while (CLASSES[bytes[at]!] === BLANK) at++;
+      if (bytes[at] === CLOSE_VECTOR) {
+        this.#at = at + 1;
+        return items;
+      }
+      const item = this.#value(bytes, at, depth);
+      if (item === undefined) return undefined;
+      items.push(item);
+    }
+  }
+
+  /**
+   * Reads `[[:f key value] …]` with small natural numbers and single spaces into `#txn`; false for any other.
+   */
+  #readTxn(bytes: Buffer, from: number): boolean {
+    const { words, fs } = this.#txn;
+    let at = from;
+    let end = 1;
+    let count = 0;
+    if (bytes[at] !== OPEN_VECTOR) return false;
+    do {
+      if (bytes[at + 1] !== OPEN_VECTOR || bytes[at + 2] !== COLON) return false;
+      const f = this.#keyword(bytes, at + 3);
+      if (f === undefined || bytes[this.#at] !== SPACE) return false;
+      fs[count] = f;
+      words[end] = count++;
+      at = readWord(bytes, this.#at + 1, words, end + 1);
+      if (at < 0 || bytes[at++] !== SPACE) return false;
+      const lengthAt = end + 2;
+      end += 3;
+      if (bytes[at] === OPEN_VECTOR) {
+        if (bytes[at + 1] === CLOSE_VECTOR) at++;
+        else {
+          do at = readWord(bytes, at + 1, words, end++);
+          while (at >= 0 && bytes[at] === SPACE);
+          if (at < 0) return false;
+        }
+        if (bytes[at++] !== CLOSE_VECTOR) return false;
+        words[lengthAt] = end - lengthAt - 1;
+      } else if (isNil(bytes, at)) {
+        words[lengthAt] = LENGTH_NULL;
+        at += 3;
+      } else {
+        words[lengthAt] = LENGTH_INT;
+        at = readWord(bytes, at, words, end++);
+      }
+      if (at < 0 || bytes[at++] !== CLOSE_VECTOR || end > words.length) return false;
+    } while (bytes[at] === SPACE);
+    if (bytes[at] !== CLOSE_VECTOR) return false;
+    words[0] = count;
+    this.#txn.end = end;
+    this.#at = at + 1;
+    return true;
+  }
+
+  #keyword(bytes: Buffer, from: number): string | undefined {
+    let at = from;
+    let head = 0;
+    let tail = 0;
+    for (let code = bytes[at]!; CLASSES[code] === NAME; code = bytes[++at]!) {
+      tail = (tail << 8) | (head >>> 24);
+      head = (head << 8) | code;
+    }
+    if (at === from || !endsToken(bytes[at]!)) return undefined;
+    this.#at = at;
+    this.#slot = -1;
+    if (at - from > 8) return this.#copy(from, at);
+    const slot = Math.imul(head ^ (tail * 31), 0x9e3779b1) >>> 22;
+    if (this.#heads[slot] !== head || this.#tails[slot] !== tail)
+      this.#remember(slot, head, tail, this.#copy(from, at));
+    this.#slot = slot;
+    return this.#names[slot];
+  }
+
+  #remember(slot: number, head: number, tail: number, name: string): void {
+    // A property name is interned, so later comparisons with literals need only its address.
+    this.#names[slot] = Object.keys({ [name]: 0 })[0]!;
+    this.#heads[slot] = head;
+    this.#tails[slot] = tail;
+    this.#fieldOf[slot] = (FIELDS as readonly string[]).indexOf(name);
+  }
+
+  #string(bytes: Buffer, from: number): string | undefined {
+    let at = from;
+    for (; bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH || bytes[at] === STOP) return undefined;
+    this.#at = at + 1;
+    return this.#copy(from, at);
+  }
+
+  #copy(from: number, to: number): string {
+    return to - from > COPIED_CHARS_MAX
+      ? this.#bytes.toString('latin1', from, to)
+      : this.#text.slice(from, to);
+  }
+}
+
+/** Stores a natural number of up to nine digits, and returns its end; -1 if there is none. */
+function readWord(bytes: Buffer, from: number, words: Int32Array, index: number): number {
+  let at = from;
+  let number = 0;
+  for (let digit = bytes[at]! - ZERO; digit >>> 0 < 10; digit = bytes[++at]! - ZERO)
+    number = (number * 10 + digit) | 0;
+  words[index] = number;
+  const digits = at - from;
+  return digits === 1 || (digits > 1 && digits <= 9 && bytes[from] !== ZERO) ? at : -1;
+}
+
+function isNil(bytes: Buffer, at: number): boolean {
+  return bytes[at] === LETTER_N && bytes[at + 1] === LETTER_I && bytes[at + 2] === LETTER_L;
+}
+
+function endsToken(code: number): boolean {
+  const kind = CLASSES[code];
+  return kind === BLANK || kind === DELIMITER;
+}
