@@ -11,7 +11,9 @@ const PRELOADED = 'src/catalog/preloaded.js';
 /** Other dynamic imports, such as the remaining commands, are left to load the unbundled files. */
 const BUNDLED_IMPORTS = ['src/cli/parse.js', 'src/cli/check.js'];
 /** The libraries that every check loads. Any other stays external. */
-const LIBRARIES = ['valibot', 'yargs-parser'];
+const LIBRARIES = ['valibot', 'yargs', 'yargs-parser', 'y18n', 'escalade', 'get-caller-file'];
+/** yargs needs these only to lay out its own help, which is never shown; they take long to initialize. */
+const LAYOUT_LIBRARIES = ['cliui', 'string-width'];
 
 async function bundle(root) {
   const dist = path.join(root, 'dist');
@@ -35,7 +37,7 @@ async function bundle(root) {
   });
   const licences = LIBRARIES.map((name) => {
     const directory = path.join(root, 'node_modules', name);
-    const file = readdirSync(directory).find((each) => each.startsWith('LICENSE'));
+    const file = readdirSync(directory).find((each) => /^licen[sc]e/i.test(each));
     return `${name}\n\n${readFileSync(path.join(directory, file), 'utf8')}`;
   });
   writeFileSync(path.join(outdir, 'LICENSES.txt'), licences.join('\n\n'));
@@ -46,13 +48,17 @@ function ownModules(dist) {
   return {
     name: 'own-modules',
     setup(build) {
-      build.onResolve({ filter: /^[^./]/ }, ({ path: name, kind }) =>
-        kind === 'entry-point' || LIBRARIES.includes(name)
-          ? undefined
-          : { path: name, external: true, sideEffects: false },
-      );
+      build.onResolve({ filter: /^[^./]/ }, ({ path: name, kind }) => {
+        if (kind === 'entry-point' || LIBRARIES.includes(name.split('/')[0])) return undefined;
+        if (LAYOUT_LIBRARIES.includes(name)) return { path: name, namespace: 'unused' };
+        return { path: name, external: true, sideEffects: false };
+      });
+      build.onLoad({ filter: /./, namespace: 'unused' }, ({ path: name }) => ({
+        contents: `export default () => { throw new Error('${name} is not in the bundle'); };`,
+      }));
       build.onResolve({ filter: /^\./ }, ({ path: specifier, resolveDir, kind }) => {
         const file = path.join(resolveDir, specifier);
+        if (nameOf(file).startsWith('../')) return undefined;
         if (kind === 'dynamic-import' && !BUNDLED_IMPORTS.includes(nameOf(file)))
           return { path: `../${nameOf(file)}`, external: true };
         // Lets the bundle drop the parts of the SDK that no checker uses.

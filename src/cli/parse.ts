@@ -1,9 +1,9 @@
 /**
- * Parses argv into a command and its options. yargs-parser tokenizes; the errors are ours, one line with the
+ * Parses argv into a command and its options. yargs tokenizes; the errors are ours, one line with the
  * nearest name and never a page of help.
  */
 import { existsSync } from 'node:fs';
-import yargsParser from 'yargs-parser';
+import yargs from 'yargs';
 import { BadInputError } from '../core/errors.ts';
 import { nearest } from '../core/nearest.ts';
 import { quoted } from '../core/shell-word.ts';
@@ -13,7 +13,7 @@ import { type GivenValue, type OptionSpecs, Options } from './option.ts';
 
 const HELP_HINT = '"faultline --help" lists the commands';
 
-/** The output of yargs-parser: positional arguments under `_`, everything else by name. */
+/** The output of yargs: positional arguments under `_`, everything else by name. */
 interface Tokens {
   readonly _: readonly (string | number)[];
   readonly [name: string]: unknown;
@@ -27,35 +27,42 @@ export interface Parsed {
 /** Throws `BadInputError`. */
 export async function parse(words: readonly string[]): Promise<Parsed> {
   // Options may precede the command, so a first pass with the options of all commands finds it.
-  const [first] = COMMANDS.some(({ name }) => name === words[0]) ? words : tokenize(words, COMMANDS)._;
+  const [first] = COMMANDS.some(({ name }) => name === words[0])
+    ? words
+    : (await tokenize(words, COMMANDS))._;
   const name = first === undefined ? undefined : String(first);
   const spec = COMMANDS.find((each) => each.name === name);
   if (spec === undefined) throw notACommand(name);
-  const argv = tokenize(words, [spec]);
+  const argv = await tokenize(words, [spec]);
   // Options first: the value of an unknown one may look like a surplus argument.
   const named = optionsFrom(argv, spec);
   const options = new Options([...positionalsFrom(argv._.slice(1).map(String), spec), ...named]);
   return { spec, options };
 }
 
-function tokenize(words: readonly string[], commands: readonly CommandSpec[]): Tokens {
-  const own = commands.flatMap((spec) => Object.entries(optionsOf(spec)));
-  const { argv, error } = yargsParser.detailed([...words], {
-    alias: Object.fromEntries(
-      own.flatMap(([name, { short }]) => (short === undefined ? [] : [[name, short]])),
-    ),
-    boolean: own.filter(([, { takes }]) => takes === undefined).map(([name]) => name),
-    configuration: {
+async function tokenize(words: readonly string[], commands: readonly CommandSpec[]): Promise<Tokens> {
+  const parser = yargs()
+    .locale('en')
+    .help(false)
+    .version(false)
+    .fail((message, error) => {
+      throw new BadInputError('bad-option', message ?? error.message, error);
+    })
+    .parserConfiguration({
       'camel-case-expansion': false,
       'boolean-negation': false,
       'dot-notation': false,
       'parse-numbers': false,
       'parse-positional-numbers': false,
       'strip-aliased': true,
-    },
-  });
-  if (error !== null) throw new BadInputError('bad-option', error.message, error);
-  return argv;
+    });
+  for (const [name, { short, takes }] of commands.flatMap((spec) => Object.entries(optionsOf(spec)))) {
+    parser.option(name, {
+      ...(short === undefined ? {} : { alias: short }),
+      ...(takes === undefined ? { boolean: true } : {}),
+    });
+  }
+  return (await parser.parse([...words])) as Tokens;
 }
 
 function notACommand(word: string | undefined): BadInputError {

@@ -17,7 +17,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   dockerode: { home: /^src\/deployments\/(docker|compose)[./]/, heavy: true },
   'tar-stream': { home: /^src\/deployments\/compose\//, heavy: true },
   ssh2: { home: /^src\/deployments\/ssh[./]/, heavy: true },
-  'yargs-parser': { home: /^src\/cli[./]/, heavy: false },
+  yargs: { home: /^src\/cli[./]/, heavy: false },
   acorn: { home: /^src\/rca\/instrument\//, heavy: true },
   yaml: { home: /^src\/cli[./]/, heavy: true },
   valibot: { home: /^src\//, heavy: false },

@@ -132,7 +132,7 @@ describe('libraries', () => {
     ['src/core/op.ts', "import 'node:fs';", 'imports node:fs'],
     ['src/env/sim/x.ts', "import 'node:os';", 'imports node:os'],
     ['targets/raft/node.ts', "import type { X } from 'node:net';", 'imports node:net'],
-    ['src/store/x.ts', "const y = await import('yargs-parser');", 'It has one home'],
+    ['src/store/x.ts', "const y = await import('yargs');", 'It has one home'],
     ['src/cli/x.ts', "import { D3Node } from 'd3-node';", 'It has one home'],
     [
       'src/cli/x.ts',
@@ -143,7 +143,7 @@ describe('libraries', () => {
   ])('in %s: %s', (file, text, words) => complains(libraries, { [file]: text }, words));
 
   it('are fine at home', () => {
-    const files = { 'src/cli/x.ts': "import yargs from 'yargs-parser/browser'; import 'node:fs';" };
+    const files = { 'src/cli/x.ts': "import yargs from 'yargs/yargs'; import 'node:fs';" };
     expect(said(libraries, files)).toEqual([]);
   });
 
