@@ -69,9 +69,7 @@ function row(what: string, name: Name, load: TxnLoad): Row {
 function rowsOf(name: Name): Row[] {
   const isSingle = name === 'sessions';
   const single = isSingle ? { microsPerTxn: 1, isSingle } : {};
-  // Causal memory has a view of its own for each session: its cost is not linear, nor promised to be.
-  const sizes = name === 'causal-cm' ? SIZES.slice(0, -1) : SIZES;
-  const rows = sizes.map((size) => row(`${size / 1000} K`, name, load(size, single)));
+  const rows = SIZES.map((size) => row(`${size / 1000} K`, name, load(size, single)));
   if (isSingle || name === 'causal-cm') return rows;
   const wide = load(100_000, { keys: 100_000, isInitialized: true });
   return [

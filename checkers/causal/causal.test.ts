@@ -232,7 +232,7 @@ describe('causal', () => {
 
   it('is unknown when the step budget runs out', () => {
     const short = causal({ level: 'cm' }).check(txnHistory(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
-    expect([true, 'unknown']).toContain(short.valid);
+    expect(short).toMatchObject({ valid: 'unknown', summary: expect.stringContaining('for each session') });
     const weakly = causal({ level: 'cc' }).check(txnHistory(MEMORY_ONLY), contextOf({ stepsMax: 0 }));
     expect(weakly).toMatchObject({
       valid: 'unknown',

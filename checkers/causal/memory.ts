@@ -9,16 +9,18 @@
 import type { Analysis } from '../weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import type { CommitEdge } from '../weak-isolation/commit-order.ts';
+import type { CommitEdge, CommitOrder } from '../weak-isolation/commit-order.ts';
 import type { Step } from '../weak-isolation/cycle-evidence.ts';
 import type { ExplanationBuilder } from '../weak-isolation/explanation-builder.ts';
+import { Ints } from '../weak-isolation/ints.ts';
 import { okByProcess } from '../weak-isolation/read-atomic.ts';
 import { byCausality, shortestWay, visibilityAlong } from '../weak-isolation/visibility.ts';
 import { writersByKey } from '../weak-isolation/writers-by-key.ts';
-import { Explanation, type Saturated } from './explanation.ts';
+import { type Saturated, Saturation } from './saturation.ts';
 
 /** The search stops after this many violating sessions. */
 const WRONG_MAX = 8;
+const COST = 'level cm makes a pass over the history for each session, which cc and ccv do not';
 
 export function checkMemory(analysis: Analysis, causal: CausalOrder): void {
   const { recorded, findings } = analysis;
@@ -29,21 +31,17 @@ export function checkMemory(analysis: Analysis, causal: CausalOrder): void {
     visibilityOf: byCausality(recorded, causal),
     typeOf: () => 'causal-violation',
   });
-  const byProcess = edgesByProcess(
-    analysis,
-    base.after.map((after, edge) => (after < 0 ? -1 : edge)),
-    base.reader,
-  );
-  const explanation = new Explanation(recorded, writersByKey(recorded));
+  const byProcess = edgesByProcess(analysis, base);
+  const saturation = new Saturation(recorded, causal, writersByKey(recorded));
   const { at, list } = okByProcess(recorded);
   const budget = { left: analysis.stepsMax };
   let wrong = 0;
   for (const [process, edges] of byProcess) {
     if (findings.count > 0 && wrong === WRONG_MAX) return;
     const session = list.subarray(at[process]!, at[process + 1]!);
-    const saturated = explanation.saturate({ session, edges: edges.map((edge) => base.at(edge)), budget });
+    const saturated = saturation.saturate({ session, edges: () => edgesAt(base, edges.view()), budget });
     if (saturated === 'out of steps') {
-      analysis.unknownReason = `the search reached its limit of ${analysis.stepsMax} steps`;
+      analysis.unknownReason = `the search reached its limit of ${analysis.stepsMax} steps; ${COST}`;
       return;
     }
     if (saturated === undefined) continue;
@@ -52,21 +50,21 @@ export function checkMemory(analysis: Analysis, causal: CausalOrder): void {
   }
 }
 
-/** Edges grouped by their reader's process; -1 marks one that is ignored. */
-function edgesByProcess(
-  { recorded }: Analysis,
-  edges: Int32Array,
-  reader: Int32Array,
-): Map<number, number[]> {
-  const byProcess = new Map<number, number[]>();
-  for (const edge of edges) {
-    if (edge < 0) continue;
+/** Edges grouped by their reader's process, without those to the initial state. */
+function edgesByProcess({ recorded }: Analysis, { after, reader }: CommitOrder): Map<number, Ints> {
+  const byProcess = new Map<number, Ints>();
+  for (let edge = 0; edge < after.length; edge++) {
+    if (after[edge]! < 0) continue;
     const process = recorded.txns.process[reader[edge]!]!;
-    const known = byProcess.get(process);
-    if (known === undefined) byProcess.set(process, [edge]);
-    else known.push(edge);
+    if (!byProcess.has(process)) byProcess.set(process, new Ints());
+    byProcess.get(process)!.push(edge);
   }
   return byProcess;
+}
+
+function* edgesAt({ before, after, reader, read }: CommitOrder, edges: Int32Array): Generator<CommitEdge> {
+  for (const edge of edges)
+    yield { before: before[edge]!, after: after[edge]!, reader: reader[edge]!, read: read[edge]! };
 }
 
 function report(analysis: Analysis, saturated: Saturated): void {

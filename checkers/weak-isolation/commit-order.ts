@@ -49,6 +49,10 @@ export class CommitOrder {
     return this.#reader.view();
   }
 
+  get read(): Int32Array {
+    return this.#read.view();
+  }
+
   at(edge: number): CommitEdge {
     return {
       before: this.#before.view()[edge]!,
