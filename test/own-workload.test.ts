@@ -106,13 +106,13 @@ describe.concurrent("an error in the user's code", () => {
     expect(exitCode).toBe(254);
   });
 
-  it('in the name of a field is bad input', async () => {
+  it('in the name of an optional field is a warning', async () => {
     const module = "import target from './inline.mjs'; export default { ...target, failpoint: {} };";
-    const { error, exitCode } = await new InProcessUser({ ...FILES, 'typo.mjs': module }).asks(
-      'test ./typo.mjs',
+    const { stderr, exitCode } = await new User({ ...FILES, 'typo.mjs': module }).types(
+      `test ./typo.mjs ${SHORT}`,
     );
-    expect(error?.message).toMatch(/unknown field "failpoint"; did you mean "failpoints"\?/);
-    expect(exitCode).toBe(254);
+    expect(stderr).toMatch(/ignores the field "failpoint" of a target; did you mean "failpoints"\?/);
+    expect(exitCode).toBe(0);
   });
 
   it('does not end a worker process', async () => {

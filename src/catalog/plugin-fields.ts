@@ -1,6 +1,6 @@
 /**
  * Validates the fields of a user's plug-in. Unlike a configuration file, a plug-in is a program and may keep
- * helpers and state in fields of its own, so only a probable misspelling is an error.
+ * helpers and state in fields of its own, so an unknown field is normally only a warning.
  */
 import * as v from 'valibot';
 import { nearest } from '../core/nearest.ts';
@@ -8,31 +8,51 @@ import { strictFields } from '../core/schema.ts';
 
 const warned = new Set<string>();
 
-/** Class instances keep their state in fields, so only plain objects are checked for unknown ones. */
-export function isPlainObject(value: unknown): value is Record<string, unknown> {
+function isPlainObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }
 
 /**
- * Rejects an unknown field that resembles a known field that is absent. Any other unknown field gets one
- * warning per process, unless its name starts with an underscore.
+ * An unknown field gets one warning per process, unless its name starts with an underscore. It is an error
+ * only with `isStrict`, or if it resembles a required field that is missing. A class instance keeps its state
+ * in fields, so only its known ones are checked.
  */
-export function pluginFields(entries: v.ObjectEntries, owner: string): v.GenericSchema {
+export function pluginFields(
+  entries: v.ObjectEntries,
+  owner: string,
+  { isStrict = false } = {},
+): v.GenericSchema {
   const withoutOwnFields = (value: unknown): unknown => {
-    if (!isPlainObject(value)) return value;
+    if (isStrict || !isPlainObject(value)) return value;
     const absent = Object.keys(entries).filter((name) => !(name in value));
     const checked = Object.entries(value).filter(([name]) => {
       if (Object.hasOwn(entries, name)) return true;
       if (name.startsWith('_')) return false;
-      if (nearest(name, absent) !== undefined) return true;
+      const near = nearest(name, absent);
+      if (near !== undefined && !v.is(entries[near]!, undefined)) return true;
+      const guess = near === undefined ? '' : `did you mean "${near}"? Otherwise `;
       warnOnce(
-        `faultline ignores the field ${JSON.stringify(name)} of ${owner}; prefix it with _ if it is yours`,
+        `faultline ignores the field ${JSON.stringify(name)} of ${owner}; ${guess}prefix it with _ if it is yours`,
       );
       return false;
     });
     return Object.fromEntries(checked);
   };
-  return v.pipe(v.unknown(), v.transform(withoutOwnFields), strictFields(entries));
+  const plain = v.pipe(v.unknown(), v.transform(withoutOwnFields), strictFields(entries));
+  const instance = v.object(entries);
+  return v.lazy((value) =>
+    typeof value === 'object' && value !== null && !Array.isArray(value) && !isPlainObject(value)
+      ? instance
+      : plain,
+  );
+}
+
+/**
+ * The plug-in with guarded methods in place of its own. A class instance is unchanged: a copy would lose its
+ * methods.
+ */
+export function withGuards<T extends object>(plugin: T, guards: Partial<T>): T {
+  return isPlainObject(plugin) ? { ...plugin, ...guards } : plugin;
 }
 
 function warnOnce(message: string): void {

@@ -10,8 +10,10 @@ const checked = (target: object) => checkedServer(target as ServerTarget, 'mine.
 
 describe("a user's server target", () => {
   it.each([
-    [{ ...UNIFORM, setup() {} }, /mine\.ts: unknown field "setup"; did you mean "setUp"\?/],
-    [{ ...UNIFORM, install: { package: ['x'] } }, /unknown field "package"; did you mean "packages"\?/],
+    [
+      { ...COMMON, nodeCount: 1, ports: [80], comand: command },
+      /mine\.ts: unknown field "comand"; did you mean "command"\?/,
+    ],
     [{ ...UNIFORM, ports: [70_000] }, /ports\[0\] must be a port from 1 to 65535, not 70000/],
     [{ ...UNIFORM, startTimeoutS: '60' }, /startTimeoutS must be a number of seconds/],
     [{ ...UNIFORM, clients: { set: {} } }, /clients\.set/],
@@ -31,13 +33,23 @@ describe("a user's server target", () => {
   });
 
   it.each([
-    [{ run: ['x'], env: {} }, /command\(n1\) returned an unknown field "env"; did you mean "environment"\?/],
+    [{ runs: ['x'] }, /command\(n1\) returned an unknown field "runs"; did you mean "run"\?/],
     [{ run: 'x --port 80' }, /command\(n1\)\.run must be a list with a program and its arguments/],
     [{ run: ['x', undefined] }, /command\(n1\)\.run\[1\] must be a string/],
     [{ run: ['x'], files: { 'a/../../b': '' } }, /must stay inside the data directory/],
     [undefined, /command\(n1\) must be an object/],
   ])('has the result of its command validated: %#', (result, message) => {
     expect(() => checked({ ...UNIFORM, command: () => result }).command(NODE)).toThrow(message);
+  });
+
+  it('only gets a warning for a field that resembles an optional one', () => {
+    const warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+    onTestFinished(() => warning.mockRestore());
+    checked({ ...UNIFORM, setup() {}, command: () => ({ run: ['x'], env: {} }) }).command(NODE);
+    expect(warning.mock.calls.map(([message]) => message)).toEqual([
+      expect.stringMatching(/ignores the field "setup" .* did you mean "setUp"\?/),
+      expect.stringMatching(/ignores the field "env" .* did you mean "environment"\?/),
+    ]);
   });
 
   it('may have fields of its own, with a warning unless they start with an underscore', () => {

@@ -15,7 +15,7 @@ import type {
   ServerTarget,
 } from '../env/server-target.ts';
 import { withRolesResolved } from '../env/server-target.ts';
-import { isPlainObject, pluginFields } from './plugin-fields.ts';
+import { pluginFields, withGuards } from './plugin-fields.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */
 type Fields<T> = Record<keyof T, v.GenericSchema>;
@@ -99,15 +99,12 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
   const reject = (problem: string | undefined) => {
     if (problem !== undefined) throw new BadInputError('module-failed', `the module ${file}: ${problem}`);
   };
-  const isPlain: boolean = isPlainObject(given);
   const fields = given.roles === undefined ? UNIFORM_FIELDS : COMMON_FIELDS;
   // With roles, a field such as `ports` belongs to a role, and ignoring it here would hide a mistake.
-  const plain = given.roles === undefined ? pluginFields(fields, 'a server target') : strictFields(fields);
-  reject(findProblem(isPlain ? plain : v.object(fields), given)?.message);
+  const isStrict = given.roles !== undefined;
+  reject(findProblem(pluginFields(fields, 'a server target', { isStrict }), given)?.message);
   reject(roleProblem(given));
   const target = withRolesResolved(given);
-  // Copying an instance of a class would lose its methods.
-  if (!isPlain) return target;
   const command = (node: ServerNode): ServerCommand => {
     const result = target.command(node);
     const nameOf = (at: readonly (string | number)[]) => dottedPath([`command(${node.id})`, ...at]);
@@ -119,7 +116,7 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
     reject(outside && `${nameOf(['files'])} must stay inside the data directory, and "${outside}" does not`);
     return result;
   };
-  return { ...target, command };
+  return withGuards(target, { command });
 }
 
 function roleProblem({ roles, clientRole }: ServerTarget | MultiRoleTarget): string | undefined {

@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { findProblem, listOf } from '../core/schema.ts';
 import type { Target } from '../env/target.ts';
-import { isPlainObject, pluginFields } from './plugin-fields.ts';
+import { pluginFields } from './plugin-fields.ts';
 
 const string = v.string();
 const number = v.number();
@@ -61,9 +61,7 @@ export function shapeProblem(kind: PluginKind, plugin: unknown): string | undefi
   const schema: v.ObjectSchema<v.ObjectEntries, undefined> = SCHEMAS[kind];
   const { issues } = v.safeParse(schema, plugin);
   if (issues === undefined)
-    return kind === 'target' && isPlainObject(plugin)
-      ? findProblem(TARGET_FIELDS, plugin)?.message
-      : undefined;
+    return kind === 'target' ? findProblem(TARGET_FIELDS, plugin)?.message : undefined;
   const names = issues.map((issue) => String(issue.path![0].key));
   const lacking = names.map((name) => `${name} (${schema.entries[name]!.type})`);
   return `the default export lacks ${lacking.join(', ')}, so it is not a ${kind}`;

@@ -6,7 +6,7 @@ import type { Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
 import type { Workload } from '../core/workload.ts';
-import { isPlainObject, pluginFields } from './plugin-fields.ts';
+import { pluginFields, withGuards } from './plugin-fields.ts';
 import { describeUserError } from './user-stack.ts';
 
 const fn = v.function();
@@ -39,18 +39,14 @@ export function checkedWorkload(given: Workload, file: string): Workload {
     if (problem === undefined) return;
     throw new BadInputError('module-failed', `the workload "${given.name}" in ${file}: ${problem}`);
   };
-  const isPlain: boolean = isPlainObject(given);
-  reject(findProblem(isPlain ? pluginFields(FIELDS, 'a workload') : v.object(FIELDS), given)?.message);
-  // Copying an instance of a class would lose its methods.
-  if (!isPlain) return given;
-  return {
-    ...given,
+  reject(findProblem(pluginFields(FIELDS, 'a workload'), given)?.message);
+  return withGuards(given, {
     checkers(options) {
       const checkers = given.checkers(options);
       reject(findProblem(v.object({ 'checkers()': CHECKERS }), { 'checkers()': checkers })?.message);
       return checkers.map(guarded);
     },
-  };
+  });
 }
 
 /** The caller turns an exception into an unknown verdict; this adds the position in the user's source. */
