@@ -7,7 +7,7 @@ import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import { FORMATS, type FormatName, formatNamed, readHistory } from '../formats/read.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
 import { shown } from '../text/format.ts';

@@ -19,6 +19,7 @@ const OPERATION = new RegExp(String.raw`${PREFIX}${PROCESS}\s*:(invoke|ok|fail|i
 const LIKE_OPERATION = new RegExp(
   String.raw`${PREFIX}:?(?:\d+|nemesis)(?:\t|\s*:[a-z]+\s+:)|^[^{]{0,200}?\s\d+\s+:(?:invoke|ok|fail|info)\s+:`,
 );
+const SECOND_OPERATION = /\d\s+:(?:invoke|ok|fail|info)\s+:/;
 const TIMESTAMP = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[.,]\d+/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal colours start with an escape character
 const COLOURS = /\x1B\[[\d;]*m/g;
@@ -144,6 +145,7 @@ function columnsOf(text: string, names: NameTable): { f: unknown; value: unknown
   if (typeof value !== 'string' && ELIDED_VALUE.test(window.text.slice(valueStart, window.at)))
     throw new LineError('the value was abbreviated with "..."; use history.edn');
   const rest = window.text.slice(window.at).trim();
+  if (SECOND_OPERATION.test(rest)) throw new LineError('the line holds more than one operation');
   return rest === '' ? { f, value } : { f, value, error: errorOf(rest) };
 }
 

@@ -14,6 +14,7 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   it('is recognized by its content, whatever the ends of lines, blanks and a byte order mark', () => {
     expect(texts.read(text).format).toBe(name);
     expect(texts.read(`\uFEFF\n  \n${text}`).format).toBe(name);
+    expect(told(texts.read(text.replaceAll('\n', '\r')).history)).toEqual(told(history));
     const windows = texts.read(text.replaceAll('\n', '\r\n'));
     expect({ format: windows.format, told: told(windows.history) }).toEqual({
       format: name,

@@ -144,10 +144,11 @@ export function formatNamed(name: string): FormatName {
   throw new BadInputError('unknown-name', unknownName('format', name, FORMAT_NAMES));
 }
 
-/** A chunk stream whose start can be peeked. */
+/** A chunk stream whose start can be peeked. If its lines end with a lone CR, they get line feeds. */
 class Peeked implements Iterable<string> {
   readonly #rest: Iterator<string>;
   readonly #seen: string[] = [];
+  #endsLinesWithCr = false;
 
   constructor(chunks: Iterable<string>) {
     this.#rest = chunks[Symbol.iterator]();
@@ -161,12 +162,19 @@ class Peeked implements Iterable<string> {
       this.#seen.push(next.value);
       length += next.value.length;
     }
-    return this.#seen.join('').slice(0, HEAD_CHARS);
+    const head = this.#seen.join('').slice(0, HEAD_CHARS);
+    this.#endsLinesWithCr = !head.includes('\n') && head.slice(0, -1).includes('\r');
+    return this.#withLineFeeds(head);
   }
 
   *[Symbol.iterator](): Generator<string> {
-    yield* this.#seen.splice(0);
-    for (let next = this.#rest.next(); next.done !== true; next = this.#rest.next()) yield next.value;
+    for (const chunk of this.#seen.splice(0)) yield this.#withLineFeeds(chunk);
+    for (let next = this.#rest.next(); next.done !== true; next = this.#rest.next())
+      yield this.#withLineFeeds(next.value);
+  }
+
+  #withLineFeeds(text: string): string {
+    return this.#endsLinesWithCr ? text.replaceAll('\r', '\n') : text;
   }
 
   close(): void {

@@ -278,6 +278,7 @@ describe('logs', () => {
   it.each([
     ['...\n', /^line 4: operations are missing: line 3/],
     [line('Relative time begins now', 'jepsen.core'), /another test starts at line 3/],
+    [line('0 :invoke :read nil\r0 :ok :read 1'), /^line 3: the line holds more than one operation/],
     [line('0 :okay :read 1'), /^line 3: not a whole operation/],
     [line('0 :ok :read 1', 'my.logger'), /^line 3: not a whole operation/],
     [line('0 :invoke :write [1 2 ...]'), /^line 3: the value was abbreviated/],
