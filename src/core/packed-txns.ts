@@ -28,7 +28,7 @@ export const LENGTH_INT = -2;
 
 const UNPACKED = -1;
 /** Between these sizes the array grows eightfold: copying touches pages, while unused ones cost nothing. */
-const LEAP_WORDS = { from: 2 ** 20, to: 2 ** 26 } as const;
+const LEAP_WORDS = { from: 1 << 20, to: 1 << 26 } as const;
 const RECENT_KEYS = 1024;
 
 /**

@@ -18,7 +18,8 @@ describe('the bundle', () => {
 
   it('loads no module from outside itself', async () => {
     const hooks = `import { appendFileSync } from 'node:fs';
-      export const load = (url, context, next) => (appendFileSync('loaded', url + '\\n'), next(url, context));`;
+      export const load = (url, context, next) =>
+        (appendFileSync('loaded', url + '\\n'), next(url, context));`;
     const user = new User({
       'hooks.mjs': hooks,
       'register.mjs': "import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);",
