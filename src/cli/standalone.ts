@@ -15,8 +15,7 @@ export { main } from './main.ts';
 export async function isStandalone(argv: readonly string[]): Promise<boolean> {
   try {
     const { spec, options } = await parse(argv);
-    if (spec.name !== 'check' || ['config', 'module', 'debug'].some((name) => options.has(name)))
-      return false;
+    if (spec.name !== 'check' || options.has('module') || options.has('debug')) return false;
     return !options.list('checker')?.some(isPath) && (options.list('history') ?? []).every(isHistoryFile);
   } catch {
     // The unbundled command reports the error.

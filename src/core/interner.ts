@@ -6,8 +6,7 @@ export class Interner<T> {
   code(value: T): number {
     // Most tables hold a few names, for which comparing is faster than hashing.
     const { values } = this;
-    if (values.length <= 4)
-      for (let i = 0; i < values.length; i++) if (values[i] === value) return i;
+    if (values.length <= 4) for (let i = 0; i < values.length; i++) if (values[i] === value) return i;
     const known = this.#codes.get(value);
     if (known !== undefined) return known;
     this.#codes.set(value, this.values.length);

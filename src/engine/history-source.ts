@@ -79,7 +79,11 @@ function runNamed(name: string, runsDir: string): StoredRun {
     if (!existsSync(name)) {
       throw new BadInputError(thrown.code, `there is no file ${name}, and ${thrown.message}`, thrown);
     }
-    throw new BadInputError(thrown.code, `${thrown.message}, and no history.edn of another tool`, thrown);
+    throw new BadInputError(
+      thrown.code,
+      `${name} is not a run: it has no ${FILES.scenario}, and no history.edn of another tool`,
+      thrown,
+    );
   }
 }
 

@@ -82,7 +82,10 @@ class Log {
     }
     if (this.#gap !== undefined) throw new LineError(this.#gap);
     const [, prefix = '', process, type, rest] = match;
-    const { f, value, error } = columnsOf(rest!, this.#names);
+    const { f, value, error } = (process!.startsWith('nemesis') ? faultColumnsOf : columnsOf)(
+      rest!,
+      this.#names,
+    );
     const isTimedOut = value === TIMED_OUT && type !== 'invoke' && type !== 'ok';
     const lacksReason = type === 'fail' && f === 'cas' && error === undefined && !isTimedOut;
     if (lacksReason) this.#failedCas++;
@@ -147,6 +150,19 @@ function columnsOf(text: string, names: NameTable): { f: unknown; value: unknown
   const rest = window.text.slice(window.at).trim();
   if (SECOND_OPERATION.test(rest)) throw new LineError('the line holds more than one operation');
   return rest === '' ? { f, value } : { f, value, error: errorOf(rest) };
+}
+
+/**
+ * A fault's value may be any Java object, and no verdict depends on it, so text that is not EDN stays text.
+ */
+function faultColumnsOf(text: string, names: NameTable): ReturnType<typeof columnsOf> {
+  try {
+    return columnsOf(text, names);
+  } catch (thrown) {
+    const [, f, value] = /^:(\S+)\s+(.*)$/s.exec(text) ?? [];
+    if (!(thrown instanceof LineError) || value === undefined || SECOND_OPERATION.test(value)) throw thrown;
+    return { f, value };
+  }
 }
 
 function errorOf(text: string): unknown {

@@ -269,6 +269,11 @@ describe('logs', () => {
     expect(told(history)).toEqual(['0 invoke write 1', '0 ok write 1']);
   });
 
+  it('keep the value of a fault as text if it is not EDN', () => {
+    const { history } = texts.read(line(':nemesis\t:info\t:kill\t[#<Atom@1: 2>]'));
+    expect(told(history)).toEqual(['nemesis invoke kill "[#<Atom@1: 2>]"']);
+  });
+
   it("mark Maelstrom's final reads", () => {
     const waiting = line('Waiting for recovery...', 'jepsen.generator.interpreter');
     const text = line('Setting up n0', 'maelstrom.db') + write + waiting + line('0\t:invoke\t:read\tnil');

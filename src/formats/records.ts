@@ -125,7 +125,11 @@ export class Records implements RecordSink {
   /** `record` is the original, unless that has only standard names. */
   #addEvent(fields: NamedFields, record: OpFields | undefined): void {
     if (fields.type === undefined)
-      throw missingField('type', 'one of invoke, ok, fail, info', record ?? fields);
+      throw missingField(
+        'type',
+        'one of invoke, ok, fail, info, unless there are "start" and "end"',
+        record ?? fields,
+      );
     const type = typeOf(fields.type, fields.error);
     const { index } = fields;
     if (index !== undefined && index !== null && index !== -1) this.#order.addIndex(indexField(index)!);

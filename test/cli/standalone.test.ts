@@ -38,7 +38,7 @@ describe('the bundle', () => {
     expect(await isStandalone(['check', STALE, '--checker', 'linearizable'])).toBe(true);
     for (const args of [
       [STALE, '--checker', './mine.ts'],
-      [STALE, '--config', 'a.yaml'],
+      [STALE, '--module', './mine.ts'],
       [STALE, 'latest'],
       [run],
     ])
