@@ -7,6 +7,7 @@
 import { Interner } from './interner.ts';
 import type { Key } from './op.ts';
 import { isInt32 } from './packed-polls.ts';
+import { TxnBuffer } from './txn-buffer.ts';
 
 /** Views of the packed transactions of a history; the next `append` may invalidate them. */
 export interface PackedTxns {
@@ -30,17 +31,6 @@ const UNPACKED = -1;
 /** Between these sizes the array grows eightfold: copying touches pages, while unused ones cost nothing. */
 const LEAP_WORDS = { from: 1 << 20, to: 1 << 26 } as const;
 const RECENT_KEYS = 1024;
-
-/**
- * A transaction that a reader has parsed straight into words, so that no arrays are allocated for it. The
- * layout is that of `PackedTxns`, except that keys are integers and names are indices into `fs`. It is
- * reused: the packer copies it.
- */
-export class TxnBuffer {
-  readonly words = new Int32Array(16_384);
-  readonly fs: string[] = [];
-  end = 0;
-}
 
 /** Packs the transactions of one history. */
 export class TxnPacker {

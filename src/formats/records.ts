@@ -5,7 +5,7 @@
  */
 import type { History } from '../core/history.ts';
 import type { OpType, ProcessId } from '../core/op.ts';
-import { TxnBuffer } from '../core/packed-txns.ts';
+import { TxnBuffer } from '../core/txn-buffer.ts';
 import { LineError, shown } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields } from '../store/op-parser.ts';
 import { type FieldMapping, FieldNames, missingField, type NamedFields } from './field-names.ts';
