@@ -113,8 +113,12 @@ function bodyOf(source: unknown, init: RequestInit, random: Random): [RequestBod
   return [{ open: () => source as AsyncIterable<Uint8Array>, length: null }, null];
 }
 
+/** On Node 24, `blob.stream()` waits for the real event loop. */
 function blobBody(blob: Blob): RequestBody {
-  return { open: () => blob.stream(), length: blob.size };
+  async function* open(): AsyncIterable<Uint8Array> {
+    yield new Uint8Array(await blob.arrayBuffer());
+  }
+  return { open, length: blob.size };
 }
 
 function multipart(form: FormData, boundary: string): Blob {
