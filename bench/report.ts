@@ -76,6 +76,7 @@ const STOPWATCH = `
 /** Time that each redraw takes while the pointer is dragged over the strip of the whole run. */
 async function brushed(page: Page): Promise<Record<string, number>> {
   await page.evaluate(`(() => {${STOPWATCH}})()`);
+  await page.evaluate('document.getElementById("timeline").open = true');
   const canvas = page.locator('#timeline-canvas');
   await canvas.scrollIntoViewIfNeeded();
   const { x, y, width } = (await canvas.boundingBox())!;

@@ -74,6 +74,7 @@ export * from './core/random.ts';
 export * from './core/run-result.ts';
 export * from './core/scenario.ts';
 export * from './core/setting.ts';
+export { quoted } from './core/shell-word.ts';
 export * from './core/simplifier.ts';
 export * from './core/state-invariant.ts';
 export * from './core/test-command.ts';

@@ -1,4 +1,4 @@
-/** The report in a real browser: nothing that a system wrote runs, and one finds one's way in time. */
+/** The report in a real browser: no text from a system executes, and the timeline can be navigated. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -7,15 +7,15 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import html from '../reports/html/index.ts';
 import { sampleRun } from '../reports/testing/sample-run.ts';
-import type { ReportInput, StoryRow } from '../src/index.ts';
+import type { DiagramRow, ReportInput } from '../src/index.ts';
 import { hasBrowser, keepPictures, openBrowser } from './browser/chromium.ts';
 
 const POISON = '</script><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
 
 describe.runIf(hasBrowser())('a report in a browser', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'faultline-report-'));
-  /** Whatever a page complained of, or tried to open. */
-  const complaints: string[] = [];
+  const directory = mkdtempSync(path.join(tmpdir(), 'faultline-report-'));
+  /** Errors, dialogs and requests of any page. */
+  const errors: string[] = [];
   let browser: Browser;
 
   beforeAll(async () => {
@@ -23,17 +23,17 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
   });
   afterAll(async () => {
     await browser?.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   async function open(name: string, poison: string, more: Partial<ReportInput> = {}): Promise<Page> {
-    const file = path.join(folder, `${name}.html`);
+    const file = path.join(directory, `${name}.html`);
     writeFileSync(file, await html.render({ ...sampleRun({ valid: false, poison }), ...more }));
     const page = await browser.newPage({ viewport: { width: 1400, height: 1000 } });
-    page.on('pageerror', ({ message }) => complaints.push(message));
-    page.on('dialog', (dialog) => complaints.push(`dialog: ${dialog.message()}`));
+    page.on('pageerror', ({ message }) => errors.push(message));
+    page.on('dialog', (dialog) => errors.push(`dialog: ${dialog.message()}`));
     page.on('request', (request) => {
-      if (request.url() !== pathToFileURL(file).href) complaints.push(request.url());
+      if (request.url() !== pathToFileURL(file).href) errors.push(request.url());
     });
     await page.goto(pathToFileURL(file).href);
     return page;
@@ -42,9 +42,9 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
   const viewOf = (page: Page) =>
     page.evaluate<number[]>('[faultline.timeline.state.from, faultline.timeline.state.until]');
 
-  it('zooms into the story of the cause, and out of it', async () => {
+  it('zooms into the Lamport diagram, and out of it', async () => {
     const rows = (['outline', 'steps', 'all'] as const).map(
-      (detail, atMs): StoryRow => ({ kind: 'said', detail, atMs, lanes: ['n1'], text: detail }),
+      (detail, atMs): DiagramRow => ({ kind: 'said', detail, atMs, lanes: ['n1'], text: detail }),
     );
     const cause = { summary: '', findings: [], curve: [], story: { lanes: ['n1'], leftOut: 0, rows } };
     const page = await open('cause', '', { cause });
@@ -56,10 +56,27 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     expect(await shown.allTextContents()).toEqual([expect.stringContaining('outline')]);
   });
 
+  it('draws a message from its row down to its arrival', async () => {
+    const rows: DiagramRow[] = [
+      { kind: 'message', atMs: 1, arrivesMs: 3, lanes: ['n1', 'n2'], text: 'append' },
+      { kind: 'said', atMs: 2, lanes: ['n1'], text: 'meanwhile' },
+      { kind: 'said', atMs: 3, lanes: ['n2'], text: 'received' },
+    ];
+    const cause = { summary: '', findings: [], curve: [], story: { lanes: ['n1', 'n2'], leftOut: 0, rows } };
+    const page = await open('arrows', '', { cause });
+    const arrow = (await page.locator('.flights path').boundingBox())!;
+    const last = (await page.locator('#cause .story li').last().boundingBox())!;
+    expect(arrow.y + arrow.height).toBeGreaterThan(last.y);
+    expect(arrow.y + arrow.height).toBeLessThan(last.y + last.height);
+  });
+
   it('shows the anomaly first, then whatever is chosen by mouse, keyboard and filters', async () => {
     const page = await open('report', '');
     const [from, until] = await viewOf(page);
     const canvas = page.locator('#timeline-canvas');
+    expect(await canvas.isVisible()).toBe(false);
+    await page.locator('.lead [data-op]').first().click();
+    expect(await canvas.isVisible()).toBe(true);
     await canvas.scrollIntoViewIfNeeded();
     await canvas.press('0');
     expect((await viewOf(page))[0]).toBe(0);
@@ -77,11 +94,12 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     const failed = sampleRun({ valid: false }).result.counts.fail;
     expect(await page.textContent('#timeline-count')).toMatch(new RegExp(`^${failed} of `));
     await keepPictures(page, 'report');
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
   });
 
-  it('has charts that follow the filters and the stretch that was chosen', async () => {
+  it('has charts that follow the filters and the selected range', async () => {
     const page = await open('charts', '');
+    for (const id of ['timeline', 'latency', 'rate']) await page.click(`#${id} > summary`);
     const { history } = sampleRun({ valid: false });
     const reads = [...history].filter((op) => op.type === 'invoke' && op.f === 'read');
     const count = page.locator('[data-latency=read] .count');
@@ -110,15 +128,16 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     await page.click('[data-view=all]');
     await expect.poll(() => count.textContent()).toBe(wholeCount);
     expect(await rate.innerHTML()).toBe(wholeRate);
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
   });
 
   it('runs nothing that a system has written', async () => {
     const page = await open('hostile', POISON);
+    await page.click('#timeline > summary');
     await page.click('summary:has-text("Log lines in view")');
     await page.click('summary:has-text("Operations in view")');
     await page.locator('#timeline-ops li').first().waitFor();
     expect(await page.locator('img').count()).toBe(0);
-    expect(complaints).toEqual([]);
+    expect(errors).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-/** Each operation records the node that served it, which need not be the one that its client was opened for. */
+/** Each operation records the node that served it, which may not be its client's first node. */
 import { expect, it } from 'vitest';
 import type { LogLine } from '../src/core/cluster.ts';
 import { History } from '../src/core/history.ts';

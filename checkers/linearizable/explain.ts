@@ -294,6 +294,7 @@ class Explainer {
   #furthest(): string[] {
     const { order, state } = this.#witness;
     const names = order.slice(-2 * NAMED_MAX).map((call) => this.#whose(call));
+    if (names.length < order.length) names.unshift(counted(order.length - names.length, 'earlier operation'));
     const here = this.#state(state);
     const impossible = `${this.#whose(this.#witness.last)} is not possible`;
     if (this.#witness.since !== undefined && order.length === 0) {
@@ -302,7 +303,7 @@ class Explainer {
     const start =
       order.length === 0
         ? `At the start the state is ${here}`
-        : `The longest valid linearization is ${[...(names.length < order.length ? [counted(order.length - names.length, 'earlier operation')] : []), ...names].join(', then ')}; the state is then ${here}`;
+        : `The longest valid linearization is ${names.join(', then ')}; the state is then ${here}`;
     return [`${start}, where ${impossible}.`];
   }
 

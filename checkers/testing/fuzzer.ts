@@ -5,6 +5,7 @@
  * command runs as many as time allows.
  */
 import type fc from 'fast-check';
+import type { History } from '../../src/index.ts';
 
 export interface Fuzzer<Case = unknown> {
   readonly name: string;
@@ -12,6 +13,8 @@ export interface Fuzzer<Case = unknown> {
   readonly about: string;
   /** Small, shrinkable cases, about half of them valid. */
   readonly cases: fc.Arbitrary<Case>;
+  /** The history of a case, if it has one. The tests of the reports draw witnesses from these. */
+  history?(sample: Case): History;
   /** Describes the disagreement, with a listing of the history; undefined if the two agree. */
   disagreement(sample: Case): string | undefined;
 }

@@ -107,6 +107,12 @@ describe('total-queue', () => {
       ops: [0, 1, 4, 6],
       detail: { lost: 1, missing: 2, unknownDequeues: 1 },
     });
+    const more = [enqueue(3, [11, 12]), enqueue(4, [13, 14])];
+    expect(check([...put, ...more, unknown([20, 21]), drain([4, 4], [40, 50])])).toMatchObject({
+      summary: '4 values enqueued: at least 2 lost, 1 duplicated',
+      anomalies: [{ type: 'lost' }, { type: 'duplicated' }],
+      stats: { anomalies: { lost: 2 }, lowerBounds: ['lost'] },
+    });
     const crashed = dequeue(null, [20, 21], { f: 'drain', outcome: 'info' });
     expect(check([...put, crashed, drain([], [40, 50])]).summary).toBe(
       '2 values never dequeued, and the result of operation 4, a drain, is unknown',

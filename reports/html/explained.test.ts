@@ -1,4 +1,4 @@
-/** Every kind of anomaly is explained without the words of its checker, and shows what is wrong. */
+/** Every kind of anomaly gets a headline, and a picture that marks what is wrong. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Anomaly } from '../../src/index.ts';
 import { type ExhibitName, exhibit, GALLERY } from '../testing/gallery.ts';
@@ -37,15 +37,15 @@ describe('explanations', () => {
   it('distinguish a stale read from a lost write', () => {
     expect(explained('stale-read').headline).toContain('Stale read');
     expect(explained('lost-write').headline).toBe('Lost write');
-    expect(wrongTexts('stale-read')).toEqual(['✗', 'read → 1', 'impossible: the state is 2']);
+    expect(wrongTexts('stale-read')).toEqual(['5', 'read → 1', 'impossible: the state is 2']);
   });
 
   it('show which of the values is wrong', () => {
     expect(wrongTexts('watch-gap')).toEqual(['—', 'missing']);
     expect(wrongTexts('backup-gap')).toEqual(['10 (revision 1)', 'an older change']);
-    expect(wrongTexts('log-lost')).toEqual(['✗ skipped']);
-    expect(wrongTexts('divergence')).toEqual(['✗ does not']);
-    expect(wrongTexts('sibling-lost')).toEqual(['✗ absent']);
+    expect(wrongTexts('log-lost')).toEqual(['sent 12', 'skipped']);
+    expect(wrongTexts('divergence')).toEqual(['absent']);
+    expect(wrongTexts('sibling-lost')).toEqual(['absent']);
     expect(wrongTexts('wrong-total')).toEqual(['77']);
     expect(wrongTexts('two-orders')).toEqual(['2', '3']);
     expect(wrongTexts('effect-twice')).toEqual(['2', '2']);
@@ -57,7 +57,7 @@ describe('explanations', () => {
     const [anomaly] = check!.anomalies;
     const repeated = { ...check!, anomalies: [...check!.anomalies, { ...anomaly! }] };
     const [picture] = explain({ anomaly: anomaly!, check: repeated, history }).pictures;
-    expect(picture!.rows.map(([element]) => element!.text)).toEqual(['3', '2']);
+    expect(picture!.rows.map(([element]) => element!.text)).toEqual(['2']);
   });
 
   it('fall back on the name of an anomaly that has no view', () => {

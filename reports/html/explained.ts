@@ -6,6 +6,7 @@ import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Anomaly, CheckResult, History } from '../../src/index.ts';
+import { typeHeadline } from './format.ts';
 import type { Picture } from './picture.ts';
 
 export interface Evidence {
@@ -22,7 +23,7 @@ export interface Explanation {
    * Summaries of operations whose values are too long to read, such as `read → 214 elements, without 17`, by
    * the index of the invocation.
    */
-  readonly told?: ReadonlyMap<number, string>;
+  readonly summaries?: ReadonlyMap<number, string>;
 }
 
 /** The default export of a file in `anomalies/`. */
@@ -48,16 +49,15 @@ export async function loadViews(): Promise<Explain> {
   );
   const modules = files.map((file) => import(/* @vite-ignore */ new URL(file, directory).href));
   const views = (await Promise.all(modules)).map((module) => module.default as AnomalyView);
-  return (evidence) => viewFor(views, evidence)?.explain(evidence) ?? defaultExplanation(evidence.anomaly);
+  return (evidence) =>
+    viewFor(views, evidence)?.explain(evidence) ?? {
+      headline: typeHeadline(evidence.anomaly.type),
+      pictures: [],
+    };
 }
 
 function viewFor(views: readonly AnomalyView[], { check, anomaly }: Evidence): AnomalyView | undefined {
   const byType = views.find((view) => view.types?.includes(anomaly.type));
   const byChecker = views.find((view) => view.checkers.includes(check.checker));
   return byType ?? byChecker ?? views.find((view) => view.fits?.(anomaly));
-}
-
-function defaultExplanation({ type }: Anomaly): Explanation {
-  const words = type.replaceAll('-', ' ');
-  return { headline: words.charAt(0).toUpperCase() + words.slice(1), pictures: [] };
 }

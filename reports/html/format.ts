@@ -133,6 +133,18 @@ export function capitalised(sentence: string): string {
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
 
+/** An anomaly type as a headline: `Lost job`. */
+export function typeHeadline(type: string): string {
+  return capitalised(type.replaceAll('-', ' '));
+}
+
+/** A command in pieces between which a line may break: at spaces, and after the commas of a list. */
+export function commandPieces(command: string): { text: string; isWordEnd: boolean }[] {
+  return command
+    .split(/(?<=[ ,])/)
+    .map((piece) => ({ text: piece.replace(/ $/, ''), isWordEnd: piece.endsWith(' ') }));
+}
+
 function isTexts(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.length > 0 && value.every((item) => typeof item === 'string');
 }

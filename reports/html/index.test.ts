@@ -28,7 +28,7 @@ async function openPage(run: ReportInput): Promise<Page> {
   return { text, run, data: JSON.parse(textOf('#timeline-data')), all, textOf };
 }
 
-const VOID = new Set(['meta', 'br', 'img', 'input', 'link', 'hr']);
+const VOID = new Set(['meta', 'wbr', 'br', 'img', 'input', 'link', 'hr']);
 
 /** The first place where tags do not nest, or null. Parsers of browsers mend such things in silence. */
 function misnested(text: string): string | null {
@@ -68,10 +68,17 @@ describe('the page of an invalid run', () => {
       `read → ${stale}`,
     ]);
     expect(page.all('.lead .steps li').map((step) => step.textContent)).toEqual(anomaly.steps);
-    expect(page.textOf('.lead')).toContain('Faults at that time: partition of n2 from 11.000 s');
+    expect(page.textOf('.lead')).toContain(': partition of n2 from 11.000 s');
     const bars = rows.map((row) => row.querySelector('rect')!);
     const [first, second, third] = bars.map((bar) => Number.parseFloat(bar.getAttribute('x')!));
     expect(first! < second! && second! < third!).toBe(true);
+  });
+
+  it('suggests the next command for a stored run, and collapses everything but the anomaly', async () => {
+    const text = await html.render({ ...sampleRun({ valid: false }), dir: 'runs/my run' });
+    expect(text.replaceAll(/<[^>]*>/g, '')).toContain('npx faultline explain &#x27;runs/my run&#x27;');
+    expect(text).toMatch(/<details class="card section" id="timeline">/);
+    expect(text).not.toMatch(/<details class="card section"[^>]* open/);
   });
 
   it('opens the timeline around the witness, with its operations marked', () => {
@@ -196,7 +203,7 @@ describe('the page of other runs', () => {
       result: { ...run.result, results: [{ ...check!, anomalies }, ...rest] },
     });
     expect(page.all('.lead .ops tbody tr')).toHaveLength(30);
-    expect(page.textOf('.lead')).toMatch(/and \d+ more operations/);
+    expect(page.textOf('.lead')).toMatch(/83 operations in the middle are omitted/);
     expect(misnested(page.text)).toBeNull();
   });
 });

@@ -1,9 +1,8 @@
 /**
- * The HTML report: one self-contained page that needs no network. It leads with the verdict and the witness,
- * then shows the timeline. Its size is bounded, however long the run.
+ * The HTML report: one self-contained page that needs no network. It leads with the verdict and the most
+ * severe witness. Its size is bounded, however long the run.
  */
-
-import type { ReportInput, ReportPlugin, RunResult } from '../../src/index.ts';
+import { bySeverity, type ReportInput, type ReportPlugin, type RunResult } from '../../src/index.ts';
 import { chartFiles } from './chart-files.ts';
 import type { ChartTime } from './charts/frame.ts';
 import { latencyPanels } from './charts/latency.ts';
@@ -24,7 +23,7 @@ import { lamportView } from './views/lamport.ts';
 import { latenciesOf } from './views/latency.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
 import { nodeSpansOf } from './views/node-spans.ts';
-import { nodesThen } from './views/node-states.ts';
+import { nodeStatesOf } from './views/node-states.ts';
 import { type Rates, ratesOf } from './views/rate.ts';
 import { lastOpMs, type Timeline, timelineOf } from './views/timeline.ts';
 import type { Witness } from './views/witness.ts';
@@ -41,7 +40,16 @@ export default html;
 
 // For the pages of `serve`, which share this style.
 export { composed } from './compose.ts';
-export { capitalised, clip, countText, durationText, longDurationText, plainText, plural } from './format.ts';
+export {
+  capitalised,
+  clip,
+  commandPieces,
+  countText,
+  durationText,
+  longDurationText,
+  plainText,
+  plural,
+} from './format.ts';
 export { scenarioFacts } from './views/facts.ts';
 export { type VerdictLabel, verdictLabel } from './views/hero.ts';
 
@@ -51,7 +59,7 @@ async function render(input: ReportInput): Promise<string> {
   const bands = bandsOf(result, endMs);
   const explain = await loadViews();
   const checks = checksOf({ result, history, logs, explain });
-  const witnesses = inOrderOfWeight(result, checks);
+  const witnesses = ranked(result, checks);
   const witness = witnesses[0] ?? null;
   const rates = ratesOf(history, endMs);
   const nodeSpans = nodeSpansOf({ logs, faults: result.faults, endMs });
@@ -60,12 +68,10 @@ async function render(input: ReportInput): Promise<string> {
     title: titleOf(input),
     hero: heroOf(input, witness),
     witness,
-    nodesThen: nodesThen({
-      // Other sources of logs, such as operators, follow the nodes.
-      nodes: timeline.nodes.slice(0, result.scenario.nodes),
-      spans: nodeSpans,
-      window: witness?.window ?? null,
-    }),
+    nodeStates: nodeStatesOf(nodeSpans, witness?.window ?? null),
+    // A failure is explained on the first screen; everything else is a click away.
+    opensSections: result.valid !== false || witness === null,
+    hints: hintsOf(result),
     timeline: timelineNotes(timeline),
     nemeses: nemesesOf(result).map((name, i) => ({ name, colour: colourOf(i) })),
     charts: await chartsOf(input, rates, { endMs, bands }),
@@ -83,12 +89,25 @@ async function render(input: ReportInput): Promise<string> {
   return pageOf(view, timeline);
 }
 
-/** What proves the verdict comes first: the page leads with it. */
-function inOrderOfWeight({ valid }: RunResult, checks: ReturnType<typeof checksOf>): Witness[] {
+/** The most severe proof of the verdict comes first: the page leads with it. */
+function ranked({ valid }: RunResult, checks: ReturnType<typeof checksOf>): Witness[] {
   if (valid === true) return [];
-  const proofs = checks.filter(({ verdict }) => verdict.name === 'invalid');
-  const others = checks.filter((check) => !proofs.includes(check));
-  return [...proofs, ...others].flatMap(({ anomalies }) => anomalies);
+  const witnessesOf = (isProof: boolean) =>
+    checks
+      .filter(({ verdict }) => (verdict.name === 'invalid') === isProof)
+      .flatMap(({ anomalies }) => anomalies);
+  return [...bySeverity(witnessesOf(true)), ...witnessesOf(false)];
+}
+
+/** What the headings of collapsed sections say about their content. */
+function hintsOf({ faults, results }: RunResult) {
+  const invalid = results.filter(({ valid }) => valid === false).length;
+  const assertions = results.flatMap((check) => check.assertions ?? []);
+  return {
+    faults: `${countText(faults.length)} injected`,
+    checks: `${invalid} of ${results.length} invalid`,
+    assertions: `${assertions.filter(({ status }) => status === 'failed').length} of ${assertions.length} failed`,
+  };
 }
 
 async function chartsOf({ history }: ReportInput, rates: Rates, chart: ChartTime) {

@@ -5,6 +5,9 @@ const FILES: PageFiles = {
   page: 'templates/page.hbs',
   parts: [
     'templates/hero.hbs',
+    'templates/section.hbs',
+    'templates/command.hbs',
+    'templates/operations.hbs',
     'templates/witness.hbs',
     'templates/picture.hbs',
     'templates/cause.hbs',

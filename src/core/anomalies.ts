@@ -5,10 +5,10 @@ import type { Anomaly, CheckResult, ServedOp } from './verdict.ts';
 /** From the most severe down. A type that matches nothing is a consistency violation. */
 const LOSS = /^lost(-|$)|-lost$|^(unseen|wrong-total|missing-account|skipped-run)$/;
 const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$|^shown-twice$/;
-const INTERNAL = /^(always-violated|unreachable-reached|invariant.*|node-exit|hang|log-pattern)$/;
+const INTERNAL = /^(always-violated|unreachable-reached|node-exit|hang|log-pattern)$/;
 const LIVENESS =
   /^((partly-)?unavailable|unanswered|interrupted|livelock|stalled-watch|unfinished-job|late-run)$/;
-const RANKS = [LOSS, null, DUPLICATION, INTERNAL, LIVENESS];
+const RANKS: readonly (RegExp | null)[] = [LOSS, null, DUPLICATION, INTERNAL, LIVENESS];
 
 /** Operations of one witness whose nodes are recorded in the result. */
 const SERVED_MAX = 30;
@@ -33,6 +33,7 @@ export function invalidBySeverity(results: readonly CheckResult[]): CheckResult[
   return results.filter(({ valid }) => valid === false).sort((a, b) => worst(a) - worst(b));
 }
 
+/** How many anomalies of one type a checker found. */
 export interface AnomalyCount {
   readonly count: number;
   /** The history proves only that there are at least this many. */

@@ -21,6 +21,6 @@ export interface Client {
 export interface AsyncClient {
   invoke(op: Invocation): Promise<Completion>;
   close?(): void | Promise<void>;
-  /** For a client that routes requests itself: the node of the current one. Default: the node it was opened for. */
+  /** For a client that routes requests itself: its current node. Default: the one it was opened for. */
   readonly servingNode?: NodeId | undefined;
 }

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Catalog } from '../catalog.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { guarded } from '../store/file-errors.ts';
+import { shown } from '../text/format.ts';
 import type { ReportInput } from '../views/report.ts';
 import { recordedMessages } from './recorded-messages.ts';
 
@@ -40,14 +41,13 @@ export interface RenderedReport {
   readonly text: string;
 }
 
-export async function renderReport(
-  input: ReportInput & { readonly dir?: string },
-  catalog: Catalog,
-): Promise<RenderedReport> {
+export async function renderReport(input: ReportInput, catalog: Catalog): Promise<RenderedReport> {
   const { plugin } = await catalog.find('report', REPORT);
   const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
+  // A relative path keeps the suggested commands valid when the project moves.
+  const dir = input.dir === undefined ? {} : { dir: shown(input.dir) };
   return {
     fileName: plugin.fileName,
-    text: await plugin.render({ ...input, ...(messages && { messages }) }),
+    text: await plugin.render({ ...input, ...dir, ...(messages && { messages }) }),
   };
 }

@@ -14,6 +14,7 @@ export default fuzzer({
     drafts: draftsOf(['write', 'write', 'write', 'delete', 'backup']),
     correct: fc.boolean(),
   }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct }) {
     const history = historyOf(execute(drafts, correct));
     const wrong = wrongOperations(history, 0);

@@ -93,6 +93,7 @@ export default fuzzer({
   name: 'bank',
   about: 'the bank checker against a recount of every read',
   cases: fc.record({ drafts, correct: fc.boolean(), negativeBalances: fc.boolean() }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct, negativeBalances }) {
     const history = historyOf(execute(drafts, correct));
     const options = { total: TOTAL, accounts: ACCOUNTS, negativeBalances };

@@ -79,6 +79,7 @@ export default fuzzer({
   name: 'causal-reverse',
   about: 'counting what each read must show, against every read with every pair of writes',
   cases: fc.record({ drafts, correct: fc.boolean(), realtime: fc.boolean() }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct, realtime }) {
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = causalReverse().check(history, contextOf({ realtime }));

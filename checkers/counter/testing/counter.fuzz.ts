@@ -101,6 +101,7 @@ export default fuzzer({
     correct: fc.boolean(),
     reads: fc.constantFrom<ReadScope>('every', 'every', 'final'),
   }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct, reads }) {
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies, stats } = counter({ reads }).check(history, contextOf());

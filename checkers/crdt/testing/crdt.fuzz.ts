@@ -64,6 +64,7 @@ export default fuzzer({
   name: 'crdt',
   about: 'bounds of what replicas had seen, against all pairs of operations',
   cases: plays,
+  history: (play) => History.of(executedOps(play)),
   disagreement(play) {
     const { type, healsAt, defect } = play;
     const history = History.of(executedOps(play));

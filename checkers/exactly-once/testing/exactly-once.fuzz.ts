@@ -161,12 +161,16 @@ export default fuzzer({
   name: 'exactly-once',
   about: 'ledgers by columns of ids, against all operations for each id',
   cases: fc.record({ submits, reads, correct: fc.boolean() }),
-  disagreement({ submits, reads, correct }) {
+  history({ submits, reads, correct }) {
     const specs = [
       ...submits.map(submitSpec),
       ...reads.map((read, i) => readSpec(read, 100 + i, submits, correct)),
     ];
-    const history = historyOf(specs);
+    return historyOf(specs);
+  },
+  disagreement(sample) {
+    const { correct } = sample;
+    const history = this.history!(sample);
     const { valid, anomalies, stats } = exactlyOnce().check(history, contextOf());
     const keys = [...new Set([...history].map((op) => op.key as string | undefined))];
     const expected = keys.map((key) => expectedOf(history, key));

@@ -99,7 +99,7 @@ export default fuzzer({
   name: 'jobs',
   about: 'leases in one pass over their sequence, against every pair of them',
   cases: fc.tuple(specs, draws),
-  disagreement([given, list]) {
+  history([given, list]) {
     const sample = caseOf(given, list);
     const rows = sample.specs.map(({ id, number }) => ({ id, number, state: 'done' }));
     const opSpecs = [
@@ -107,10 +107,11 @@ export default fuzzer({
       ...sample.specs.map((spec, i) => ({ f: 'submit', value: spec, at: 10 + i })),
     ].map(({ f, value, at }) => ({ process: 0, f, value, fromMs: 10 * at, toMs: 10 * at + 1 }));
     const output = { open: 0, jobs: rows, leases: sample.leases, charged: chargesOf(sample.leases) };
-    const history = historyOf([
-      ...opSpecs,
-      { process: 1, f: 'ledger', output, fromMs: 60_000, toMs: 60_001 },
-    ]);
+    return historyOf([...opSpecs, { process: 1, f: 'ledger', output, fromMs: 60_000, toMs: 60_001 }]);
+  },
+  disagreement([given, list]) {
+    const sample = caseOf(given, list);
+    const history = this.history!([given, list]);
     const { stats } = jobs().check(history, contextOf());
     const found = Object.keys((stats?.anomalies ?? {}) as object).filter((type) => OF_LEASES.includes(type));
     const expected = expectedOf(sample).join();

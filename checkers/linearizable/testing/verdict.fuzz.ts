@@ -20,6 +20,7 @@ export default fuzzer({
     .chain((options) =>
       randomHistory({ ...options, opsMax: 10 }).map((history) => ({ ...options, history })),
     ),
+  history: ({ history }) => history,
   disagreement({ model, history }) {
     const context = { faults: [], stepsMax: STEPS_MAX };
     const { valid, summary } = linearizable({ model, failObserves: true }).check(history, context);

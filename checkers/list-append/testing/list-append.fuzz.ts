@@ -39,6 +39,7 @@ export default fuzzer<Case>({
   name: 'list-append',
   about: 'dependencies, anomalies and verdicts, against definitions and all serial orders',
   cases: fc.record({ store: storeCases, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
+  history: ({ store }) => historyOfStore(store),
   disagreement({ store, realtime, model }) {
     const history = historyOfStore(store);
     const reference = naive(history, { realtime });

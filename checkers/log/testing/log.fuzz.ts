@@ -62,13 +62,17 @@ export default fuzzer({
     isGroup: fc.boolean(),
     isDirty: fc.constantFrom(false, false, true),
   }),
-  disagreement({ drafts, drains, seeks, correct, isGroup, isDirty }) {
+  history({ drafts, drains, seeks, correct, isGroup, isDirty }) {
     // Exposing uncommitted messages produces cycles.
     const executed = drafts.map(
       (each): Draft => (isDirty ? { ...each, defect: each.defect ?? 'early' } : each),
     );
     const all = drains ? [...executed, ...drain(seeks)] : executed;
-    const history = History.of(executedOps(all, { correct, isGroup }));
+    return History.of(executedOps(all, { correct, isGroup }));
+  },
+  disagreement(sample) {
+    const { correct } = sample;
+    const history = this.history!(sample);
     const { valid, anomalies, stats } = log().check(history, contextOf());
     const { types, unsure } = new Definition(history);
     if (correct && types.size > 0) return `an honest log has ${comparable(types)}`;

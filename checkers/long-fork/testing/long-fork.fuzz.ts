@@ -70,6 +70,7 @@ export default fuzzer({
   name: 'long-fork',
   about: 'chains of reads by how much they saw, against all pairs of reads',
   cases: fc.record({ drafts, correct: fc.boolean() }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct }) {
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = longFork().check(history, contextOf());

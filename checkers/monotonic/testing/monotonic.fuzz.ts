@@ -76,6 +76,7 @@ export default fuzzer({
     correct: fc.boolean(),
     order: fc.constantFrom('process' as const, 'realtime' as const),
   }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct, order }) {
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = monotonic({ order }).check(history, contextOf());

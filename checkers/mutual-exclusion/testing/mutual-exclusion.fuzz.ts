@@ -135,6 +135,7 @@ export default fuzzer({
   name: 'mutual-exclusion',
   about: 'intervals of certain holds and largest tokens, against a replay at every event and every pair',
   cases: randomLocks,
+  history: (sample) => lockHistory(sample),
   disagreement(sample) {
     const history = lockHistory(sample);
     for (const realtime of sample.correct ? [true, false] : []) {

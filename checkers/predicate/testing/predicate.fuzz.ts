@@ -53,6 +53,7 @@ export default fuzzer<Case>({
   about:
     'dependencies, anomalies and verdicts, against definitions, all serial orders and stores of known isolation',
   cases: fc.record({ store: storeCases, realtime: fc.boolean(), model: fc.constantFrom(...MODELS) }),
+  history: ({ store }) => historyOfStore(store),
   disagreement({ store, realtime, model }) {
     const history = historyOfStore(store);
     const reference = new Naive(history, { realtime });

@@ -87,6 +87,7 @@ export default fuzzer({
   name: 'queue',
   about: 'counting along the history and one sweep, against all moments and all pairs of values',
   cases: fc.record({ drawn: queueCases, realtime: fc.boolean() }),
+  history: ({ drawn }) => drawn.history,
   disagreement({ drawn: { history, isCorrect }, realtime }) {
     const { valid, anomalies } = queue({ order: 'fifo' }).check(history, contextOf({ realtime }));
     if (isCorrect && valid === false) return `an honest queue is wrong: ${anomalies[0]!.message}`;

@@ -146,6 +146,7 @@ export default fuzzer({
   name: 'rate-bound',
   about: 'trees over invocations and completions, against every span and every moment of a grant',
   cases: fc.record({ drafts, bound: bounds, correct: fc.boolean() }),
+  history: ({ drafts, bound }) => historyOf(specsOf(execute(drafts, bound))),
   disagreement({ drafts, bound, correct }) {
     const list = correct ? drafts.map((draft) => ({ ...draft, defect: 'none' as const })) : drafts;
     const requests = execute(list, bound);

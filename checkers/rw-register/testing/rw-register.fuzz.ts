@@ -81,6 +81,7 @@ export default fuzzer<Case>({
       orderedKeys: fc.boolean(),
     }),
   }),
+  history: (sample) => historyOfStore(sample.store),
   disagreement(sample) {
     const history = historyOfStore(sample.store);
     const wrong = wrongParts(history, sample) ?? wrongTruth(history, sample);

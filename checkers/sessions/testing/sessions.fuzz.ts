@@ -71,6 +71,7 @@ const fuzz: Fuzzer = fuzzer({
   name: 'sessions',
   about: 'session guarantees by what is known of the order of versions, against all orders of versions',
   cases,
+  history: ({ small, numbers }) => numbered(smallHistory(small), numbers),
   disagreement,
 });
 export default fuzz;

@@ -90,6 +90,7 @@ export default fuzzer({
   name: 'set-full',
   about: 'the outcome of each element from the runs of reads that show it, against all reads of all elements',
   cases: randomSets,
+  history: (sample) => setHistory(sample),
   disagreement(sample) {
     const history = setHistory(sample);
     if (sample.correct && definition(history, true).verdict === false) return 'an honest set is wrong';

@@ -38,6 +38,7 @@ export default fuzzer({
   name: 'set',
   about: 'the final read by numbered elements, against the definition element by element',
   cases: randomSets,
+  history: (sample) => setHistory(sample),
   disagreement(sample) {
     const history = setHistory(sample);
     const { valid, anomalies, stats } = set().check(history, contextOf());

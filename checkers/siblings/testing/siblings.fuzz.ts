@@ -105,6 +105,7 @@ export default fuzzer({
   name: 'siblings',
   about: 'what is alive and dead as time goes on, against all that each read must have seen',
   cases: fc.record({ drafts, correct: fc.boolean(), alone: fc.boolean() }),
+  history: ({ drafts, correct, alone }) => historyOf(execute(drafts, { correct, alone })),
   disagreement({ drafts, correct, alone }) {
     const history: History = historyOf(execute(drafts, { correct, alone }));
     const result = siblings(alone ? { fresh: true } : { convergenceMs: CONVERGENCE_MS }).check(

@@ -119,6 +119,7 @@ export default fuzzer({
     boundMs: fc.constantFrom(0.5, 1, 3, 6),
     versions: fc.constantFrom(1, 2),
   }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct, boundMs, versions }) {
     const history = historyOf(execute(drafts, correct));
     const calls = callsOf(history);

@@ -47,6 +47,7 @@ export default fuzzer({
   name: 'total-queue',
   about: 'losses counted by element, against multisets written out',
   cases: fc.record({ drawn: queueCases, takesNothing: fc.boolean() }),
+  history: ({ drawn }) => drawn.history,
   disagreement({ drawn: { history, isCorrect }, takesNothing }) {
     const rules = { duplicates: true, unknownDequeues: takesNothing ? 'take-nothing' : 'may-take' } as const;
     const { valid, anomalies, stats, summary } = totalQueue(rules).check(history, contextOf());

@@ -52,6 +52,8 @@ export default fuzzer({
   name: 'unique-ids',
   about: 'ids numbered as they come, against all pairs of operations',
   cases: fc.record({ drafts, correct: fc.boolean() }),
+  history: ({ drafts, correct }) =>
+    historyOf(drafts.map((draft, i) => specOf(correct ? { ...draft, id: i } : draft, i))),
   disagreement({ drafts, correct }) {
     const history = historyOf(drafts.map((draft, i) => specOf(correct ? { ...draft, id: i } : draft, i)));
     const { valid, anomalies, stats } = uniqueIds().check(history, contextOf());

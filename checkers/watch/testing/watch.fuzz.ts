@@ -16,6 +16,7 @@ export default fuzzer({
     drafts: draftsOf(['write', 'write', 'write', 'delete', 'read', 'watch', 'watch', 'watch']),
     correct: fc.boolean(),
   }),
+  history: ({ drafts, correct }) => historyOf(execute(drafts, correct)),
   disagreement({ drafts, correct }) {
     const history = historyOf(execute(drafts, correct));
     const result = watch({ convergenceMs: CONVERGENCE_MS }).check(history, contextOf());

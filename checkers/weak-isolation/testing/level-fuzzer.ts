@@ -18,6 +18,7 @@ export function levelFuzzer({ name, level, checker, ...size }: LevelFuzz): Fuzze
     name,
     about: `${level} by the commit order that it demands, against its definition tried over all orders`,
     cases: smallCases(size),
+    history: smallHistory,
     disagreement: (sample) => disagreementOn(smallHistory(sample), { level, checker }),
   });
 }

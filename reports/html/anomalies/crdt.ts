@@ -1,16 +1,12 @@
-/**
- * CRDT anomalies: the updates that each replica shows, side by side. A counter's value does not reveal its
- * updates, so their sum is shown instead.
- */
+/** CRDT anomalies: the reads of the replicas side by side, beside the updates that they may reflect. */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { TYPE } from '../../../src/index.ts';
-import { endedText, invokedText, positionsOf, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { opText, plural, valueText } from '../format.ts';
-import { type Cell, cell, type Picture, table } from '../picture.ts';
+import { opText, plural, typeHeadline, valueText } from '../format.ts';
+import { isSame, occurrences, opReference, opReferences, opsOnKey, responseOf } from '../operations.ts';
+import { cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
-  'unwritten-value': 'Garbage read: a value that was never written',
+  'unwritten-value': 'Garbage read: a value that no update had written',
   'lost-update': 'Lost update on a replica',
   resurrected: 'Resurrected element',
   'counter-out-of-bounds': 'Counter out of bounds',
@@ -18,140 +14,131 @@ const HEADLINES: Readonly<Record<string, string>> = {
   divergent: 'Replicas did not converge',
   'strong-convergence': 'Strong convergence violated: same updates, different values',
 };
-const UPDATES_MAX = 12;
-const REPLICAS_MAX = 8;
+const COUNTER_UPDATES = ['increment', 'decrement'];
+const UPDATES = [...COUNTER_UPDATES, 'add', 'remove', 'write'];
+const VALUES_MAX = 8;
+const READS_MAX = 4;
 
-interface Reading {
+interface Read {
   readonly op: number;
-  readonly replica: string;
+  readonly replica: string | undefined;
   readonly value: unknown;
 }
 
-interface Update {
-  readonly op: number;
-  readonly value: unknown;
+interface Replicated {
+  readonly anomaly: Anomaly;
+  readonly history: History;
+  /** Every update of the object, whatever its outcome. */
+  readonly updates: readonly number[];
+  /** The reads of the witness. */
+  readonly reads: readonly Read[];
 }
 
 const view: AnomalyView = {
   checkers: ['crdt'],
   explain({ anomaly, history }) {
-    const headline = HEADLINES[anomaly.type] ?? 'Replicas diverge';
-    const { updates, readings } = storyOf(anomaly, history);
-    if (readings.length === 0) return { headline, pictures: [] };
-    const isNumber = readings.every(({ value }) => typeof value === 'number') && /counter/.test(anomaly.type);
-    const draw = isNumber ? numbers : matrix;
-    const described = new Map(anomaly.ops.map((op) => [op, describeOp(history, op)]));
-    return { headline, pictures: [draw({ anomaly, history, updates, readings })], told: described };
+    const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
+    const updates = opsOnKey(history, anomaly.key).filter((op) => UPDATES.includes(history.fAt(op)));
+    const reads = anomaly.ops.filter((op) => isRead(history, op)).map((op) => readOf(history, op));
+    const object = { anomaly, history, updates, reads: reads.slice(-READS_MAX) };
+    const isCounter = updates.some((op) => COUNTER_UPDATES.includes(history.fAt(op)));
+    return {
+      headline,
+      pictures: reads.length === 0 ? [] : isCounter ? [counts(object)] : contents(object),
+      summaries: new Map(anomaly.ops.map((op) => [op, summaryOf(history, op)])),
+    };
   },
 };
 export default view;
 
-/** All updates of the object, and each replica's last read or the reads that the anomaly names. */
-function storyOf({ key, ops }: Anomaly, history: History) {
-  const code = key === undefined ? -1 : history.keys.indexOf(key);
-  const columns = history.columns();
-  const updates: Update[] = [];
-  const last = new Map<string, Reading>();
-  for (let op = 0; op < history.length; op++) {
-    if (columns.key[op] !== code || columns.type[op] !== TYPE.invoke || history.outcomeOf(op) === 'fail')
-      continue;
-    if (history.fAt(op) !== 'read') updates.push({ op, value: history.valueAt(op) });
-    else if (history.outcomeOf(op) === 'ok') {
-      const reading = readingOf(history, op);
-      if (!ops.includes(last.get(reading.replica)?.op ?? -1)) last.set(reading.replica, reading);
-    }
-  }
-  const readings = [...last.values()].sort((a, b) => (a.replica < b.replica ? -1 : 1));
-  return { updates, readings: readings.slice(0, REPLICAS_MAX) };
+function isRead(history: History, op: number): boolean {
+  return history.fAt(op) === 'read' && history.outcomeOf(op) === 'ok';
 }
 
-function readingOf(history: History, op: number): Reading {
-  const answer = responseOf(history, op);
-  const described =
-    typeof answer === 'object' && answer !== null && !Array.isArray(answer) && 'value' in answer;
-  const { value, replica } = described
-    ? (answer as { value: unknown; replica?: unknown })
-    : { value: answer };
-  const name = replica === undefined ? `process ${history.processAt(op)}` : String(replica);
-  return { op, replica: name, value };
+/** A response may be wrapped as `{ value, replica, seen }`. */
+function readOf(history: History, op: number): Read {
+  const response = responseOf(history, op);
+  const fields = typeof response === 'object' && response !== null ? Object.keys(response) : [];
+  const isWrapped =
+    fields.some((name) => name === 'replica' || name === 'seen') &&
+    fields.every((name) => ['value', 'replica', 'seen'].includes(name));
+  if (!isWrapped) return { op, replica: undefined, value: response };
+  const { value, replica } = response as { value?: unknown; replica?: unknown };
+  return { op, replica: replica === undefined || replica === null ? undefined : String(replica), value };
 }
 
-/** `add 2 at n1`, `read at n2 → [1,2]` */
-function describeOp(history: History, op: number): string {
-  const f = history.fAt(op);
+/** `add 2 at replica n1`, `read at replica n2 → [1,2]` */
+function summaryOf(history: History, op: number): string {
   if (history.outcomeOf(op) !== 'ok') return opText(history, op);
-  if (f === 'read') {
-    const { replica, value } = readingOf(history, op);
-    return `read at ${replica} → ${valueText(value)}`;
-  }
-  const { replica } = (responseOf(history, op) ?? {}) as { replica?: unknown };
-  return `${f} ${valueText(history.valueAt(op))}${replica === undefined ? '' : ` at ${replica}`}`;
+  const { replica, value } = readOf(history, op);
+  const where = replica === undefined ? '' : ` at replica ${replica}`;
+  const isLong = Array.isArray(value) && value.length > VALUES_MAX;
+  if (isRead(history, op))
+    return `read${where} → ${isLong ? plural(value.length, 'element') : valueText(value)}`;
+  const argument = history.valueAt(op) ?? null;
+  return `${history.fAt(op)}${argument === null ? '' : ` ${valueText(argument)}`}${where}`;
 }
 
-interface Story {
-  readonly anomaly: Anomaly;
-  readonly history: History;
-  readonly updates: readonly Update[];
-  readonly readings: readonly Reading[];
-}
-
-/** One row per update and one column per replica. Updates that all replicas show are omitted first. */
-function matrix({ anomaly, history, updates, readings }: Story): Picture {
-  const isObserved = ({ value }: Reading, update: Update) =>
-    JSON.stringify(value) === JSON.stringify(update.value) || positionsOf(value, update.value).length > 0;
-  const named = updates.filter(({ op }) => anomaly.ops.includes(op));
-  const disputed = updates.filter(
-    (update) => !named.includes(update) && new Set(readings.map((each) => isObserved(each, update))).size > 1,
-  );
-  const shown = [...named, ...disputed].slice(0, UPDATES_MAX);
-  const rows = shown.map((update) => [
-    cell(describeOp(history, update.op)),
-    cell(endedText(history, update.op), 'faint'),
-    ...readings.map((each): Cell => {
-      if (isObserved(each, update)) return cell('✓ shows it', 'right');
-      return cell('✗ does not', anomaly.ops.includes(each.op) ? 'wrong' : 'plain');
-    }),
-  ]);
-  const left = updates.length - shown.length;
-  return table({
-    title: 'Which updates each replica shows',
-    columns: [
-      'update',
-      'applied at',
-      ...readings.map(({ op, replica }) => `${replica} at ${invokedText(history, op)}`),
-    ],
-    rows,
-    ...(left === 0
-      ? {}
-      : {
-          note: `On ${plural(left, 'more update')} of this key the replicas agree, or they are not listed.`,
-        }),
-  });
-}
-
-function numbers({ anomaly, history, updates, readings }: Story): Picture {
-  const rows = readings.map(({ op, replica, value }) => {
-    const before = updates.filter(
-      (update) => history.outcomeOf(update.op) === 'ok' && history.pairOf(update.op) < op,
-    );
-    const sum = before.reduce((total, update) => total + amountOf(history, update), 0);
-    const tone = anomaly.ops.includes(op) ? 'wrong' : 'plain';
+/** For sets and registers: the values that the witness updates, then those on which its reads differ. */
+function contents({ anomaly, history, updates, reads }: Replicated): Picture[] {
+  const has = ({ value }: Read, wanted: unknown) => isSame(value, wanted) || occurrences(value, wanted) > 0;
+  const byText = new Map<string, unknown>();
+  for (const op of updates)
+    if (anomaly.ops.includes(op)) byText.set(valueText(history.valueAt(op)), history.valueAt(op));
+  const { element, value: named = element } = (anomaly.detail ?? {}) as {
+    element?: unknown;
+    value?: unknown;
+  };
+  if (named !== undefined) byText.set(valueText(named), named);
+  for (const value of reads.flatMap((read) => read.value ?? []))
+    if (byText.size <= VALUES_MAX && !reads.every((read) => has(read, value)))
+      byText.set(valueText(value), value);
+  if (byText.size === 0) return [];
+  const rows = [...byText.values()].slice(0, VALUES_MAX).map((value) => {
+    const own = updates.filter((op) => isSame(history.valueAt(op), value));
+    const inWitness = own.filter((op) => anomaly.ops.includes(op));
+    const tone = named === undefined || isSame(value, named) ? 'wrong' : 'plain';
     return [
-      cell(replica),
-      cell(invokedText(history, op)),
-      cell(valueText(value), tone),
-      cell(sum),
-      cell(before.length, 'faint'),
+      cell(valueText(value)),
+      cell(opReferences(history, [...new Set([...inWitness, ...own])])),
+      // The last read is the one that contradicts what came before.
+      ...reads.map((read) =>
+        cell(has(read, value) ? 'present' : 'absent', read === reads.at(-1) ? tone : 'plain'),
+      ),
+    ];
+  });
+  return [
+    table({
+      title: 'Values in each read',
+      columns: ['value', 'updates', ...reads.map(({ op }) => opReference(history, op))],
+      rows,
+      ...(byText.size > VALUES_MAX && { note: `Only the first ${plural(VALUES_MAX, 'value')} are listed.` }),
+    }),
+  ];
+}
+
+/** A counter's value does not reveal its updates, so each read is compared with their sums. */
+function counts({ history, updates, reads }: Replicated): Picture {
+  const sum = (ops: readonly number[]) => ops.reduce((total, op) => total + amountOf(history, op), 0);
+  const rows = reads.map(({ op: read, value }) => {
+    const acknowledged = updates.filter((op) => history.outcomeOf(op) === 'ok' && history.pairOf(op) < read);
+    const possible = updates.filter((op) => history.outcomeOf(op) !== 'fail' && op < history.pairOf(read));
+    const signed = (sign: number) => sum(possible.filter((op) => Math.sign(amountOf(history, op)) === sign));
+    return [
+      cell(opReference(history, read)),
+      cell(valueText(value), read === reads.at(-1)!.op ? 'wrong' : 'plain'),
+      cell(sum(acknowledged)),
+      cell(`${signed(-1)} to ${signed(1)}`),
     ];
   });
   return table({
-    title: 'What each replica counts, and what was acknowledged before',
-    columns: ['replica', 'read at', 'returned', 'sum of updates', 'updates'],
+    title: 'Counter values, and the updates before each read',
+    columns: ['read', 'returned', 'sum of acknowledged updates', 'range of any subset of updates'],
     rows,
   });
 }
 
-function amountOf(history: History, { op, value }: Update): number {
-  const amount = typeof value === 'number' ? value : 1;
+function amountOf(history: History, op: number): number {
+  const amount = Number(history.valueAt(op) ?? 1);
   return history.fAt(op) === 'decrement' ? -amount : amount;
 }

@@ -1,14 +1,15 @@
 /** Dependency cycles between transactions: what each did, and why it precedes the next. */
-import type { Anomaly, AnomalyEdge, History } from '../../../src/index.ts';
+import type { Anomaly, AnomalyEdge } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { clip, momentText, NS_PER_MS, opText, plural } from '../format.ts';
+import { clip, opText, plural, typeHeadline } from '../format.ts';
+import { opReference } from '../operations.ts';
 import { type CycleStep, cycle } from '../picture.ts';
 
 const TEXT_CHARS_MAX = 240;
 
 /** The meaning of each kind of dependency edge. */
 const MEANINGS: Readonly<Record<string, string>> = {
-  ww: 'was overwritten by',
+  ww: 'wrote before',
   wr: 'was read by',
   rw: 'did not observe',
   realtime: 'completed before the start of',
@@ -21,8 +22,8 @@ const IN_A_ROW = new Set(['so', 'process']);
 
 /** Headlines for Adya's anomalies. */
 const HEADLINES: readonly (readonly [RegExp, string])[] = [
-  [/^G-single.*-realtime/, 'G-single-realtime: a transaction missed an earlier commit'],
-  [/^G-single.*-process/, 'G-single-process: a client missed its own commit'],
+  [/^G-single.*-realtime/, 'G-single-realtime: one anti-dependency against real-time order'],
+  [/^G-single.*-process/, "G-single-process: one anti-dependency against a client's order"],
   [/^G0/, 'G0: write cycle'],
   [/^G1a/, 'G1a: aborted read'],
   [/^G1b/, 'G1b: intermediate read'],
@@ -41,17 +42,23 @@ const view: AnomalyView = {
     const headline = headlineOf(anomaly);
     const { edges = [] } = anomaly;
     if (!isCycle(edges)) return { headline, pictures: [] };
-    const steps = edges.map((edge, i) => ({
-      name: `T${i + 1}`,
-      text: textOf(anomaly, edge.from) ?? clip(opText(history, edge.from), TEXT_CHARS_MAX),
-      note: noteOf(history, edge.from),
-      edge: edge.type,
-      meaning: MEANINGS[edge.type] ?? 'came before',
-      why: clip(edge.why, TEXT_CHARS_MAX),
-    }));
-    const described = new Map(edges.map(({ from }, i) => [from, `${steps[i]!.name}: ${steps[i]!.text}`]));
-    const title = 'Dependency cycle';
-    return { headline, pictures: [cycle(title, joined(steps))], told: described };
+    const transactions = transactionsOf(anomaly);
+    const steps = edges.map((edge) => {
+      // The explanation of an edge uses the checker's labels, which need not follow the cycle.
+      const { name = `op ${edge.from}`, value } = transactions.find(({ op }) => op === edge.from) ?? {};
+      return {
+        name,
+        text:
+          typeof value === 'string'
+            ? clip(value, TEXT_CHARS_MAX)
+            : opText(history, edge.from, TEXT_CHARS_MAX),
+        note: opReference(history, edge.from),
+        edge: edge.type,
+        meaning: MEANINGS[edge.type] ?? 'came before',
+        why: clip(edge.why, TEXT_CHARS_MAX),
+      };
+    });
+    return { headline, pictures: [cycle('Dependency cycle', joined(steps))] };
   },
 };
 export default view;
@@ -69,29 +76,26 @@ function joined(steps: readonly CycleStep[]): CycleStep[] {
       continue;
     }
     const next = steps[(i + 1) % steps.length]!;
-    const why = `${before.name} came before ${next.name}, with ${plural(left, 'operation')} between them.`;
+    const why = `${before.name} came before ${next.name}, by way of ${plural(left, 'other operation')} of the same client.`;
     kept[kept.length - 1] = { ...before, why };
   }
   return kept;
 }
 
 function headlineOf({ type }: Anomaly): string {
-  const words = type.replaceAll('-', ' ');
-  const known = HEADLINES.find(([pattern]) => pattern.test(type))?.[1];
-  return known ?? `${words.charAt(0).toUpperCase()}${words.slice(1)}`;
+  return HEADLINES.find(([pattern]) => pattern.test(type))?.[1] ?? typeHeadline(type);
 }
 
 function isCycle(edges: readonly AnomalyEdge[]): boolean {
   return edges.length > 1 && edges.every(({ to }, i) => to === edges[(i + 1) % edges.length]!.from);
 }
 
-/** As the transaction checker reports it. */
-function textOf({ detail }: Anomaly, op: number): string | undefined {
-  const { transactions } = (detail ?? {}) as { transactions?: readonly { op: number; value?: unknown }[] };
-  const value = transactions?.find((each) => each.op === op)?.value;
-  return typeof value === 'string' ? clip(value, TEXT_CHARS_MAX) : undefined;
+interface Transaction {
+  readonly op: number;
+  readonly name?: string;
+  readonly value?: unknown;
 }
 
-function noteOf(history: History, op: number): string {
-  return `process ${history.processAt(op)}, at ${momentText(history.timeNsAt(op) / NS_PER_MS)}`;
+function transactionsOf({ detail }: Anomaly): readonly Transaction[] {
+  return (detail as { transactions?: readonly Transaction[] } | undefined)?.transactions ?? [];
 }

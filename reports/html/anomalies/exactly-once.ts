@@ -1,76 +1,90 @@
 /** Lost, duplicated and unexpected effects: every attempt of the request, and its entries in the ledger. */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { TYPE } from '../../../src/index.ts';
-import { describeLists, elementOf, invokedText, positionsOf, responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { countText, valueText } from '../format.ts';
-import { type Cell, cell, type Picture, table } from '../picture.ts';
+import { countText, plural, typeHeadline, valueText } from '../format.ts';
+import { opReference, opsOnKey, responseOf } from '../operations.ts';
+import { cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'lost-effect': 'Lost effect of an acknowledged request',
   'duplicated-effect': 'Duplicate effect of one request',
   'aborted-effect': 'A failed request took effect',
-  'unexpected-effect': 'Unexpected effect without a request',
+  'unexpected-effect': 'Unexpected effect: it had not been requested',
   'stale-effect': 'Stale effect: accepted from a former lock holder',
 };
+const OUTCOMES = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' } as const;
 const NEAR = 2;
+const ROWS_MAX = 8;
 
 const view: AnomalyView = {
   checkers: ['exactly-once'],
   explain({ anomaly, history }) {
-    const headline = HEADLINES[anomaly.type] ?? 'Exactly-once violated';
-    const id = elementOf(anomaly, 'id');
-    if (id === undefined) return { headline, pictures: [] };
-    const pictures = [attempts(anomaly, history, id), ...ledgers(anomaly, history, id)];
-    return { headline, pictures, told: describeLists(history, anomaly.ops, id) };
+    const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
+    const { id } = (anomaly.detail ?? {}) as { id?: unknown };
+    const reads = anomaly.ops.filter(
+      (op) => history.fAt(op) !== 'submit' && Array.isArray(responseOf(history, op)),
+    );
+    const summaries = new Map(reads.map((op) => [op, summaryOf(history, op, id)]));
+    if (id === undefined) return { headline, pictures: [], summaries };
+    const pictures = [attempts(anomaly, history, id), ...reads.map((op) => ledger(history, op, id))];
+    return { headline, pictures, summaries };
   },
 };
 export default view;
 
-/** Every attempt of the request; a client retries when it gets no response. */
-function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
-  const text = JSON.stringify(id);
-  const rows: Cell[][] = [];
-  const submit = history.fs.indexOf('submit');
-  const { f, type } = history.columns();
-  for (let i = 0; i < history.length; i++) {
-    if (f[i] !== submit || type[i] !== TYPE.invoke || history.keyAt(i) !== key) continue;
-    if (JSON.stringify(history.valueAt(i)) !== text) continue;
-    const outcome = history.outcomeOf(i);
-    const said = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' }[outcome];
-    rows.push([cell(`process ${history.processAt(i)}`), cell(invokedText(history, i)), cell(said)]);
-  }
-  if (rows.length === 0) rows.push([cell('nobody', 'wrong'), cell(''), cell('')]);
-  return table({ title: `Submissions of ${valueText(id)}`, columns: ['client', 'at', 'outcome'], rows });
+/** An entry is an id, `[id, count]` or `{ id, count }`. */
+function effectsIn(entry: unknown, wanted: unknown): number {
+  if (typeof entry !== 'object' || entry === null) return Number(entry === wanted);
+  const { id, count = 1 } = Array.isArray(entry)
+    ? { id: entry[0], count: entry[1] }
+    : (entry as Record<string, unknown>);
+  return id === wanted ? Number(count) : 0;
 }
 
-/** The neighbours of each ledger entry with the id, or the end of the ledger if it is missing. */
-function ledgers({ ops }: Anomaly, history: History, id: unknown): Picture[] {
-  return ops.flatMap((op) => {
-    const list = responseOf(history, op);
-    if (!Array.isArray(list)) return [];
-    const places = positionsOf(list, id);
-    const near = (place: number) => list.slice(Math.max(0, place - NEAR), place + NEAR + 1);
-    const rows = places.map((place) => [
-      cell(countText(place)),
-      cell(valueText(list[place]), places.length > 1 ? 'wrong' : 'plain'),
-      cell(
-        near(place)
-          .map((item) => valueText(item))
-          .join(' '),
-        'faint',
-      ),
+function effectCount(entries: readonly unknown[], id: unknown): number {
+  return entries.reduce((sum: number, entry) => sum + effectsIn(entry, id), 0);
+}
+
+function summaryOf(history: History, op: number, id: unknown): string {
+  const entries = responseOf(history, op) as unknown[];
+  const size = `${history.fAt(op)} → a ledger of length ${countText(entries.length)}`;
+  return id === undefined
+    ? size
+    : `${size}, with ${plural(effectCount(entries, id), 'effect')} of ${valueText(id)}`;
+}
+
+/** Every attempt of the request; a client retries when it gets no response. */
+function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
+  const ops = opsOnKey(history, key).filter(
+    (op) => history.fAt(op) === 'submit' && history.valueAt(op) === id,
+  );
+  const rows = ops
+    .slice(0, ROWS_MAX)
+    .map((op) => [cell(opReference(history, op)), cell(OUTCOMES[history.outcomeOf(op)])]);
+  return table({
+    title: `Submissions of ${valueText(id)}`,
+    columns: ['submission', 'outcome'],
+    rows: rows.length > 0 ? rows : [[cell('none', 'wrong'), cell('')]],
+    ...(ops.length > ROWS_MAX && { note: `And ${ops.length - ROWS_MAX} more.` }),
+  });
+}
+
+/** The neighbours of each entry with the id, if it has any. */
+function ledger(history: History, op: number, id: unknown): Picture {
+  const entries = responseOf(history, op) as unknown[];
+  const textOf = (some: readonly unknown[]) => some.map((entry) => valueText(entry)).join(' ');
+  const positions = entries.flatMap((entry, i) => (effectsIn(entry, id) > 0 ? [i] : []));
+  const rows = positions
+    .slice(0, ROWS_MAX)
+    .map((i) => [
+      cell(countText(i)),
+      cell(valueText(entries[i]), 'wrong'),
+      cell(textOf(entries.slice(Math.max(0, i - NEAR), i + NEAR + 1)), 'faint'),
     ]);
-    const end = list.slice(-2 * NEAR - 1).map((item) => valueText(item));
-    const missing = [
-      cell('nowhere', 'wrong'),
-      cell(`${valueText(id)} is missing`, 'wrong'),
-      cell(`… ${end.join(' ')}`, 'faint'),
-    ];
-    return table({
-      title: `The ${countText(list.length)} effects that were read at ${invokedText(history, op)}`,
-      columns: ['index', 'effect', 'neighbours'],
-      rows: rows.length > 0 ? rows : [missing],
-    });
+  const missing = [cell(''), cell(`${valueText(id)} is missing`, 'wrong'), cell('')];
+  return table({
+    title: `The ledger returned by ${opReference(history, op)}`,
+    columns: ['index', 'entry', 'neighbours'],
+    rows: rows.length > 0 ? rows : [missing],
   });
 }

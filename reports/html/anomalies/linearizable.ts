@@ -2,14 +2,15 @@
  * Linearizability violations: the longest valid linearization, the state after each of its operations, and
  * why no operation can extend it.
  */
-import type { Anomaly } from '../../../src/index.ts';
-import type { AnomalyView, Evidence, Explanation } from '../explained.ts';
+import type { Anomaly, History } from '../../../src/index.ts';
+import type { AnomalyView } from '../explained.ts';
 import { opText, plural } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
 interface Detail {
   /** How the operations contradict each other. */
   readonly shape: string;
+  readonly model: string;
   /** The operation whose response is impossible. */
   readonly last: number;
   readonly linearized: readonly { readonly op: number; readonly state?: string }[];
@@ -22,10 +23,10 @@ interface Detail {
 const ORDER_MAX = 6;
 
 const HEADLINES: Readonly<Record<string, string>> = {
-  'never-set': 'Garbage read: a value that was never written',
-  'used-twice': 'Duplicate write: one change took effect twice',
-  returned: 'Stale read: an overwritten value reappeared',
-  passed: 'A read is outside the bounds of the acknowledged operations',
+  'never-set': 'Impossible value: no operation had set it',
+  'used-twice': 'One state was consumed twice',
+  returned: 'An overwritten state reappeared',
+  passed: 'A counter is behind its completed operations',
 };
 
 const view: AnomalyView = {
@@ -34,7 +35,7 @@ const view: AnomalyView = {
     const detail = detailOf(anomaly);
     if (detail === null) return null;
     return {
-      headline: headlineOf(detail),
+      headline: headlineOf(detail, history),
       pictures: [furthestOrder(detail, history), ...deadEnds(detail, history)],
     };
   },
@@ -46,39 +47,45 @@ function detailOf({ detail }: Anomaly): Detail | null {
   return known?.linearized === undefined || known.next === undefined ? null : (known as Detail);
 }
 
-function headlineOf({ shape, fate }: Detail): Explanation['headline'] {
+function headlineOf({ shape, fate, model, last }: Detail, history: History): string {
+  if (/mutex/.test(model)) return 'Lock history is not linearizable';
+  const isRead = /^(read|get)$/.test(history.fAt(last));
   if (shape === 'returned' && fate === 'lost') return 'Lost write';
-  if (shape === 'returned' && fate === 'hidden') return 'Stale read';
+  if (shape === 'returned' && isRead) return 'Stale read';
   return HEADLINES[shape] ?? 'Not linearizable';
 }
 
-function furthestOrder(detail: Detail, history: Evidence['history']): Picture {
+function furthestOrder(detail: Detail, history: History): Picture {
   const { linearized, last, state } = detail;
   const shown = linearized.length > ORDER_MAX + 1 ? linearized.slice(-ORDER_MAX) : linearized;
   const skipped = linearized.length - shown.length;
-  const rows = shown.map(({ op, state: after }, i) => [
-    cell(skipped + i + 1, 'faint'),
+  const rows = shown.map(({ op, state: after }) => [
+    cell(op, 'faint'),
     cell(opText(history, op)),
     cell(after ?? ''),
   ]);
   const end = [
-    cell('✗', 'wrong'),
+    cell(last, 'wrong'),
     cell(opText(history, last), 'wrong'),
     cell(`impossible: the state is ${state}`, 'wrong'),
   ];
   return table({
-    title: 'Longest valid linearization',
-    columns: ['', 'operation', 'state afterwards'],
+    title: 'Longest valid linearization of the witness',
+    columns: ['op', 'operation', 'state afterwards'],
     rows: [...rows, end],
-    ...(skipped === 0 ? {} : { note: `After ${plural(skipped, 'earlier operation')}.` }),
+    ...(skipped === 0 ? {} : { note: 'Earlier operations are not listed.' }),
   });
 }
 
 /** The other concurrent operations, none of which can extend the linearization. */
-function deadEnds({ next, last }: Detail, history: Evidence['history']): Picture[] {
+function deadEnds({ next, last }: Detail, history: History): Picture[] {
   const others = next.filter(({ op }) => op !== last);
   if (others.length === 0) return [];
-  const rows = others.map(({ op, why }) => [cell(opText(history, op)), cell(why, 'faint')]);
-  const title = `${plural(others.length, 'other operation')} could have come next, but cannot extend it`;
-  return [table({ title, columns: ['operation', 'why not'], rows, folded: true })];
+  const rows = others.map(({ op, why }) => [
+    cell(op, 'faint'),
+    cell(opText(history, op)),
+    cell(why, 'faint'),
+  ]);
+  const title = `${plural(others.length, 'other operation')} cannot complete it either`;
+  return [table({ title, columns: ['op', 'operation', 'why not'], rows, folded: true })];
 }

@@ -1,85 +1,164 @@
 /**
- * Lost, duplicated and reordered log messages: the surrounding offsets, as each operation of the witness sent
- * or polled them.
+ * Lost, duplicated and reordered log messages: the offsets around them, as each operation of the witness sent
+ * or polled them. Operations span several keys, so everything is restricted to the key of the anomaly.
  */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { valueText } from '../format.ts';
-import { cell, type Picture, table } from '../picture.ts';
+import { clip, plural, typeHeadline, valueText } from '../format.ts';
+import { isSame, opReference, opsOnKey, responseOf } from '../operations.ts';
+import { type Cell, cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: readonly (readonly [RegExp, string])[] = [
-  [/lost-write|unseen/, 'Lost message: acknowledged but never delivered'],
-  [/skip/, 'A consumer skipped a message'],
-  [/nonmonotonic|order/, 'Messages out of order'],
-  [/duplicate/, 'Duplicate message in the log'],
-  [/inconsistent/, 'Inconsistent offsets: two messages at one offset'],
-  [/G1a|aborted/, 'Aborted read: an uncommitted message was delivered'],
+  [/^(lost-write|unseen)$/, 'Lost message: committed but never delivered'],
+  [/poll-skip$/, 'A consumer skipped a message'],
+  [/nonmonotonic-poll$/, 'A consumer went backwards in the log'],
+  [/nonmonotonic-send$/, 'Messages of one producer are out of order'],
+  [/send-skip$/, 'Messages of one operation are not contiguous'],
+  [/^duplicate$/, 'Duplicate message in the log'],
+  [/^inconsistent-offsets$/, 'Inconsistent offsets: two messages at one offset'],
+  [/^G1a$/, 'G1a: a message whose send failed was delivered'],
+  [/^G1c/, 'G1c: circular information flow'],
+  [/^precommitted-read$/, 'A transaction polled its own uncommitted message'],
+  [/^unwritten-message$/, 'Garbage read: a message that had not been sent'],
 ];
-/** Offsets shown around those that matter. */
-const NEAR = 2;
+/** Offsets shown around those of the anomaly. */
+const NEAR = 1;
 const ROWS_MAX = 14;
+const COLUMNS_MAX = 5;
+/** A longer poll is summarized by its range of offsets. */
+const POLLED_MAX = 3;
+const SUMMARY_CHARS_MAX = 200;
+
+interface Message {
+  readonly isSent: boolean;
+  /** Null if unknown, as for a send that timed out. */
+  readonly offset: number | null;
+  readonly value: unknown;
+}
+
+interface Activity {
+  readonly op: number;
+  readonly messages: readonly Message[];
+}
 
 const view: AnomalyView = {
   checkers: ['log'],
   explain({ anomaly, history }) {
-    const known = HEADLINES.find(([pattern]) => pattern.test(anomaly.type));
-    const headline = known?.[1] ?? 'Log order violated';
-    return { headline, pictures: logAround(anomaly, history) };
+    const headline =
+      HEADLINES.find(([pattern]) => pattern.test(anomaly.type))?.[1] ?? typeHeadline(anomaly.type);
+    // A cycle spans several keys.
+    if (anomaly.edges !== undefined) return { headline, pictures: [] };
+    const activityOf = (op: number) => ({ op, messages: messagesOf(history, op, anomaly.key) });
+    const named = anomaly.ops.map(activityOf);
+    const hasMessages = ({ op, messages }: Activity) =>
+      messages.length > 0 || listsIn(responseOf(history, op)).some(([f]) => f === 'poll');
+    const summaries = new Map(
+      named
+        .filter(hasMessages)
+        .map(({ op, messages }) => [op, summaryOf(history.fAt(op), messages, anomaly.key)]),
+    );
+    // The proof may not need the send, but a reader wants to see it, especially if it timed out.
+    const wanted = valuesOf(anomaly);
+    const senders = opsOnKey(history, history.keyAt(anomaly.ops[0]!))
+      .filter((op) => history.fAt(op) !== 'poll' && !anomaly.ops.includes(op))
+      .filter((op) => sendsOf(history.valueAt(op), anomaly.key).some(({ value }) => isAmong(wanted, value)));
+    const activities = [...named, ...senders.map(activityOf)].filter(({ messages }) => messages.length > 0);
+    const columns = activities.slice(0, COLUMNS_MAX).sort((a, b) => a.op - b.op);
+    return { headline, pictures: logAround(anomaly, history, columns), summaries };
   },
 };
 export default view;
 
-/** One operation's view of the log of a key, by offset. */
-interface LogActivity {
-  readonly title: string;
-  readonly messages: ReadonlyMap<number, unknown>;
+/** The messages that the anomaly is about. */
+function valuesOf({ detail }: Anomaly): unknown[] {
+  const {
+    value,
+    values = [],
+    leftOut,
+  } = (detail ?? {}) as { value?: unknown; values?: unknown[]; leftOut?: unknown };
+  return [value, ...values, leftOut].filter((each) => each !== undefined);
 }
 
-function logAround({ ops, key, detail }: Anomaly, history: History): Picture[] {
-  const described = ops.map((op) => activityOf(history, op, key)).filter(({ messages }) => messages.size > 0);
-  const wanted = new Set(JSON.stringify(Object.values(detail ?? {}).flat()).match(/[\w.-]+/g) ?? []);
-  const offsets = [...new Set(described.flatMap(({ messages }) => [...messages.keys()]))].sort(
-    (a, b) => a - b,
-  );
-  const matter = offsets.filter((offset) =>
-    described.some(({ messages }) => messages.has(offset) && wanted.has(String(messages.get(offset)))),
-  );
-  const near = offsets.filter((offset) => matter.some((other) => Math.abs(other - offset) <= NEAR));
-  if (near.length === 0) return [];
-  const rows = near
-    .slice(0, ROWS_MAX)
-    .map((offset) => [cell(offset), ...described.map(({ messages }) => cellOf(messages, offset))]);
+function isAmong(values: readonly unknown[], value: unknown): boolean {
+  return values.some((each) => isSame(each, value));
+}
+
+function logAround(anomaly: Anomaly, history: History, activities: readonly Activity[]): Picture[] {
+  const wanted = valuesOf(anomaly);
+  const all = activities.flatMap(({ messages }) => messages);
+  const marked = all.filter(({ value }) => isAmong(wanted, value));
+  if (marked.length === 0) return [];
+  const offsets = [...new Set(all.flatMap(({ offset }) => offset ?? []))].sort((a, b) => a - b);
+  const isMarked = (offset: number | null) => marked.some((message) => message.offset === offset);
+  const near = offsets.filter((_, i) => offsets.slice(Math.max(0, i - NEAR), i + NEAR + 1).some(isMarked));
+  const unknown = isMarked(null) ? [null] : [];
+  const rows = [...near.slice(0, ROWS_MAX), ...unknown].map((offset) => [
+    cell(offset ?? 'unknown'),
+    ...activities.map(({ messages }) => cellOf(messages, offset, wanted)),
+  ]);
   return [
     table({
-      title: `The log of key ${valueText(key)}, as each operation saw it`,
-      columns: ['offset', ...described.map(({ title }) => title)],
+      title: `The log of key ${valueText(anomaly.key)}, as each operation saw it`,
+      columns: ['offset', ...activities.map(({ op }) => opReference(history, op))],
       rows,
     }),
   ];
 }
 
-/** A gap inside a poll is the anomaly. */
-function cellOf(messages: LogActivity['messages'], offset: number) {
-  if (messages.has(offset)) return cell(valueText(messages.get(offset)));
-  const known = [...messages.keys()];
-  const isGap = offset > Math.min(...known) && offset < Math.max(...known);
-  return isGap ? cell('✗ skipped', 'wrong') : cell('');
+function cellOf(messages: readonly Message[], offset: number | null, wanted: readonly unknown[]): Cell {
+  const here = messages.filter(
+    (each) => each.offset === offset && (offset !== null || isAmong(wanted, each.value)),
+  );
+  const text = here
+    .map(({ isSent, value }) => `${isSent ? 'sent' : 'polled'} ${valueText(value)}`)
+    .join(', ');
+  if (here.length > 0)
+    return cell(text, here.some(({ value }) => isAmong(wanted, value)) ? 'wrong' : 'plain');
+  const polled = messages.flatMap((each) => (each.isSent ? [] : (each.offset ?? [])));
+  const isGap =
+    offset !== null && polled.some((each) => each < offset) && polled.some((each) => each > offset);
+  return isGap ? cell('skipped', 'wrong') : cell('');
 }
 
-function activityOf(history: History, op: number, key: Anomaly['key']): LogActivity {
-  const answer = responseOf(history, op);
-  const messages = new Map<number, unknown>();
-  for (const micro of Array.isArray(answer) ? answer : []) {
-    const [f, first, sent] = Array.isArray(micro) ? micro : [];
-    const pairs =
-      f === 'send' && String(first) === String(key) ? [sent] : f === 'poll' ? polled(first, key) : [];
-    for (const pair of pairs) if (Array.isArray(pair) && pair[0] !== null) messages.set(pair[0], pair[1]);
-  }
-  return { title: `${history.fAt(op)} of process ${history.processAt(op)}`, messages };
+/** `poll, key 3: polled 12 messages at offsets 40 to 51` */
+function summaryOf(f: string, messages: readonly Message[], key: Anomaly['key']): string {
+  const one = ({ isSent, value, offset }: Message) =>
+    `${isSent ? 'sent' : 'polled'} ${valueText(value)}${offset === null ? '' : ` at offset ${offset}`}`;
+  const polled = messages.filter(({ isSent }) => !isSent);
+  const offsets = polled.flatMap(({ offset }) => offset ?? []).sort((a, b) => a - b);
+  const range = offsets.length === 0 ? '' : ` at offsets ${offsets[0]} to ${offsets.at(-1)}`;
+  const parts =
+    polled.length <= POLLED_MAX
+      ? messages.map(one)
+      : [
+          ...messages.filter(({ isSent }) => isSent).map(one),
+          `polled ${plural(polled.length, 'message')}${range}`,
+        ];
+  return clip(`${f}, key ${key}: ${parts.join(', ') || 'no messages'}`, SUMMARY_CHARS_MAX);
 }
 
-function polled(byKey: unknown, key: Anomaly['key']): readonly unknown[] {
-  const list = (byKey as Readonly<Record<string, unknown>> | undefined)?.[String(key)];
-  return Array.isArray(list) ? list : [];
+/** What an operation sent and polled on a key. Only its sends are known if it did not succeed. */
+function messagesOf(history: History, op: number, key: Anomaly['key']): Message[] {
+  if (history.outcomeOf(op) !== 'ok') return sendsOf(history.valueAt(op), key);
+  return listsIn(responseOf(history, op)).flatMap((micro) => {
+    if (micro[0] !== 'poll') return sendsOf([micro], key);
+    const pairs = (micro[1] as Readonly<Record<string, unknown>> | null | undefined)?.[String(key)];
+    return listsIn(pairs).map(([offset, value]) => ({
+      isSent: false,
+      offset: offset as number | null,
+      value,
+    }));
+  });
+}
+
+function sendsOf(micros: unknown, key: Anomaly['key']): Message[] {
+  const sends = listsIn(micros).filter(([f, to]) => f === 'send' && String(to) === String(key));
+  return sends.map(([, , sent]) => {
+    const [offset, value] = Array.isArray(sent) ? sent : [null, sent];
+    return { isSent: true, offset, value };
+  });
+}
+
+function listsIn(value: unknown): unknown[][] {
+  return Array.isArray(value) ? value.filter(Array.isArray) : [];
 }

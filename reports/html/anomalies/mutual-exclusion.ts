@@ -1,76 +1,62 @@
 /** A lock with too many holders: the interval in which each certainly held it, on one axis. */
-import type { Anomaly, History } from '../../../src/index.ts';
-import { NONE, TYPE } from '../../../src/index.ts';
+import type { History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { durationText, momentText, NS_PER_MS, valueText } from '../format.ts';
+import { durationText, momentText, NS_PER_MS, typeHeadline } from '../format.ts';
+import { opReference } from '../operations.ts';
 import { axisOf, barCell, cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'too-many-holders': 'Mutual exclusion violated',
   'duplicate-token': 'Duplicate fencing token',
-  'token-not-increasing': 'Fencing token decreased',
+  'token-not-increasing': 'Fencing token did not increase',
   'stale-token-accepted': 'Stale fencing token accepted',
 };
+
+/** As the checker computed it: leases, crashes and failed releases all shorten a hold. */
+interface Hold {
+  readonly acquire: number;
+  /** The last event at which it was certainly held. */
+  readonly until: number;
+}
 
 const view: AnomalyView = {
   checkers: ['mutual-exclusion'],
   explain({ anomaly, history }) {
-    const headline = HEADLINES[anomaly.type] ?? 'Lock violated';
-    return { headline, pictures: anomaly.type === 'too-many-holders' ? [holds(anomaly, history)] : [] };
+    const { holds } = (anomaly.detail ?? {}) as { holds?: readonly Hold[] };
+    return {
+      headline: HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type),
+      pictures: holds === undefined ? [] : [overlap(holds, history)],
+    };
   },
 };
 export default view;
 
-interface Hold {
-  readonly acquire: number;
-  readonly fromMs: number;
-  /** When its release was invoked, or the end of the run. */
-  readonly untilMs: number;
-  readonly isReleased: boolean;
-}
-
-function holds({ ops }: Anomaly, history: History): Picture {
-  const all = ops.map((acquire) => holdOf(history, acquire));
-  const begin = Math.max(...all.map(({ fromMs }) => fromMs));
-  const end = Math.min(...all.map(({ untilMs }) => untilMs));
-  // Only the surroundings: a hold may last until the end of the run.
-  const around = Math.max(end - begin, 1);
-  const [first, last] = [Math.min(...all.map(({ fromMs }) => fromMs)), end + around];
-  const bar = axisOf([first, last]);
-  const rows = all.map(({ acquire, fromMs, untilMs, isReleased }) => [
-    cell(`process ${history.processAt(acquire)}`),
-    cell(valueText(history.valueAt(history.pairOf(acquire)))),
-    cell(`from ${momentText(fromMs)} ${isReleased ? `to ${momentText(untilMs)}` : 'on'}`),
+function overlap(holds: readonly Hold[], history: History): Picture {
+  const msOf = (event: number) => history.timeNsAt(event) / NS_PER_MS;
+  const spans = holds.map(({ acquire, until }) => ({
+    acquire,
+    fromMs: msOf(history.pairOf(acquire)),
+    untilMs: msOf(until),
+  }));
+  const start = Math.max(...spans.map(({ fromMs }) => fromMs));
+  const end = Math.min(...spans.map(({ untilMs }) => untilMs));
+  // A hold may last until the end of the run, so the axis ends soon after the overlap.
+  const last = end + Math.max(end - start, 1);
+  const bar = axisOf([...spans.map(({ fromMs }) => fromMs), last]);
+  const rows = spans.map(({ acquire, fromMs, untilMs }) => [
+    cell(opReference(history, acquire)),
+    cell(`${momentText(fromMs)} to ${momentText(untilMs)}`),
     barCell(bar(fromMs, Math.min(untilMs, last))),
   ]);
-  const both = [
+  const all = [
     cell('all at once', 'wrong'),
-    cell(''),
-    cell(`for ${durationText(end - begin)}`, 'wrong'),
-    barCell(bar(begin, end), 'wrong'),
+    cell(`${momentText(start)} to ${momentText(end)}`, 'wrong'),
+    barCell(bar(start, end), 'wrong'),
   ];
   return table({
     title: 'When the lock was certainly held',
-    columns: ['client', 'acquired', 'held', 'timeline'],
-    rows: [...rows, both],
+    columns: ['acquired by', 'held', 'timeline'],
+    rows: [...rows, all],
+    ...(end > start && { note: `The holds overlap for at least ${durationText(end - start)}.` }),
   });
-}
-
-/** Until the same process invoked the release, or any operation after it had lost the lock. */
-function holdOf(history: History, acquire: number): Hold {
-  const got = history.pairOf(acquire);
-  const fromMs = history.timeNsAt(got) / NS_PER_MS;
-  const release = releaseAfter(history, got);
-  const end = release === NONE ? history.length - 1 : release;
-  return { acquire, fromMs, untilMs: history.timeNsAt(end) / NS_PER_MS, isReleased: release !== NONE };
-}
-
-function releaseAfter(history: History, got: number): number {
-  const { process, type } = history.columns();
-  const key = history.keyAt(got);
-  for (let i = got + 1; i < history.length; i++) {
-    if (process[i] !== process[got] || type[i] !== TYPE.invoke) continue;
-    if (history.fAt(i) === 'release' && history.keyAt(i) === key) return i;
-  }
-  return NONE;
 }

@@ -1,8 +1,8 @@
 /** The window that overflowed: what was granted in it, request by request, beside what the bound allows. */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
-import { durationText, momentText, NS_PER_MS, plural } from '../format.ts';
+import { durationText, NS_PER_MS, plural } from '../format.ts';
+import { opReference, responseOf } from '../operations.ts';
 import { axisOf, barCell, cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
@@ -10,7 +10,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'wrongly-denied': 'Request denied below the limit',
   'more-than-asked': 'More granted than requested',
 };
-const ROWS_MAX = 14;
+const ROWS_MAX = 8;
 
 interface Detail {
   readonly granted: number;
@@ -33,14 +33,13 @@ function windowOf({ ops, detail }: Anomaly, history: History): Picture {
   const bar = axisOf([fromMs, toMs]);
   let total = 0;
   const all = ops.map((op) => {
-    const got = responseOf(history, op);
-    total += typeof got === 'number' ? got : got === true ? 1 : 0;
+    const permits = grantedTo(history, op);
+    total += permits;
     const [from, until] = [op, history.pairOf(op)].map((i) => history.timeNsAt(i) / NS_PER_MS);
     const tone = total > allowed ? 'wrong' : 'plain';
     return [
-      cell(`process ${history.processAt(op)}`),
-      cell(momentText(from!)),
-      cell(String(got)),
+      cell(opReference(history, op)),
+      cell(round(permits)),
       cell(round(total), tone),
       barCell(bar(from!, until!), tone),
     ];
@@ -50,10 +49,18 @@ function windowOf({ ops, detail }: Anomaly, history: History): Picture {
   const note = `In ${durationText(toMs - fromMs)} ${round(granted)} were granted, and ${round(allowed)} are allowed.`;
   return table({
     title: 'The window that overflowed',
-    columns: ['client', 'requested at', 'granted', 'total', 'timeline'],
+    columns: ['request', 'granted', 'total', 'timeline'],
     rows,
-    note: before === 0 ? note : `${note} ${plural(before, 'earlier request')} are not listed.`,
+    note: before === 0 ? note : `${note} Not listed: ${plural(before, 'earlier request')}.`,
   });
+}
+
+/** A response of `true` grants all that was requested. */
+function grantedTo(history: History, op: number): number {
+  const response = responseOf(history, op);
+  if (response !== true) return Number(response);
+  const request = history.valueAt(op) as number | { permits?: number } | null;
+  return typeof request === 'number' ? request : (request?.permits ?? 1);
 }
 
 function round(amount: number): string {

@@ -3,10 +3,9 @@
  * returned, around their differences.
  */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { TYPE } from '../../../src/index.ts';
-import { responseOf } from '../element-tables.ts';
 import type { AnomalyView } from '../explained.ts';
 import { countText, opText, plural, valueText } from '../format.ts';
+import { isSame, opReference, opsOnKey, responseOf } from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 
 type Change = readonly [revision: number, key: unknown, value: unknown];
@@ -45,25 +44,26 @@ const view: AnomalyView = {
     return {
       headline,
       pictures: picturesOf(anomaly, history, op),
-      told: describeResponses(anomaly, history),
+      summaries: describeResponses(anomaly, history),
     };
   },
 };
 export default view;
 
 function picturesOf({ ops }: Anomaly, history: History, op: number): Picture[] {
-  const answer = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
-  const made = changesOf(history);
+  const response = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
+  const updates = updatesOf(history, op);
+  const made = changesOf(history, updates);
   const pairs =
-    answer.events !== undefined
+    response.events !== undefined
       ? besideWatch(history, op, made)
-      : answer.items !== undefined
-        ? besideState(answer as State, { made, uncertain: uncertainKeys(history) })
+      : response.items !== undefined
+        ? besideState(response as State, { made, uncertain: uncertainKeys(history, updates) })
         : [];
   const named = ops.flatMap((other) => writtenBy(history, other).map(([key]) => key));
   const wrong = pairs.filter((pair) => pair.wrong !== null);
   const relevant = wrong.filter((pair) => named.includes(changeOf(pair)[1]));
-  return differing(history.fAt(op), pairs, relevant.length > 0 ? relevant : wrong);
+  return differing(opReference(history, op), pairs, relevant.length > 0 ? relevant : wrong);
 }
 
 /** Keys and values that a write or a delete has changed, or tried to. */
@@ -73,15 +73,17 @@ function writtenBy(history: History, op: number): readonly (readonly [key: unkno
   return f === 'write' ? (history.valueAt(op) as [unknown, unknown][]) : [];
 }
 
+/** The operations that led to the state that `op` observed. A restore starts another history of revisions. */
+function updatesOf(history: History, op: number): number[] {
+  const ops = opsOnKey(history, history.keyAt(op));
+  const restore = ops.find((each) => history.fAt(each) === 'restore' && history.outcomeOf(each) !== 'fail');
+  return restore === undefined ? ops : ops.filter((each) => each < restore);
+}
+
 /** Keys with an indeterminate change. */
-function uncertainKeys(history: History): ReadonlySet<unknown> {
-  const { type } = history.columns();
-  const keys = new Set<unknown>();
-  for (let op = 0; op < history.length; op++) {
-    if (type[op] !== TYPE.invoke || !history.isClient(op) || history.outcomeOf(op) !== 'info') continue;
-    for (const [key] of writtenBy(history, op)) keys.add(key);
-  }
-  return keys;
+function uncertainKeys(history: History, updates: readonly number[]): ReadonlySet<unknown> {
+  const uncertain = updates.filter((op) => history.outcomeOf(op) === 'info');
+  return new Set(uncertain.flatMap((op) => writtenBy(history, op).map(([key]) => key)));
 }
 
 interface Watched {
@@ -95,11 +97,9 @@ interface State {
 }
 
 /** The acknowledged writes, in revision order. */
-function changesOf(history: History): Change[] {
-  const { type } = history.columns();
+function changesOf(history: History, updates: readonly number[]): Change[] {
   const changes: Change[] = [];
-  for (let op = 0; op < history.length; op++) {
-    if (type[op] !== TYPE.invoke || !history.isClient(op)) continue;
+  for (const op of updates) {
     const revision = responseOf(history, op);
     if (typeof revision !== 'number') continue;
     for (const [key, value] of writtenBy(history, op)) changes.push([revision, key, value]);
@@ -119,18 +119,24 @@ const idOf = ([revision, key]: Change) => JSON.stringify([revision, key]);
 function besideWatch(history: History, op: number, made: readonly Change[]): Pair[] {
   const { from, key } = history.valueAt(op) as { from: number; key?: unknown };
   const { events, next } = responseOf(history, op) as Watched;
-  const isAsked = (change: Change) => change[0] >= from && (key === undefined || change[1] === key);
+  const isRequested = (change: Change) => change[0] >= from && (key === undefined || change[1] === key);
   const known = new Map(made.filter((change) => change[0] < next).map((change) => [idOf(change), change]));
   const given = new Set(events.map(idOf));
   const seen = new Set<string>();
   const pairs = events.map((event, i): Pair => {
-    const isTwice = seen.has(idOf(event));
+    const isDuplicate = seen.has(idOf(event));
     seen.add(idOf(event));
-    const isBack = i > 0 && event[0] < events[i - 1]![0];
-    const wrong = isTwice ? 'duplicate' : !isAsked(event) ? 'not requested' : isBack ? 'out of order' : null;
+    const isReordered = i > 0 && event[0] < events[i - 1]![0];
+    const wrong = isDuplicate
+      ? 'duplicate'
+      : !isRequested(event)
+        ? 'not requested'
+        : isReordered
+          ? 'out of order'
+          : null;
     return { made: known.get(idOf(event)), given: event, wrong };
   });
-  const missing = [...known.values()].filter((change) => isAsked(change) && !given.has(idOf(change)));
+  const missing = [...known.values()].filter((change) => isRequested(change) && !given.has(idOf(change)));
   const lost = missing.map((change): Pair => ({ made: change, given: undefined, wrong: 'missing' }));
   return [...pairs, ...lost].sort((a, b) => revisionOf(a) - revisionOf(b));
 }
@@ -154,8 +160,8 @@ function besideState(
 function discrepancyOf(was: Change | undefined, is: Change | undefined): string | null {
   if (is === undefined) return was === undefined || was[2] === null ? null : 'missing';
   if (was === undefined || is[0] > was[0]) return null;
-  if (is[0] === was[0]) return is[2] === was[2] ? null : 'different value';
-  return is[2] === was[2] ? 'different revision' : 'an older change';
+  if (is[0] === was[0]) return isSame(is[2], was[2]) ? null : 'different value';
+  return isSame(is[2], was[2]) ? 'different revision' : 'an older change';
 }
 
 function changeOf({ made, given }: Pair): Change {
@@ -168,17 +174,17 @@ function revisionOf(pair: Pair): number {
 
 /** Around the pairs that matter, with their neighbours. */
 function differing(what: string, pairs: readonly Pair[], relevant: readonly Pair[]): Picture[] {
-  const places = relevant.map((pair) => pairs.indexOf(pair));
-  const near = pairs.filter((_, i) => places.some((place) => Math.abs(place - i) <= NEAR));
+  const positions = relevant.map((pair) => pairs.indexOf(pair));
+  const near = pairs.filter((_, i) => positions.some((position) => Math.abs(position - i) <= NEAR));
   if (near.length === 0) return [];
   const shown = near.slice(0, ROWS_MAX);
   const left = pairs.filter((pair) => pair.wrong !== null && !shown.includes(pair)).length;
   return [
     table({
-      title: `Acknowledged writes, and what the ${what} returned`,
-      columns: ['revision', 'key', 'written', `the ${what}`, ''],
+      title: `Acknowledged writes, and the response to ${what}`,
+      columns: ['revision', 'key', 'written', 'returned', 'difference'],
       rows: shown.map(rowOf),
-      ...(left > 0 ? { note: `${plural(left, 'more difference')}.` } : {}),
+      ...(left > 0 ? { note: `And ${plural(left, 'more difference')}.` } : {}),
     }),
   ];
 }
@@ -203,14 +209,14 @@ function rowOf(pair: Pair): Cell[] {
 
 /** States and change lists are long, so only their size is shown. */
 function describeResponses({ ops }: Anomaly, history: History): ReadonlyMap<number, string> {
-  const described = new Map<number, string>();
+  const summaries = new Map<number, string>();
   for (const op of ops) {
     const { events, next, items, revision } = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
-    const asked = opText(history, op).split(' → ')[0]!;
+    const request = opText(history, op).split(' → ')[0]!;
     if (events !== undefined)
-      described.set(op, `${asked} → ${countText(events.length)} changes, next revision ${next}`);
+      summaries.set(op, `${request} → ${countText(events.length)} changes, next revision ${next}`);
     if (items !== undefined)
-      described.set(op, `${asked} → ${countText(items.length)} keys at revision ${revision}`);
+      summaries.set(op, `${request} → ${countText(items.length)} keys at revision ${revision}`);
   }
-  return described;
+  return summaries;
 }

@@ -1,8 +1,8 @@
 /** Numbers that do not add up: balances whose sum has changed, and counters beyond their bounds. */
 import type { Anomaly, History } from '../../../src/index.ts';
-import { invokedText, responseOf } from '../element-tables.ts';
 import type { AnomalyView, Explanation } from '../explained.ts';
-import { valueText } from '../format.ts';
+import { typeHeadline, valueText } from '../format.ts';
+import { opReference, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
@@ -10,7 +10,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'negative-balance': 'An account was overdrawn',
   'missing-account': 'An account is missing',
   'unexpected-account': 'Unexpected account',
-  'read-too-low': 'A counter lost increments',
+  'read-too-low': 'A counter is too low',
   'read-too-high': 'A counter is too high',
   'nonmonotonic-read': 'Non-monotonic read',
   'stale-read': 'Stale read',
@@ -27,7 +27,7 @@ interface Detail {
 const view: AnomalyView = {
   checkers: ['bank', 'counter', 'monotonic', 'unique-ids'],
   explain({ anomaly, history }) {
-    const headline = HEADLINES[anomaly.type] ?? 'Numbers do not add up';
+    const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
     const { read, low, high, expected } = (anomaly.detail ?? {}) as Detail;
     if (expected !== undefined) return { headline, ...balances(anomaly, history, expected) };
     if (read === undefined || low === undefined || high === undefined) return { headline, pictures: [] };
@@ -45,15 +45,15 @@ function balances({ ops }: Anomaly, history: History, expected: number): Omit<Ex
     Object.values(each).reduce<number>((sum, amount) => sum + Number(amount), 0),
   );
   const rows = seen.map((each, i) => [
-    cell(invokedText(history, reads[i]!)),
-    ...accounts.map((account) => cell(valueText(each[account]))),
+    cell(opReference(history, reads[i]!)),
+    ...accounts.map((account) => cell(account in each ? valueText(each[account]) : 'missing')),
     cell(sums[i]!, sums[i] === expected ? 'plain' : 'wrong'),
   ]);
   const title = `The accounts as read; the total must be ${expected}`;
-  const columns = ['read at', ...accounts.map((account) => `account ${account}`), 'total'];
+  const columns = ['read', ...accounts.map((account) => `account ${account}`), 'total'];
   return {
     pictures: [table({ title, columns, rows })],
-    told: new Map(reads.map((op, i) => [op, `read → total ${sums[i]}`])),
+    summaries: new Map(reads.map((op, i) => [op, `read → total ${sums[i]}`])),
   };
 }
 

@@ -57,8 +57,8 @@
       chart.svg.replaceChildren(...(isWhole() ? chart.whole : drawn(chart, { from, until, shown })));
       if (chart.note === null) continue;
       const count = timeline.countOf(shown).toLocaleString('en');
-      const told = `${timeline.isSampled ? 'about ' : ''}${count} operations`;
-      chart.note.textContent = isWhole() ? chart.wholeNote : told;
+      const total = `${timeline.isSampled ? 'about ' : ''}${count} operations`;
+      chart.note.textContent = isWhole() ? chart.wholeNote : total;
     }
     for (const each of said) each.textContent = isWhole() ? '' : textOf(from, until);
   }

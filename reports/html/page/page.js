@@ -5,15 +5,15 @@
   /** If the clipboard is unavailable, selects the text so that one key press copies it. */
   async function copy(button) {
     const source = document.getElementById(button.dataset.copy);
-    let said = 'Copied';
+    let feedback = 'Copied';
     try {
       await navigator.clipboard.writeText(source.textContent);
     } catch {
       getSelection().selectAllChildren(source);
-      if (!document.execCommand('copy')) said = 'Press Ctrl+C';
+      if (!document.execCommand('copy')) feedback = 'Press Ctrl+C';
     }
     const label = button.textContent;
-    button.textContent = said;
+    button.textContent = feedback;
     button.disabled = true;
     setTimeout(() => {
       button.textContent = label;
@@ -25,6 +25,17 @@
   document.addEventListener('click', ({ target }) => {
     const button = target instanceof Element ? target.closest('[data-copy]') : null;
     if (button !== null) copy(button);
+  });
+
+  /** Expands the section that the URL names. */
+  function reveal() {
+    const section = document.getElementById(location.hash.slice(1))?.closest('details.section');
+    if (section) section.open = true;
+  }
+  addEventListener('hashchange', reveal);
+  reveal();
+  addEventListener('beforeprint', () => {
+    for (const section of document.querySelectorAll('details.section')) section.open = true;
   });
 
   function show(row) {

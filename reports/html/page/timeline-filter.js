@@ -21,25 +21,25 @@
     const outcomeCode = OUTCOMES.indexOf(outcome);
     const nodeCode = data.nodes.indexOf(node);
     const has = data.texts.map((each) => each.toLowerCase().includes(words));
-    const isTold = (i) =>
+    const hasText = (i) =>
       [ops.f[i], ops.asked[i], ops.got[i], ops.error[i], ops.key[i]].some((code) => code >= 0 && has[code]);
     let passed = 0;
     for (let i = 0; i < ops.count; i++) {
       const fits =
         (f === '' || ops.f[i] === fCode) &&
         (outcome === '' || ops.outcome[i] === outcomeCode) &&
-        (nodeCode < 0 || data.nodeOfLane[ops.lane[i]] === nodeCode) &&
+        (nodeCode < 0 || !data.hasServingNodes || text(ops.node[i]) === node) &&
         (key === '' || text(ops.key[i]) === key) &&
         (process === '' || String(ops.process[i]) === process) &&
-        (words === '' || isTold(i));
+        (words === '' || hasText(i));
       ops.shows[i] = fits ? 1 : 0;
       if (fits) passed++;
     }
     state.node = nodeCode;
     state.isFiltered = passed < ops.count;
     const counted = timeline.countOf(timeline.shownIn(0, Infinity)).toLocaleString('en');
-    const told = `${timeline.isSampled ? 'about ' : ''}${counted} of ${data.total.toLocaleString('en')}`;
-    count.textContent = state.isFiltered ? told : '';
+    const share = `${timeline.isSampled ? 'about ' : ''}${counted} of ${data.total.toLocaleString('en')}`;
+    count.textContent = state.isFiltered ? share : '';
     timeline.askToDraw();
   }
 
@@ -76,7 +76,9 @@
     const shown = timeline.shownIn(state.from, state.until);
     opList.replaceChildren();
     for (const i of shown.subarray(0, LINES_MAX)) {
-      const facts = factsOf(i).filter(([name]) => ['key', 'outcome', 'process', 'took'].includes(name));
+      const facts = factsOf(i).filter(([name]) =>
+        ['key', 'outcome', 'process', 'node', 'took'].includes(name),
+      );
       const line = element('li', '', ops.numbers.has(i) ? 'marked' : '');
       const rest = facts.map(([name, value]) => `${name} ${value}`).join(', ');
       line.append(

@@ -147,12 +147,11 @@
     const outcome = OUTCOMES[ops.outcome[i]];
     const ended = ops.length[i] >= 0;
     const why = text(ops.error[i]);
-    const node = data.nodes[data.nodeOfLane[ops.lane[i]]];
     return [
       ...(ops.key[i] < 0 ? [] : [['key', text(ops.key[i])]]),
       ['outcome', why === '' ? outcome : `${outcome}: ${why}`],
       ['process', processOf(i)],
-      ...(node === undefined ? [] : [['first node', node]]),
+      ...(ops.node[i] < 0 ? [] : [['node', text(ops.node[i])]]),
       ['invoked', momentOf(starts[i])],
       ['completed', ended ? momentOf(ends[i]) : 'never'],
       ...(ended ? [['took', durationOf(ops.length[i])]] : []),

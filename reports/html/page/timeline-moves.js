@@ -192,6 +192,8 @@
   document.addEventListener('show-operation', ({ detail }) => {
     const i = ops.positions.get(detail);
     if (i === undefined) return;
+    canvas.closest('details').open = true;
+    resize();
     canvas.scrollIntoView({ block: 'center' });
     canvas.focus({ preventScroll: true });
     const at = ops.numbers.has(i)

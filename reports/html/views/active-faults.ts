@@ -1,38 +1,28 @@
-/**
- * Describes the faults that were active during an anomaly: a few individually, or many by kind, with the
- * latest of each.
- */
+/** Describes the faults that were active during an anomaly. */
 import type { FaultRecord } from '../../../src/index.ts';
 import { momentText, plural } from '../format.ts';
 import { nodesText } from './bands.ts';
+import { nearest, overlaps, type Window } from './window.ts';
 
 const LISTED_MAX = 4;
 
-interface Window {
-  readonly fromMs: number;
-  readonly untilMs: number;
+/** Those nearest to the focus of the window, and a count of the rest. */
+export function faultsDuring(faults: readonly FaultRecord[], window: Window): string[] {
+  const spans = faults.map((fault) => ({ fault, fromMs: fault.atMs, untilMs: fault.untilMs ?? Infinity }));
+  const active = spans.filter((span) => overlaps(span, window));
+  const listed = nearest(active, window, LISTED_MAX).map(({ fault }) => faultText(fault));
+  return active.length > LISTED_MAX ? [...listed, plural(active.length - LISTED_MAX, 'other fault')] : listed;
 }
 
-export function faultsDuring(faults: readonly FaultRecord[], window: Window): string[] {
-  const on = faults.filter(
-    (fault) => fault.atMs <= window.untilMs && (fault.untilMs ?? Infinity) >= window.fromMs,
-  );
-  if (on.length <= LISTED_MAX) return on.map(faultText);
-  const nemeses = [...new Set(on.map(({ nemesis }) => nemesis))];
-  return nemeses.map((nemesis) => {
-    const own = on.filter((fault) => fault.nemesis === nemesis);
-    const last = own.at(-1)!;
-    if (own.length === 1) return faultText(last);
-    return `${nemesis} ${plural(own.length, 'time')}, the last of ${spanText(last)}`;
-  });
+export function lastFaultBefore(faults: readonly FaultRecord[], { fromMs }: Window): string | null {
+  const healed = faults.filter(({ untilMs }) => untilMs !== null && untilMs < fromMs);
+  const last = healed.sort((a, b) => a.untilMs! - b.untilMs!).at(-1);
+  return last === undefined ? null : faultText(last);
 }
 
 /** `partition of n2 from 11.000 s, healed at 14.201 s` */
-export function faultText(fault: FaultRecord): string {
-  return `${fault.nemesis} of ${spanText(fault)}`;
-}
-
-function spanText({ nodes, atMs, untilMs }: FaultRecord): string {
+export function faultText({ nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): string {
+  const of = nodes.length === 0 ? '' : ` of ${nodesText(nodes)}`;
   const until = untilMs === null ? 'never healed' : `healed at ${momentText(untilMs)}`;
-  return `${nodesText(nodes)} from ${momentText(atMs)}, ${until}`;
+  return `${nemesis}${of} from ${momentText(atMs)}, ${until}${effectCount > 0 ? '' : ' (no proven effect)'}`;
 }

@@ -1,5 +1,11 @@
 /** What each checker found: its verdict, statistics, and anomalies with their witnesses. */
-import type { CheckResult, History, LogLine, RunResult } from '../../../src/index.ts';
+import {
+  bySeverity,
+  type CheckResult,
+  type History,
+  type LogLine,
+  type RunResult,
+} from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import { clip, plainText } from '../format.ts';
 import { verdictLabel } from './hero.ts';
@@ -30,5 +36,7 @@ export function checksOf(source: ChecksSource) {
 
 function anomaliesOf(check: CheckResult, { result, history, logs, explain }: ChecksSource) {
   const source = { history, logs, faults: result.faults, check, explain };
-  return check.anomalies.slice(0, ANOMALIES_MAX).map((anomaly) => witnessOf(anomaly, source));
+  return bySeverity(check.anomalies)
+    .slice(0, ANOMALIES_MAX)
+    .map((anomaly) => witnessOf(anomaly, source));
 }

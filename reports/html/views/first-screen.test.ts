@@ -1,10 +1,10 @@
-/** What stands beside a witness: the faults of that time, who led, and the end of a node. */
+/** The context of a witness: the faults of that time, the leaders, and the exit of a node. */
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../../src/index.ts';
-import { faultsDuring } from './active-faults.ts';
+import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodeEndOf } from './node-end.ts';
 import type { NodeSpan } from './node-spans.ts';
-import { nodesThen } from './node-states.ts';
+import { nodeStatesOf } from './node-states.ts';
 
 const fault = (nemesis: string, node: string, atMs: number, untilMs: number | null): FaultRecord => ({
   nemesis,
@@ -28,37 +28,51 @@ describe('active faults', () => {
   const kills = [1, 2, 3, 4].map((second) => fault('kill', `n${second}`, second * 1000, second * 1000 + 500));
 
   it('are listed individually when few, without those already healed', () => {
-    expect(faultsDuring(kills, { fromMs: 2600, untilMs: 3100 })).toEqual([
+    expect(faultsDuring(kills, { fromMs: 2600, untilMs: 3100, focusMs: 2600 })).toEqual([
       'kill of n3 from 3.000 s, healed at 3.500 s',
     ]);
   });
 
-  it('are grouped by kind when many', () => {
-    const all = [...kills, fault('partition', 'n1', 4200, null)];
-    expect(faultsDuring(all, { fromMs: 0, untilMs: 9000 })).toEqual([
-      'kill 4 times, the last of n4 from 4.000 s, healed at 4.500 s',
-      'partition of n1 from 4.200 s, never healed',
+  it('give way to the last one that was healed, if there are none', () => {
+    const window = { fromMs: 2600, untilMs: 2700, focusMs: 2600 };
+    expect(lastFaultBefore(kills, window)).toBe('kill of n2 from 2.000 s, healed at 2.500 s');
+    expect(lastFaultBefore(kills.slice(2), window)).toBeNull();
+  });
+
+  it('are limited to those nearest to the anomaly when many', () => {
+    const all = [...kills, fault('partition', 'n1', 4200, 5000), fault('pause', 'n1', 8000, null)];
+    const kinds = (focusMs: number) =>
+      faultsDuring(all, { fromMs: 0, untilMs: 9000, focusMs }).map((text) => text.split(' from')[0]);
+    expect(kinds(0)).toEqual(['kill of n1', 'kill of n2', 'kill of n3', 'kill of n4', '2 other faults']);
+    expect(kinds(9000)).toEqual([
+      'kill of n3',
+      'kill of n4',
+      'partition of n1',
+      'pause of n1',
+      '2 other faults',
     ]);
   });
 });
 
 describe('node states', () => {
-  const nodes = ['n1', 'n2', 'n3'];
-  const window = { fromMs: 5000, untilMs: 6000 };
+  const window = { fromMs: 5000, untilMs: 6000, focusMs: 5000 };
 
   it('list two leaders of one term first, even if they did not overlap', () => {
     const spans = [leader('n1', 4, 1000, 2000), leader('n2', 4, 3000, 5500), leader('n3', 5, 5400, 9000)];
-    const { rivals, states } = nodesThen({ nodes, spans, window });
-    expect(rivals).toBe('Two leaders in term 4: n1 (from 1.000 s) and n2 (from 3.000 s)');
-    expect(states.at(-1)).toBe('n1 up throughout');
+    const { twoLeaders, states } = nodeStatesOf(spans, window);
+    expect(twoLeaders).toBe('Two leaders in term 4: n1 (from 1.000 s) and n2 (from 3.000 s)');
+    expect(states).toEqual([
+      'n2 leader term 4 from 3.000 s to 5.500 s',
+      'n3 leader term 5 from 5.400 s to 9.000 s',
+    ]);
   });
 
   it('name a stale leader', () => {
     const spans = [leader('n2', 4, 3000, 5500), leader('n3', 5, 5400, 9000)];
-    expect(nodesThen({ nodes, spans, window }).rivals).toBe(
+    expect(nodeStatesOf(spans, window).twoLeaders).toBe(
       'Two leaders from 5.400 s: n2 (term 4) and n3 (term 5)',
     );
-    expect(nodesThen({ nodes, spans: spans.slice(1), window }).rivals).toBeNull();
+    expect(nodeStatesOf(spans.slice(1), window).twoLeaders).toBeNull();
   });
 });
 

@@ -8,8 +8,16 @@ import type {
   RunResult,
   Verdict,
 } from '../../../src/index.ts';
-import { evidenceTotals, NEMESIS_PROCESS, TYPE } from '../../../src/index.ts';
-import { capitalised, clip, countText, durationText, plural } from '../format.ts';
+import {
+  anomalyCount,
+  bySeverity,
+  evidenceTotals,
+  invalidBySeverity,
+  NEMESIS_PROCESS,
+  quoted,
+  TYPE,
+} from '../../../src/index.ts';
+import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
 import { colourOf, nemesesOf } from './bands.ts';
 import type { Witness } from './witness.ts';
 
@@ -31,11 +39,20 @@ export function verdictLabel(verdict: Verdict): VerdictLabel {
   return { name: 'unknown', word: 'Unknown', sign: '?' };
 }
 
-export function heroOf({ result, history, source }: ReportInput, witness: Witness | null) {
+export function heroOf(input: ReportInput, witness: Witness | null) {
+  const { result, history, source } = input;
   const sentence = sentenceOf(result, witness);
   const headline = result.valid === false && witness !== null ? witness.headline : null;
-  const described = [sentence, ...(witness === null ? [] : [witness.message])];
-  const others = result.reasons.filter((reason) => !described.some((text) => reason.includes(text)));
+  const shown = [sentence, ...(witness === null ? [] : [witness.message])];
+  // Other failures are only counted here; their witnesses are under Checks.
+  const failures = invalidBySeverity(result.results);
+  const isListed = (reason: string) =>
+    shown.some((text) => reason.includes(text)) ||
+    (witness !== null && failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
+  const others = [
+    ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness))),
+    ...result.reasons.filter((reason) => !isListed(reason)),
+  ];
   return {
     verdict: verdictLabel(result.valid),
     headline,
@@ -46,11 +63,31 @@ export function heroOf({ result, history, source }: ReportInput, witness: Witnes
     reasons: others.slice(0, REASONS_MAX).map((reason) => capitalised(clip(reason, SENTENCE_CHARS_MAX))),
     moreReasonCount: Math.max(0, others.length - REASONS_MAX),
     what: source === undefined ? whatOf(result) : whatOfFile(source, result),
-    words: result.reproduce.split(' '),
+    command: commandPieces(result.reproduce),
+    next: nextCommand(input),
     checks: result.results.map(checkLine),
-    struck: injectedOf(result),
-    figures: metricsOf(result, history),
+    injected: injectedOf(result),
+    metrics: metricsOf(result, history),
   };
+}
+
+/** `Found by total-queue: 12 duplicated` */
+function otherAnomalies(check: CheckResult, lead: Witness): string[] {
+  if (check.anomalies.length === 0) return [`found by ${check.checker}: ${check.summary}`];
+  const types = new Set(bySeverity(check.anomalies).map(({ type }) => type));
+  if (check.checker === lead.checker) types.delete(lead.type);
+  const counts = [...types].map((type) => {
+    const { count, isLowerBound } = anomalyCount(check, type);
+    return `${isLowerBound ? 'at least ' : ''}${countText(count)} ${type}`;
+  });
+  return counts.length === 0 ? [] : [`found by ${check.checker}: ${counts.join(', ')}`];
+}
+
+/** For a stored run that failed and has not been explained yet. */
+function nextCommand({ result, dir, cause }: ReportInput) {
+  if (result.valid !== false || dir === undefined || cause !== undefined) return null;
+  const command = commandPieces(`npx faultline explain ${quoted(dir)}`);
+  return { purpose: 'shrink this run, and add the cause to this report.', command };
 }
 
 function sentenceOf(result: RunResult, witness: Witness | null): string {
@@ -76,7 +113,7 @@ function whatOf({ scenario, provenance }: RunResult) {
     { name: 'nemeses', value: nemeses },
     { name: 'on', value: `${scenario.on}, ${plural(scenario.nodes, 'node')}` },
     { name: 'seed', value: String(scenario.seed) },
-    { name: 'began', value: provenance.startedAt },
+    { name: 'started', value: provenance.startedAt },
   ];
 }
 

@@ -4,36 +4,26 @@
  */
 import { momentText } from '../format.ts';
 import type { NodeSpan } from './node-spans.ts';
+import { nearest, overlaps, type Window } from './window.ts';
 
-export interface NodesThen {
+export interface NodeStates {
   /** Nodes that led one group in the same term, or claimed to at the same time. */
-  readonly rivals: string | null;
+  readonly twoLeaders: string | null;
   readonly states: readonly string[];
 }
 
-const STATES_MAX = 8;
+const STATES_MAX = 4;
 
-interface Window {
-  readonly fromMs: number;
-  readonly untilMs: number;
-}
-
-export interface NodesSource {
-  readonly nodes: readonly string[];
-  readonly spans: readonly NodeSpan[];
-  readonly window: Window | null;
-}
-
-export function nodesThen({ nodes, spans, window }: NodesSource): NodesThen {
-  if (window === null) return { rivals: null, states: [] };
-  const then = spans.filter(
-    ({ kind, fromMs, untilMs }) =>
-      kind !== 'candidate' && kind !== 'clock' && fromMs <= window.untilMs && untilMs >= window.fromMs,
+export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null): NodeStates {
+  if (window === null) return { twoLeaders: null, states: [] };
+  const during = spans.filter(
+    (span) => span.kind !== 'candidate' && span.kind !== 'clock' && overlaps(span, window),
   );
-  const healthy = nodes.filter((node) => !then.some((span) => span.node === node));
-  const states = then.slice(-STATES_MAX).map(stateText);
-  if (states.length > 0 && healthy.length > 0) states.push(`${healthy.join(', ')} up throughout`);
-  return { rivals: sameTermOf(spans, window) ?? rivalsOf(then, window), states };
+  const listed = nearest(during, window, STATES_MAX);
+  return {
+    twoLeaders: sameTermOf(spans, window) ?? overlapOf(listed, window),
+    states: listed.map(stateText),
+  };
 }
 
 function stateText({ node, label, fromMs, untilMs }: NodeSpan): string {
@@ -56,7 +46,7 @@ function sameTermOf(spans: readonly NodeSpan[], { untilMs }: Window): string | n
 }
 
 /** Labels are `leader`, the group where there are several, and the term. */
-function rivalsOf(spans: readonly NodeSpan[], window: Window): string | null {
+function overlapOf(spans: readonly NodeSpan[], window: Window): string | null {
   const leaders = spans.filter(({ kind }) => kind === 'leader');
   const groupOf = ({ label }: NodeSpan) => label.replace(/ term \d+$/, '');
   const termOf = (span: NodeSpan) => span.label.slice(groupOf(span).length + 1);

@@ -84,7 +84,7 @@ export function timelineOf(source: TimelineSource) {
       key: texts.code(witness.key),
       headline: witness.headline,
     })),
-    ...nodesOf(source, lanes),
+    ...nodesOf(source, lanes, chosen),
     rates: ratesFor(source.rates),
     weights,
     ops: { ...columnsOf(chosen, { history, texts, laneOf: lanes.of }), sampleClass: classes },
@@ -96,19 +96,20 @@ function toUs(ms: number): number {
   return Math.round(ms * NS_PER_US);
 }
 
-/** The nodes with their states and logs, and which of them the clients of each row talk to first. */
-function nodesOf({ result, logs, nodeSpans, witnesses }: TimelineSource, lanes: Lanes) {
+/** The nodes with their states and logs. */
+function nodesOf(source: TimelineSource, lanes: Lanes, ops: readonly number[]) {
+  const { result, history, logs, nodeSpans, witnesses } = source;
   const { scenario } = result;
   const isKnown = lanes.noun === 'thread';
   const own = isKnown ? (scenario.nodeNames ?? nodeIds(scenario.nodes)) : [];
-  const served = scenario.clientNodes ?? own;
-  const nodes = [...new Set([...own, ...logs.map(({ node }) => node)])].slice(0, NODES_MAX);
+  const serving = new Set(ops.flatMap((op) => history.nodeOf(op) ?? []));
+  const nodes = [...new Set([...own, ...serving, ...logs.map(({ node }) => node)])].slice(0, NODES_MAX);
   const nodeOf = (name: string) => nodes.indexOf(name);
   const lines = sampleLogs(logs, witnesses[0]?.window ?? null).filter(({ node }) => nodeOf(node) >= 0);
   const spans = nodeSpans.filter(({ node }) => nodeOf(node) >= 0);
   return {
     nodes: nodes.map((name) => plainText(name)),
-    nodeOfLane: isKnown ? lanes.numbers.map((thread) => nodeOf(served[thread % served.length]!)) : [],
+    hasServingNodes: serving.size > 0,
     nodeSpans: spans.map(({ node, fromMs, untilMs, kind, label }) => ({
       node: nodeOf(node),
       from: toUs(fromMs),
@@ -153,8 +154,14 @@ function columnsOf(chosen: readonly number[], { history, texts, laneOf }: Encodi
     key: keys.map((key) => texts.code(key === undefined ? null : plainText(key))),
     asked: values.map(({ asked }) => texts.code(asked)),
     got: values.map(({ got }) => texts.code(got)),
+    node: chosen.map((index) => texts.code(nodeText(history, index))),
     error: chosen.map((index) => texts.code(errorAt(history, pair(index)))),
   };
+}
+
+function nodeText(history: History, op: number): string | null {
+  const node = history.nodeOf(op);
+  return node === undefined ? null : plainText(node);
 }
 
 function errorAt(history: History, pair: number): string | null {

@@ -175,7 +175,7 @@ describe('a witness', () => {
       [33.3, 66.7, true],
     ]);
     expect(rows.map((row) => row.text)).toEqual(['write 1', 'write 2 → ?']);
-    expect(window).toEqual({ fromMs: 0, untilMs: 2000.000001 });
+    expect(window).toEqual({ fromMs: 0, untilMs: 2000.000001, focusMs: 0 });
   });
 });
 

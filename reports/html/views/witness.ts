@@ -1,22 +1,38 @@
 /**
- * An anomaly for a person: the sentence, the argument, and its operations as a small table in which each has
- * a bar for the time between invocation and completion. The bars are spaced by the order of events, as the
- * order is what makes the contradiction; true times stand beside them.
+ * An anomaly for a reader: its message, its argument, and a table of its operations, each with a bar from
+ * invocation to completion. The bars are spaced by event order, because the order makes the contradiction.
  */
 import type { Anomaly, CheckResult, FaultRecord, History, LogLine } from '../../../src/index.ts';
-import { NONE } from '../../../src/index.ts';
+import { anomalyCount, NONE } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
-import { capitalised, clip, durationText, momentText, NS_PER_MS, opText, plainText } from '../format.ts';
+import {
+  capitalised,
+  clip,
+  countText,
+  durationText,
+  momentText,
+  NS_PER_MS,
+  opText,
+  plainText,
+} from '../format.ts';
 import type { Picture } from '../picture.ts';
-import { faultsDuring } from './active-faults.ts';
+import { faultsDuring, lastFaultBefore } from './active-faults.ts';
+import { nodesText } from './bands.ts';
 import { type NodeEnd, nodeEndOf } from './node-end.ts';
+import { type Window, windowOf } from './window.ts';
 
 interface WitnessRow {
   /** From 1; the timeline marks the operation with the same number. */
   readonly number: number;
   readonly index: number;
   readonly process: string;
+  /** The node that served it, if known. */
+  readonly node: string | null;
+  /** The label that the argument uses for a transaction: `T1`. */
+  readonly label: string | null;
   readonly text: string;
+  /** Its key, unless that is the key of the anomaly. */
+  readonly otherKey: string | null;
   readonly outcome: string;
   readonly error: string | null;
   readonly at: string;
@@ -33,28 +49,38 @@ export interface Witness {
   readonly type: string;
   /** What broke, in a few words. */
   readonly headline: string;
+  /** How many anomalies of this type the checker found: `at least 71`. Null if this is the only one. */
+  readonly total: string | null;
   readonly key: string | null;
   readonly message: string;
   readonly pictures: readonly Picture[];
-  /** There are so many operations that they would push the pictures away. */
-  readonly picturesFirst: boolean;
-  /** The weakest consistency models that allow no such thing. */
+  /** There are so many operations that their table starts collapsed, below the pictures. */
+  readonly foldsRows: boolean;
+  readonly operationCount: number;
+  readonly hasNodes: boolean;
+  /** The distinct nodes that served its operations. */
+  readonly servedBy: string;
+  /** The weakest consistency models that forbid it. */
   readonly rulesOut: string | null;
   readonly steps: readonly string[];
-  /** Pictures say the same, or it is too long to stand open on the first screen. */
+  /** The argument starts collapsed, because it is long or a picture shows the same. */
   readonly foldsArgument: boolean;
   readonly rows: readonly WitnessRow[];
   readonly hiddenRowCount: number;
-  /** Faults that were on while these operations ran. */
+  /** Faults that were active in the window. */
   readonly faults: readonly string[];
-  /** Where a node ended by itself: what it went through before. */
+  /** If there were none: the one that was healed last before it. */
+  readonly earlierFault: string | null;
+  /** For a node exit: what happened to the node before. */
   readonly nodeEnd: NodeEnd | null;
-  /** From its first invocation to its last completion, or when the node ended; null where it has neither. */
-  readonly window: { readonly fromMs: number; readonly untilMs: number } | null;
+  /** When it happened; null if that is unknown. */
+  readonly window: Window | null;
+  /** `from 1.000 s to 2.500 s` */
+  readonly period: string | null;
 }
 
 const ROWS_MAX = 30;
-const ROWS_BEFORE_PICTURES_MAX = 8;
+const ROWS_OPEN_MAX = 8;
 const STEPS_MAX = 30;
 const STEPS_OPEN_MAX = 8;
 const TEXT_CHARS_MAX = 600;
@@ -71,33 +97,44 @@ export function witnessOf(
   anomaly: Anomaly,
   { history, faults, logs, check, explain }: WitnessSource,
 ): Witness {
-  const { headline, pictures, told: described } = explain({ anomaly, check, history });
+  const { headline, pictures, summaries } = explain({ anomaly, check, history });
   const invocations = invocationsOf(anomaly, history);
-  const shown = invocations.slice(0, ROWS_MAX);
+  // The contradiction is usually complete with the last operation, so the omission is in the middle.
+  const shown = invocations.toSpliced(ROWS_MAX / 2, Math.max(0, invocations.length - ROWS_MAX));
+  const rows = rowsOf(shown, { anomaly, history, summaries });
+  const nodes = [...new Set(invocations.flatMap((op) => history.nodeOf(op) ?? []))].map(plainText).sort();
+  const { count, isLowerBound } = anomalyCount(check, anomaly.type);
   const nodeEnd = nodeEndOf(anomaly, { faults, logs });
-  const end = nodeEnd === null ? null : { fromMs: nodeEnd.atMs, untilMs: nodeEnd.atMs };
-  const window = windowOf(invocations, history) ?? end;
+  const window = windowOf(anomaly, invocations, history);
+  const active = window === null || nodeEnd !== null ? [] : faultsDuring(faults, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
   return {
     checker: check.checker,
     type: anomaly.type,
     headline,
     pictures,
-    picturesFirst: shown.length > ROWS_BEFORE_PICTURES_MAX,
+    total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,
+    foldsRows: shown.length > ROWS_OPEN_MAX,
+    operationCount: invocations.length,
+    hasNodes: nodes.length > 0,
+    servedBy: nodesText(nodes),
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
     message: clip(anomaly.message, TEXT_CHARS_MAX),
     rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
     steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
     foldsArgument: pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
-    rows: rowsOf(shown, history, described),
+    rows,
     hiddenRowCount: invocations.length - shown.length,
-    faults: window === null || nodeEnd !== null ? [] : faultsDuring(faults, window),
+    faults: active,
+    earlierFault:
+      window === null || nodeEnd !== null || active.length > 0 ? null : lastFaultBefore(faults, window),
     nodeEnd,
     window,
+    period: window === null ? null : `from ${momentText(window.fromMs)} to ${momentText(window.untilMs)}`,
   };
 }
 
-/** The invocations of an anomaly in the order of time, whichever end of an operation it names. */
+/** The invocations of an anomaly in time order, whichever event of an operation it names. */
 function invocationsOf(anomaly: Anomaly, history: History): number[] {
   const invocations = anomaly.ops
     .filter((index) => index >= 0 && index < history.length)
@@ -105,34 +142,32 @@ function invocationsOf(anomaly: Anomaly, history: History): number[] {
   return [...new Set(invocations)].filter((index) => index !== NONE).sort((a, b) => a - b);
 }
 
-function windowOf(invocations: readonly number[], history: History): Witness['window'] {
-  if (invocations.length === 0) return null;
-  const times = invocations.flatMap((index) => {
-    const pair = history.pairOf(index);
-    return [index, pair === NONE ? index : pair].map((i) => history.timeNsAt(i) / NS_PER_MS);
-  });
-  const fromMs = times.reduce((a, b) => Math.min(a, b));
-  return { fromMs, untilMs: times.reduce((a, b) => Math.max(a, b)) };
+interface RowSource {
+  readonly anomaly: Anomaly;
+  readonly history: History;
+  readonly summaries: ReadonlyMap<number, string> | undefined;
 }
 
-function rowsOf(
-  invocations: readonly number[],
-  history: History,
-  described: ReadonlyMap<number, string> = new Map(),
-): WitnessRow[] {
-  const place = spacing(invocations, history);
+function rowsOf(invocations: readonly number[], { anomaly, history, summaries }: RowSource): WitnessRow[] {
+  const named = (anomaly.detail as { transactions?: unknown } | null | undefined)?.transactions;
+  const transactions: readonly { op: number; name?: string }[] = Array.isArray(named) ? named : [];
+  const positions = spacing(invocations, history);
   return invocations.map((index, i) => {
     const pair = history.pairOf(index);
     const outcome = history.outcomeOf(index);
+    const key = history.keyAt(index);
     const open = outcome === 'info';
-    const x = place.get(index)!;
-    const end = open || pair === NONE ? 100 : place.get(pair)!;
+    const x = positions.get(index)!;
+    const end = open || pair === NONE ? 100 : positions.get(pair)!;
     const lastedMs = pair === NONE ? null : (history.timeNsAt(pair) - history.timeNsAt(index)) / NS_PER_MS;
     return {
       number: i + 1,
       index,
       process: String(history.processAt(index)),
-      text: described.get(index) ?? opText(history, index),
+      node: history.nodeOf(index) === undefined ? null : plainText(history.nodeOf(index)),
+      label: transactions.find(({ op }) => op === index)?.name ?? null,
+      text: summaries?.get(index) ?? opText(history, index),
+      otherKey: key === undefined || key === anomaly.key ? null : plainText(key),
       outcome,
       error: errorOf(history, pair),
       at: momentText(history.timeNsAt(index) / NS_PER_MS),
@@ -149,7 +184,7 @@ function errorOf(history: History, pair: number): string | null {
   return error === undefined ? null : plainText(error);
 }
 
-/** Where each event stands, per cent: every event that we know of is one step to the right. */
+/** The position of each event in percent; consecutive events are one step apart. */
 function spacing(invocations: readonly number[], history: History): Map<number, number> {
   const ends = invocations.filter((index) => history.outcomeOf(index) !== 'info');
   const events = [...invocations, ...ends.map((index) => history.pairOf(index))].sort((a, b) => a - b);

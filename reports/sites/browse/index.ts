@@ -34,7 +34,7 @@ const FILES = {
     `${TEMPLATES}/comparison.hbs`,
     `${TEMPLATES}/suite.hbs`,
     `${TEMPLATES}/trouble.hbs`,
-    `${TEMPLATES}/reproduce.hbs`,
+    'templates/command.hbs',
   ],
   styles: ['page/base.css', 'page/first.css', 'page/charts.css', `${PAGE}/site.css`],
 };

@@ -3,8 +3,10 @@ import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
-import { sizeOf, sizeText, stepLines } from '../../text/shrink.ts';
+import { historyLines } from '../../text/history-lines.ts';
+import { sizeOf, sizeText } from '../../text/shrink.ts';
 import type { RecordedRun } from '../../views/seed.ts';
+import { anomaliesOf } from '../../views/seed.ts';
 import type { SuiteOutcome } from '../../views/suite.ts';
 import type { Context } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
@@ -75,7 +77,7 @@ async function shrunkOf(
     const { smallest, file, pairs, isMinimal } = shrinking;
     const shrunk = {
       size: sizeText(sizeOf(smallest, pairs)),
-      steps: stepLines(smallest).map((line) => line.trimStart()),
+      steps: historyLines(readRun(run.dir).history, anomaliesOf(run.result.results)[0]?.ops ?? []),
       file: relativeTo(store, file),
       report: run.report === null ? null : relativeTo(store, run.report),
     };

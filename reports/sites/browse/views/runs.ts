@@ -1,6 +1,6 @@
 /** The run list. The latest invalid run comes first, because it is what an on-call reader needs. */
 import type { Alarm, RunSelection, RunSummary, SitePage } from '../../../../src/index.ts';
-import { plural } from '../../../html/index.ts';
+import { commandPieces, plural } from '../../../html/index.ts';
 import { countsText, introOf, reasonText, subjectOf } from './labels.ts';
 import type { Links } from './links.ts';
 import { rowOf } from './table.ts';
@@ -57,9 +57,8 @@ function alarmView({ run, since }: Alarm, links: Links) {
   };
 }
 
-/** Tokens of the reproduce command, so that lines break only between them. */
-export function commandView({ reproduce }: RunSummary): readonly string[] | null {
-  return reproduce === null ? null : reproduce.split(' ');
+export function commandView({ reproduce }: RunSummary) {
+  return reproduce === null ? null : commandPieces(reproduce);
 }
 
 function filterView(name: string, { query, choices }: RunSelection) {

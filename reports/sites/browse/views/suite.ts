@@ -7,7 +7,14 @@ import {
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../../../src/index.ts';
-import { capitalised, countText, longDurationText, plural, verdictLabel } from '../../../html/index.ts';
+import {
+  capitalised,
+  commandPieces,
+  countText,
+  longDurationText,
+  plural,
+  verdictLabel,
+} from '../../../html/index.ts';
 import { countsText, dateText } from './labels.ts';
 
 /** Size of a sparkline; must match the template. */
@@ -96,7 +103,7 @@ function failureView(failure: SuiteFailure, i: number) {
     ...failure,
     number: i + 1,
     age: isNew ? 'new' : `since ${since}`,
-    command: reproduce.split(' '),
+    command: commandPieces(reproduce),
     text: `failures/${failure.id}.md`,
     shrunk: shrunk === null ? null : { ...shrunk, steps: shrunk.steps.join('\n') },
   };

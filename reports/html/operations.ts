@@ -1,0 +1,53 @@
+/**
+ * Lookups and text for the operations that anomaly views refer to. An operation is its invocation's index.
+ */
+import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
+import { momentText, NS_PER_MS } from './format.ts';
+
+/** The client operations on a key, in order of invocation. */
+export function opsOnKey(history: History, key: Key | undefined): number[] {
+  const code = key === undefined ? NONE : history.keys.indexOf(key);
+  const { type, process, key: keys } = history.columns();
+  const ops: number[] = [];
+  for (let op = 0; op < history.length; op++)
+    if (type[op] === TYPE.invoke && process[op] !== NEMESIS_PROCESS && keys[op] === code) ops.push(op);
+  return ops;
+}
+
+/** The result of an operation; null unless it succeeded. */
+export function responseOf(history: History, op: number): unknown {
+  return history.outcomeOf(op) === 'ok' ? history.valueAt(history.pairOf(op)) : null;
+}
+
+export function timeText(history: History, event: number): string {
+  return momentText(history.timeNsAt(event) / NS_PER_MS);
+}
+
+/** `read (op 12, n2) at 1.234 s`, with the time of its invocation, and its outcome unless it succeeded. */
+export function opReference(history: History, op: number): string {
+  const [node, outcome] = [history.nodeOf(op), history.outcomeOf(op)];
+  const facts = [`op ${op}`, ...(node === undefined ? [] : [node]), ...(outcome === 'ok' ? [] : [outcome])];
+  return `${history.fAt(op)} (${facts.join(', ')}) at ${timeText(history, op)}`;
+}
+
+const REFERENCES_MAX = 3;
+
+/** The first few references, or `none`. */
+export function opReferences(history: History, ops: readonly number[]): string {
+  const texts = ops.slice(0, REFERENCES_MAX).map((op) => opReference(history, op));
+  if (ops.length > REFERENCES_MAX) texts.push(`${ops.length - REFERENCES_MAX} more`);
+  return texts.join('; ') || 'none';
+}
+
+/** Deep equality of JSON values, regardless of the order of fields. */
+export function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b;
+  const entries = Object.entries(a);
+  if (Array.isArray(a) !== Array.isArray(b) || entries.length !== Object.keys(b).length) return false;
+  return entries.every(([name, value]) => isSame(value, (b as Record<string, unknown>)[name]));
+}
+
+/** How often a list contains a value; 0 if it is not a list. */
+export function occurrences(list: unknown, value: unknown): number {
+  return Array.isArray(list) ? list.reduce((sum: number, item) => sum + Number(isSame(item, value)), 0) : 0;
+}

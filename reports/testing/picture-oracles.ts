@@ -1,0 +1,371 @@
+/**
+ * For each kind of picture, an oracle that reads its cells as a person would and checks them against the
+ * history. A picture without an oracle is an error.
+ */
+import { isDeepStrictEqual as isEqual } from 'node:util';
+import { expect } from 'vitest';
+import { MODELS } from '../../checkers/models/by-name.ts';
+import type { Anomaly } from '../../src/index.ts';
+import type { Picture } from '../html/picture.ts';
+import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';
+
+interface Shown {
+  readonly picture: Picture;
+  /** The text of each cell. */
+  readonly rows: readonly (readonly string[])[];
+  readonly anomaly: Anomaly;
+  readonly ops: PlainOps;
+  /** The client operations on the key of the anomaly. */
+  readonly onKey: readonly PlainOp[];
+}
+
+const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void])[] = [
+  [/^Counter values/, counterValues],
+  [/^Values in each read/, replicaValues],
+  [/^History of each element/, elements],
+  [/^Submissions of/, submissions],
+  [/^The ledger returned/, ledger],
+  [/^The log of key/, log],
+  [/^When the lock was/, holds],
+  [/^The window that overflowed/, grants],
+  [/^Longest valid linearization/, linearization],
+  [/cannot complete it either$/, deadEnds],
+  [/^Where the two lists diverge/, lists],
+  [/^Dependency cycle/, cycle],
+  [/^The values of/, siblings],
+  [/^The accounts as read/, accounts],
+  [/^Possible values of the counter/, counterBounds],
+  [/^Acknowledged writes/, revisions],
+];
+
+export const ORACLE_NAMES: readonly string[] = ORACLES.map(([, oracle]) => oracle.name);
+
+/** Throws unless the picture is true. Returns the name of its oracle. */
+export function expectTruePicture(picture: Picture, anomaly: Anomaly, ops: PlainOps): string {
+  const oracle = ORACLES.find(([title]) => title.test(picture.title))?.[1];
+  if (oracle === undefined) throw new Error(`no oracle for "${picture.title}"`);
+  const rows = picture.rows.map((row) => row.map(({ text }) => text));
+  for (const row of rows) expect(row).toHaveLength(picture.columns.length);
+  for (const text of [picture.title, ...picture.columns, ...rows.flat()]) ops.referredTo(text);
+  oracle({ picture, rows, anomaly, ops, onKey: ops.all.filter(({ key }) => key === anomaly.key) });
+  return oracle.name;
+}
+
+const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
+const count = (list: unknown, value: unknown) => [list].flat().filter((item) => isEqual(item, value)).length;
+
+/** The text lists exactly these operations, or some of them and the number of the rest. */
+function expectListed(text: string, expected: readonly PlainOp[], ops: PlainOps): void {
+  const listed = ops.referredTo(text);
+  expect(expected).toEqual(expect.arrayContaining(listed));
+  expect(listed.length + Number(/(\d+) more$/.exec(text)?.[1] ?? 0), text).toBe(expected.length);
+}
+
+/** The result, without the wrapper `{ value, replica }`. */
+export function replicaValue({ output }: PlainOp): unknown {
+  return typeof output === 'object' && output !== null && 'value' in output ? output.value : output;
+}
+
+function counterValues({ rows, ops, onKey }: Shown): void {
+  const amounts = (f: string, holds: (op: PlainOp) => boolean) =>
+    sum(onKey.filter((op) => op.f === f && holds(op)).map(({ value }) => Number(value ?? 1)));
+  for (const [reference, returned, acknowledged, range] of rows) {
+    const read = ops.referredTo(reference!)[0]!;
+    const isDone = (op: PlainOp) => op.outcome === 'ok' && op.end < read.index;
+    const isPossible = (op: PlainOp) => op.outcome !== 'fail' && op.index < read.end;
+    expect(JSON.parse(returned!)).toEqual(replicaValue(read));
+    expect(Number(acknowledged)).toBe(amounts('increment', isDone) - amounts('decrement', isDone));
+    expect(range).toBe(`${-amounts('decrement', isPossible)} to ${amounts('increment', isPossible)}`);
+  }
+}
+
+function replicaValues({ picture, rows, ops, onKey }: Shown): void {
+  // A counter that equals the argument of an increment does not "contain" that increment.
+  expect(onKey.map(({ f }) => f)).not.toContain('increment');
+  const reads = picture.columns.flatMap((column) => ops.referredTo(column));
+  for (const [text, updates, ...presence] of rows) {
+    const value = JSON.parse(text!);
+    expectListed(
+      updates!,
+      onKey.filter((op) => op.f !== 'read' && isEqual(op.value, value)),
+      ops,
+    );
+    const has = (read: PlainOp) => isEqual(replicaValue(read), value) || count(replicaValue(read), value) > 0;
+    expect(presence).toEqual(reads.map((read) => (has(read) ? 'present' : 'absent')));
+  }
+}
+
+function elements({ rows, ops, onKey }: Shown): void {
+  const isAdd = ({ f }: PlainOp) => ['add', 'broadcast', 'enqueue'].includes(f);
+  for (const [text, added, returned, missing] of rows) {
+    const element = JSON.parse(text!);
+    const reads = onKey.filter((op) => !isAdd(op) && op.outcome === 'ok');
+    const returning = reads.filter(({ f, output }) =>
+      f === 'dequeue' ? output !== null && isEqual(output, element) : count(output, element) > 0,
+    );
+    expectListed(
+      added!,
+      onKey.filter((op) => isAdd(op) && isEqual(op.value, element)),
+      ops,
+    );
+    expect(returning).toEqual(expect.arrayContaining(ops.referredTo(returned!)));
+    expect(returned === 'none').toBe(returning.length === 0);
+    for (const read of ops.referredTo(missing!))
+      expect(reads.includes(read) && !returning.includes(read)).toBe(true);
+  }
+}
+
+function submissions({ picture, rows, ops, onKey }: Shown): void {
+  const id = JSON.parse(picture.title.replace('Submissions of ', ''));
+  const words: Record<string, string> = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' };
+  const more = picture.note?.replace(/And|\./g, '') ?? '';
+  expectListed(
+    rows.join(' ') + more,
+    onKey.filter(({ f, value }) => f === 'submit' && value === id),
+    ops,
+  );
+  for (const [reference, outcome] of rows)
+    for (const op of ops.referredTo(reference!)) expect(outcome).toBe(words[op.outcome]);
+}
+
+/** The id of each effect in a ledger, as often as it took effect. */
+export function effectsOf(ledger: unknown): unknown[] {
+  return (ledger as unknown[]).flatMap((entry) => {
+    if (typeof entry !== 'object') return [entry];
+    const [id, times = 1] = Array.isArray(entry)
+      ? entry
+      : [Reflect.get(entry!, 'id'), Reflect.get(entry!, 'count')];
+    return Array.from({ length: times }, () => id);
+  });
+}
+
+function ledger({ picture, rows, anomaly, ops }: Shown): void {
+  const entries = ops.referredTo(picture.title)[0]!.output as unknown[];
+  const { id } = anomaly.detail as { id: unknown };
+  for (const [index, entry] of rows) {
+    if (index === '') expect(effectsOf(entries)).not.toContain(id);
+    else {
+      expect(entry).toBe(JSON.stringify(entries[Number(index!.replaceAll(',', ''))]));
+      expect(effectsOf([JSON.parse(entry!)])).toContain(id);
+    }
+  }
+}
+
+/** `[verb, offset, value]` for each message of the key that an operation sent or polled. */
+export function messagesOf({ output, value }: PlainOp, key: unknown): [string, number | null, unknown][] {
+  const micros = (output ?? value ?? []) as [string, unknown, unknown][];
+  return micros.flatMap(([f, first, second]): [string, number | null, unknown][] => {
+    if (f === 'send' && `${first}` === `${key}`)
+      return [Array.isArray(second) ? ['sent', second[0], second[1]] : ['sent', null, second]];
+    const pairs: [number | null, unknown][] = (f === 'poll' && first && Reflect.get(first, `${key}`)) || [];
+    return pairs.map(([offset, message]) => ['polled', offset, message]);
+  });
+}
+
+function log({ picture, rows, anomaly, ops }: Shown): void {
+  expect(picture.title).toContain(`key ${JSON.stringify(anomaly.key)},`);
+  expect(picture.rows.flat().map(({ tone }) => tone)).toContain('wrong');
+  const columns = picture.columns.flatMap((column) => ops.referredTo(column));
+  for (const [offsetText, ...cells] of rows) {
+    const offset = offsetText === 'unknown' ? null : Number(offsetText);
+    for (const [i, text] of cells.entries()) {
+      const messages = messagesOf(columns[i]!, anomaly.key);
+      const here = messages
+        .filter(([, at]) => at === offset)
+        .map(([verb, , value]) => `${verb} ${JSON.stringify(value)}`);
+      const polled = messages.flatMap(([verb, at]) => (verb === 'polled' ? (at ?? []) : []));
+      if (offset === null) expect(here).toEqual(expect.arrayContaining(text.split(', ').filter(Boolean)));
+      else if (text !== 'skipped') expect(text).toBe(here.join(', '));
+      else
+        expect(here.length === 0 && Math.min(...polled) < offset && offset < Math.max(...polled)).toBe(true);
+    }
+  }
+  // The send of a lost or duplicated message is shown, even if it timed out.
+  const { value } = anomaly.detail as { value?: unknown };
+  const isSender = (op: PlainOp) =>
+    ['send', 'txn'].includes(op.f) &&
+    messagesOf(op, anomaly.key).some(([verb, , sent]) => verb === 'sent' && sent === value);
+  expect(columns).toEqual(expect.arrayContaining(ops.all.filter(isSender)));
+}
+
+function holds({ rows, ops, onKey }: Shown): void {
+  const spans = rows.map(([, held]) => held!.split(' to ').map(Number.parseFloat) as [number, number]);
+  const [start, end] = spans.pop()!;
+  expect([start, end]).toEqual([
+    Math.max(...spans.map(([from]) => from)),
+    Math.min(...spans.map(([, to]) => to)),
+  ]);
+  expect(start).toBeLessThanOrEqual(end);
+  for (const [i, [from, to]] of spans.entries()) {
+    const acquire = ops.referredTo(rows[i]![0]!)[0]!;
+    expect(acquire.outcome === 'ok' && isTime(from.toFixed(3), acquire.toS)).toBe(true);
+    // Its process had not crashed by then, and had released less often than it had acquired.
+    const own = onKey.filter((op) => op.process === acquire.process && op.fromS < to - 0.0005);
+    const succeeded = (f: string, after: number) =>
+      own.filter(
+        (op) =>
+          op.f === f && op.outcome === 'ok' && op.index > after && (f === 'acquire' || op.value === null),
+      ).length;
+    expect(own.map(({ outcome }) => outcome)).not.toContain('info');
+    if (own.includes(acquire))
+      expect(succeeded('release', acquire.index)).toBeLessThan(succeeded('acquire', -1));
+  }
+}
+
+function grants({ picture, rows, ops }: Shown): void {
+  const [granted, allowed] = /([\d.]+) were granted, and ([\d.]+)/.exec(picture.note!)!.slice(1).map(Number);
+  for (const [i, [reference, permits, total]] of rows.entries()) {
+    const { value, output } = ops.referredTo(reference!)[0]!;
+    const requested =
+      typeof value === 'number' ? value : ((value as { permits?: number } | null)?.permits ?? 1);
+    expect(Number(permits)).toBeCloseTo(output === true ? requested : Number(output), 2);
+    if (i > 0) expect(Number(total)).toBeCloseTo(Number(rows[i - 1]![2]) + Number(permits), 2);
+  }
+  expect(Number(rows.at(-1)![2])).toBeCloseTo(granted!, 2);
+  expect(granted).toBeGreaterThanOrEqual(allowed!);
+}
+
+function linearization({ picture, rows, anomaly, ops }: Shown): void {
+  const order = rows.map(([index]) => ops.at(index!));
+  for (const [i, op] of order.entries()) {
+    expect(rows[i]![1]).toContain(op.f === 'txn' ? '' : op.f);
+    for (const later of order.slice(i + 1))
+      expect(later.outcome === 'info' || later.end > op.index).toBe(true);
+  }
+  const { model: name, since } = anomaly.detail as { model: string; since?: number };
+  const model = MODELS.find((each) => each.name === name);
+  // Replaying needs the whole sequence, from the initial state of the whole object.
+  if (model === undefined || model.footprint !== undefined || since !== undefined || picture.note !== null)
+    return;
+  let state = model.init;
+  for (const [i, { f, value, output, outcome, process }] of order.entries()) {
+    const next = model.step(state, {
+      f,
+      value,
+      output,
+      outcome: outcome as 'ok',
+      process: process as number,
+    });
+    expect(next === undefined, `step ${i}`).toBe(i === order.length - 1);
+    state = next;
+    if (next !== undefined)
+      expect([model.describeState(next), 'not the one that they need']).toContain(rows[i]![2]);
+  }
+}
+
+function deadEnds({ rows, ops }: Shown): void {
+  for (const [index, , why] of rows) expect(why).toMatch(new RegExp(`^process ${ops.at(index!).process}'s `));
+}
+
+function lists({ picture, rows, anomaly, ops }: Shown): void {
+  for (const [i, read] of picture.columns.flatMap((column) => ops.referredTo(column)).entries()) {
+    const candidates = (read.output as unknown[][]).filter(([f, key]) => f === 'r' && key === anomaly.key);
+    const shownAs = (list: unknown[]) =>
+      rows.map(([at]) => JSON.stringify(list[Number(at) - 1]) ?? 'list ends');
+    expect(candidates.map(([, , list]) => shownAs((list ?? []) as unknown[]))).toContainEqual(
+      rows.map((row) => row[i + 1]),
+    );
+  }
+  const marked = picture.rows.filter((row) => row[1]!.tone === 'wrong');
+  expect(marked.map(([, a, b]) => a!.text === b!.text)).toEqual([false]);
+}
+
+function cycle({ picture, anomaly, ops }: Shown): void {
+  const members = picture.cycle.map(({ note }) => ops.referredTo(note)[0]!);
+  for (const [i, { name, edge, why }] of picture.cycle.entries()) {
+    const [from, to] = [members[i]!, members[(i + 1) % members.length]!];
+    if (edge === 'realtime') expect(from.end).toBeLessThan(to.index);
+    if (edge === 'process' || edge === 'so')
+      expect([from.process, from.index < to.index]).toEqual([to.process, true]);
+    else
+      expect(anomaly.edges).toContainEqual(
+        expect.objectContaining({ from: from.index, to: to.index, type: edge }),
+      );
+    // Labels must mean what they mean in the argument.
+    if (/\bT\d/.test(why))
+      expect(anomaly.steps!.find((step) => step.startsWith(`${name} is `))).toMatch(
+        new RegExp(`operation ${from.index}\\b`),
+      );
+  }
+}
+
+function siblings({ picture, rows, ops, onKey }: Shown): void {
+  const read = ops.referredTo(picture.title)[0]!;
+  const changes = onKey.filter((op) => op.f !== 'read' && op.outcome !== 'fail' && op.index < read.end);
+  const fieldsOf = ({ value }: PlainOp) => (value ?? {}) as { value?: unknown; over?: unknown[] };
+  const contextOf = (op: PlainOp) =>
+    fieldsOf(op).over ??
+    onKey.findLast(
+      (each) =>
+        each.process === op.process && each.f === 'read' && each.outcome === 'ok' && each.index < op.index,
+    )?.output ??
+    [];
+  for (const [text, written, replaced, presence] of rows) {
+    const value = JSON.parse(text!);
+    const times = count(read.output, value);
+    expectListed(
+      written!,
+      changes.filter((op) => isEqual(fieldsOf(op).value, value)),
+      ops,
+    );
+    expectListed(
+      replaced!,
+      changes.filter((op) => count(contextOf(op), value) > 0),
+      ops,
+    );
+    expect(presence).toBe(['absent', 'present'][times] ?? `present ${times} times`);
+  }
+}
+
+function accounts({ picture, rows, ops }: Shown): void {
+  const expected = Number(/must be (\S+)$/.exec(picture.title)![1]);
+  for (const [i, [reference, ...cells]] of rows.entries()) {
+    const balances = ops.referredTo(reference!)[0]!.output as Record<string, number | null>;
+    const names = picture.columns.slice(1, -1).map((column) => column.replace('account ', ''));
+    const total = sum(Object.values(balances).map((balance) => balance ?? 0));
+    expect(cells).toEqual([
+      ...names.map((name) => JSON.stringify(balances[name]) ?? 'missing'),
+      String(total),
+    ]);
+    expect(picture.rows[i]!.at(-1)!.tone === 'wrong').toBe(total !== expected);
+  }
+}
+
+function counterBounds({ rows, anomaly, ops, onKey }: Shown): void {
+  const [value, low, high] = rows[0]!.map(Number) as [number, number, number];
+  const read = anomaly.ops.map((op) => ops.at(op)).find(({ f }) => f === 'read')!;
+  const adds = onKey.filter((op) => op.f !== 'read' && op.outcome !== 'fail' && op.index < read.end);
+  const changeOf = ({ f, value }: PlainOp) => (f === 'decrement' ? -1 : 1) * Number(value ?? 1);
+  const isCertain = (op: PlainOp) => op.outcome === 'ok' && op.end < read.index;
+  const bound = (pick: (a: number, b: number) => number) =>
+    sum(adds.map((op) => (isCertain(op) ? changeOf(op) : pick(0, changeOf(op)))));
+  expect(value).toBe(read.output);
+  expect(low).toBeCloseTo(bound(Math.min));
+  expect(high).toBeCloseTo(bound(Math.max));
+  expect(value < low || value > high).toBe(true);
+}
+
+function revisions({ picture, rows, ops }: Shown): void {
+  const read = ops.referredTo(picture.title)[0]!;
+  const { events, items = events } = read.output as Record<string, [number, unknown, unknown][]>;
+  const written = ops.all.flatMap(({ f, value, output }) => {
+    const pairs = (f === 'write' ? value : f === 'delete' ? [[value, null]] : []) as [unknown, unknown][];
+    return pairs.map((pair) => [output, ...pair]);
+  });
+  for (const [revision, keyText, made, returned, difference] of rows) {
+    const key = JSON.parse(keyText!);
+    const changeOf = (text: string) => {
+      const [, value, at = revision] = /^(.*?)(?: \(revision (\d+)\))?$/.exec(text)!;
+      return [Number(at), key, value === 'deleted' ? null : JSON.parse(value!)];
+    };
+    if (made !== '—') expect(written).toContainEqual(changeOf(made!));
+    if (returned !== '—') expect(items).toContainEqual(changeOf(returned!));
+    else
+      expect(
+        items!.filter(([at, of]) => of === key && (events === undefined || at === Number(revision))),
+      ).toEqual([]);
+    if (difference === 'duplicate')
+      expect(items!.filter(([at, of]) => of === key && at === Number(revision)).length).toBeGreaterThan(1);
+    if (/^(different|an older)/.test(difference!)) expect(changeOf(returned!)).not.toEqual(changeOf(made!));
+  }
+}

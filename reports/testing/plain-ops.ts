@@ -1,0 +1,66 @@
+/** A history as plain objects, for checking what a report says without the code that the report uses. */
+import type { History, Key, ProcessId } from '../../src/index.ts';
+
+export interface PlainOp {
+  readonly index: number;
+  /** The index of its completion; infinity if it has none. */
+  readonly end: number;
+  readonly process: ProcessId;
+  readonly f: string;
+  readonly key: Key | undefined;
+  readonly value: unknown;
+  readonly outcome: string;
+  /** Undefined unless it succeeded. */
+  readonly output: unknown;
+  readonly node: string | undefined;
+  readonly fromS: number;
+  readonly toS: number | undefined;
+}
+
+export class PlainOps {
+  /** The client operations, in order of invocation. */
+  readonly all: PlainOp[] = [];
+  readonly #byIndex = new Map<number, PlainOp>();
+
+  constructor(history: History) {
+    const events = [...history];
+    for (const { index, type, process, f, key, value, timeNs } of events) {
+      if (type !== 'invoke') continue;
+      const end = events[history.pairOf(index)];
+      const op = {
+        ...{ index, process, f, key, value, fromS: timeNs / 1e9 },
+        end: end?.index ?? Infinity,
+        outcome: end?.type ?? 'info',
+        output: end?.type === 'ok' ? end.value : undefined,
+        node: end?.node,
+        toS: end && end.timeNs / 1e9,
+      };
+      this.#byIndex.set(index, op);
+      if (process !== 'nemesis') this.all.push(op);
+    }
+  }
+
+  at(index: number | string): PlainOp {
+    const op = this.#byIndex.get(Number(index));
+    if (op === undefined) throw new Error(`event ${index} is not an invocation`);
+    return op;
+  }
+
+  /** The operations that a text refers to as `read (op 12, n2) at 1.234 s`. Throws if it misdescribes one. */
+  referredTo(text: string): PlainOp[] {
+    return [...text.matchAll(/\S+ \(op (\d+)[^)]*\) at [\d.]+ s/g)].map(([reference, index]) => {
+      const op = this.at(index!);
+      const facts = [`op ${index}`, op.node, op.outcome === 'ok' ? undefined : op.outcome].filter(Boolean);
+      const expected = `${op.f} (${facts.join(', ')}) at `;
+      if (!reference.startsWith(expected) || !isTime(reference.slice(expected.length), op.fromS))
+        throw new Error(`"${reference}" misdescribes ${JSON.stringify(op)}`);
+      return op;
+    });
+  }
+}
+
+/** Whether `1.23 s` is this time, to the precision that it is written with. */
+export function isTime(text: string, seconds: number | undefined): boolean {
+  const digits = /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
+  return seconds !== undefined && Math.abs(Number.parseFloat(text) - seconds) <= 0.5001 * 10 ** -digits;
+}

@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { History } from '../core/history.ts';
+import { historyLines } from './history-lines.ts';
+
+it('shows the wrong response, its node and the faults', () => {
+  const history = History.of([
+    { type: 'invoke', process: 0, f: 'write', value: 1, timeNs: 0 },
+    { type: 'info', process: 0, f: 'write', value: 1, error: 'timeout', timeNs: 1e6 },
+    { type: 'invoke', process: 'nemesis', f: 'kill', value: null, timeNs: 2e6 },
+    { type: 'invoke', process: 1, f: 'read', value: null, timeNs: 3e6 },
+    { type: 'ok', process: 1, f: 'read', value: 7, node: 'n2', timeNs: 4e6 },
+  ]);
+  expect(historyLines(history, [3])).toEqual([
+    '0.000 s  process 0   write 1 → info timeout',
+    '0.002 s  nemesis     kill',
+    '0.003 s  process 1   read → ok 7 (n2)  ✗',
+  ]);
+});

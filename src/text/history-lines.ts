@@ -1,0 +1,30 @@
+/** A short history as text: each operation with its response, and each fault. */
+import { type History, NONE } from '../core/history.ts';
+import { invocationText } from '../rca/lamport-diagram.ts';
+import { moment, plural } from './format.ts';
+
+const LINES_MAX = 30;
+const RESPONSE_CHARS_MAX = 100;
+
+/** The operations of the witness are marked. A longer history keeps its end, where the witness is. */
+export function historyLines(history: History, witness: readonly number[]): string[] {
+  const invocations = [...history].filter(({ type }) => type === 'invoke');
+  const lines = invocations.slice(-LINES_MAX).map((op) => {
+    const isFault = op.process === 'nemesis';
+    const who = (isFault ? 'nemesis' : `process ${op.process}`).padEnd(10);
+    const response = isFault ? '' : ` → ${responseText(history, op.index)}`;
+    return `${moment(op.timeNs)}  ${who}  ${invocationText(op)}${response}${witness.includes(op.index) ? '  ✗' : ''}`;
+  });
+  const omitted = invocations.length - lines.length;
+  return omitted === 0 ? lines : [`… ${plural(omitted, 'earlier step')}`, ...lines];
+}
+
+/** `ok 3 (n2)`, `fail not-leader (n1)` */
+function responseText(history: History, op: number): string {
+  const completion = history.pairOf(op);
+  if (completion === NONE) return 'no response';
+  const { type, value, error, node } = history.op(completion);
+  const result = type === 'ok' ? JSON.stringify(value ?? null) : (error ?? '');
+  const clipped = result.length > RESPONSE_CHARS_MAX ? `${result.slice(0, RESPONSE_CHARS_MAX)}…` : result;
+  return `${type} ${clipped}`.trimEnd() + (node === undefined ? '' : ` (${node})`);
+}
