@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Op, SentMessage } from '../src/index.ts';
 import type { ScenarioInput } from '../src/run/resolve.ts';
 import { InProcessUser } from './cli/in-process.ts';
-import { planOfRun, resolveScenario, run } from './contract/compiled.ts';
+import { Catalog, planOfRun, resolveScenario, run, swarm } from './contract/compiled.ts';
 
 const BASE = {
   target: 'raft',
@@ -112,6 +112,19 @@ it('a branch repeats its parent up to its time, and then differs in operations a
   expect(later(branch).slice(0, 5)).not.toEqual(later(parent).slice(0, 5));
   const replay = await run({ scenario: branch.scenario, plan: planOfRun(branch, branch.scenario) });
   expect(replay.trace!.hash).toBe(branch.trace!.hash);
+});
+
+it('a soak samples no network faults for one node, and no bit rot for a Node program, unless asked to', async () => {
+  const target = fileURLToPath(new URL('../examples/npm/lowdb/target.ts', import.meta.url));
+  const catalog = new Catalog();
+  const sampled = async (input: Partial<ScenarioInput>) => {
+    const seeds = Array.from({ length: 20 }, (_, seed) =>
+      swarm({ target, on: 'sim', ...input }, seed, catalog),
+    );
+    return new Set((await Promise.all(seeds)).flatMap(({ nemeses }) => nemeses));
+  };
+  const [open, all] = [await sampled({}), await sampled({ nemeses: ['all'] })];
+  expect([...all].filter((name) => !open.has(name)).sort()).toEqual(['disk-corrupt', 'packet', 'partition']);
 });
 
 it('the recovery rate applies after the time limit', async () => {

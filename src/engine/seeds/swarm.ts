@@ -4,6 +4,7 @@
  */
 
 import type { Catalog } from '../../catalog.ts';
+import type { Capability } from '../../core/cluster.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
@@ -80,7 +81,7 @@ async function narrowed(
 ): Promise<Scenario> {
   const some = <T>(items: readonly T[], most: number) => random.shuffle(items).slice(0, 1 + random.int(most));
   if (scenario.schedule !== undefined) return scenario;
-  const all = scenario.nemeses;
+  const all = input.nemeses === undefined ? await worthSampling(scenario, catalog) : scenario.nemeses;
   const nemeses = input.nemeses === undefined && all.length > 0 ? some(all, all.length).sort() : all;
   if (input.nemesisTargets !== undefined || random.chance(0.3)) return { ...scenario, nemeses };
   const plugins = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
@@ -89,4 +90,17 @@ async function narrowed(
     return some(candidates, 2);
   });
   return { ...scenario, nemeses, nemesisTargets: [...new Set(victims)].sort() };
+}
+
+/**
+ * A single node has no links to fault and no member to remove. An external server promises nothing about bit
+ * rot unless the user says so, by naming the nemesis.
+ */
+async function worthSampling({ target, nemeses, nodes }: Scenario, catalog: Catalog): Promise<string[]> {
+  const isServer = isServerTarget((await catalog.target(target)).plugin);
+  const isPointless = (need: Capability) =>
+    (nodes === 1 && (need.startsWith('net.') || need === 'membership')) ||
+    (isServer && need === 'disk.corrupt');
+  const found = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
+  return nemeses.filter((_, i) => !found[i]!.plugin.needs.some(isPointless));
 }

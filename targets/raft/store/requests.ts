@@ -24,7 +24,7 @@ export function transaction({
   do: operations,
   else: fallback = [],
 }: Transaction): Uint8Array {
-  const to = new Writer(128).u8(REQUEST.transaction).varint(conditions.length);
+  const to = new Writer(64).u8(REQUEST.transaction).varint(conditions.length);
   for (const condition of conditions) writeComparison(condition, to);
   for (const branch of [operations, fallback])
     to.sized(() => {

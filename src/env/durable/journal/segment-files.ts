@@ -21,6 +21,8 @@ export class SegmentFiles {
   readonly #name: string;
   /** The last segment that was dropped; 0: none. */
   #dropped = 0;
+  /** Cached: formatting the name again for each write is measurable in the simulator. */
+  #open = { segment: 0, file: '' };
 
   constructor(disk: Disk, name: string) {
     this.#disk = disk;
@@ -62,7 +64,8 @@ export class SegmentFiles {
       this.#create(frame, done);
       return;
     }
-    const file = this.file(segment, '.open');
+    if (this.#open.segment !== segment) this.#open = { segment, file: this.file(segment, '.open') };
+    const { file } = this.#open;
     let failure: DiskError | null = null;
     // Not an append: a full disk may have accepted part of an earlier attempt.
     this.#disk.write(file, offset, frame.bytes, (error) => {
