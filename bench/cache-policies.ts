@@ -1,7 +1,7 @@
 /**
- * Which policy keeps the right copies? Hits of each on the same requests, beside those of the optimum, which
- * knows the future and lets that copy go which is asked for last (Belady, "A study of replacement algorithms
- * for a virtual-storage computer", 1966). All values have one size, so that the optimum is one.
+ * Hit rates of the eviction policies on the same requests, beside Belady's optimal policy, which evicts the
+ * entry whose next use is farthest away ("A study of replacement algorithms for a virtual-storage computer",
+ * 1966). That policy is optimal here because all values have the same size.
  */
 import { MemoryTier } from '../targets/cache/tiers/memory.ts';
 import { policyOf } from '../targets/cache/tiers/policies.ts';
@@ -11,23 +11,23 @@ import { zipf } from './shared/zipf.ts';
 
 const REQUESTS = 500_000;
 const KEYS = 50_000;
-/** What a copy of these takes in the memory tier. */
+/** The size of one entry in the memory tier. */
 const COPY_BYTES = 208;
 const VALUE = { bytes: new Uint8Array(64), start: 0, end: 64 };
 
 const POLICIES = ['lru', 'lfu', 'tinylfu'] as const;
 
-/** Popular keys, and now and then one after the other all keys that nobody else asks for. */
+/** Popular keys, interrupted by scans of keys that are used only once. */
 function withScans(requests: Uint32Array): Uint32Array {
   return requests.map((key, i) => (Math.floor(i / 20_000) % 3 === 2 ? KEYS + i : key));
 }
 
-/** What is popular changes all the time. */
+/** The popular keys change continuously. */
 function drifting(requests: Uint32Array): Uint32Array {
   return requests.map((key, i) => key + Math.floor(i / 50_000) * KEYS);
 }
 
-/** The same keys again and again, more than there is room for. */
+/** A loop over more keys than fit. */
 function loop(length: number): Uint32Array {
   return Uint32Array.from({ length: REQUESTS }, (_, i) => i % length);
 }
@@ -50,15 +50,10 @@ function hitsOf(policy: string, requests: Uint32Array, entries: number): number 
   return hits / requests.length;
 }
 
-/**
- * Hits of the optimum. What is asked for never again, or later than all that is there, is not kept at all.
- */
+/** Hits of the optimal policy. It does not admit a key whose next use is later than all cached ones. */
 function optimum(requests: Uint32Array, entries: number): number {
   const next = nextUses(requests);
-  /**
-   * By the place of its next use, which no two copies share: what is there, as a heap with the latest on
-   * top.
-   */
+  /** The cached keys as a max-heap, by the index of their next use. */
   const heap: number[] = [];
   const isThere = new Uint8Array(requests.length + 1);
   let [size, hits] = [0, 0];
@@ -79,7 +74,7 @@ function optimum(requests: Uint32Array, entries: number): number {
   return hits / requests.length;
 }
 
-/** By request: the place of the next one for the same key, or the length. */
+/** For each request, the index of the next one for the same key, or the length if there is none. */
 function nextUses(requests: Uint32Array): Uint32Array {
   const next = new Uint32Array(requests.length);
   const seen = new Map<number, number>();

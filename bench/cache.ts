@@ -1,31 +1,31 @@
 /**
- * How many reads does one cache serve, and how soon? Beside it Redis and memcached from Debian, with the same
- * keys in the same order and as many reads under way. The load is one process with one connection: what comes
- * in one turn of its event loop travels together, so the window is the pipelining.
+ * Read throughput and latency of one cache, beside Debian's Redis and memcached with the same keys and the
+ * same number of reads in flight. The load comes from one process over one connection. The requests of an
+ * event-loop turn are sent together, so the window is the pipelining depth.
  */
 import cache from '../targets/cache/index.ts';
 import type { Message } from '../targets/cache/messages.ts';
 import type { Bench, Row } from './main.ts';
 import { CacheLoad } from './shared/cache-load.ts';
-import { type Drive, drive, type Issue, medianPace, type Pace } from './shared/drive.ts';
+import { type Drive, drive, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import { Nodes } from './shared/nodes.ts';
+import { steady } from './shared/open-loop.ts';
 import { keyOf, VALUE } from './shared/put-load.ts';
-import { steady } from './shared/steady.ts';
 import { isInstalled, MEMCACHED, REDIS, TextPeer } from './shared/text-peer.ts';
 import { zipf } from './shared/zipf.ts';
 
 const REPEATS = 3;
 const SECONDS = 1;
 const WINDOWS = [16, 100, 1024];
-/** Fresh processes run code that is not compiled yet. */
+/** Warm-up for the JIT compiler. */
 const WARM_UP = { window: 256, seconds: 3 };
 const KEYS = 50_000;
 const EXPONENT = 0.99;
 const GROUP = 100;
 const GROUP_WINDOWS = [4000, 32_000];
-/** Of groups. */
-const STEADY = { perS: 1000, underWayMax: 40, seconds: 2, since: 'begun' } as const;
-/** Reads of one key, until its cache has noticed. */
+/** The window, in groups. */
+const STEADY = { perS: 1000, inFlightMax: 40, seconds: 2, since: 'begun' } as const;
+/** Reads of one key, to let its cache detect that it is hot. */
 const HOT = { window: 64, timeoutMs: 5000 };
 
 const keys = Array.from({ length: KEYS }, (_, number) => keyOf(number, KEYS));
@@ -33,7 +33,7 @@ const order = zipf({ keys: KEYS, exponent: EXPONENT, count: 1 << 20 });
 
 type Load = Pick<Drive, 'issue' | 'cpuMs'> & { readonly name: string };
 
-/** Reads that are asked for together, and timed together: to time each costs more than to serve it. */
+/** Reads that are sent and timed as a group: timing each would cost more than serving it. */
 function inGroups({ name, issue, cpuMs }: Load): Load {
   const group: Issue = (number, done) => {
     let left = GROUP;
@@ -49,7 +49,7 @@ function inReads(pace: Pace, reads: number): Pace {
   return { ...pace, opsPerS: pace.opsPerS * reads, opsPerCpuS: pace.opsPerCpuS * reads };
 }
 
-/** `reads`: how many each operation of the loads is. */
+/** `reads`: the number of reads in one operation of the load. */
 async function row(loads: readonly Load[], window: number, reads = 1): Promise<Row[]> {
   const paces = loads.map((): Pace[] => []);
   for (let i = 0; i < REPEATS; i++)
@@ -74,7 +74,7 @@ async function steadyRows(loads: readonly Load[]): Promise<Row[]> {
   return rows;
 }
 
-/** How long one key is read before clients hear that others should share it. */
+/** How long a key is read before clients learn that other caches should share it. */
 async function hotRow(nodes: Nodes<Message>): Promise<Row> {
   const load = nodes.client((env) => new CacheLoad(env, keys, Uint32Array.of(0)));
   const startMs = performance.now();

@@ -1,19 +1,19 @@
 /**
- * How many messages does `log` take, and how soon are they acknowledged? Beside it a NATS JetStream stream
- * on the same disk, in the same minutes. Messages have 100 bytes.
+ * Throughput and acknowledgement latency of `log`, beside a NATS JetStream stream on the same disk in the
+ * same run. Messages have 100 bytes.
  */
 import { type Bench, median, type Row } from './main.ts';
-import { type Drive, drive, medianPace, type Pace } from './shared/drive.ts';
+import { type Drive, drive, medianPace, type Pace } from './shared/closed-loop.ts';
 import { type LogLoad, oneTopic } from './shared/log-load.ts';
 import { NatsStream, natsVersion } from './shared/nats.ts';
-import { steady } from './shared/steady.ts';
+import { steady } from './shared/open-loop.ts';
 
 const REPEATS = 3;
 const SECONDS = 2;
 const BATCH = 600;
 const WARM_UP_SECONDS = 3;
 /** Batches of 100 messages. */
-const STEADY = { perS: 1000, underWayMax: 4, seconds: 6 };
+const STEADY = { perS: 1000, inFlightMax: 4, seconds: 6 };
 const RESTART_MESSAGES = [1e5, 1e6, 1e7];
 
 interface Case {
@@ -40,7 +40,7 @@ const CASES: readonly Case[] = [
   { what: 'three nodes, fdatasync, single messages', nodes: 3, flush: 'before-ack', window: 256, batch: 1 },
 ];
 
-/** Rates count messages, latencies are those of batches. */
+/** Rates count messages; latencies are per batch. */
 function inMessages({ opsPerCpuS, opsPerS, ...latencies }: Pace, batch: number): Row['figures'] {
   return { messagesPerS: opsPerS * batch, ...latencies, messagesPerCpuS: opsPerCpuS * batch };
 }
@@ -77,7 +77,7 @@ async function consumed(load: LogLoad, cpuMs: () => number): Promise<Row> {
   return { what: 'a consumer reads all of that from the beginning', figures };
 }
 
-/** Latencies count from when a batch is sent: the timer that makes it due is a millisecond coarse. */
+/** Latencies count from when a batch is sent, because timers have a resolution of one millisecond. */
 async function atFixedRate(): Promise<Row> {
   const { nodes, load } = await oneTopic({ count: 1, batch: 100, settings: { flush: 'background' } });
   try {

@@ -1,14 +1,13 @@
 /**
- * Is the cost of `crdt` linear? Counters, sets and registers, two of each, updated and read at five replicas,
- * which get the updates of the others a little later. Measured in a process of its own, after a check that
- * warms up.
+ * Scaling of the `crdt` checker. Two counters, two sets and two registers are updated and read at five
+ * replicas, which receive each other's updates with a delay. Measured in a separate process, after a warm-up.
  */
 import { crdt } from '../checkers/crdt/index.ts';
 import crdtWorkload, { crdtTypeOf } from '../workloads/crdt.ts';
 import { GeoStore } from '../workloads/testing/geo-store.ts';
 import type { Bench } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
 import { CONCURRENCY, GROWTH_ABOUT, growth, type Load } from './shared/growth.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 const OPTIONS = { concurrency: CONCURRENCY, nodeCount: 5, opsPerKey: 100, keyCount: 0, recoveryS: 1 };
 
@@ -27,7 +26,7 @@ const measured = (): Figures => growth(load);
 const crdtBench: Bench = {
   about: GROWTH_ABOUT,
   measure: async () => [
-    { what: 'all types', figures: measuredApart(import.meta.url, null, ['--max-old-space-size=8192']) },
+    { what: 'all types', figures: measureInSubprocess(import.meta.url, null, ['--max-old-space-size=8192']) },
   ],
 };
 

@@ -1,7 +1,6 @@
 /**
- * How many operations does `crdt` serve, and what do its updates cost over long ways and in memory? Nodes
- * answer from what they have; an update is on the disk of its node before it is acknowledged, and goes to all
- * others.
+ * Throughput of `crdt`, and the cost of its updates over a WAN and in memory. Nodes respond from local state.
+ * An update is durable on its node before it is acknowledged, and is then broadcast.
  */
 import { Writer } from '../src/index.ts';
 import { writeObject } from '../targets/crdt/data/object-codec.ts';
@@ -9,16 +8,16 @@ import crdt from '../targets/crdt/index.ts';
 import type { Message } from '../targets/crdt/messages.ts';
 import { MiniReplica } from '../targets/crdt/testing/mini-replica.ts';
 import { type Bench, median, type Row } from './main.ts';
+import { drive, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import { CrdtLoad } from './shared/crdt-load.ts';
-import { drive, type Issue, medianPace, type Pace } from './shared/drive.ts';
-import { geoFigures } from './shared/geo-figures.ts';
 import { Nodes } from './shared/nodes.ts';
 import { isRead } from './shared/put-load.ts';
+import { wanMetrics } from './shared/wan-metrics.ts';
 
 const REPEATS = 3;
 const SECONDS = 2;
 const WINDOWS = [1, 32, 4096];
-/** Fresh processes run code that is not compiled yet. */
+/** Warm-up for the JIT compiler. */
 const WARM_UP = { window: 1024, seconds: 5 };
 const SEEDS = [1, 2, 3, 4, 5];
 const ELEMENTS = 10_000;
@@ -53,7 +52,7 @@ async function served(): Promise<Row[]> {
 }
 
 async function overLongWays(): Promise<Row> {
-  const all = await Promise.all(SEEDS.map(geoFigures));
+  const all = await Promise.all(SEEDS.map(wanMetrics));
   const figures = {
     convergedMsMax: Math.max(...all.map(({ convergedMs }) => convergedMs)),
     bytesPerUpdate: median(all.map(({ bytesPerUpdate }) => bytesPerUpdate)),
@@ -62,7 +61,7 @@ async function overLongWays(): Promise<Row> {
   return { what: 'simulated: six nodes in three regions, 200 ms apart, 5 % of the messages lost', figures };
 }
 
-/** What an element costs besides itself, as it is stored and sent. */
+/** The metadata per element, as stored and sent. */
 function metadata(): Row {
   const replica = new MiniReplica(0, 3);
   const place = { type: 'or-set', key: 'k', path: [], value: '' };

@@ -1,6 +1,6 @@
 /**
- * What does durable state cost on this disk? Records of 100 bytes in a journal, with so many of them
- * waiting at any time to become durable; then a start with a million of them.
+ * The cost of durable state on this disk: appends of 100-byte records to a journal, with a fixed number
+ * awaiting fsync, and then recovery of a million records.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,7 +38,7 @@ class Client implements JournalOwner {
     return new Promise((resolve) => this.journal.recover(resolve));
   }
 
-  /** Records per second, over so many seconds. */
+  /** Records per second over the given duration. */
   async run(seconds: number): Promise<number> {
     const started = performance.now();
     this.onDurable();
@@ -138,14 +138,14 @@ async function recovery(count: number): Promise<Row> {
   });
 }
 
-/** A million items in parts as a state machine would give them. */
+/** A million items in parts, as a state machine would capture them. */
 function capture(count: number): Capture {
   const part = new Uint8Array(ITEMS_A_PART * RECORD.length).fill(7);
   let left = count / ITEMS_A_PART;
   return { since: 0, next: () => (left-- > 0 ? part : null), close: () => {} };
 }
 
-/** The most work in one turn of the event loop until `isOver`; other processes do not count. */
+/** The most CPU time in one event-loop turn until `isOver`. */
 async function longestTurn(isOver: () => boolean): Promise<number> {
   let longestMs = 0;
   let last = cpuMs();

@@ -1,10 +1,7 @@
-/**
- * What does the environment of real nodes cost by itself? One client and one node that only answers, at once
- * or when the bytes are durable.
- */
+/** The overhead of the real `Env`: one client and one echo node, which replies at once or after an fsync. */
 import type { Env } from '../src/index.ts';
 import type { Bench, Row } from './main.ts';
-import { drive, type Issue, medianPace, type Pace } from './shared/drive.ts';
+import { drive, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import echo, { type EchoMessage } from './shared/echo.ts';
 import { Nodes } from './shared/nodes.ts';
 

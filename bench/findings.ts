@@ -1,7 +1,6 @@
 /**
- * How long does it take to find what is published of servers of others, and is it found every time? Each file
- * of
- * `targets/external/NAME/findings` and `controls` is run three times, as a user would.
+ * The time and reliability of reproducing the published anomalies of third-party servers. Each file in
+ * `targets/external/NAME/findings` and `controls` runs three times through the CLI.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
@@ -12,7 +11,7 @@ import { type Bench, median, type Row } from './main.ts';
 const TIMES = 3;
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const SERVERS = path.join(ROOT, 'targets/external');
-/** Exit codes that are right. */
+/** The expected exit codes. */
 const RIGHT: Readonly<Record<string, number>> = { findings: 1, controls: 0 };
 
 const bench: Bench = {

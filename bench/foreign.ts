@@ -1,7 +1,7 @@
 /**
- * How fast can servers of others be tested, and how much of the work is ours? Registers on etcd and Redis
- * with 50 clients that ask as fast as they are answered. The processor time of the servers is what the system
- * has counted for our children when they have ended.
+ * Throughput when testing third-party servers, and the harness's share of the CPU time: registers on etcd and
+ * Redis, with 50 closed-loop clients. The servers' CPU time is what the kernel reports for terminated child
+ * processes.
  */
 import { readFileSync } from 'node:fs';
 import { Catalog } from '../src/catalog.ts';
@@ -11,7 +11,7 @@ import { type Bench, cpuMs, type Row } from './main.ts';
 
 const CLIENTS = 50;
 const SECONDS = 10;
-/** More than any of them can do. */
+/** More than any of them can serve. */
 const RATE = 100_000;
 const MS_PER_TICK = 10;
 
@@ -47,7 +47,7 @@ async function rowOf(target: string): Promise<Row> {
   };
 }
 
-/** Fields 16 and 17 of /proc/self/stat: processor time of children that have ended, and of theirs. */
+/** Fields 16 and 17 of /proc/self/stat: the CPU time of terminated descendants. */
 function childrenCpuMs(): number {
   const text = readFileSync('/proc/self/stat', 'utf8');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');

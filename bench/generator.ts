@@ -1,4 +1,4 @@
-/** What do generators and the interpreter cost per operation? Imagined clients, nothing stored. */
+/** The cost per operation of the generators and the interpreter, with stub clients and no storage. */
 import type { Client } from '../src/core/client.ts';
 import type { Cluster } from '../src/core/cluster.ts';
 import type { GeneratorLike } from '../src/core/generator.ts';
@@ -22,7 +22,7 @@ const GAP_NS = 500_000;
 const LATENCY_NS = 1_000_000;
 const REPEATS = 7;
 
-/** All operations take equally long, so answers come in the order of the calls, and a queue is the clock. */
+/** All operations take equally long, so they complete in order, and a queue serves as the clock. */
 class QueueTime implements Time {
   #nowNs = 0;
   #wakeNs = Infinity;

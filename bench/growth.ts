@@ -1,6 +1,6 @@
 /**
- * Do the stores and logs stay as large as their state, however long they are written to? Four systems side by
- * side, three nodes each, for an hour at a fixed rate; `FAULTLINE_MINUTES` says another time.
+ * Whether disk and memory use stay proportional to the state under continuous writes. Four systems with three
+ * nodes each run side by side at a fixed rate, for an hour or for `FAULTLINE_MINUTES`.
  */
 import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import kv from '../targets/kv/index.ts';
 import raft from '../targets/raft/index.ts';
 import type { Bench, Row } from './main.ts';
-import type { Issue } from './shared/drive.ts';
+import type { Issue } from './shared/closed-loop.ts';
 import { countingJob } from './shared/job-load.ts';
 import { KvLoad } from './shared/kv-load.ts';
 import { oneTopic } from './shared/log-load.ts';
@@ -19,11 +19,11 @@ import { BatchedLoad } from './shared/raft-load.ts';
 const MINUTES = Number(process.env.FAULTLINE_MINUTES ?? 60);
 const LOOKS = 6;
 const PER_S = 1000;
-/** Small, so that files go and caches are full within minutes. */
+/** Small, so that files are deleted and caches fill up within minutes. */
 const RETENTION = { segmentBytes: 1 << 20, retentionBytes: 2 << 20, cacheBytes: 1 << 20 };
 const BYTES_PER_MB = 1e6;
 
-/** What all files of a node take; one may go in the middle of the look. */
+/** The total size of a node's files. One may be deleted during the scan. */
 function diskMb(folder: string): number {
   const sizes = readdirSync(folder).map(
     (file) => statSync(path.join(folder, file), { throwIfNoEntry: false })?.size ?? 0,
@@ -32,8 +32,8 @@ function diskMb(folder: string): number {
 }
 
 interface System {
-  readonly nodes: Pick<Nodes<never>, 'ids' | 'memoryMb' | 'folderOf' | 'close'>;
-  /** The writes of one second, which begin with this number. */
+  readonly nodes: Pick<Nodes<never>, 'ids' | 'memoryMb' | 'directoryOf' | 'close'>;
+  /** The writes of one second, starting with this number. */
   write(first: number): Promise<unknown>;
 }
 
@@ -73,7 +73,7 @@ async function watched(name: string, { nodes, write }: System): Promise<Row[]> {
       await Promise.all([write(writes + 1), setTimeout(1000)]);
     const figures = {
       writes,
-      diskMb: Math.max(...nodes.ids.map((id) => diskMb(nodes.folderOf(id)))),
+      diskMb: Math.max(...nodes.ids.map((id) => diskMb(nodes.directoryOf(id)))),
       memoryMb: nodes.memoryMb(),
     };
     rows.push({ what: `${name} after ${minutes} min`, figures });

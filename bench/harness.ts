@@ -1,7 +1,6 @@
 /**
- * What does the harness itself cost? Operations that do nothing, generated, invoked, completed, recorded in
- * the history and written to disk as in every run; then the same with one round trip to a process that does
- * nothing.
+ * The overhead of the harness: no-op operations are generated, invoked, completed, recorded and written to
+ * disk as in any run. The second case adds one round trip to an idle process.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,18 +1,18 @@
 /**
- * Does a write cost the same however many keys there are? A cluster is filled with so many, and then they are
- * written again. Filling lasts long enough to have its share of checkpoints; a few seconds may have none, or
- * be all within one. Takes about ten minutes, 8 GB of memory and 15 GB of disk.
+ * Whether the cost of a write depends on the number of keys. A cluster is filled, and then its keys are
+ * overwritten. Filling lasts long enough to include a representative share of checkpoints. Takes about ten
+ * minutes, 8 GB of memory and 15 GB of disk.
  */
 import kv from '../targets/kv/index.ts';
 import raft from '../targets/raft/index.ts';
 import type { Bench, Row } from './main.ts';
-import { drive, driveAll, type Issue, medianPace, type Pace } from './shared/drive.ts';
+import { drive, driveAll, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import { KvLoad } from './shared/kv-load.ts';
 import { Nodes } from './shared/nodes.ts';
 import { BatchedLoad } from './shared/raft-load.ts';
 
 const SIZES = [10_000, 1_000_000, 10_000_000];
-/** Fewer would measure the compiler. */
+/** Fewer would measure the JIT compiler. */
 const FILL_MIN = 500_000;
 const WINDOW = 4096;
 const REPEATS = 3;

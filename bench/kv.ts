@@ -1,12 +1,11 @@
 /**
- * How many operations does `kv` serve, strongly consistent ones and those that one replica answers? Half of
- * them are reads, and every write is on a disk before it is acknowledged: strong ones on those of a
- * majority.
+ * Throughput of `kv` for strongly consistent operations and for those that one replica serves. Half are
+ * reads. Every write is durable before it is acknowledged; a strong one on a majority.
  */
 import kv from '../targets/kv/index.ts';
 import type { Message } from '../targets/kv/messages.ts';
 import type { Bench, Row } from './main.ts';
-import { drive, type Issue, medianPace, type Pace } from './shared/drive.ts';
+import { drive, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import { KvLoad } from './shared/kv-load.ts';
 import { Nodes } from './shared/nodes.ts';
 import { isRead } from './shared/put-load.ts';
@@ -15,7 +14,7 @@ import { StrongLoad } from './shared/strong-load.ts';
 const REPEATS = 3;
 const SECONDS = 3;
 const WINDOWS = [64, 1024, 4096];
-/** Fresh processes run code that is not compiled yet. */
+/** Warm-up for the JIT compiler. */
 const WARM_UP = { window: 1024, seconds: 10 };
 
 type Load = (nodes: Nodes<Message>) => { readonly get: Issue; readonly put: Issue };

@@ -1,6 +1,6 @@
 /**
- * How many decisions does `limiter` make, and how right are they? Beside Redis with the usual script, which
- * decides for one machine what the limiter decides for a fleet.
+ * Throughput and accuracy of `limiter`, beside Redis with the common GCRA script, which decides on one
+ * machine what the limiter decides for a cluster.
  */
 import type { Env } from '../src/index.ts';
 import { LimiterClient } from '../targets/limiter/client/limiter-client.ts';
@@ -9,7 +9,7 @@ import limiter from '../targets/limiter/index.ts';
 import type { BucketLimit } from '../targets/limiter/limits.ts';
 import type { Message } from '../targets/limiter/messages.ts';
 import type { Bench, Row } from './main.ts';
-import { drive, type Issue, medianPace, type Pace } from './shared/drive.ts';
+import { drive, type Issue, medianPace, type Pace } from './shared/closed-loop.ts';
 import { GcraPeer } from './shared/gcra-peer.ts';
 import { accuracy, localPace, memoryOf, rebalance } from './shared/limiter-measures.ts';
 import { Nodes } from './shared/nodes.ts';
@@ -19,10 +19,10 @@ const REPEATS = 3;
 const SECONDS = 3;
 const WARM_UP_SECONDS = 6;
 const WINDOW = 4096;
-/** Keys that are asked for all the time, and so many that each is asked for now and then. */
+/** A few hot keys, and many keys that are each used rarely. */
 const HOT_KEYS = 100;
 const COLD_KEYS = 1_000_000;
-/** Not the limit is to be measured, but who decides. */
+/** High enough never to reject: the cost of deciding is measured, not the limit. */
 const LIMIT: BucketLimit = { kind: 'bucket', ratePerS: 1e6, burst: 1e6 };
 
 interface Asked {

@@ -1,6 +1,6 @@
 /**
- * What do the polynomial procedures of `linearizable` cost per operation, does that stay the same from ten
- * thousand operations to a million, and what would the search have cost? Ten clients on one correct object.
+ * The cost per operation of the polynomial algorithms of `linearizable` from 10 K to 1 M operations, beside
+ * the general search. Ten clients use one correct object.
  */
 import { search } from '../checkers/linearizable/engine.ts';
 import { checkFast } from '../checkers/linearizable/fast/index.ts';
@@ -16,7 +16,7 @@ import { type Bench, cpuMs, median, type Row } from './main.ts';
 const SIZES = [10_000, 100_000, 1_000_000] as const;
 const CLIENTS = 10;
 const REPEATS = 5;
-/** Lists are read so often in all, whatever their length: a read gives the whole of it. */
+/** The total number of list reads is fixed, because each returns the whole list. */
 const LIST_READS = 10;
 const SEARCH_OPS_MAX = 10_000;
 const SEARCH_STEPS_MAX = 100_000;
@@ -26,7 +26,7 @@ interface Asked {
   readonly value: unknown;
 }
 
-/** A correct object; `ask` draws the next operation, `act` gives what comes back. */
+/** A correct object. `ask` generates the next operation, and `act` executes it. */
 interface Subject {
   readonly model: string;
   ask(random: Random, index: number): Asked;
@@ -129,7 +129,7 @@ const SUBJECTS: readonly ((operations: number) => Subject)[] = [
   listSubject,
 ];
 
-/** Clients take turns at random; each operation takes effect somewhere between its ends. */
+/** Clients interleave at random. Each operation takes effect between its invocation and completion. */
 function historyOf(subject: Subject, operations: number): History {
   const history = new History();
   const random = new KeyedRandom(1, subject.model).at(0);
@@ -202,7 +202,7 @@ function row(make: (operations: number) => Subject, operations: number): Row {
   };
 }
 
-/** Infinite where its steps ran out. */
+/** Infinity if the search ran out of steps. */
 function searchedMs({ semantics, calls }: Pick<KeyCalls, 'semantics' | 'calls'>): number {
   let outcome = '';
   const ms = timedMs(() => {

@@ -1,7 +1,7 @@
 /**
- * What does linearizability cost? Recorded histories of Porcupine's, synthetic registers of many shapes, and
- * one register with a million operations. The peer is plain Wing and Gong on typed arrays, in the same
- * process on the same calls, with the same budget; where it runs out of it, the figures say how often.
+ * The cost of checking linearizability: Porcupine's recorded histories, synthetic registers of many shapes,
+ * and one register with a million operations. The baseline is plain Wing and Gong on typed arrays, in the
+ * same process and with the same budget. The results state how often it ran out of steps.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -17,8 +17,8 @@ import type { History } from '../src/core/history.ts';
 import type { Verdict } from '../src/core/verdict.ts';
 import { readHistory } from '../src/formats/read.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
-import { answer, type Figures, measuredApart, peakMb } from './shared/apart.ts';
 import { type RegisterLoad, registerHistory } from './shared/register-history.ts';
+import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
 
 type Options = LinearizableOptions & { readonly model: string };
 
@@ -57,7 +57,7 @@ type Judge = (part: Part, stepsMax: number) => Judged;
 const engine: Judge = ({ semantics, calls }, stepsMax) => decide(problemOf(semantics, calls), { stepsMax });
 const peer: Judge = ({ semantics, calls }, stepsMax) => wingGong(semantics, calls, { stepsMax });
 
-/** A whole history, from its columns to the verdict, in rounds of growing budgets as the checker has them. */
+/** A whole history from columns to verdict, in rounds of growing budgets, as in the checker. */
 function judged({ history, options }: Case, judge: Judge, stepsMax: number): Judged {
   const semantics = new Semantics(modelByName(options.model));
   const keys = callsByKey(history, semantics, { failObserves: options.failObserves ?? false });
@@ -92,7 +92,7 @@ function check({ history, options }: Case): Verdict {
   return linearizable(options).check(history, { faults: [], stepsMax: STEPS_MAX }).valid;
 }
 
-/** All cases by all ways, the ways in turns, so that a busy machine is busy for all of them. */
+/** Every case with every algorithm, interleaved so that background load affects all alike. */
 function compared(cases: readonly Case[], repeats: number): Figures {
   const verdicts = new Map<Case, Outcome>();
   let engineSteps = 0;
@@ -146,7 +146,7 @@ function recorded(files: readonly string[], options: Options): Figures {
   return compared(cases, REPEATS);
 }
 
-/** 24 registers: 5 to 40 clients, none to a fifth of the operations unanswered, 200 and 1000 operations. */
+/** 24 registers: 5 to 40 clients, 0 to 20 % indeterminate operations, 200 and 1000 operations. */
 function synthetic(liesAtRatio: number | undefined): Figures {
   const loads = [5, 10, 20, 40].flatMap((clients) =>
     [0, 0.05, 0.2].flatMap((infoRatio) => [200, 1000].map((ops) => ({ ...usual, clients, infoRatio, ops }))),
@@ -182,7 +182,7 @@ answer(import.meta.url, (load: Load): Figures => {
 });
 
 function row(what: string, load: Load): Row {
-  return { what, figures: measuredApart(import.meta.url, load) };
+  return { what, figures: measureInSubprocess(import.meta.url, load) };
 }
 
 function recordedRows(): Row[] {

@@ -1,7 +1,7 @@
 /**
- * What does list-append cost? Histories of a serial store under many processes, each size measured in a
- * process of its own, so that its memory is its own too. The history is built first, and apart. One more row
- * has the phases of the check.
+ * The cost of `list-append` on histories of a serial store with many processes. Each size runs in a separate
+ * process, to measure its memory. Building the history is not counted. A last row breaks the check down by
+ * phase.
  */
 import { findBadElements } from '../checkers/list-append/bad-elements.ts';
 import { findDirtyUpdates } from '../checkers/list-append/dirty-updates.ts';
@@ -16,8 +16,8 @@ import { findCycles } from '../checkers/transactions/cycles.ts';
 import { Findings } from '../checkers/transactions/findings.ts';
 import { readTxns } from '../checkers/transactions/txn-table.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
 import { checkedTxns } from './shared/checked-txns.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 import { serialHistory, type TxnLoad } from './shared/txn-history.ts';
 
 type Load = TxnLoad & { readonly what: 'check' | 'phases' };
@@ -34,7 +34,7 @@ const LOADS: readonly Load[] = [
   { ...usual, txns: 1_000_000, processes: 50, opsMax: 10 },
 ];
 
-/** The check as `index.ts` makes it, part by part. */
+/** The check of `index.ts`, phase by phase. */
 function phases(load: Load): Figures {
   const history = serialHistory(load);
   const spent = new Map<string, number[]>();
@@ -73,7 +73,7 @@ answer(
 function row(load: Load): Row {
   const { txns, processes, opsMax, writesPerKey } = load;
   const what = `${txns} txns of 1-${opsMax} ops, ${processes} processes, ${writesPerKey} writes a key`;
-  return { what, figures: measuredApart(import.meta.url, load) };
+  return { what, figures: measureInSubprocess(import.meta.url, load) };
 }
 
 const listAppendBench: Bench = {

@@ -1,18 +1,18 @@
 /**
- * Is the cost of `log` linear? Producers and consumers of four keys, some of them in transactions, some as
- * members of a group; at the end all is read from the beginning. Measured in a process of its own, after a
- * check that warms up.
+ * Scaling of the `log` checker. Producers and consumers use four keys, some in transactions and some in a
+ * consumer group. At the end everything is read from the start. Measured in a separate process, after a
+ * warm-up.
  */
 import { log } from '../checkers/log/index.ts';
 import logWorkload from '../workloads/log.ts';
 import { LogService } from '../workloads/testing/log-service.ts';
 import type { Bench } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
 import { CONCURRENCY, GROWTH_ABOUT, growth, type Load } from './shared/growth.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 const OPTIONS = { concurrency: CONCURRENCY, nodeCount: 5, opsPerKey: 100, keyCount: 0 };
 
-/** A consumer that begins anew reads all again: few at a time, or histories outgrow their operations. */
+/** A restarted consumer reads everything again. Keep that rare, or the history grows quadratically. */
 const POLLED_MAX = 4;
 
 function load(): Load {
@@ -30,7 +30,7 @@ const measured = (): Figures => growth(load);
 const logBench: Bench = {
   about: GROWTH_ABOUT,
   measure: async () => [
-    { what: 'four keys', figures: measuredApart(import.meta.url, null, ['--max-old-space-size=8192']) },
+    { what: 'four keys', figures: measureInSubprocess(import.meta.url, null, ['--max-old-space-size=8192']) },
   ],
 };
 

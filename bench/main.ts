@@ -1,19 +1,19 @@
 /**
- * Runs one bench: `npm run bench -- NAME [--json FILE]`. A bench is a file in this folder whose default
- * export gives rows of figures; they are printed as a table, and as JSON on request.
+ * Runs one benchmark: `npm run bench -- NAME [--json FILE]`. A benchmark is a file in this directory whose
+ * default export returns rows of measurements. They are printed as a table, and optionally as JSON.
  */
 import { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-/** One line of the table: what was measured, and its figures by name (units last). */
+/** One row of the table: what was measured, and its values by name (units last). */
 export interface Row {
   readonly what: string;
   readonly figures: Readonly<Record<string, number>>;
 }
 
 export interface Bench {
-  /** What the figures mean and how they were taken, one sentence. */
+  /** What the values mean and how they were measured, in one sentence. */
   readonly about: string;
   measure(): Promise<readonly Row[]>;
 }
@@ -21,13 +21,13 @@ export interface Bench {
 const FOLDER = path.dirname(fileURLToPath(import.meta.url));
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 
-/** The middle one of several measurements. */
+/** The median of several measurements. */
 export function median(values: readonly number[]): number {
   const sorted = values.slice().sort((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
 
-/** CPU milliseconds that this process has used, both cores together. */
+/** The CPU milliseconds that this process has used, on all cores. */
 export function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;

@@ -1,8 +1,7 @@
 /**
- * How long does a large backup take, in simulated time? Every byte goes from the snapshot of a member over
- * the network into a vault, and is read again, by the code that the operator has for it. Only the state is
- * made up, as no store of that size would fit beside all that. It takes twice its size in the temporary
- * folder.
+ * The simulated duration of a large backup. The operator's own code moves every byte from a member's snapshot
+ * over the network into a vault, and reads it back. Only the state is synthetic, because a real store of that
+ * size would not fit. Needs twice the backup's size in the temporary directory.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +21,7 @@ const NETWORK = { bytesPerSecond: 125e6 };
 const PART = new Uint8Array(60_000).fill(7);
 const BACKUP = { metadata: { uid: '0'.repeat(36), resourceVersion: '1' } } as Backup;
 
-/** Its first snapshot is due at once, and no second one ever. */
+/** It takes one snapshot immediately, and never another. */
 function largeState(): StateMachine {
   const state = {
     sizeBytes: 0,

@@ -1,6 +1,6 @@
 /**
- * How long does an upgrade take, and do clients notice (simulated)? How soon does the operator act, and how
- * does the API server bear many watchers and many objects (real processes)?
+ * The duration of a rolling upgrade and its effect on clients (simulated). The operator's reaction time, and
+ * the API server with many watchers and objects (real processes).
  */
 import { assert, type Env } from '../src/index.ts';
 import { type ApiClient, apiClientOf } from '../targets/operator/api/client.ts';
@@ -18,7 +18,7 @@ import { Nodes } from './shared/nodes.ts';
 const POD_START_MS = 5000;
 const CLIENTS = 10;
 const GAP_MS = 10;
-/** An operation that takes longer, with all its attempts, has failed. */
+/** An operation that takes longer, retries included, has failed. */
 const DEADLINE_MS = 1000;
 const WATCHERS = 1000;
 const OBJECTS = 10_000;
@@ -99,7 +99,7 @@ const thing = (kind: string, name: string): NewObject => ({
   data: { text: 'x'.repeat(200) },
 });
 
-/** From a change until it has been `seen` so many times. */
+/** From a change until it has been `seen` the given number of times. */
 async function timed(
   what: string,
   times: number,

@@ -1,15 +1,15 @@
 /**
- * What does predicate cost? Histories of a serial store under many processes: transactions of one to four
- * reads by predicate, inserts and now and then deletes, over keys that are replaced after a number of rows;
- * some fail, some are never heard of again. Beside them one key that is read by half of the transactions
- * before the other half inserts: each read lacks each row, which pair by pair would be n²/4 dependencies.
+ * The cost of the `predicate` checker on histories of a serial store with many processes. Transactions have
+ * one to four predicate reads, inserts and occasional deletes; some fail and some are indeterminate. In a
+ * worst case, half of the transactions read one key before the other half inserts into it, which would give
+ * n²/4 pairwise dependencies.
  */
 import { predicate } from '../checkers/predicate/index.ts';
 import { KeyedRandom } from '../src/core/random.ts';
 import type { Bench, Row } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
 import { checkedTxns } from './shared/checked-txns.ts';
 import { type SerialStore, serialTxns } from './shared/serial-txns.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 interface Load {
   readonly txns: number;
@@ -57,7 +57,7 @@ class Rows implements SerialStore<Micro[]> {
     this.#load = load;
   }
 
-  /** A transaction as it is asked for. */
+  /** A transaction as invoked. */
   ask(): Micro[] {
     const { txns, readsFirst } = this.#load;
     const isRead = this.#asked++ < txns / 2;
@@ -83,7 +83,7 @@ class Rows implements SerialStore<Micro[]> {
     return ['rp', key, null];
   }
 
-  /** Undefined where a row to be deleted is not there; then nothing is changed. */
+  /** Undefined if a row to delete does not exist; nothing is changed then. */
   apply(txn: readonly Micro[]): Micro[] | undefined {
     const isThere = ([f, key, row]: Micro) => f !== 'd' || this.#rows.get(key)?.has(row as number) === true;
     if (!txn.every(isThere)) return undefined;
@@ -108,7 +108,7 @@ function row(load: Load): Row {
   const kind = readsFirst
     ? 'reads before inserts'
     : `${rowsPerKey} rows a key, ${100 * deleteRatio} % deletes`;
-  return { what: `${txns} txns, ${kind}`, figures: measuredApart(import.meta.url, load) };
+  return { what: `${txns} txns, ${kind}`, figures: measureInSubprocess(import.meta.url, load) };
 }
 
 const predicateBench: Bench = {

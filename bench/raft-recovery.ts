@@ -1,12 +1,12 @@
 /**
- * How long is `raft` away? The leader's process is killed while a client writes; the clock stops at the first
- * acknowledgement of a write that was begun after that. And how long does a node take to know again what it
- * knew, after a million writes?
+ * Failover and restart times of `raft`. The leader is killed while a client writes, and the clock stops at
+ * the first acknowledgement of a write that started after the kill. Restart is measured after a million
+ * writes.
  */
 import raft from '../targets/raft/index.ts';
 import type { Message } from '../targets/raft/messages.ts';
 import { type Bench, median, type Row } from './main.ts';
-import { driveAll } from './shared/drive.ts';
+import { driveAll } from './shared/closed-loop.ts';
 import { Nodes } from './shared/nodes.ts';
 import { RaftLoad } from './shared/raft-load.ts';
 

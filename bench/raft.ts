@@ -1,34 +1,33 @@
 /**
- * How many durable writes does `raft` acknowledge, and how soon? Beside it the same for etcd, in the same
- * minutes on the same disk: keys of 16 bytes, values of 100, and every write on the disks of a majority
- * before it is acknowledged.
+ * Throughput and latency of durable writes in `raft`, beside etcd on the same disk in the same run. Keys have
+ * 16 bytes and values 100. Every write is durable on a majority before it is acknowledged.
  */
 
 import raft from '../targets/raft/index.ts';
 import type { Bench, Row } from './main.ts';
-import { type Drive, drive, medianPace, type Pace } from './shared/drive.ts';
+import { type Drive, drive, medianPace, type Pace } from './shared/closed-loop.ts';
 import { EtcdCluster, etcdVersion } from './shared/etcd.ts';
 import { Nodes } from './shared/nodes.ts';
+import { steady } from './shared/open-loop.ts';
 import { keyOf, VALUE } from './shared/put-load.ts';
 import { BatchedLoad, RaftLoad } from './shared/raft-load.ts';
-import { steady } from './shared/steady.ts';
 
 const REPEATS = 3;
 const SECONDS = 3;
 const WINDOWS = [1, 48, 256, 1024];
-/** As fast as clients ask that do not wait for each other. */
-const STEADY = { perS: 10_000, underWayMax: 2048, seconds: 10 };
-/** Fresh processes run code that is not compiled yet. */
+/** The rate of the open-loop load. */
+const STEADY = { perS: 10_000, inFlightMax: 2048, seconds: 10 };
+/** Warm-up for the JIT compiler. */
 const WARM_UP = { window: 256, seconds: 5 };
 
-/** A system that writes can be put to. */
+/** A system that accepts writes. */
 interface Store {
   readonly name: string;
   load(window: number): Pick<Drive, 'issue' | 'cpuMs'>;
   close(): Promise<void>;
 }
 
-/** The same nodes twice: each write a request of its own, and in batches. */
+/** The same nodes twice: with one request per write, and with batches. */
 async function raftStores(): Promise<Store[]> {
   const nodes = await Nodes.start({ target: raft, targetPath: 'dist/targets/raft/index.js' });
   const leader = await nodes.withRole('leader');
@@ -53,19 +52,19 @@ async function etcdStore(version: string): Promise<Store> {
   };
 }
 
-/** Whether it keeps up, and who has to wait for how long. */
+/** Whether it keeps up with the rate, and its latency distribution. */
 async function steadyRows(of: readonly Store[]): Promise<Row[]> {
   const rows: Row[] = [];
   for (const store of of) {
     const paces: Pace[] = [];
     for (let i = 0; i < REPEATS; i++)
-      paces.push(await steady({ ...store.load(STEADY.underWayMax), ...STEADY }));
+      paces.push(await steady({ ...store.load(STEADY.inFlightMax), ...STEADY }));
     rows.push({ what: `${store.name}, ${STEADY.perS} writes due each second`, figures: medianPace(paces) });
   }
   return rows;
 }
 
-/** One after the other, again and again, so that whatever else runs on the machine strikes both. */
+/** Interleaved, so that background load affects both systems alike. */
 async function rows(of: readonly Store[], window: number): Promise<Row[]> {
   const paces = of.map((): Pace[] => []);
   for (let i = 0; i < REPEATS; i++)

@@ -8,9 +8,9 @@
 import { type RwRegisterOptions, rwRegister } from '../checkers/rw-register/index.ts';
 import { KeyedRandom } from '../src/core/random.ts';
 import type { Bench, Row } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
 import { checkedTxns } from './shared/checked-txns.ts';
 import { type SerialStore, serialTxns } from './shared/serial-txns.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 interface Load {
   readonly txns: number;
@@ -86,7 +86,7 @@ function row(load: Load): Row {
   const { txns, processes, writesPerKey, blind, options } = load;
   const kind = `${blind ? 'blind ' : ''}${Object.keys(options).join(', ')}`;
   const what = `${txns} txns, ${processes} processes, ${writesPerKey} writes a key ${kind}`.trim();
-  return { what, figures: measuredApart(import.meta.url, load) };
+  return { what, figures: measureInSubprocess(import.meta.url, load) };
 }
 
 const rwRegisterBench: Bench = {

@@ -6,10 +6,10 @@
  */
 import scheduler, { type JobSpec, type SchedulerMessage, Submitter } from '../targets/scheduler/index.ts';
 import { type Bench, median, type Row } from './main.ts';
-import type { Issue } from './shared/drive.ts';
+import type { Issue } from './shared/closed-loop.ts';
 import { queueCosts } from './shared/job-queue.ts';
 import { Nodes } from './shared/nodes.ts';
-import { steady } from './shared/steady.ts';
+import { steady } from './shared/open-loop.ts';
 
 /** 100 000 a minute. */
 const PER_S = 1667;
@@ -90,7 +90,7 @@ class Cluster {
 async function clusterRows(): Promise<Row[]> {
   const cluster = await Cluster.start();
   try {
-    const load = { issue: cluster.run, cpuMs: cluster.cpuMs, underWayMax: UNDER_WAY_MAX, seconds: SECONDS };
+    const load = { issue: cluster.run, cpuMs: cluster.cpuMs, inFlightMax: UNDER_WAY_MAX, seconds: SECONDS };
     const figures = await steady({ ...load, perS: PER_S });
     const away: number[] = [];
     for (let i = 0; i < KILLS; i++) away.push(await cluster.failoverMs(1e9 + i));

@@ -1,4 +1,4 @@
-/** How fast is the simulator? Five Raft nodes, nothing stored, checkers not counted, one core. */
+/** The speed of the simulator: five Raft nodes on one core, without storage or checkers. */
 import { bundleWhole } from '../src/catalog/module.ts';
 import { Catalog } from '../src/catalog.ts';
 import { History } from '../src/core/history.ts';

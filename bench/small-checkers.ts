@@ -1,8 +1,7 @@
 /**
- * Is the cost of each small checker linear? Valid histories of 10 K, 100 K and 1 M operations, mostly as the
- * workloads make them, against honest objects in memory; some operations fail, some are lost. Each checker is
- * measured in a process of its own, after a check that warms up. The last row is a set of 100 K elements that
- * is read 1000 times: 100 M elements to look at.
+ * Scaling of the small checkers on valid histories of 10 K, 100 K and 1 M operations. Most come from the
+ * workloads, run against correct in-memory objects; some operations fail or are indeterminate. Each checker
+ * runs in a separate process, after a warm-up. The last row reads a set of 100 K elements 1000 times.
  */
 import { bank } from '../checkers/bank/index.ts';
 import { causalReverse } from '../checkers/causal-reverse/index.ts';
@@ -21,14 +20,14 @@ import longForkWorkload from '../workloads/long-fork.ts';
 import monotonicWorkload from '../workloads/monotonic.ts';
 import uniqueIdsWorkload from '../workloads/unique-ids.ts';
 import type { Bench } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
+import { accounts, ids, lists, locks, numbers, registers } from './shared/correct-objects.ts';
 import { CONCURRENCY, checkCpuMs, GROWTH_ABOUT, growth, type Load } from './shared/growth.ts';
-import { accounts, ids, lists, locks, numbers, registers } from './shared/honest.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 const LARGE_SET = 'set-full, 100 K elements read 1000 times';
 const LARGE_SET_SIZE = 100_000;
 const LARGE_SET_READS = 1000;
-/** Reads of a set on the way. */
+/** Intermediate reads of a set. */
 const SET_READS = 20;
 /** Writes and reads of a key of `causal-reverse`. */
 const OPS_PER_KEY = 20;
@@ -36,7 +35,7 @@ const OPS_PER_KEY = 20;
 const OPTIONS = { concurrency: CONCURRENCY, nodeCount: 5, opsPerKey: 100, keyCount: 0 };
 const LOCK_OPTIONS = { ...OPTIONS, keyCount: 10 };
 
-/** Operations that depend on their number only. */
+/** Operations that depend only on their number. */
 class Numbered implements Generator {
   readonly #operation: (number: number) => Invocation;
   readonly #next: number;
@@ -129,7 +128,10 @@ const smallCheckers: Bench = {
   about: GROWTH_ABOUT,
   async measure() {
     return [...Object.keys(LOADS), LARGE_SET].map((name) => {
-      return { what: name, figures: measuredApart(import.meta.url, name, ['--max-old-space-size=4096']) };
+      return {
+        what: name,
+        figures: measureInSubprocess(import.meta.url, name, ['--max-old-space-size=4096']),
+      };
     });
   },
 };

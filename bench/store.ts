@@ -1,24 +1,24 @@
 /**
- * Does raft's store cost the same with ten million keys as with ten thousand? Commands go in as bytes and
- * answers come out as bytes, without a network or a log. Each size is measured in a process of its own.
+ * Whether the cost of raft's store depends on its size, from 10 K to 10 M keys. Commands and responses are
+ * bytes, with no network or log. Each size runs in a separate process.
  */
 import type { Capture } from '../src/index.ts';
 import type { Operation } from '../targets/raft/store/protocol.ts';
 import { reads, transaction } from '../targets/raft/store/requests.ts';
 import { Store } from '../targets/raft/store/store.ts';
 import { type Bench, cpuMs } from './main.ts';
-import { answer, type Figures, measuredApart } from './shared/apart.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 const SIZES = [10_000, 100_000, 1_000_000, 10_000_000] as const;
 const VALUE_BYTES = 100;
 const RANGE_KEYS = 20;
 const LOADED_AT_ONCE = 100;
-/** Requests are made beforehand, so many at a time, and not measured. */
+/** Requests are generated in batches of this size, outside the measurement. */
 const BATCH = 10_000;
 const BATCHES = 20;
 const BYTES_PER_MB = 1e6;
 
-/** Scatters numbers over the keys, always in the same way. */
+/** Scatters numbers over the keys deterministically. */
 class Keys {
   readonly #count: number;
   #state = 1;
@@ -44,7 +44,7 @@ function put(key: string, i = 0): Operation {
 }
 
 function load(store: Store, keys: Keys, count: number): void {
-  // Far from each other, as keys come that are hashed or named by people.
+  // Scattered, as hashed or user-chosen keys are.
   const stride = 7_368_787;
   for (let i = 0; i < count; i += LOADED_AT_ONCE) {
     const operations = Array.from({ length: LOADED_AT_ONCE }, (_, j) =>
@@ -54,7 +54,7 @@ function load(store: Store, keys: Keys, count: number): void {
   }
 }
 
-/** Operations per second of CPU time, best batch: the others shared the machine with somebody. */
+/** Operations per CPU second in the best batch, which had the least interference. */
 function opsPerCpuS(request: (i: number) => Uint8Array, run: (request: Uint8Array) => void): number {
   let bestMs = Number.POSITIVE_INFINITY;
   for (let batch = 0; batch < BATCHES; batch++) {
@@ -128,7 +128,7 @@ const bench: Bench = {
   measure: async () =>
     SIZES.map((count) => ({
       what: `${count} keys`,
-      figures: measuredApart(import.meta.url, count, ['--expose-gc', '--max-old-space-size=8192']),
+      figures: measureInSubprocess(import.meta.url, count, ['--expose-gc', '--max-old-space-size=8192']),
     })),
 };
 

@@ -1,6 +1,6 @@
 /**
- * How many events does `stream` count by key, within a process and from the log to the log? How soon do they
- * come out, what does a checkpoint of much state cost, and how long is a job away when a node dies?
+ * Throughput of `stream` when counting events by key, within a process and from log to log. Also its latency,
+ * the cost of checkpointing a large state, and the recovery time after a node dies.
  */
 import { Reader } from '../src/index.ts';
 import { counter } from '../targets/stream/jobs/counter.ts';
@@ -11,17 +11,17 @@ import { contentOf, outputValue, recordOf, stateValue } from '../targets/stream/
 import { TransactionWriter } from '../targets/stream/runtime/transaction-writer.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { amountOf, countingJob } from './shared/job-load.ts';
-import { steady } from './shared/steady.ts';
+import { steady } from './shared/open-loop.ts';
 
 const REPEATS = 3;
 const KEYS = 10_000;
 const EVENTS = 1_000_000;
-const STEADY = { perS: 100_000, underWayMax: 1, seconds: 4 };
+const STEADY = { perS: 100_000, inFlightMax: 1, seconds: 4 };
 /** Events between two checkpoints within one process. */
 const BETWEEN = 200_000;
 const MANY_KEYS = 1_000_000;
 
-/** From messages as they lie in the log to batches as they go there; gives what works on message `number`. */
+/** From stored messages to output batches. Returns a function that processes message `number`. */
 function pipeline(): (number: number) => void {
   const messages = Array.from({ length: KEYS }, (_, i) => recordOf('', amountOf(i, KEYS)));
   const reader = new Reader(new Uint8Array(0));
@@ -43,7 +43,7 @@ function pipeline(): (number: number) => void {
   };
 }
 
-/** The median of so many times, after one that warms up. */
+/** The median of several runs, after a warm-up. */
 async function tookMs(act: () => unknown, repeats = REPEATS): Promise<number> {
   const all: number[] = [];
   for (let i = 0; i <= repeats; i++) {

@@ -11,8 +11,8 @@ import { sessions } from '../checkers/sessions/index.ts';
 import type { Checker } from '../src/core/checker.ts';
 import type { History } from '../src/core/history.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
-import { answer, type Figures, measuredApart, peakMb } from './shared/apart.ts';
 import { replicatedTxns, type TxnLoad } from './shared/replicated-txns.ts';
+import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
 
 type Name = 'read-committed' | 'read-atomic' | 'causal' | 'causal-cc' | 'causal-cm' | 'sessions';
 
@@ -63,7 +63,7 @@ function measured({ name, load, repeats }: Case): Figures {
 function row(what: string, name: Name, load: TxnLoad): Row {
   const repeats = load.txns < LARGE ? REPEATS : REPEATS_OF_LARGE;
   const one: Case = { name, load: { ...load, isLastToArrive: name === 'causal-cm' }, repeats };
-  return { what: `${name}, ${what}`, figures: measuredApart(import.meta.url, one) };
+  return { what: `${name}, ${what}`, figures: measureInSubprocess(import.meta.url, one) };
 }
 
 function rowsOf(name: Name): Row[] {

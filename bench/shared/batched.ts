@@ -1,4 +1,4 @@
-/** What one event has led to travels together: one message for each node, when the event is over. */
+/** Batches the requests of one event-loop turn into one message per node. */
 export class Batched<T> {
   readonly #send: (node: number, items: readonly T[]) => void;
   #items: T[][];

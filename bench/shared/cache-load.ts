@@ -7,7 +7,7 @@ import type { Message } from '../../targets/cache/messages.ts';
 import { F, STATUS } from '../../targets/cache/requests.ts';
 import { Ring } from '../../targets/cache/ring/ring.ts';
 import { rolesOf } from '../../targets/cache/settings.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 
 /** So many keys are written at a time. */
 const BATCH = 500;

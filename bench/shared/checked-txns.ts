@@ -1,13 +1,13 @@
-/** What the check of a valid history of transactions costs, apart from building the history. */
+/** The cost of checking a valid transactional history, without building it. */
 import type { Checker } from '../../src/core/checker.ts';
 import type { History } from '../../src/core/history.ts';
 import { cpuMs, median } from '../main.ts';
-import { type Figures, peakMb } from './apart.ts';
+import { type Figures, peakMb } from './subprocess.ts';
 
 const REPEATS = 5;
 const STEPS_MAX = 1_000_000;
 
-/** Medians of several checks; the first one, whose code is still cold, also by itself. */
+/** Medians of several checks, and separately the first, which runs cold. */
 export function checkedTxns(build: () => History, checker: Checker): Figures {
   const startedMs = cpuMs();
   const history = build();

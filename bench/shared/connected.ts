@@ -1,4 +1,4 @@
-/** A connection to a server of this machine that may still be starting. */
+/** Connects to a local server that may still be starting. */
 import { connect, type Socket } from 'node:net';
 
 const PATIENCE_MS = 10_000;

@@ -1,9 +1,9 @@
-/** Reads and updates of objects of `crdt`, each at the node whose turn it is, over one connection to each. */
+/** Reads and updates of `crdt` objects, round-robin over one connection per node. */
 import type { Env, NodeId } from '../../src/index.ts';
 import type { Message } from '../../targets/crdt/messages.ts';
 import type { Command, Request } from '../../targets/crdt/requests.ts';
 import { Batched } from './batched.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 import { KEYS, keyOf } from './put-load.ts';
 import { Waiting } from './waiting.ts';
 

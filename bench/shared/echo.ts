@@ -1,7 +1,4 @@
-/**
- * A target that answers each message at once, or when its bytes are durable: what is left of the cost is the
- * environment of real nodes.
- */
+/** A target that echoes each message, at once or after an fsync. Its cost is that of the real `Env`. */
 import type { Codec, Env, NodeId, NodeProgram, Target } from '../../src/index.ts';
 
 export interface EchoMessage {

@@ -1,10 +1,10 @@
 /**
- * Writes to etcd: gRPC spoken by hand over Node's HTTP/2, which here serves twice as many writes for the same
- * CPU time as `@grpc/grpc-js` and `etcd3` do. The peer shall not lose for want of a good client.
+ * Writes to etcd with hand-written gRPC over Node's HTTP/2. That serves twice as many writes per CPU second
+ * as `@grpc/grpc-js` or `etcd3`, so the client does not handicap etcd.
  */
 import { type ClientHttp2Session, connect } from 'node:http2';
 
-/** A gRPC message begins with a byte that says whether it is compressed, and its length. */
+/** A gRPC message starts with a compression flag and its length. */
 const HEADER_BYTES = 5;
 
 export class EtcdClient {
@@ -19,7 +19,7 @@ export class EtcdClient {
     return this.#call('etcdserverpb.KV/Put', Buffer.concat([field(1, key), field(2, value)]));
   }
 
-  /** Whether this member leads; false as long as there is no leader. */
+  /** Whether this member is the leader; false while there is none. */
   async isLeader(): Promise<boolean> {
     const status = numbersOf(await this.#call('etcdserverpb.Maintenance/Status', Buffer.alloc(0)));
     const header = status.get(1);
@@ -31,11 +31,11 @@ export class EtcdClient {
     this.#session?.destroy();
   }
 
-  /** Connects again where the last attempt has failed. */
+  /** Reconnects if the last attempt failed. */
   #connected(): ClientHttp2Session {
     if (this.#session === null || this.#session.destroyed) {
       this.#session = connect(this.#url);
-      // Each call hears of it.
+      // Each call reports the error.
       this.#session.on('error', () => {});
     }
     return this.#session;
@@ -70,12 +70,12 @@ export class EtcdClient {
   }
 }
 
-/** A text of less than 128 bytes, as protobuf has it. */
+/** A protobuf string of less than 128 bytes. */
 function field(number: number, text: string): Buffer {
   return Buffer.from(`${String.fromCharCode((number << 3) | 2, text.length)}${text}`, 'latin1');
 }
 
-/** The numbers and texts of a protobuf message by field. */
+/** The numbers and strings of a protobuf message, by field. */
 function numbersOf(message: Buffer): Map<number, bigint | Buffer> {
   const fields = new Map<number, bigint | Buffer>();
   let at = 0;

@@ -1,6 +1,6 @@
 /**
- * The peer of `raft`: three members of Debian's etcd as processes of this machine, each with a port and a
- * data folder of its own, which are gone when the bench ends.
+ * The baseline for `raft`: three local members of Debian's etcd, each with its own port and a temporary data
+ * directory.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -21,7 +21,7 @@ interface Member {
   readonly peers: string;
 }
 
-/** The version of the etcd that is installed; null: none is. */
+/** The installed version of etcd, or null. */
 export function etcdVersion(): string | null {
   const { stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
   return /Version: (\S+)/.exec(stdout ?? '')?.[1] ?? null;
@@ -38,7 +38,7 @@ export class EtcdCluster {
     this.#processes = members.map((member) => this.#spawn(member));
   }
 
-  /** Resolves when it has a leader, to a client of that one. */
+  /** Resolves to a client of the leader, once there is one. */
   static async start(): Promise<{ cluster: EtcdCluster; leader: EtcdClient }> {
     const ports = await freePorts(2 * MEMBERS);
     const url = (port: number | undefined) => `http://127.0.0.1:${port}`;
@@ -56,7 +56,7 @@ export class EtcdCluster {
     }
   }
 
-  /** What all members and this process have used. */
+  /** The CPU time of all members and this process. */
   readonly cpuMs = (): number => cpuMs() + cpuMsOf(this.#processes.map(({ pid }) => pid!));
 
   async close(): Promise<void> {

@@ -1,8 +1,8 @@
-/** Ports of loopback that nobody uses now. */
+/** Loopback ports that are currently free. */
 import { createServer, type Server } from 'node:net';
 
 export async function freePorts(count: number): Promise<number[]> {
-  // All are held until the last one is known, so that none comes twice.
+  // All are held until the last one is known, so that they are distinct.
   const servers = await Promise.all(Array.from({ length: count }, hold));
   const ports = servers.map((server) => (server.address() as { port: number }).port);
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));

@@ -1,7 +1,6 @@
 /**
- * The peer of `limiter`: Debian's Redis with the usual script of a token bucket (GCRA), as a process of this
- * machine that keeps everything in memory. One connection, with many requests under way; what one event has
- * led to travels together.
+ * The baseline for `limiter`: Debian's Redis, in memory, with the common token bucket script (GCRA). Requests
+ * are pipelined over one connection, and those of one turn are sent together.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
@@ -11,7 +10,9 @@ import { freePorts } from './free-ports.ts';
 import { cpuMsOf } from './process-cpu.ts';
 import { REDIS } from './text-peer.ts';
 
-/** Takes one permit where the bucket has one: 1, else 0. The key holds the time at which it is full again. */
+/**
+ * Takes a permit if there is one, and returns 1; else 0. The key holds the time at which the bucket is full.
+ */
 const SCRIPT = `
 local time = redis.call('TIME')
 local now = time[1] + time[2] / 1000000
@@ -32,7 +33,7 @@ export interface PeerBucket {
 export class GcraPeer {
   readonly #server: ChildProcess;
   readonly #socket: Socket;
-  /** What waits for an answer, in the order in which it was asked. */
+  /** The pending requests, in order. */
   #waiting: ((answer: string) => void)[] = [];
   #answered = 0;
   #received = '';
@@ -54,7 +55,7 @@ export class GcraPeer {
     return redis;
   }
 
-  /** What the server and this process have used. */
+  /** The CPU time of the server and this process. */
   readonly cpuMs = (): number => cpuMs() + cpuMsOf([this.#server.pid!]);
 
   take({ key, ratePerS, burst }: PeerBucket, done: (isGranted: boolean) => void): void {
@@ -78,7 +79,7 @@ export class GcraPeer {
     this.#toSend = [];
   };
 
-  /** Answers are numbers, or texts of one line behind a line with their length. */
+  /** Replies are integers or single-line bulk strings. */
   #take(chunk: string): void {
     const lines = (this.#received + chunk).split('\r\n');
     this.#received = lines.pop()!;

@@ -1,6 +1,6 @@
 /**
- * How the cost of a checker grows: valid histories of 10 K, 100 K and 1 M operations, as a workload makes
- * them against an honest object in memory; some operations fail, some are lost.
+ * The scaling of a checker on valid histories of 10 K, 100 K and 1 M operations. A workload generates them
+ * against a correct in-memory object; some operations fail or are indeterminate.
  */
 import {
   type Checker,
@@ -17,13 +17,13 @@ import {
   stagger,
 } from '../../src/index.ts';
 import { cpuMs, median } from '../main.ts';
-import type { Figures } from './apart.ts';
+import type { Figures } from './subprocess.ts';
 
 export interface Load {
   readonly checker: Checker;
   readonly generator: GeneratorLike;
   readonly final?: GeneratorLike;
-  /** Of a fresh object; `process` is the client's. */
+  /** Creates a fresh object. `process` identifies the client. */
   readonly answer: (op: Invocation, timeNs: number, process: number) => Completion;
 }
 
@@ -62,7 +62,7 @@ export function checkCpuMs(checker: Checker, history: History): number {
   return median(samples);
 }
 
-/** `loadOf` gives a fresh load for so many operations. */
+/** `loadOf` returns a fresh load for the given number of operations. */
 export function growth(loadOf: (ops: number) => Load): Figures {
   const cpuMsOf = (ops: number) => {
     const load = loadOf(ops);

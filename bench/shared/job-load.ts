@@ -1,4 +1,4 @@
-/** Load for a job of `stream`: all its events at once, and word when a checkpoint has them. */
+/** Load for a `stream` job: sends all events at once, and waits for the checkpoint that covers them. */
 import { type Env, type Settings, scopedEnv } from '../../src/index.ts';
 import {
   BrokerClient,
@@ -34,9 +34,9 @@ class JobLoad {
   readonly #options: JobLoadOptions;
   readonly #link: BrokerClient;
   #producer: ProducerId = { id: 0, epoch: 0 };
-  /** Of the next message, by partition. */
+  /** The offset of the next message, by partition. */
   readonly #sequences = new Map<number, number>();
-  /** In the topic of checkpoints. */
+  /** The offset in the checkpoint topic. */
   #readTo = 0;
 
   constructor(env: Env<Message>, options: JobLoadOptions) {
@@ -49,7 +49,7 @@ class JobLoad {
     if (message.kind === 'log') this.#link.onMessage(message.message);
   }
 
-  /** First of all. */
+  /** Call first. */
   ready(): Promise<JobPartitions> {
     return new Promise((resolve) => {
       openTopics(this.#link, this.#options.job, this.#options, (partitions) => {
@@ -65,7 +65,7 @@ class JobLoad {
     });
   }
 
-  /** Sends so many events to one partition; the offset behind the last one. */
+  /** Sends `count` events to one partition, and returns the offset after the last. */
   #send(partition: number, count: number, inputOf: (number: number) => unknown): Promise<number> {
     return new Promise((resolve) => {
       const first = this.#sequences.get(partition) ?? 0;
@@ -92,7 +92,7 @@ class JobLoad {
     });
   }
 
-  /** Spreads so many events over the sources, and resolves with the checkpoint that has them all. */
+  /** Spreads events over the sources, and resolves to the checkpoint that covers them all. */
   async process(
     partitions: JobPartitions,
     count: number,
@@ -123,7 +123,7 @@ class JobLoad {
   }
 }
 
-/** The job `counter` on nodes of its own. */
+/** The job `counter` on its own nodes. */
 export async function countingJob(count: number, values: Settings, onLog: (line: string) => void = () => {}) {
   const nodes = await Nodes.start({
     target: stream,

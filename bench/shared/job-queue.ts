@@ -1,4 +1,4 @@
-/** What a job costs the scheduler's state machine, with few and with many others that wait. */
+/** The cost of a job in the scheduler's state machine, with few and with many jobs waiting. */
 
 import { Writer } from '../../src/index.ts';
 import type { Command } from '../../targets/scheduler/rules/commands.ts';
@@ -60,7 +60,7 @@ class Queue {
     for (let node = 1; node <= 3; node++) this.#do({ kind: 'join', node, nonce: node, capacity });
   }
 
-  /** As many end as are submitted, and others begin in their places. */
+  /** Jobs complete at the rate at which they are submitted, so the queue length is constant. */
   turnOver(count: number): void {
     for (let left = count; left > 0; left -= BATCH) {
       this.submit(BATCH);
@@ -77,7 +77,7 @@ export function queueCosts(): Row[] {
     const queue = new Queue(tenants);
     queue.submit(jobs);
     queue.join();
-    // Until it forgets as much as it learns, as it does for most of its life.
+    // Warms up to the steady state, in which as many jobs are dropped as are added.
     queue.turnOver(RETAINED);
     const startMs = cpuMs();
     queue.turnOver(MEASURED);

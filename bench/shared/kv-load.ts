@@ -1,13 +1,12 @@
 /**
- * Reads and writes of the eventual part of `kv`, each answered by one replica, over one connection to each
- * node.
+ * Reads and writes of the eventual part of `kv`, each served by one replica, over one connection per node.
  */
 import type { Env, NodeId } from '../../src/index.ts';
 import type { Message } from '../../targets/kv/messages.ts';
 import type { Reply, Request } from '../../targets/kv/requests.ts';
 import { joined, NOTHING_SEEN, type VersionVector } from '../../targets/shared/version-vector.ts';
 import { Batched } from './batched.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 import { KEYS, keyOf, placeOf, VALUE } from './put-load.ts';
 import { Waiting } from './waiting.ts';
 
@@ -19,7 +18,7 @@ export class KvLoad {
   readonly #requests: Batched<Request>;
   readonly #waiting = new Waiting();
   readonly #keys: number;
-  /** By node, as each key goes to one: what was read and written there. A write replaces that. */
+  /** By node, the version vector of what was read and written there, which the next write replaces. */
   readonly #seen: VersionVector[];
 
   constructor(env: Env<Message>, keys = KEYS) {

@@ -1,6 +1,4 @@
-/**
- * What a rate limiter is good for beside its pace: decisions of a client by itself, accuracy, and sharing.
- */
+/** Measures of a rate limiter other than throughput: client-side decisions, accuracy, and rebalancing. */
 import { createHistogram } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -14,14 +12,14 @@ import type { Nodes } from './nodes.ts';
 
 const LOCAL_KEYS = 100;
 const LOCAL_LIMIT: BucketLimit = { kind: 'bucket', ratePerS: 1e9, burst: 1e9 };
-/** Decisions between two looks at the clock, and at the network. */
+/** Decisions between two checks of the clock and the network. */
 const CHUNK = 100;
 const CHUNKS_PER_TURN = 20;
 const LOCAL_SECONDS = 5;
 
 const LIMIT: BucketLimit = { kind: 'bucket', ratePerS: 5000, burst: 500 };
 const ASKED_PER_MS = 20;
-/** Long, as what lies in the purses of the nodes at either end is counted as an error. */
+/** Long, because the tokens that nodes hold at the start and the end count as error. */
 const ACCURACY_SECONDS = 60;
 const REBALANCE_SECONDS = 3;
 const SETTLED_MS = 3000;
@@ -33,7 +31,7 @@ function wait(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Decisions for hot keys one after another; latencies are those of a hundred of them, divided. */
+/** Sequential decisions for hot keys. Latencies are averages over a hundred. */
 export async function localPace(local: LocalLimiter, cpuMs: () => number): Promise<Figures> {
   const wanted = Array.from({ length: LOCAL_KEYS }, (_, i) => ({
     cost: 1,
@@ -43,7 +41,7 @@ export async function localPace(local: LocalLimiter, cpuMs: () => number): Promi
   const count = () => {
     done++;
   };
-  /** Nanoseconds of a decision. */
+  /** Nanoseconds per decision. */
   const latencies = createHistogram();
   const run = async (seconds: number) => {
     const endMs = performance.now() + seconds * 1000;
@@ -70,7 +68,7 @@ export async function localPace(local: LocalLimiter, cpuMs: () => number): Promi
   };
 }
 
-/** Asks all of these nodes for a key, again and again, and counts what is granted. */
+/** Requests permits for a key from all these nodes continuously, and counts the grants. */
 class Asking {
   granted = 0;
   readonly #clients: readonly LimiterClient[];
@@ -101,7 +99,7 @@ class Asking {
   }
 }
 
-/** More than there is is asked for at all nodes: an ideal limiter grants just what flows in. */
+/** Demand exceeds the limit at all nodes, so an ideal limiter grants exactly the refill rate. */
 export async function accuracy(nodes: Nodes<Message>): Promise<Figures> {
   const asking = new Asking(nodes, nodes.ids, 'accuracy');
   await wait(SETTLED_MS);
@@ -112,7 +110,7 @@ export async function accuracy(nodes: Nodes<Message>): Promise<Figures> {
   return { grantedPerS, idealPerS: LIMIT.ratePerS, accuracy: 1 - Math.abs(1 - grantedPerS / LIMIT.ratePerS) };
 }
 
-/** One node was asked for everything, and then another one is: how long until that has the budget? */
+/** The time until the budget follows the demand from one node to another. */
 export async function rebalance(nodes: Nodes<Message>): Promise<Figures> {
   const first = new Asking(nodes, [nodes.ids[0]!], 'moving');
   await wait(SETTLED_MS);
@@ -132,7 +130,7 @@ export async function rebalance(nodes: Nodes<Message>): Promise<Figures> {
   return { rebalancedMs };
 }
 
-/** What the coordinator keeps of so many buckets that are all in use, each with a limit of its own. */
+/** The coordinator's memory for many active buckets, each with its own limit. */
 export function memoryOf(keys: number): Figures {
   setFlagsFromString('--expose-gc');
   const heapBytes = () => {

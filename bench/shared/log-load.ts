@@ -1,4 +1,4 @@
-/** Load for `log`: batches of small messages to one partition, and what comes out of it. */
+/** Load for `log`: batches of small messages to one partition, and a consumer for them. */
 import type { Env, NodeId, Settings } from '../../src/index.ts';
 import log, {
   BrokerClient,
@@ -9,7 +9,7 @@ import log, {
   type NewTopic,
   type ProducerId,
 } from '../../targets/log/index.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 import { chosen, Nodes } from './nodes.ts';
 
 const MESSAGE: LogRecord = { key: null, value: new Uint8Array(100).fill(120) };
@@ -38,7 +38,7 @@ export class LogLoad {
     this.#link.onMessage(message);
   }
 
-  /** First of all: makes the topic, and becomes a producer whose batches count once. */
+  /** Call first. Creates the topic and registers an idempotent producer. */
   ready(topic: string): Promise<void> {
     return new Promise((resolve) => {
       this.#link.open([topic], this.#options.topic, ([state]) => {
@@ -55,7 +55,7 @@ export class LogLoad {
     });
   }
 
-  /** One batch, encoded here as a producer has to. */
+  /** One batch, encoded as a producer would. */
   readonly send: Issue = (_number, done) => {
     const { acks } = this.#options;
     const origin = {
@@ -81,7 +81,7 @@ export class LogLoad {
     return this.#link.env.nodes[this.#link.leaderOf(this.#partition)() - 1]!;
   }
 
-  /** Reads the partition from its beginning to its end, and gives how many messages there were. */
+  /** Reads the whole partition, and returns the number of messages. */
   readAll(): Promise<number> {
     const consumer = new Consumer(this.#link, { waitMs: 0 });
     return new Promise((resolve) => {
@@ -96,7 +96,7 @@ export class LogLoad {
   }
 }
 
-/** Nodes of their own with one partition on all of them, and its producer. */
+/** A cluster with one partition replicated on all nodes, and its producer. */
 export async function oneTopic({
   count,
   batch,

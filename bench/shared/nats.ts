@@ -1,7 +1,6 @@
 /**
- * The peer of `log`: Debian's NATS server with a JetStream stream on the disk, as a process of this
- * machine. The client speaks its protocol over one connection and has many messages under way; each is
- * acknowledged.
+ * The baseline for `log`: Debian's NATS server with a file-backed JetStream stream. The client pipelines
+ * messages over one connection, and each is acknowledged.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -16,7 +15,7 @@ import { cpuMsOf } from './process-cpu.ts';
 const STREAM = 'bench';
 const CRLF = '\r\n';
 
-/** The version of the server that is installed; null: none is. */
+/** The installed version of the server, or null. */
 export function natsVersion(): string | null {
   const { stdout } = spawnSync('nats-server', ['--version'], { encoding: 'utf8' });
   return / v(\S+)/.exec(stdout ?? '')?.[1] ?? null;
@@ -26,7 +25,7 @@ export class NatsStream {
   readonly #folder: string;
   readonly #server: ChildProcess;
   readonly #socket: Socket;
-  /** What waits for an answer, in the order in which it was published. */
+  /** The unacknowledged messages, in order. */
   readonly #waiting = new Map<number, () => void>();
   #received = '';
   #last = 0;
@@ -83,7 +82,7 @@ export class NatsStream {
     }
   }
 
-  /** What the server and this process have used. */
+  /** The CPU time of the server and this process. */
   readonly cpuMs = (): number => cpuMs() + cpuMsOf([this.#server.pid!]);
 
   async close(): Promise<void> {

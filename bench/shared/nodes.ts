@@ -1,6 +1,6 @@
 /**
- * A cluster of a target as real processes of this machine that speak to each other directly: no fault proxy
- * stands between them, so that what is measured is the system alone. Clients live in the bench's own process.
+ * A local cluster of real processes that connect directly, without fault proxies, so that only the system is
+ * measured. Clients run in the benchmark's process.
  */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -29,7 +29,7 @@ const PATIENCE_MS = 20_000;
 
 export interface NodesOptions<M> {
   readonly target: Target<M>;
-  /** The module of the target, compiled, from the root of the package. */
+  /** The compiled module of the target, relative to the package root. */
   readonly targetPath: string;
   readonly count?: number;
   readonly settings?: ChosenSettings;
@@ -64,12 +64,12 @@ export class Nodes<M> {
     return this.#runners.get(id)!;
   }
 
-  /** Where it keeps its files. */
-  folderOf(id: NodeId): string {
+  /** The data directory. */
+  directoryOf(id: NodeId): string {
     return path.join(this.#folder, id);
   }
 
-  /** The node that calls itself so, as soon as there is one. */
+  /** Resolves to the first node that reports this role. */
   withRole(role: string): Promise<NodeId> {
     return found(() => this.ids.find((id) => this.of(id).view.role === role), `no node has become ${role}`);
   }
@@ -80,7 +80,7 @@ export class Nodes<M> {
     await found(look, `not every node has become ${roles.join(' or ')}`);
   }
 
-  /** A program of this process that speaks to the nodes over a connection of its own to each. */
+  /** A client in this process, with its own connection to each node. */
   client<C extends Receiver<M>>(make: (env: Env<M>) => C): C {
     const env = new RealEnv<M>({
       id: `c${this.#clients.length}`,
@@ -100,7 +100,7 @@ export class Nodes<M> {
     return client;
   }
 
-  /** What all nodes and this process have used. */
+  /** The CPU time of all nodes and this process. */
   readonly cpuMs = (): number => cpuMs() + cpuMsOf(this.ids.flatMap((id) => this.of(id).pid ?? []));
 
   /** Resident size of the largest node. */
@@ -137,7 +137,7 @@ export class Nodes<M> {
       cluster: this.#token,
       targetPath: this.#options.targetPath,
       settings: this.#settings,
-      dataDirectory: this.folderOf(id),
+      dataDirectory: this.directoryOf(id),
       listen: this.#address(id),
       addresses: Object.fromEntries(this.ids.map((each) => [each, this.#address(each)])),
     };

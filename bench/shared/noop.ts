@@ -1,4 +1,4 @@
-/** A target that does nothing: what is left of an operation's cost is the harness' own. */
+/** A target that does nothing, so the cost of an operation is that of the harness. */
 import type {
   ClientProgram,
   Completion,
@@ -28,7 +28,7 @@ class NoopNode implements NodeProgram<Message> {
 
 const OK: Completion = { type: 'ok', value: null };
 
-/** Asks its node once for each operation, or nobody at all. */
+/** Makes one round trip to its node per operation, or none. */
 class NoopClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
   readonly #node: NodeId | null;

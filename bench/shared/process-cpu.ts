@@ -1,12 +1,12 @@
 /** CPU time of other processes, threads included. */
 import { readFileSync } from 'node:fs';
 
-/** The unit in which the kernel tells times to programs, the same on every Linux of today. */
+/** The clock tick of /proc, which is the same on all current Linux systems. */
 const TICK_MS = 10;
-/** Places of user and system time behind the name, which may hold anything. */
+/** The indices of user and system time after the name field, which may contain anything. */
 const [USER, SYSTEM] = [11, 12] as const;
 
-/** Milliseconds that the processes have used since they began. */
+/** The milliseconds that the processes have used since they started. */
 export function cpuMsOf(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');

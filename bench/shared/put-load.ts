@@ -1,16 +1,16 @@
-/** What stores are asked to write: the same keys and values for all of them. */
+/** The keys and values that all stores are benchmarked with. */
 
 export const KEYS = 10_000;
-/** Spread, so that neighbours in time are no neighbours in the store. */
+/** Scattered, so that consecutive writes are not adjacent in the store. */
 const STRIDE = 7919;
 
 export const VALUE = 'v'.repeat(100);
 
 const nameOf = (place: number) => ['key-', String(place).padStart(12, '0')].join('');
-/** Made once: to make them is no work of the store's. */
+/** Created once, outside the measurement. */
 const NAMES = Array.from({ length: KEYS }, (_, place) => nameOf(place));
 
-/** Of so many keys, each has its turn. */
+/** Cycles through the given number of keys. */
 export function placeOf(number: number, keys: number): number {
   return ((number % keys) * STRIDE) % keys;
 }
@@ -21,7 +21,7 @@ export function keyOf(number: number, keys = KEYS): string {
   return place < KEYS ? NAMES[place]! : nameOf(place);
 }
 
-/** Every other operation; and the others in the next round, or only keys would be read that nobody writes. */
+/** Every other operation, alternating per round so that every key is both read and written. */
 export function isRead(number: number): boolean {
   return (number + Math.floor(number / KEYS)) % 2 === 0;
 }

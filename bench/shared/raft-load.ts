@@ -1,13 +1,13 @@
 /**
- * Reads and writes of the target `raft` over one connection to each node: each a request of its own, in a
- * session of its own, or in batches.
+ * Reads and writes of `raft` over one connection per node: as single requests with a session each, or in
+ * batches.
  */
 import type { Env, NodeId } from '../../src/index.ts';
 import { Batcher } from '../../targets/raft/batcher.ts';
 import { Caller, laneOf } from '../../targets/raft/caller.ts';
 import type { Message } from '../../targets/raft/messages.ts';
 import { reads, transaction } from '../../targets/raft/store/requests.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 import { keyOf, VALUE } from './put-load.ts';
 
 function getOf(number: number): Uint8Array {
@@ -20,7 +20,7 @@ function putOf(number: number, keys?: number): Uint8Array {
 
 export class RaftLoad {
   readonly #callers: Caller[];
-  /** Those that have nothing to do. */
+  /** The idle sessions. */
   readonly #idle: Caller[];
 
   constructor(env: Env<Message>, node: NodeId, window: number) {
@@ -52,7 +52,7 @@ export class BatchedLoad {
   readonly #batcher: Batcher;
   readonly #keys: number | undefined;
 
-  /** `keys`: so many are written to; left out: as many as everywhere. */
+  /** `keys`: the number of keys to write; by default that of `put-load.ts`. */
   constructor(env: Env<Message>, node: NodeId, keys?: number) {
     this.#batcher = new Batcher(env, node);
     this.#keys = keys;

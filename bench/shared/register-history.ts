@@ -1,7 +1,7 @@
 /**
- * Histories of one register with compare-and-set, as an honest store makes them: each operation takes effect
- * at a random moment under way. Some are never answered, and of these some take effect much later. On demand
- * one read lies.
+ * Histories of a correct compare-and-set register, in which each operation takes effect at a random moment
+ * while it is in flight. Some are indeterminate, and some of those take effect much later. Optionally one
+ * read returns a wrong value.
  */
 import { History } from '../../src/core/history.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
@@ -9,11 +9,11 @@ import { KeyedRandom } from '../../src/core/random.ts';
 export interface RegisterLoad {
   readonly clients: number;
   readonly ops: number;
-  /** Part of the operations that are never answered. */
+  /** The share of indeterminate operations. */
   readonly infoRatio: number;
-  /** Values that are written, at random; 0: each write has a value of its own, and there is no cas. */
+  /** The number of distinct values. With 0, each write is unique and there is no cas. */
   readonly values: number;
-  /** From this part of the history on, the next read lies. */
+  /** The first read after this fraction of the history is wrong. */
   readonly liesAtRatio?: number;
   readonly seed: number;
 }
@@ -25,7 +25,7 @@ interface Asked {
   output: unknown;
 }
 
-/** Of the operations that were not answered and have had no effect, so many get one at each event. */
+/** The chance per event that an indeterminate operation without an effect gets one. */
 const LATE_RATIO = 0.02;
 
 class Register {
@@ -53,7 +53,7 @@ class Play {
   readonly #random: KeyedRandom;
   readonly #register = new Register();
   readonly #history = new History();
-  readonly #underWay: (Asked | undefined)[];
+  readonly #inFlight: (Asked | undefined)[];
   readonly #numbers: number[];
   readonly #late: Asked[] = [];
   #lies: boolean;
@@ -62,14 +62,14 @@ class Play {
   constructor(load: RegisterLoad) {
     this.#load = load;
     this.#random = new KeyedRandom(load.seed, 'register');
-    this.#underWay = new Array(load.clients).fill(undefined);
-    this.#numbers = this.#underWay.map((_, client) => client);
+    this.#inFlight = new Array(load.clients).fill(undefined);
+    this.#numbers = this.#inFlight.map((_, client) => client);
     this.#lies = load.liesAtRatio !== undefined;
   }
 
   history(): History {
     const { clients, ops } = this.#load;
-    for (let event = 0; this.#asked < ops || this.#underWay.some(Boolean); event++) {
+    for (let event = 0; this.#asked < ops || this.#inFlight.some(Boolean); event++) {
       this.#random.at(event);
       this.#move(this.#random.int(clients), event * 1e4);
       if (this.#late.length > 0 && this.#random.chance(LATE_RATIO)) this.#register.apply(this.#late.pop()!);
@@ -78,7 +78,7 @@ class Play {
   }
 
   #move(client: number, timeNs: number): void {
-    const op = this.#underWay[client];
+    const op = this.#inFlight[client];
     if (op === undefined) this.#ask(client, timeNs);
     else if (op.isDone) this.#end(client, op, timeNs);
     else if (this.#random.chance(this.#load.infoRatio / 2)) this.#end(client, op, timeNs);
@@ -89,7 +89,7 @@ class Play {
     if (this.#asked >= this.#load.ops) return;
     const op = this.#drawn();
     this.#asked++;
-    this.#underWay[client] = op;
+    this.#inFlight[client] = op;
     this.#history.append({
       type: 'invoke',
       process: this.#numbers[client]!,
@@ -107,9 +107,9 @@ class Play {
     return { f, value: argument, isDone: false, output: undefined };
   }
 
-  /** Half of those that are never answered have had their effect, and half of the others get it later. */
+  /** Half of the indeterminate operations have taken effect, and half of the rest do so later. */
   #end(client: number, op: Asked, timeNs: number): void {
-    this.#underWay[client] = undefined;
+    this.#inFlight[client] = undefined;
     const common = { process: this.#numbers[client]!, f: op.f, timeNs };
     if (!op.isDone || this.#random.chance(this.#load.infoRatio / 2)) {
       if (!op.isDone && this.#random.chance(0.5)) this.#late.push(op);

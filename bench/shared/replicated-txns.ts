@@ -1,8 +1,7 @@
 /**
- * Transactions over registers as a causally consistent store makes them: each node has a state of its own,
- * and takes over what the others wrote in one order and a little late. Either the latest of that order wins
- * (causal convergence), or what arrives last (causal memory). Keys are drawn by Zipf's law, and every value
- * is written once.
+ * Register transactions of a causally consistent store. Each node has its own state, and applies the others'
+ * writes in log order, with a delay. Either the latest in that order wins (causal convergence), or the last
+ * to arrive (causal memory). Keys follow Zipf's law, and every value is unique.
  */
 import { History } from '../../src/core/history.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
@@ -13,7 +12,7 @@ export interface TxnLoad {
   readonly microsPerTxn: number;
   readonly keys: number;
   readonly readRatio: number;
-  /** What a node takes over wins always, also over later writes of its own; else the later one wins. */
+  /** A remote write always wins, even over later local ones. Otherwise the later write wins. */
   readonly isLastToArrive?: boolean;
   /** The first transaction writes all keys. */
   readonly isInitialized?: boolean;
@@ -23,12 +22,12 @@ export interface TxnLoad {
 }
 
 const NODES = 4;
-/** A node takes over what the others wrote every so many of its transactions. */
+/** A node applies remote writes once per this many of its transactions. */
 const LAG = 5;
 
 type Micro = [f: 'r' | 'w', key: number, value: number | null];
 
-/** States of the nodes, by key the place of the write in the log; NONE before the first. */
+/** The nodes' states: by key, the log index of the write, or NONE. */
 class Store {
   readonly #isLastToArrive: boolean;
   readonly #writtenKeys: number[] = [];
@@ -65,7 +64,7 @@ class Store {
   }
 }
 
-/** Draws keys, small ones often: the n-th in proportion to 1/n. */
+/** Samples keys with a probability proportional to 1/n for the n-th. */
 function zipf(keys: number): (unit: number) => number {
   const sums = new Float64Array(keys);
   let sum = 0;

@@ -1,6 +1,6 @@
 /**
- * Histories of transactions as a serial store under many processes gives them: each is carried out at one
- * moment while it is under way. Some fail, some are never heard of again.
+ * Transactional histories of a serial store with many processes. Each transaction executes at one instant
+ * while it is in flight. Some fail, and some are indeterminate.
  */
 import { History } from '../../src/core/history.ts';
 import type { KeyedRandom } from '../../src/core/random.ts';
@@ -8,10 +8,10 @@ import type { KeyedRandom } from '../../src/core/random.ts';
 const FAIL_RATIO = 0.01;
 const INFO_RATIO = 0.005;
 
-/** Transactions as they are asked for, and the state that they meet. */
+/** Generates transactions, and holds the state that they run against. */
 export interface SerialStore<T> {
   ask(): T;
-  /** Carries it out, and gives what it saw; undefined where it has to fail, and nothing was changed. */
+  /** Executes it and returns what it read. Undefined if it must fail, without changes. */
   apply(txn: T): T | undefined;
 }
 

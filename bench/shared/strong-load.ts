@@ -1,8 +1,8 @@
-/** Reads and writes of the strong part of `kv`, in batches: each goes to the shard that has its key. */
+/** Batched reads and writes of the strong part of `kv`, each sent to the shard of its key. */
 import type { Env, NodeId } from '../../src/index.ts';
 import type { Message } from '../../targets/kv/messages.ts';
 import { shardCount, shardEnv, shardOf } from '../../targets/kv/strong/shards.ts';
-import type { Issue } from './drive.ts';
+import type { Issue } from './closed-loop.ts';
 import { keyOf } from './put-load.ts';
 import { BatchedLoad } from './raft-load.ts';
 

@@ -1,26 +1,25 @@
 /**
- * The peers of `cache`: Debian's Redis and memcached, each a process of this machine, asked over one
- * connection by a client that does no more than it must: requests of one turn go out together, and answers
- * are counted by their length, as all values have the same.
+ * The baselines for `cache`: Debian's Redis and memcached, with a minimal client on one connection. The
+ * requests of a turn are sent together. Replies are counted by length, since all values have the same size.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { cpuMs } from '../main.ts';
+import type { Issue } from './closed-loop.ts';
 import { connected } from './connected.ts';
-import type { Issue } from './drive.ts';
 import { freePorts } from './free-ports.ts';
 import { cpuMsOf } from './process-cpu.ts';
 
 const HOST = '127.0.0.1';
 
-/** How a server is started and spoken to. */
+/** How to start a server, and its protocol. */
 export interface TextServer {
   readonly name: string;
   readonly command: string;
   readonly options: (port: number) => readonly string[];
   readonly set: (key: string, value: string) => string;
   readonly get: (key: string) => string;
-  /** What it answers when all went well. */
+  /** The reply on success. */
   readonly stored: string;
   readonly found: (key: string, value: string) => string;
 }
@@ -55,7 +54,7 @@ export class TextPeer {
   readonly #socket: Socket;
   readonly #gets: readonly string[];
   readonly #order: Uint32Array;
-  /** Who waits, in order; those before `#first` have been answered. */
+  /** The pending requests in order; those before `#first` have completed. */
   #waiting: (() => void)[] = [];
   #first = 0;
   #answerBytes = 0;
@@ -72,7 +71,7 @@ export class TextPeer {
     socket.on('data', (chunk: Buffer) => this.#take(chunk.length));
   }
 
-  /** Has all keys when it is there. */
+  /** Resolves once all keys are loaded. */
   static async start(server: TextServer, load: TextLoad): Promise<TextPeer> {
     const [port] = await freePorts(1);
     const process = spawn(server.command, server.options(port!), { stdio: 'ignore' });

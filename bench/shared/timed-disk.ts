@@ -1,5 +1,6 @@
 /**
- * A simulated disk of a stated speed, for more than fits into memory: its files are real, and nothing fails.
+ * A simulated disk of a given speed, for more data than fits in memory. Its files are real, and it never
+ * fails.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -16,7 +17,7 @@ export function timedDisk(env: Env<never>, folder: string, { bytesPerS, syncMs }
   const sizeOf = (file: string) => fs.statSync(at(file), { throwIfNoEntry: false })?.size ?? 0;
   const errorOf = (file: string): DiskError | null => (fs.existsSync(at(file)) ? null : 'ENOENT');
   let freeMs = 0;
-  /** One thing after another. */
+  /** Operations are served sequentially. */
   const takes = (ms: number, done?: (error: null) => void) => {
     freeMs = Math.max(freeMs, env.monotonic()) + ms + 0.01;
     env.after(freeMs - env.monotonic(), () => done?.(null));

@@ -1,7 +1,6 @@
 /**
- * Who waits for which answer, where requests are numbered in turn. A `Map` that is set and deleted all the
- * time chains its old tables to the new ones, and so keeps what is long answered from being collected
- * cheaply.
+ * Pending requests by consecutive id. A `Map` with constant inserts and deletes chains its old tables to the
+ * new ones, which keeps completed requests from being collected cheaply.
  */
 const SLOTS = 1 << 20;
 

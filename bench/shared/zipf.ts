@@ -1,17 +1,17 @@
 /**
- * Requests as caches get them: a few keys are asked for all the time, most of them hardly ever. The k-th key
- * has a share in proportion to 1 / k^s (Zipf's law). Pure, so that all who are compared get the same.
+ * Zipfian requests: the k-th key has a share proportional to 1 / k^s. Deterministic, so that all systems get
+ * the same requests.
  */
 import { KeyedRandom } from '../../src/index.ts';
 
 export interface ZipfOptions {
   readonly keys: number;
-  /** s; between 0.6 and 1 for most caches that were measured. */
+  /** The exponent s; between 0.6 and 1 in most measured caches. */
   readonly exponent: number;
   readonly count: number;
 }
 
-/** Numbers of keys, from 0 on; neighbours in rank are no neighbours in number. */
+/** Key numbers from 0. Keys of adjacent rank do not have adjacent numbers. */
 export function zipf({ keys, exponent, count }: ZipfOptions): Uint32Array {
   const sums = new Float64Array(keys);
   let sum = 0;

@@ -1,4 +1,4 @@
-/** Honest objects in memory, which do each operation at once: what valid histories of benches come from. */
+/** Correct in-memory objects that execute each operation at once. They produce valid histories. */
 import type { Completion, Invocation, Key } from '../../src/index.ts';
 
 export type Answer = (op: Invocation, timeNs: number) => Completion;
@@ -24,7 +24,7 @@ export function numbers(adds: string): Answer {
   };
 }
 
-/** Numbers that nobody was given before. */
+/** Unique ids. */
 export function ids(): Answer {
   let next = 0;
   return () => ({ type: 'ok', value: next++ });
@@ -53,7 +53,7 @@ export function registers(): Answer {
   };
 }
 
-/** Locks with leases, and resources that look at tokens. */
+/** Locks with leases, and resources that check fencing tokens. */
 export function locks(): Answer {
   const held = new Map<Key, { token: number; untilNs: number }>();
   let last = 0;

@@ -1,17 +1,16 @@
 /**
- * A closed loop of load: so many operations are under way at any time, and each that ends makes room for
- * the next. Rates are told beside the CPU time of all processes, which says more on a machine that others
- * use too.
+ * A closed-loop load with a fixed number of operations in flight. Rates are reported with the CPU time of all
+ * processes, which is more reliable on a shared machine.
  */
 import { createHistogram } from 'node:perf_hooks';
 import { median } from '../main.ts';
 
-/** Begins operation `number` (0, 1, …) and calls `done` when it is acknowledged. */
+/** Starts operation `number` (0, 1, …) and calls `done` when it is acknowledged. */
 export type Issue = (number: number, done: () => void) => void;
 
 export interface Drive {
   readonly issue: Issue;
-  /** Operations under way at a time. */
+  /** Operations in flight. */
   readonly window: number;
   readonly seconds: number;
   /** CPU milliseconds that all processes of the system and this one have used so far. */
@@ -20,7 +19,7 @@ export interface Drive {
 
 export type Pace = Readonly<Record<'opsPerS' | 'p50Ms' | 'p99Ms' | 'maxMs' | 'opsPerCpuS', number>>;
 
-/** Figure by figure. */
+/** The median of each metric. */
 export function medianPace(paces: readonly Pace[]): Pace {
   const names = Object.keys(paces[0]!) as (keyof Pace)[];
   return Object.fromEntries(names.map((name) => [name, median(paces.map((pace) => pace[name]))])) as Pace;
@@ -37,7 +36,7 @@ export async function drive(load: Drive): Promise<Pace> {
   return pace;
 }
 
-/** So many operations, however long they take. */
+/** A fixed number of operations, however long they take. */
 export function driveAll(issue: Issue, { count, window }: { count: number; window: number }): Promise<void> {
   return new Promise((resolve) => {
     let begun = 0;
@@ -59,7 +58,7 @@ class Loop {
   readonly #latencies = createHistogram();
   #issued = 0;
   #done = 0;
-  #underWay = 0;
+  #inFlight = 0;
   #isEnding = false;
   #onEmpty: () => void = () => {};
 
@@ -92,14 +91,14 @@ class Loop {
   }
 
   #next(startMs: number): void {
-    this.#underWay++;
+    this.#inFlight++;
     this.#load.issue(this.#issued++, () => {
       const endMs = performance.now();
       this.#latencies.record(Math.max(1, Math.round((endMs - startMs) * 1000)));
       this.#done++;
-      this.#underWay--;
+      this.#inFlight--;
       if (!this.#isEnding) this.#next(endMs);
-      else if (this.#underWay === 0) this.#onEmpty();
+      else if (this.#inFlight === 0) this.#onEmpty();
     });
   }
 }

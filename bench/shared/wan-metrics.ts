@@ -1,6 +1,6 @@
 /**
- * What updates of `crdt` cost over long ways, in simulated time: how long until all nodes have them, and how
- * many bytes nodes say to each other for them. Three regions with two nodes each, 200 ms apart.
+ * The cost of `crdt` updates over a simulated WAN: the time to converge, and the bytes sent between nodes.
+ * There are three regions with two nodes each, 200 ms apart.
  */
 import type { Codec, Link } from '../../src/index.ts';
 import crdt from '../../targets/crdt/index.ts';
@@ -17,7 +17,7 @@ const GAP_MS = 10;
 const LOOK_MS = 10;
 const COUNTER = { type: 'g-counter' };
 
-/** Counts what nodes say to each other. */
+/** Counts the bytes between nodes. */
 class Counting implements Codec<Message> {
   bytes = 0;
   readonly decode = crdt.protocol.decode;
@@ -29,7 +29,7 @@ class Counting implements Codec<Message> {
   };
 }
 
-export interface GeoFigures {
+export interface WanMetrics {
   readonly convergedMs: number;
   readonly bytesPerUpdate: number;
   readonly idleBytesPerS: number;
@@ -43,8 +43,8 @@ function farLinks({ cluster }: TestCluster): Link[] {
   );
 }
 
-/** One update every 10 ms, at each node in its turn; a part of what goes between regions is lost. */
-export async function geoFigures(seed: number): Promise<GeoFigures> {
+/** One update every 10 ms, round-robin over the nodes, with packet loss between regions. */
+export async function wanMetrics(seed: number): Promise<WanMetrics> {
   const counting = new Counting();
   const clients = {
     raw: (...[env, node]: ConstructorParameters<typeof RawClient>) => new RawClient(env, node),

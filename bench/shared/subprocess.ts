@@ -1,6 +1,6 @@
 /**
- * Measurements in processes of their own, so that neither warm code nor memory of another one counts: a
- * bench starts itself again with one argument, and prints what it measured there.
+ * Measures in a fresh process, so that no warm code or memory of another case counts. A benchmark starts its
+ * own module again with one argument, and prints the result there.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -10,18 +10,18 @@ export type Figures = Record<string, number>;
 const KB_PER_MB = 1024;
 
 /** Runs the module at `url`, which must call `answer`, with this argument; `flags` are for Node. */
-export function measuredApart(url: string, argument: unknown, flags: readonly string[] = []): Figures {
+export function measureInSubprocess(url: string, argument: unknown, flags: readonly string[] = []): Figures {
   const output = execFileSync(process.execPath, [...flags, fileURLToPath(url), JSON.stringify(argument)]);
   return JSON.parse(String(output));
 }
 
-/** Does nothing unless this very module was started apart. */
+/** Does nothing unless this module is the subprocess. */
 export function answer<A>(url: string, measure: (argument: A) => Figures): void {
   if (process.argv[1] !== fileURLToPath(url)) return;
   process.stdout.write(JSON.stringify(measure(JSON.parse(process.argv[2]!))));
 }
 
-/** The most memory that this process has held. */
+/** The peak resident memory of this process. */
 export function peakMb(): number {
   return process.resourceUsage().maxRSS / KB_PER_MB;
 }

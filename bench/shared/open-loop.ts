@@ -1,17 +1,16 @@
 /**
- * An open loop of load: so many operations a second, whether the earlier ones have been answered or not, as
- * clients that know nothing of each other make them. A latency counts from the moment at which the operation
- * was due: were it counted from when it was begun, a stall would hide all that had to wait for it
- * (*coordinated omission*).
+ * An open-loop load: a fixed rate, whether or not earlier operations have completed. Latency counts from when
+ * an operation was due. Counting from its start would let a stall hide everything that waited for it
+ * (coordinated omission).
  */
 import { createHistogram } from 'node:perf_hooks';
-import type { Drive, Pace } from './drive.ts';
+import type { Drive, Pace } from './closed-loop.ts';
 
 export interface Steady extends Omit<Drive, 'window'> {
   readonly perS: number;
-  /** More are not under way at a time; those that are due then wait, and are late. */
-  readonly underWayMax: number;
-  /** `begun`: for latencies below a tick of the timer, which would be all that is measured otherwise. */
+  /** The most operations in flight. Further ones wait, and are late. */
+  readonly inFlightMax: number;
+  /** `begun`: for latencies below the timer resolution, which would otherwise dominate. */
   readonly since?: 'due' | 'begun';
 }
 
@@ -25,7 +24,7 @@ export async function steady(load: Steady): Promise<Pace> {
 
 /** `first`: the number of the first operation. */
 async function run(
-  { issue, perS, underWayMax, cpuMs, since }: Steady,
+  { issue, perS, inFlightMax, cpuMs, since }: Steady,
   seconds: number,
   first: number,
 ): Promise<Pace> {
@@ -46,7 +45,7 @@ async function run(
   while (done < count) {
     await new Promise((resolve) => setTimeout(resolve, TICK_MS));
     const due = Math.min(count, ((performance.now() - startMs) * perS) / 1000);
-    while (issued < due && issued - done < underWayMax) begin(issued++);
+    while (issued < due && issued - done < inFlightMax) begin(issued++);
   }
   return {
     opsPerS: (done * 1000) / (performance.now() - startMs),
