@@ -1,0 +1,278 @@
+/** What Node programs on several machines see of the simulated network, its faults and its limits. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { afterEach, describe, expect, it } from 'vitest';
+import { simFaults } from '../../src/deployments/sim/faults.ts';
+import { SimTime } from '../../src/deployments/sim/time.ts';
+import { dataDirectory, seedDataDirectory } from '../../src/env/node/fs/modules.ts';
+import { NodeRuntime } from '../../src/env/node/runtime.ts';
+import { SimWorld } from '../../src/env/sim/world.ts';
+
+const PRELUDE = `
+  import dgram from 'node:dgram'; import dns from 'node:dns/promises'; import http from 'node:http';
+  import net from 'node:net'; import { once } from 'node:events';
+  const { log } = console;
+  const codeOf = (error) => error.cause?.code ?? error.code;
+  const failure = async (emitter) => (await once(emitter, 'error'))[0].code;
+  const seconds = () => Math.round(performance.now() / 1000);`;
+const BOTH_WAYS = [
+  { from: 'n1', to: 'n2' },
+  { from: 'n2', to: 'n1' },
+];
+const HELLO = "http.createServer((_, response) => response.end('hello')).listen(80);";
+
+const cleanUps: (() => void)[] = [];
+afterEach(() => {
+  for (const cleanUp of cleanUps.splice(0)) cleanUp();
+});
+
+class TwoNodes {
+  readonly recorded: string[] = [];
+  readonly output: string[] = [];
+  readonly world = new SimWorld({
+    seed: 1,
+    nodes: ['n1', 'n2'],
+    onNodeEvent: (event) => event.kind === 'network' && this.recorded.push(`${event.node} ${event.text}`),
+  });
+  readonly faults = simFaults(this.world, () => {});
+  readonly #runtime = new NodeRuntime(this.world);
+  readonly #time = new SimTime(this.world, this.#runtime.turns);
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-network-'));
+  #scripts = 0;
+
+  constructor() {
+    for (const node of this.world.nodes) seedDataDirectory(this.world.machine(node));
+    cleanUps.push(() => {
+      this.#runtime.close();
+      rmSync(this.#directory, { recursive: true });
+    });
+  }
+
+  /** Starts a program and runs it for a second. */
+  async start(node: string, code: string): Promise<WeakRef<object>> {
+    const script = path.join(this.#directory, `program-${this.#scripts++}.mjs`);
+    writeFileSync(script, `${PRELUDE}\n${code}`);
+    const print = (text: string) => void this.output.push(text.trimEnd());
+    const program = this.#runtime.start(this.world.spawn(this.world.machine(node)), {
+      command: { script, args: [], execArgv: [], preload: [] },
+      environment: {},
+      cwd: dataDirectory(node),
+      onStdout: print,
+      onStderr: print,
+      onExit: () => {},
+    });
+    await this.run(1);
+    return new WeakRef(program);
+  }
+
+  async run(seconds: number): Promise<void> {
+    let isOver = false;
+    this.world.wakeAt(this.world.nowNs + seconds * 1e9, () => {
+      isOver = true;
+    });
+    await this.#time.runUntil(() => isOver);
+  }
+
+  kill(node: string): void {
+    this.world.kill(this.world.machine(node));
+  }
+}
+
+describe('addresses', () => {
+  it('node ids are host names, and loopback and Unix sockets stay on their machine', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start(
+      'n1',
+      `http.createServer((request, response) => response.end(request.socket.remoteAddress)).listen(80, 'n1');
+       net.createServer().listen(81, 'localhost');
+       net.createServer().listen('/tmp/s');`,
+    );
+    await nodes.start(
+      'n2',
+      `log(await (await fetch('http://n1/a?b')).text(), await dns.resolve4('N1'), await dns.reverse('10.0.0.2'));
+       for (const to of [[80, 'localhost'], [81, 'n1'], ['/tmp/s']]) log(await failure(net.connect(...to)));`,
+    );
+    expect(nodes.output).toEqual([
+      "10.0.0.2 [ '10.0.0.1' ] [ 'n2' ]",
+      'ECONNREFUSED',
+      'ECONNREFUSED',
+      'ENOENT',
+    ]);
+    expect(nodes.recorded).toEqual(['n1 GET /a?b', 'n1 HTTP 200 for GET /a?b']);
+  });
+
+  it('an unknown host is an error, and one line in the log', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start(
+      'n1',
+      `for (const host of ['db.invalid', '192.0.2.1'])
+         log(await failure(net.connect(80, host)), await fetch('http://' + host).catch(codeOf));`,
+    );
+    expect(nodes.output).toEqual([
+      'faultline: "db.invalid" is not on the simulated network, which has only n1, n2 and localhost',
+      'ENOTFOUND ENOTFOUND',
+      'faultline: "192.0.2.1" is not on the simulated network, which has only n1, n2 and localhost',
+      'EHOSTUNREACH EHOSTUNREACH',
+    ]);
+  });
+});
+
+describe('isolation', () => {
+  it('no API reaches a real server on loopback', async () => {
+    const arrivals: string[] = [];
+    const tcp = createServer((socket) => socket.on('data', (data) => arrivals.push(`tcp ${data}`)));
+    const udp = createSocket('udp4', (data) => arrivals.push(`udp ${data}`));
+    cleanUps.push(
+      () => void tcp.close(),
+      () => void udp.close(),
+    );
+    await Promise.all([
+      once(tcp.listen(0, '127.0.0.1'), 'listening'),
+      once(udp.bind(0, '127.0.0.1'), 'listening'),
+    ]);
+    const [port, udpPort] = [(tcp.address() as AddressInfo).port, udp.address().port];
+    const undici = JSON.stringify(path.resolve('node_modules/undici/index.js'));
+    const nodes = new TwoNodes();
+    await nodes.start(
+      'n1',
+      `const url = 'http://127.0.0.1:${port}';
+       const { default: undici } = await import(${undici});
+       const sockets = [
+         () => net.connect(${port}).end('x'),
+         () => new net.Socket().connect(${port}, '127.0.0.1').end('x'),
+         () => http.get(url),
+         () => http.get(url, { agent: false }),
+         () => http.get(url, { agent: new (class extends http.Agent {})() }),
+         () => new http.ClientRequest(new URL(url)).end(),
+       ];
+       for (const open of sockets) log(await failure(open()));
+       for (const get of [fetch, undici.fetch, undici.request]) log(await get(url).catch(codeOf));
+       dgram.createSocket('udp4').send('x', ${udpPort});
+       net.createServer().listen(${port}, '127.0.0.1', () => log('the port is free'));`,
+    );
+    expect(nodes.output).toEqual([...Array(9).fill('ECONNREFUSED'), 'the port is free']);
+    // These two would arrive after anything that the program had sent.
+    connect(port, '127.0.0.1').end('real');
+    udp.send('real', udpPort, '127.0.0.1');
+    await expect.poll(() => arrivals.toSorted(), { timeout: 30_000 }).toEqual(['tcp real', 'udp real']);
+  });
+
+  it.each([
+    ['tls.connect', "(await import('node:tls')).connect(443, 'n2')"],
+    ['https.get', "(await import('node:https')).get('https://n2')"],
+    ['http2.connect', "(await import('node:http2')).connect('http://n2')"],
+    ['fetch of https: URLs', "await fetch('https://n2')"],
+    ['UDP multicast', "dgram.createSocket('udp4').addMembership('224.0.0.251')"],
+    ['net.Socket on a file descriptor', 'new net.Socket({ fd: 3 })'],
+  ])('%s is rejected by name', async (api, code) => {
+    const message = new RegExp(`^${api}.*program-0\\.mjs.* is not simulated; use --on local`);
+    await expect(new TwoNodes().start('n1', `try { ${code} } catch {}`)).rejects.toThrow(message);
+  });
+});
+
+describe('faults', () => {
+  it('a killed peer delivers what it wrote, resets what it did not read, and then refuses', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start(
+      'n1',
+      `net.createServer({ pauseOnConnect: true }, (socket) => socket.write('.')).listen(80);
+       process.on('exit', () => log('a killed program ran'));`,
+    );
+    await nodes.start(
+      'n2',
+      `const [quiet, unread] = [net.connect(80, 'n1'), net.connect(80, 'n1').resume()];
+       unread.write('x');
+       log(await failure(unread), String(await quiet.toArray()), await failure(net.connect(80, 'n1')));`,
+    );
+    nodes.kill('n1');
+    await nodes.run(1);
+    expect(nodes.output).toEqual(['ECONNRESET . ECONNREFUSED']);
+  });
+
+  it('a paused server accepts connections, and responds when it resumes', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start('n1', HELLO);
+    nodes.faults.process.pause(['n1']);
+    await nodes.start(
+      'n2',
+      `await once(net.connect(80, 'n1'), 'connect');
+       log('connected', seconds());
+       log(await (await fetch('http://n1')).text(), seconds());`,
+    );
+    await nodes.run(19);
+    nodes.faults.process.resume(['n1']);
+    await nodes.run(1);
+    expect(nodes.output).toEqual(['connected 0', 'hello 20']);
+  });
+
+  it('a partition stalls requests until they time out or it heals', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start('n1', HELLO);
+    nodes.faults.net.cut(BOTH_WAYS);
+    await nodes.start(
+      'n2',
+      `http.get('http://n1', (response) => log(response.statusCode, seconds()));
+       log(await fetch('http://n1').catch(codeOf), seconds());`,
+    );
+    await nodes.run(11);
+    expect(await nodes.faults.net.heal!()).toMatchObject({ count: 8 });
+    await nodes.run(10);
+    expect(nodes.output).toEqual(['UND_ERR_CONNECT_TIMEOUT 10', '200 15']);
+  });
+
+  it('fetch gives up on a server that stops responding', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start(
+      'n1',
+      "http.createServer(({ url }, response) => url === '/body' && response.write('.')).listen(80);",
+    );
+    await nodes.start(
+      'n2',
+      `for (const path of ['head', 'body'])
+         log(await fetch('http://n1/' + path).then((response) => response.text()).catch(codeOf));`,
+    );
+    await nodes.run(590);
+    expect(nodes.output).toEqual(['UND_ERR_HEADERS_TIMEOUT']);
+    await nodes.run(20);
+    expect(nodes.output).toEqual(['UND_ERR_HEADERS_TIMEOUT', 'UND_ERR_BODY_TIMEOUT']);
+  });
+
+  it('a shaped link loses, duplicates and reorders datagrams, and counts that', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start('n1', "dgram.createSocket('udp4', (data) => log(String(data))).bind(53);");
+    nodes.faults.net.shape!(BOTH_WAYS, { lossRatio: 0.2, duplicateRatio: 0.2, jitterMs: 50 });
+    await nodes.start(
+      'n2',
+      "const socket = dgram.createSocket('udp4'); for (let i = 0; i < 50; i++) socket.send(String(i), 53, 'n1');",
+    );
+    const received = nodes.output.map(Number);
+    const distinct = new Set(received).size;
+    const { evidence } = await nodes.faults.net.unshape!();
+    expect(evidence).toMatchObject({ lost: 50 - distinct, doubled: received.length - distinct });
+    expect(distinct).toBeLessThan(Math.min(50, received.length));
+    expect(received).not.toEqual(received.toSorted((a, b) => a - b));
+  });
+
+  it('a killed program with open HTTP connections is garbage collected', async () => {
+    const nodes = new TwoNodes();
+    const code = `http.createServer(({ url }, response) => url === '/' && response.end()).listen(80);
+      await fetch('http://n1/');
+      http.get('http://n1/pending').on('error', () => {});`;
+    const killed = await nodes.start('n1', code);
+    for (let i = 0; i < 2; i++) {
+      nodes.kill('n1');
+      await nodes.start('n1', code);
+    }
+    await nodes.run(400);
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+    expect(nodes.recorded).toContain('n1 GET /pending');
+    expect(killed.deref() === undefined).toBe(true);
+  });
+});
