@@ -8,6 +8,7 @@ import type { SitePage } from '../views/site.ts';
 import { jsonOf, type Render } from './router.ts';
 import { groupsOf, previousOf } from './scenario-groups.ts';
 import type { Site } from './site.ts';
+import { latestSuites, SUITES } from './suites.ts';
 
 /** The names that the export itself writes into each run's directory. */
 const PAGE_NAMES = /^(index|previous)\.(html|json)/;
@@ -53,6 +54,11 @@ export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
       });
     }
   }
+  const { runsDir } = site.index;
+  for (const suite of latestSuites(runsDir)) {
+    const name = path.join(SUITES, suite.directory);
+    copyFiles(path.join(runsDir, name), directory, name);
+  }
   for (const { id } of groupsOf(runs)) await exportPage(request, ['scenarios', id]);
   await exportPage(request, ['scenarios']);
   // Last, so that a site with an entry page is complete.
@@ -67,7 +73,7 @@ async function exportPage(request: SiteExport, parts: readonly string[]): Promis
 }
 
 async function writePage({ site, directory, render }: SiteExport, parts: readonly string[], page: SitePage) {
-  const place = { root: '../'.repeat(parts.length - 1), isStatic: true, runsDir: site.index.runsDir };
-  writeContained(directory, `${parts.join('/')}.html`, await render(page, place));
+  const location = { root: '../'.repeat(parts.length - 1), isStatic: true, runsDir: site.index.runsDir };
+  writeContained(directory, `${parts.join('/')}.html`, await render(page, location));
   writeContained(directory, `${parts.join('/')}.json`, jsonOf(page));
 }

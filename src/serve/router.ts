@@ -11,6 +11,7 @@ import type { PageLocation, SitePage } from '../views/site.ts';
 import { archiveOf } from './archive.ts';
 import { fileIn } from './run-files.ts';
 import type { Site } from './site.ts';
+import { SUITES, suiteDirectory } from './suites.ts';
 
 /** Raised when a change could break a reader of the JSON. */
 export const SITE_VERSION = 1;
@@ -21,7 +22,7 @@ export interface Reply {
   readonly body: string | Readable;
 }
 
-export type Render = (page: SitePage, place: PageLocation) => MaybePromise<string>;
+export type Render = (page: SitePage, location: PageLocation) => MaybePromise<string>;
 
 const PAGE = /\.(html|json)$/;
 const ARCHIVE = '.zip';
@@ -62,9 +63,9 @@ export class Router {
   async #find(parts: readonly string[], query: URLSearchParams): Promise<Reply | null> {
     const last = parts.at(-1)!;
     const extension = PAGE.exec(last)?.[0];
-    if (extension === undefined) return this.#fromRun(parts);
+    if (extension === undefined) return this.#storedFile(parts);
     const page = await this.#site.page([...parts.slice(0, -1), last.slice(0, -extension.length)], query);
-    if (page === null) return this.#fromRun(parts);
+    if (page === null) return this.#storedFile(parts);
     return this.#page(page, { parts, status: page.kind === 'trouble' ? 400 : 200 });
   }
 
@@ -79,16 +80,21 @@ export class Router {
     if (parts.at(-1)?.endsWith('.json')) {
       return { status, headers: { 'content-type': TYPES['.json']! }, body: jsonOf(page) };
     }
-    const place = {
+    const location = {
       root: '../'.repeat(Math.max(0, parts.length - 1)),
       isStatic: false,
       runsDir: this.#site.index.runsDir,
     };
-    return { status, headers: { 'content-type': TYPES['.html']! }, body: await this.#render(page, place) };
+    return { status, headers: { 'content-type': TYPES['.html']! }, body: await this.#render(page, location) };
   }
 
-  /** `runs/NAME.zip`, or a file of the run. */
-  async #fromRun([top, name = '', ...file]: readonly string[]): Promise<Reply | null> {
+  /** `runs/NAME.zip`, or a file of a run or of a suite run. */
+  async #storedFile([top, name = '', ...file]: readonly string[]): Promise<Reply | null> {
+    if (top === SUITES) {
+      const suite = suiteDirectory(this.#site.index.runsDir, name);
+      const found = suite === null ? null : fileIn(suite, file);
+      return found === null ? null : fileReply(found);
+    }
     if (top !== 'runs') return null;
     const isArchive = file.length === 0 && name.endsWith(ARCHIVE);
     const run = this.#site.run(isArchive ? name.slice(0, -ARCHIVE.length) : name);

@@ -2,7 +2,7 @@
  * What the server serves, and what it must not: foreign host names, files outside a run, and active
  * content.
  */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -42,6 +42,21 @@ beforeAll(async () => {
   symlinkSync(path.join(home, 'secret.txt'), path.join(dir, 'link.txt'));
   symlinkSync(home, path.join(dir, 'logs', 'up'));
   symlinkSync(home, path.join(runsDir, 'outside'));
+  const suite = path.join(runsDir, 'suites', '2-nightly');
+  const failures = [{ subject: 'raft set', type: 'lost', reason: POISON, isNew: true }];
+  for (const [dir, valid] of [
+    [suite, false],
+    [path.join(runsDir, 'suites', '1-nightly'), true],
+  ] as const) {
+    mkdirSync(dir, { recursive: true });
+    writeFileSync(
+      path.join(dir, 'outcome.json'),
+      JSON.stringify({ name: 'nightly', startedAt: '2026-01-03', valid, failures }),
+    );
+  }
+  writeFileSync(path.join(suite, 'index.html'), 'the page of the suite');
+  symlinkSync(path.join(home, 'secret.txt'), path.join(suite, 'link.txt'));
+  symlinkSync(home, path.join(runsDir, 'suites', 'outside'));
   const site = new Site({ index: new RunIndex(runsDir), nemeses: async () => [] });
   const router = new Router(site, pages.render);
   server = await startServer({
@@ -212,5 +227,23 @@ describe('requests', () => {
       code: 'no-port',
       message: expect.stringMatching(/port is in use/),
     });
+  });
+});
+
+describe('suites', () => {
+  it('are on the front page with the failures of their latest run', async () => {
+    const { suites } = JSON.parse((await get('/index.json')).text);
+    expect(suites).toMatchObject([{ directory: '2-nightly', valid: false, failures: [{ type: 'lost' }] }]);
+    expect((await get('/index.html')).text).toContain('href="suites/2-nightly/index.html"');
+  });
+
+  it('serve their own files in a sandbox, and no others', async () => {
+    const { text, headers } = await get('/suites/2-nightly/index.html');
+    expect([text, headers['content-security-policy']]).toEqual([
+      'the page of the suite',
+      expect.stringMatching(/^sandbox/),
+    ]);
+    for (const url of ['/suites/2-nightly/link.txt', '/suites/outside/secret.txt', '/suites/2-nightly'])
+      expect((await get(url)).status, url).toBe(404);
   });
 });

@@ -17,6 +17,7 @@ import { filesOf } from './run-files.ts';
 import type { RunIndex } from './run-index.ts';
 import { alarmOf, groupOf, groupsOf, previousOf, worstFirst } from './scenario-groups.ts';
 import { facetsOf, selectRuns } from './selection.ts';
+import { latestSuites } from './suites.ts';
 
 const PAGE_RUNS = 100;
 
@@ -91,6 +92,7 @@ export class Site {
       selection,
       alarm: alarmOf(all, runs),
       running: all.filter(({ isRunning }) => isRunning),
+      suites: latestSuites(this.index.runsDir),
       ...(this.#isStatic ? { facets: all.map(facetsOf) } : {}),
     };
   }

@@ -7,7 +7,7 @@ import type { RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict.ts';
 import type { RunProgress, RunSummary } from './run-summary.ts';
-import type { SuiteOutcome } from './suite.ts';
+import type { SuiteFailure, SuiteOutcome } from './suite.ts';
 
 /** The number of runs with each verdict. */
 export interface VerdictCounts {
@@ -90,6 +90,13 @@ export interface RunFile {
   readonly bytes: number;
 }
 
+/** The latest finished run of a suite. */
+export interface SuiteSummary extends Pick<SuiteOutcome, 'name' | 'startedAt' | 'valid'> {
+  /** Its directory in `runs/suites`. */
+  readonly directory: string;
+  readonly failures: readonly Pick<SuiteFailure, 'subject' | 'type' | 'reason' | 'isNew'>[];
+}
+
 /** One page of the site. */
 export type SitePage =
   | {
@@ -97,6 +104,7 @@ export type SitePage =
       readonly selection: RunSelection;
       readonly alarm: Alarm | null;
       readonly running: readonly RunSummary[];
+      readonly suites?: readonly SuiteSummary[];
       /** Set for a static page. */
       readonly facets?: readonly RunFacets[];
     }

@@ -7,6 +7,7 @@ export interface Links {
   /** A file of a run, by its path. */
   file(run: RunSummary, path: string): string;
   scenario(id: string): string;
+  suite(directory: string): string;
   /** The page that compares the selected runs; null in a static export. */
   readonly compare: string | null;
   /** The run list with this query. */
@@ -22,6 +23,7 @@ export function linksFrom({ root, isStatic }: PageLocation): Links {
     run: (run) => file(run, 'index.html'),
     file,
     scenario: (id) => `${root}scenarios/${encodeURIComponent(id)}.html`,
+    suite: (directory) => `${root}suites/${encodeURIComponent(directory)}/index.html`,
     runs: (query) => `${root}index.html?${new URLSearchParams(query)}`,
   };
 }

@@ -1,7 +1,7 @@
 /** The run list. The latest invalid run comes first, because it is what an on-call reader needs. */
-import type { Alarm, RunSelection, RunSummary, SitePage } from '../../../../src/index.ts';
-import { commandPieces, plural } from '../../../html/index.ts';
-import { countsText, introOf, reasonText, subjectOf } from './labels.ts';
+import type { Alarm, RunSelection, RunSummary, SitePage, SuiteSummary } from '../../../../src/index.ts';
+import { clip, commandPieces, plural, verdictLabel } from '../../../html/index.ts';
+import { countsText, dateText, introOf, reasonText, subjectOf } from './labels.ts';
 import type { Links } from './links.ts';
 import { rowOf } from './table.ts';
 
@@ -19,17 +19,21 @@ export const COLUMNS = [
 const DESCENDING_FIRST: ReadonlySet<string> = new Set(['date', 'latency', 'recovery']);
 
 export function runsView(page: Extract<SitePage, { kind: 'runs' }>, links: Links) {
-  const { selection, alarm, running, facets } = page;
+  const { selection, alarm, running, facets, suites = [] } = page;
   const { query, counts, total } = selection;
   const isAll = Object.keys(query).every((name) => name === 'sort' || name === 'page');
   return {
     title: alarm === null ? 'Runs' : `${subjectOf(alarm.run)} is invalid`,
     alarm: alarm === null ? null : alarmView(alarm, links),
-    noFailures: total === 0 ? null : { count: plural(total, 'run'), counts: countsText(counts) },
+    suites: suites.map((suite) => suiteLine(suite, links)),
+    noFailures:
+      total === 0 || suites.some(({ valid }) => valid === false)
+        ? null
+        : { count: plural(total, 'run'), counts: countsText(counts) },
     running: running.map((run) => rowOf(run, links)),
     runningNames: running.map(({ name }) => name).join(' '),
     compare: links.compare,
-    isEmpty: total === 0 && isAll,
+    isEmpty: total === 0 && isAll && suites.length === 0,
     summary: `${plural(total, 'run')}: ${countsText(counts)}`,
     isAll,
     all: links.runs({}),
@@ -38,6 +42,23 @@ export function runsView(page: Extract<SitePage, { kind: 'runs' }>, links: Links
     columns: COLUMNS.map((column) => columnView(column, query, links)),
     rows: selection.runs.map((run, i) => rowOf(run, links, facets?.[i])),
     pages: pagesView(selection, links),
+  };
+}
+
+const SUITE_FAILURES_MAX = 5;
+const REASON_CHARS_MAX = 300;
+
+function suiteLine({ name, directory, startedAt, valid, failures }: SuiteSummary, links: Links) {
+  return {
+    name,
+    href: links.suite(directory),
+    status: verdictLabel(valid),
+    startedAt,
+    date: dateText(startedAt),
+    failures: failures
+      .slice(0, SUITE_FAILURES_MAX)
+      .map((each) => ({ ...each, reason: clip(each.reason, REASON_CHARS_MAX) })),
+    moreCount: Math.max(0, failures.length - SUITE_FAILURES_MAX),
   };
 }
 
