@@ -215,10 +215,10 @@ ${EXIT_CODES}`,
 const exportHistory: CommandSpec = {
   name: 'export',
   positionals: { history: 'A history file, or a stored run: directory, name, or "latest"' },
-  summary: "Write a history for other tools: Jepsen's EDN, or JSON Lines",
+  summary: "Write a history for other tools: Jepsen's EDN, JSON Lines, or OpenTelemetry spans",
   groups: {
     'Export:': {
-      format: { takes: 'NAME', doc: 'edn or jsonl (default: edn)' },
+      format: { takes: 'NAME', doc: 'edn, jsonl or otlp (default: edn)' },
       out: { takes: 'FILE', doc: 'Where to write it (default: standard output)' },
       ...RUNS_OPTION,
     },
@@ -232,7 +232,9 @@ const exportHistory: CommandSpec = {
   faultline export latest --out history.edn
       for Knossos, Elle and the checkers of Jepsen
   faultline export history.log --format jsonl
-      the log of another tool as JSON Lines`,
+      the log of another tool as JSON Lines
+  faultline export latest --format otlp --out spans.jsonl
+      operations, faults and anomalies as spans, for Jaeger`,
   load: async () => (await import('./export.ts')).exportHistory,
 };
 

@@ -2,11 +2,11 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
-import type { History } from '../core/history.ts';
 import { quoted } from '../core/shell-word.ts';
 import { EXIT } from '../core/verdict.ts';
 import type { LoadedHistory } from '../engine/history-source.ts';
 import { type ExportFormat, exportedText, exportFormatNamed } from '../formats/export.ts';
+import { otlpLines, type TracedRun } from '../formats/otlp.ts';
 import { guarded } from '../store/file-errors.ts';
 import { labelled, plural, shown } from '../text/format.ts';
 import type { Command } from './command.ts';
@@ -23,23 +23,34 @@ export const exportHistory: Command = async (options, { terminal }) => {
   const { history } = subject;
   const notes = [...subject.notes, ...losses(subject, format)];
   for (const note of notes) terminal.note(note);
-  if (out === undefined) await print(history, format, terminal);
-  else {
-    writeHistory(history, format, out);
-    terminal.out(labelled('exported', `${plural(history.length, 'line')} to ${quoted(shown(out))}`));
-  }
+  const pieces = format === 'otlp' ? otlpLines(traced(subject)) : exportedText(history, format);
+  const lines = out === undefined ? await print(pieces, terminal) : write(pieces, out);
+  if (out !== undefined)
+    terminal.out(labelled('exported', `${plural(lines, 'line')} to ${quoted(shown(out))}`));
   return {
     exitCode: EXIT.valid,
     json: {
       file: out === undefined ? null : path.resolve(out),
       format,
-      lines: history.length,
+      lines,
       run: subject.run === undefined ? null : path.resolve(subject.run.dir),
       complete: subject.complete,
       notes,
     },
   };
 };
+
+/** History times from here on are nanoseconds since 1970 already. */
+const ABSOLUTE_NS = 1e18;
+
+/** A history without a recorded start is dated to end now, so that a viewer's default search finds it. */
+function traced({ name, history, run }: LoadedHistory): TracedRun {
+  const result = run?.result ?? null;
+  const lastNs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1);
+  const startedMs = Date.parse(result?.provenance.startedAt ?? '');
+  const epochMs = startedMs >= 0 ? startedMs : lastNs >= ABSOLUTE_NS ? 0 : Date.now() - lastNs / 1e6;
+  return { name: path.basename(run?.dir ?? name), history, result, epochMs };
+}
 
 /** Warnings about what the format cannot express. */
 function losses({ history, realtime }: LoadedHistory, format: ExportFormat): string[] {
@@ -51,23 +62,36 @@ function losses({ history, realtime }: LoadedHistory, format: ExportFormat): str
   return warnings;
 }
 
-/** Waits for each chunk to drain, so that a slow reader costs no memory. */
-async function print(history: History, format: ExportFormat, terminal: Terminal): Promise<void> {
-  for (const piece of exportedText(history, format)) {
+/** Returns the number of lines. Waits for each chunk to drain, so that a slow reader costs no memory. */
+async function print(pieces: Iterable<string>, terminal: Terminal): Promise<number> {
+  let lines = 0;
+  for (const piece of pieces) {
     terminal.out(piece.slice(0, -1));
+    lines += lineCount(piece);
     await terminal.drained();
   }
+  return lines;
 }
 
-function writeHistory(history: History, format: ExportFormat, file: string): void {
-  guarded({ verb: 'write', path: file }, () => {
+/** Returns the number of lines. */
+function write(pieces: Iterable<string>, file: string): number {
+  return guarded({ verb: 'write', path: file }, () => {
     const fd = openSync(file, 'w');
+    let lines = 0;
     try {
-      for (const piece of exportedText(history, format)) writeWhole(fd, Buffer.from(piece));
+      for (const piece of pieces) {
+        writeWhole(fd, Buffer.from(piece));
+        lines += lineCount(piece);
+      }
     } finally {
       closeSync(fd);
     }
+    return lines;
   });
+}
+
+function lineCount(piece: string): number {
+  return piece.split('\n').length - 1;
 }
 
 /** A write may be partial. */

@@ -6,9 +6,9 @@ import type { Op } from '../core/op.ts';
 import { OpEncoder } from '../store/op-line.ts';
 import { ednLine } from './edn-writer.ts';
 
-export type ExportFormat = 'edn' | 'jsonl';
+export type ExportFormat = 'edn' | 'jsonl' | 'otlp';
 
-const EXPORT_FORMATS: readonly ExportFormat[] = ['edn', 'jsonl'];
+const EXPORT_FORMATS: readonly ExportFormat[] = ['edn', 'jsonl', 'otlp'];
 const PIECE_CHARS = 64 * 1024;
 
 /** The format of that name; throws `BadInputError`. */
@@ -18,8 +18,8 @@ export function exportFormatNamed(name: string): ExportFormat {
   throw new BadInputError('unknown-name', unknownName('format of export', name, EXPORT_FORMATS));
 }
 
-/** The text in chunks of complete, newline-terminated lines. */
-export function* exportedText(history: History, format: ExportFormat): Generator<string> {
+/** One line per event, in chunks of complete, newline-terminated lines. */
+export function* exportedText(history: History, format: Exclude<ExportFormat, 'otlp'>): Generator<string> {
   const encoder = new OpEncoder();
   const lineOf = format === 'edn' ? ednLine : (op: Op) => encoder.line(op);
   let piece = '';

@@ -37,6 +37,21 @@ describe.concurrent('a file is exported', () => {
     ]);
   });
 
+  it('as OpenTelemetry spans, a line for each service', async () => {
+    const user = new InProcessUser({ 'a.jsonl': KEYED });
+    expect(await user.asks('export a.jsonl --format otlp --out spans.jsonl')).toMatchObject({
+      format: 'otlp',
+      lines: 2,
+    });
+    const batches = user.read('spans.jsonl').trimEnd().split('\n');
+    const spans = batches.flatMap((line) => JSON.parse(line).resourceSpans[0].scopeSpans[0].spans);
+    expect(spans).toMatchObject([
+      { name: 'a.jsonl' },
+      { name: 'write' },
+      { name: 'cas', status: { message: 'timed-out' } },
+    ]);
+  });
+
   it('to a file, which says the same when it is exported back', async () => {
     const user = new InProcessUser({ 'a.jsonl': KEYED });
     const there = await user.types('export a.jsonl --out a.edn');
