@@ -25,8 +25,8 @@ const HEAVY: Load = { rate: 400, timeLimitS: 6, threads: ['2n', '3n', '6n'] };
 const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 /** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
 const LOADS = [LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
-/** Enough for the liveness checks. */
-const RECOVERY_RATE = 20;
+/** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
+const RECOVERY_RATE = 50;
 /** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
 const SERVER_RATE_MAX = 400;
 const TRIGGERED_RATIO = 0.65;

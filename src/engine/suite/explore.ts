@@ -33,11 +33,12 @@ export async function explore(request: Exploration, context: Context): Promise<v
   const byId = new Map(cells.map((cell) => [cell.id, cell]));
 
   /** Lazy, so that each job is guided by all results so far. */
-  function* jobsOf(group: readonly Cell[]): Generator<UnitJob> {
+  function* jobsOf(group: readonly Cell[], isSimulated: boolean): Generator<UnitJob> {
     const isDone = (cell: string, place: number) => done.has(keyOf(cell, place));
     for (const next of unitsOf({ cells: group, shard, isDone, isOver: (cell) => failed.has(cell) })) {
-      const unit = guide.guided(next, byId.get(next.cell)!);
-      yield { unit, spec: specOf(unit), coverage: 'input' in unit.work };
+      const cell = byId.get(next.cell)!;
+      const unit = guide.guided(next, cell);
+      yield { unit, spec: specOf(unit, isSimulated && cell.seeds === null), coverage: 'input' in unit.work };
     }
   }
 
@@ -55,7 +56,13 @@ export async function explore(request: Exploration, context: Context): Promise<v
       return mustStop();
     };
     await runSeeds(
-      { jobs: jobsOf(group), execution, deadline: deadline.signal, tracker, onOutcome },
+      {
+        jobs: jobsOf(group, execution.kind === 'parallel'),
+        execution,
+        deadline: deadline.signal,
+        tracker,
+        onOutcome,
+      },
       context,
     );
   };

@@ -3,12 +3,18 @@ import { StateCoverage } from '../seeds/state-coverage.ts';
 import { Guide } from './guide.ts';
 import type { Unit, UnitLine } from './unit.ts';
 
-const order = (place: number): Unit => ({
+const unit = (place: number): Unit => ({
   cell: 'cell',
   place,
   work: { input: { target: 'raft', nemeses: ['kill'] }, firstSeed: 100 },
 });
-const SCENARIO = { target: 'raft', workload: 'set', nemeses: ['pause'], nemesisTargets: ['leader'] };
+const SCENARIO = {
+  target: 'raft',
+  workload: 'set',
+  nemeses: ['pause'],
+  nemesisTargets: ['leader'],
+  triggers: ['any'],
+};
 const line = (states: readonly number[], rate: number) =>
   ({
     cell: 'cell',
@@ -20,24 +26,24 @@ const OPEN = { seeds: null };
 
 /** Rates of many guided seeds. */
 function ratesOf(guide: Guide): ReadonlySet<unknown> {
-  const orders = Array.from({ length: 60 }, (_, i) => guide.guided(order(2 * i + 1), OPEN));
-  return new Set(orders.map(({ work }) => 'input' in work && work.input.rate));
+  const units = Array.from({ length: 60 }, (_, i) => guide.guided(unit(2 * i + 1), OPEN));
+  return new Set(units.map(({ work }) => 'input' in work && work.input.rate));
 }
 
 describe('a guide', () => {
-  it('lets every second seed follow one that saw something new, and leaves what the user has fixed', () => {
+  it('mutates a scenario that reached a new state in every second seed, and keeps fixed options', () => {
     const guide = new Guide();
     guide.learn(line([1, 2], 100));
-    expect(guide.guided(order(2), OPEN)).toEqual(order(2));
-    const { work } = guide.guided(order(3), OPEN);
+    expect(guide.guided(unit(2), OPEN)).toEqual(unit(2));
+    const { work } = guide.guided(unit(3), OPEN);
     expect(work).toMatchObject({
       firstSeed: 100,
-      input: { workload: 'set', nemesisTargets: ['leader'], nemeses: ['kill'] },
+      input: { workload: 'set', nemesisTargets: ['leader'], nemeses: ['kill'], triggers: ['any'] },
     });
-    expect(guide.guided(order(3), OPEN)).toEqual(guide.guided(order(3), OPEN));
+    expect(guide.guided(unit(3), OPEN)).toEqual(guide.guided(unit(3), OPEN));
   });
 
-  it('follows nobody who saw only what was known', () => {
+  it('ignores scenarios that reached only known states', () => {
     const guide = new Guide();
     guide.learn(line([1, 2], 100));
     guide.learn(line([2], 7000));
@@ -46,20 +52,20 @@ describe('a guide', () => {
     expect(ratesOf(guide)).toContain(7000);
   });
 
-  it('leaves a cell with a number of seeds alone: it must come to the same on several machines', () => {
+  it('does not guide a cell with a fixed number of seeds, which shards must agree on', () => {
     const guide = new Guide();
     guide.learn(line([1], 100));
-    expect(guide.guided(order(3), { seeds: 10 })).toEqual(order(3));
+    expect(guide.guided(unit(3), { seeds: 10 })).toEqual(unit(3));
   });
 
-  it('learns nothing from what could not be run', () => {
+  it('ignores seeds that could not be run', () => {
     const guide = new Guide();
     guide.learn({ cell: 'cell', place: 0, trouble: 'gone', reproduce: null } satisfies UnitLine);
-    expect(guide.guided(order(3), OPEN)).toEqual(order(3));
+    expect(guide.guided(unit(3), OPEN)).toEqual(unit(3));
   });
 });
 
-it('states are the steps from one thing to the next, whoever takes them', () => {
+it('states are sequences of events, regardless of node names and values', () => {
   const seen = (...lines: readonly (readonly [string, string])[]) => {
     const states = new StateCoverage();
     for (const [node, text] of lines) states.log({ node, text, timeNs: 0 });

@@ -42,7 +42,7 @@ export class Guide {
 /** The sampled parameters of the scenario, with at most one changed. */
 function mutate(scenario: Scenario, random: Random): ScenarioInput {
   const { target, workload, nemeses, nemesisTargets, nemesisIntervalS, nodes } = scenario;
-  const { concurrency, rate, opTimeoutS } = scenario;
+  const { concurrency, rate, recoveryRate, timeLimitS, opTimeoutS, triggers } = scenario;
   const same = {
     target,
     workload,
@@ -52,7 +52,10 @@ function mutate(scenario: Scenario, random: Random): ScenarioInput {
     nodes,
     concurrency,
     rate,
+    timeLimitS,
     opTimeoutS,
+    ...(recoveryRate !== undefined && { recoveryRate }),
+    ...(triggers !== undefined && { triggers }),
   };
   const factor = random.pick([0.5, 2]);
   const changes: readonly Partial<ScenarioInput>[] = [

@@ -75,8 +75,10 @@ export function lineOf({ cell, place }: Unit, outcome: SeedOutcome): UnitLine {
   };
 }
 
-export function specOf({ work, place }: Unit): SeedSpec {
-  return 'scenario' in work ? work : { input: work.input, seed: work.firstSeed + place, open: 'sampled' };
+/** `isGuided`: sample as a guided soak does, with triggers. For simulated cells only. */
+export function specOf({ work, place }: Unit, isGuided = false): SeedSpec {
+  if ('scenario' in work) return work;
+  return { input: work.input, seed: work.firstSeed + place, open: isGuided ? 'guided' : 'sampled' };
 }
 
 export function keyOf(cell: string, place: number): string {
