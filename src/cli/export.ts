@@ -1,4 +1,5 @@
 /** `faultline export`: writes the history of a run, or of a file of any format, for other tools to read. */
+import { createHash } from 'node:crypto';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
@@ -49,7 +50,9 @@ function traced({ name, history, run }: LoadedHistory): TracedRun {
   const lastNs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1);
   const startedMs = Date.parse(result?.provenance.startedAt ?? '');
   const epochMs = startedMs >= 0 ? startedMs : lastNs >= ABSOLUTE_NS ? 0 : Date.now() - lastNs / 1e6;
-  return { name: path.basename(run?.dir ?? name), history, result, epochMs };
+  const base = path.basename(run?.dir ?? name);
+  const id = createHash('sha256').update(`${base} ${epochMs}`).digest('hex').slice(0, 24);
+  return { name: base, id, history, result, epochMs };
 }
 
 /** Warnings about what the format cannot express. */

@@ -67,7 +67,7 @@ const result = {
   results: [{ checker: 'set', anomalies }],
   durationMs: 9,
 } as unknown as RunResult;
-const run = { name: 'a-run', history, result, epochMs: 1_700_000_000_123 };
+const run = { name: 'a-run', id: 'a'.repeat(24), history, result, epochMs: 1_700_000_000_123 };
 
 it('puts faults, anomalies and witnesses in the trace of the run, and other operations in their own', () => {
   const spans = spansOf(run);
@@ -110,5 +110,5 @@ it('splits a long history into lines, with distinct and repeatable ids', () => {
   expect(lines.filter((line) => line.includes('faultline-client')).length).toBeGreaterThan(1);
   expect([...otlpLines({ ...run, history: long })]).toEqual(lines);
   expect(new Set(spansOf({ ...run, history: long }).map(({ spanId }) => spanId)).size).toBe(1500 + 4);
-  expect(spansOf({ ...run, name: 'another' })[0]!.traceId).not.toBe(spansOf(run)[0]!.traceId);
+  expect(spansOf({ ...run, id: 'b'.repeat(24) })[0]!.traceId).not.toBe(spansOf(run)[0]!.traceId);
 });

@@ -6,7 +6,6 @@
  * Trace viewers cannot show a whole history as one trace. The trace of the run therefore holds only the
  * faults, the anomalies and their witnesses; every other operation is a trace of its own.
  */
-import { createHash } from 'node:crypto';
 import { bySeverity } from '../core/anomalies.ts';
 import type { FaultRecord } from '../core/faults.ts';
 import { type History, NONE } from '../core/history.ts';
@@ -14,8 +13,10 @@ import type { RunResult } from '../core/run-result.ts';
 import type { Anomaly } from '../core/verdict.ts';
 
 export interface TracedRun {
-  /** The name of the run or file. With the start time, it determines the ids. */
+  /** The name of the run or file. */
   readonly name: string;
+  /** 24 hex digits that distinguish its traces from those of other runs. */
+  readonly id: string;
   readonly history: History;
   /** Null for a history file or an unfinished run. */
   readonly result: RunResult | null;
@@ -110,7 +111,6 @@ function spanId(kind: keyof typeof ID_PREFIX, number: number): string {
 
 class Spans {
   readonly #run: TracedRun;
-  readonly #hash: string;
   readonly #root: { readonly traceId: string; readonly spanId: string };
   readonly #anomalies: readonly (Anomaly & { readonly checker: string })[];
   /** For each operation of a witness, the span of the most severe anomaly that has it. */
@@ -118,9 +118,8 @@ class Spans {
   readonly #endNs: number;
 
   constructor(run: TracedRun) {
-    const { name, epochMs, history, result } = run;
+    const { history, result } = run;
     this.#run = run;
-    this.#hash = createHash('sha256').update(`${name} ${epochMs}`).digest('hex').slice(0, 24);
     this.#root = { traceId: this.#traceId(0), spanId: spanId('run', 0) };
     const found = result?.results.flatMap(({ checker, anomalies }) =>
       anomalies.map((anomaly) => ({
@@ -138,7 +137,7 @@ class Spans {
 
   /** Samplers read the end of an id, so they keep or drop a run as a whole. */
   #traceId(number: number): string {
-    return `${number.toString(16).padStart(8, '0')}${this.#hash}`;
+    return `${number.toString(16).padStart(8, '0')}${this.#run.id}`;
   }
 
   *all(): Generator<Span> {
