@@ -48,6 +48,12 @@ const stalled = await fetch(`${base}/stalled`, { signal: controller.signal });
 setTimeout(() => controller.abort(), 10);
 await attempt('aborted in the body', stalled);
 
+const late = new AbortController();
+const unread = await fetch(`${base}/chunked`, { signal: late.signal });
+await new Promise((resolve) => setTimeout(resolve, 10));
+late.abort();
+await unread.text().catch((error) => console.log('aborted before the read', error.name));
+
 const cancelled = await fetch(`${base}/stalled`);
 const reader = cancelled.body.getReader();
 console.log((await reader.read()).value, cancelled.bodyUsed);

@@ -69,6 +69,17 @@ await once(slow, 'timeout');
 report('timeout')((await once(slow.destroy(), 'error'))[0]);
 console.log(JSON.stringify(await text(net.connect(port, '127.0.0.1').end('NONSENSE\r\n\r\n'))));
 
+const pipelined = net.connect(port, '127.0.0.1');
+const large = 'x'.repeat(1 << 20);
+for (const [i, connection] of ['keep-alive', 'keep-alive', 'close'].entries())
+  pipelined.write(
+    `PUT /echo HTTP/1.1\r\nHost: a\r\nConnection: ${connection}\r\nContent-Length: ${large.length + 2}\r\n\r\n#${i}${large}`,
+  );
+console.log(
+  'pipelined',
+  (await text(pipelined)).match(/#\dx+/g).map((body) => `${body.slice(0, 2)} ${body.length}`),
+);
+
 server.on('upgrade', (request, socket) => {
   socket.write(
     `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${request.headers.upgrade}\r\n\r\n`,

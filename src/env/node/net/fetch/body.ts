@@ -2,6 +2,7 @@
 
 /** The connection that a body arrives on. */
 export interface BodySource {
+  readonly signal: AbortSignal | null;
   setReading(isReading: boolean): void;
   cancel(): void;
 }
@@ -56,7 +57,7 @@ export class IncomingBody {
   /** Web streams cost more than all the rest of a request, so `text()` and `json()` avoid them. */
   readAll(): Promise<Buffer> {
     this.#isReadWhole = true;
-    this.#source.setReading(true);
+    this.#demand();
     return new Promise((resolve, reject) => {
       this.#onChange = () => {
         if (this.#failure !== null) reject(this.#failure.reason);
@@ -71,12 +72,12 @@ export class IncomingBody {
     const pull = (controller: ReadableStreamDefaultController<Uint8Array>) =>
       new Promise<void>((resolve) => {
         onUse();
+        this.#demand();
         this.#onChange = () => {
           if (!this.#forward(controller)) return;
           this.#onChange = null;
           resolve();
         };
-        this.#source.setReading(true);
         this.#onChange();
       });
     const cancel = () => {
@@ -85,6 +86,13 @@ export class IncomingBody {
       this.discard();
     };
     return new ReadableStream({ pull, cancel }, { highWaterMark: 0 });
+  }
+
+  /** An abort also fails a body that has arrived but was not read. */
+  #demand(): void {
+    const { signal } = this.#source;
+    if (signal?.aborted) this.#failure ??= { reason: signal.reason };
+    this.#source.setReading(true);
   }
 
   /** False if there is nothing to pass on yet. */

@@ -52,6 +52,10 @@ class FetchExchange implements Exchange {
     this.#connection = pool.dispatch(this);
   }
 
+  get signal(): AbortSignal | null {
+    return this.request.signal;
+  }
+
   onHead(head: ResponseHead): void {
     const decode = DECODERS.get(headerOf(head, 'content-encoding')?.toLowerCase()) ?? null;
     this.#body = new IncomingBody(this, decode);
@@ -82,7 +86,7 @@ class FetchExchange implements Exchange {
 
   readonly #onAbort = (): void => {
     this.cancel();
-    this.#fail(this.request.signal!.reason);
+    this.#fail(this.signal!.reason);
   };
 
   #fail(reason: unknown): void {
@@ -92,7 +96,7 @@ class FetchExchange implements Exchange {
   }
 
   #unsubscribe(): void {
-    this.request.signal?.removeEventListener('abort', this.#onAbort);
+    this.signal?.removeEventListener('abort', this.#onAbort);
   }
 }
 
