@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { faultline } from '../../test/contract/faultline.ts';
-import { scaled } from '../../test/tiers.ts';
+import { sample, scaled } from '../../test/tiers.ts';
 
 const TIMEOUT_MS = 900_000;
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -27,7 +27,7 @@ function soak(file: string, seeds: number) {
   ]);
 }
 
-it.each(findings)('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
+it.each(sample(findings, 4))('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
   const pattern = /^# Reported as: (.+)$/m.exec(read(file))?.[1];
   expect(pattern, 'the line "# Reported as:"').toBeDefined();
   const { exitCode, stdout, stderr } = await soak(file, 100);
@@ -35,7 +35,7 @@ it.each(findings)('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
   expect(stdout).toMatch(new RegExp(pattern!));
 });
 
-it.each(controls)('%s is valid', { timeout: TIMEOUT_MS }, async (file) => {
+it.each(sample(controls, 3))('%s is valid', { timeout: TIMEOUT_MS }, async (file) => {
   const { exitCode, stdout, stderr } = await soak(file, scaled(2, 50));
   expect(exitCode, stdout + stderr).toBe(0);
 });
