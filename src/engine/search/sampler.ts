@@ -3,6 +3,8 @@
  * CPU second: heavy runs are short, the recovery period has little load, and faults are aimed by triggers.
  */
 import type { Catalog } from '../../catalog.ts';
+import type { Capability } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { ANY_TRIGGER } from '../../core/trigger.ts';
@@ -24,11 +26,21 @@ const BUSY: Load = { rate: 120, timeLimitS: 12, threads: FEW };
 const HEAVY: Load = { rate: 400, timeLimitS: 6, threads: ['2n', '3n', '6n'] };
 const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 /** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
-const LOADS = [LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
+const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = 50;
 /** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
 const SERVER_RATE_MAX = 400;
+const NEMESIS_COUNTS = [1, 2, 2, 2, 3, 3, 4, 6];
+/** Partitions and crashes expose the most bugs. Other faults have the weight 1. */
+const WEIGHTS: Partial<Record<Capability, number>> = {
+  'net.partition': 5,
+  'process.kill': 3,
+  'disk.power-failure': 3,
+  'process.pause': 2,
+  'net.shape': 2,
+  'clock.skew': 2,
+};
 const TRIGGERED_RATIO = 0.65;
 
 /** What the input gives stays; the rest is sampled from the seed. */
@@ -44,12 +56,27 @@ export async function sampleScenario(
   // A load is sampled as a whole: the rate of a short run would make a long one expensive.
   const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
   const load = isLoadOpen && sampleLoad(target, workload ?? served[0]!, random);
-  const scenario = await swarm({ ...load, ...input, ...(workload && { workload }) }, seed, catalog);
+  const scenario = await swarm(
+    { ...load, ...input, ...(workload && { workload }) },
+    seed,
+    catalog,
+    fewNemeses,
+  );
   // Triggers choose their own victims and times.
   const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
   const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
   if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+/**
+ * Each nemesis keeps a fault active about half of the time. Under many at once the system is mostly down, and
+ * a system that does nothing shows no anomaly.
+ */
+function fewNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
+  const weightOf = ({ needs }: Nemesis) => (needs.length === 1 ? (WEIGHTS[needs[0]!] ?? 1) : 1);
+  const tickets = possible.flatMap((nemesis) => Array<Nemesis>(weightOf(nemesis)).fill(nemesis));
+  return [...new Set(random.shuffle(tickets))].slice(0, random.pick(NEMESIS_COUNTS));
 }
 
 function areOpen(...options: readonly unknown[]): boolean {

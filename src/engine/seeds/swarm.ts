@@ -5,6 +5,7 @@
 
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
@@ -16,8 +17,20 @@ export const SOAK_TIME_LIMIT_S = 20;
 /** In place of a workload: each seed samples one that the target serves. */
 export const ALL = 'all';
 
+/** Chooses the nemeses of one seed from those that are possible, of which there is at least one. */
+export type NemesisChoice = (possible: readonly Nemesis[], random: Random) => readonly Nemesis[];
+
+function some<T>(items: readonly T[], random: Random, most = items.length): T[] {
+  return random.shuffle(items).slice(0, 1 + random.int(most));
+}
+
 /** The scenario of one seed: what was given stays, the rest is sampled. */
-export async function swarm(input: ScenarioInput, seed: number, catalog: Catalog): Promise<Scenario> {
+export async function swarm(
+  input: ScenarioInput,
+  seed: number,
+  catalog: Catalog,
+  choose: NemesisChoice = some,
+): Promise<Scenario> {
   const random = new KeyedRandom(seed, 'swarm').at(0);
   const { plugin: target } = await catalog.target(input.target);
   const nodeCount = target.nodeCount;
@@ -50,7 +63,7 @@ export async function swarm(input: ScenarioInput, seed: number, catalog: Catalog
     },
     catalog,
   );
-  return narrowed(scenario, input, random, catalog);
+  return narrowed(scenario, input, { random, catalog, choose });
 }
 
 /**
@@ -76,18 +89,17 @@ function isOpen({ on = 'sim', schedule }: ScenarioInput): boolean {
 async function narrowed(
   scenario: Scenario,
   input: ScenarioInput,
-  random: Random,
-  catalog: Catalog,
+  { random, catalog, choose }: { random: Random; catalog: Catalog; choose: NemesisChoice },
 ): Promise<Scenario> {
-  const some = <T>(items: readonly T[], most: number) => random.shuffle(items).slice(0, 1 + random.int(most));
   if (scenario.schedule !== undefined) return scenario;
-  const all = input.nemeses === undefined ? await worthSampling(scenario, catalog) : scenario.nemeses;
-  const nemeses = input.nemeses === undefined && all.length > 0 ? some(all, all.length).sort() : all;
+  const possible = input.nemeses === undefined ? await worthSampling(scenario, catalog) : null;
+  const chosen = possible === null || possible.length === 0 ? possible : choose(possible, random);
+  const nemeses = chosen?.map(({ name }) => name).sort() ?? scenario.nemeses;
   if (input.nemesisTargets !== undefined || random.chance(0.3)) return { ...scenario, nemeses };
   const plugins = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
   const victims = plugins.flatMap(({ plugin: { targets, optInTargets = [] } }) => {
     const candidates = Object.keys(targets).filter((target) => !optInTargets.includes(target));
-    return some(candidates, 2);
+    return some(candidates, random, 2);
   });
   return { ...scenario, nemeses, nemesisTargets: [...new Set(victims)].sort() };
 }
@@ -96,11 +108,11 @@ async function narrowed(
  * A single node has no links to fault and no member to remove. An external server promises nothing about bit
  * rot unless the user says so, by naming the nemesis.
  */
-async function worthSampling({ target, nemeses, nodes }: Scenario, catalog: Catalog): Promise<string[]> {
+async function worthSampling({ target, nemeses, nodes }: Scenario, catalog: Catalog): Promise<Nemesis[]> {
   const isServer = isServerTarget((await catalog.target(target)).plugin);
   const isPointless = (need: Capability) =>
     (nodes === 1 && (need.startsWith('net.') || need === 'membership')) ||
     (isServer && need === 'disk.corrupt');
   const found = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
-  return nemeses.filter((_, i) => !found[i]!.plugin.needs.some(isPointless));
+  return found.map(({ plugin }) => plugin).filter(({ needs }) => !needs.some(isPointless));
 }
