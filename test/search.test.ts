@@ -158,6 +158,13 @@ it('a guided soak branches, does not depend on --jobs, and prints commands that 
   }
 });
 
+it('a soak says how it searched, and which workloads it left out', async () => {
+  const words = 'soak raft --nemesis kill --trigger any --nodes 3 --rate 20 -t 2 --seeds 1 -j 1';
+  const { stdout } = await new InProcessUser().types(words);
+  expect(stdout).toMatch(/\n {2}not run: \d+ other workloads of this target; add --workload all\n/);
+  expect(stdout).toMatch(/\nsearch +1 seed with triggers, 0 branched from rare states\n/);
+});
+
 it.each([
   ['test raft --nemesis kill --trigger lgo', /trigger "lgo".*log/s],
   ['test raft --nemesis kill --trigger start:now', /write "start" without a name/],

@@ -108,10 +108,11 @@ async function planSoak(
   if (search !== undefined && !SEARCHES.includes(search))
     throw new BadInputError('unknown-name', unknownName('search', String(search), SEARCHES));
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
-  const { deployment } = await assemble(first, catalog);
+  const { deployment, target: found } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
-  const subject = { target, workload, bug, on, firstSeed, seeds, jobs: 1 };
+  const otherWorkloads = input.workload === undefined ? Object.keys(found.plugin.clients).length - 1 : 0;
+  const subject = { target, workload, bug, on, firstSeed, seeds, otherWorkloads, jobs: 1 };
   if (deployment.deterministic !== true) {
     if (search === 'guided')
       throw new BadInputError(

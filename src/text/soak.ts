@@ -25,6 +25,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const skipped = `  ${plural(skippedSeeds.length, 'seed')} not counted: the sampled faults had no effect`;
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
+  const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${on === 'sim' ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   return [
@@ -35,15 +36,29 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...(skippedSeeds.length === 0 ? [] : [skipped]),
     ...gaps.map((gap) => `  ${gap}`),
     ...(bug !== null && totals.invalid === 0 ? [missed] : []),
+    ...(subject.otherWorkloads > 0 && totals.invalid === 0 ? [untested] : []),
     labelled(
       'operations',
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),
+    ...searchLines(results),
     ...(assertions.length === 0
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
+  ];
+}
+
+function searchLines(results: readonly SeedResult[]): string[] {
+  const triggered = results.filter(({ scenario }) => scenario.triggers !== undefined).length;
+  const branches = results.filter(({ scenario }) => scenario.forks !== undefined).length;
+  if (triggered + branches === 0) return [];
+  return [
+    labelled(
+      'search',
+      `${plural(triggered, 'seed')} with triggers, ${grouped(branches)} branched from rare states`,
+    ),
   ];
 }
 

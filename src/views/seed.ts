@@ -110,6 +110,8 @@ export interface SoakSubject {
   readonly on: string;
   readonly firstSeed: number;
   readonly seeds: number;
+  /** The target's workloads that are not run because the user chose none. */
+  readonly otherWorkloads: number;
   /** Seeds that run at a time. */
   readonly jobs: number;
 }
