@@ -8,9 +8,9 @@ import { SOAKED_SEEDS } from '../mutants/mechanical.ts';
 import type { Mutant } from '../mutants/sample.ts';
 import type { bisectJson } from '../src/text/bisect.ts';
 import { createHistory, MARK, TARGET_FILE } from './bisect/history.ts';
-import { type Bench, median, type Row } from './main.ts';
+import type { Bench, Row } from './main.ts';
 import { killedMutants, TARGETS } from './root-cause/bugs.ts';
-import { cached, selected } from './shared/resumable.ts';
+import { cached, selected, summaryOf } from './shared/resumable.ts';
 
 const HISTORIES_PER_TARGET = 2;
 
@@ -61,14 +61,7 @@ const bench: Bench = {
     const rows: Row[] = [];
     for (const { target, mutant } of selected(groups))
       rows.push(await cached(`bisect/${target}.${mutant.id}`, () => measure(target, mutant)));
-    const figures = Object.keys(rows[0]!.figures).map((name) => {
-      const all = rows.map((row) => row.figures[name]!);
-      return [name, name.startsWith('is') ? all.reduce((sum, each) => sum + each) : median(all)];
-    });
-    return [
-      ...rows,
-      { what: `${rows.length} histories: count, or median`, figures: Object.fromEntries(figures) },
-    ];
+    return [...rows, summaryOf('histories', rows)];
   },
 };
 

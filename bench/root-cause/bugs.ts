@@ -1,4 +1,4 @@
-/** The mistakes that blame is judged by: the planted bugs, and mechanical mutants that soaks have noticed. */
+/** Bugs with a known location: the planted ones, and mechanical mutants that soaks have caught. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { DIST, SHORT_RUN } from '../../mutants/faultline.ts';
@@ -7,14 +7,17 @@ import { isInFunction } from '../../mutants/operators.ts';
 import { type PlantedResult, scenariosOf } from '../../mutants/planted.ts';
 import { type Mutant, sampleOf } from '../../mutants/sample.ts';
 import { Catalog } from '../../src/catalog.ts';
+import { hashString } from '../../src/core/random.ts';
 import type { Scenario } from '../../src/core/scenario.ts';
 import { ALL, swarm } from '../../src/engine/seeds/swarm.ts';
-import type { ProbeSite } from '../../src/rca/blame/probe.ts';
+import type { ProbeSite } from '../../src/rca/blame/experiment.ts';
 
 export const PROJECT = path.dirname(DIST);
+export const SHRINK_S = 120;
+export const BLAME_S = 60;
 const MUTANTS_PER_TARGET = 4;
 
-export type Mistake = { readonly target: string; readonly name: string } & (
+export type KnownBug = { readonly target: string; readonly name: string } & (
   | { readonly kind: 'planted'; readonly seeds: number }
   | { readonly kind: 'mutant'; readonly mutant: Mutant }
 );
@@ -24,19 +27,20 @@ const RESULTS = JSON.parse(readFileSync(path.join(PROJECT, 'mutants/results.json
   readonly mutants: readonly MutantResult[];
 };
 
-export const TARGETS: readonly string[] = [...new Set(RESULTS.planted.map(({ target }) => target))].sort();
+/** All, or those in `BENCH_TARGETS`. */
+export const TARGETS: readonly string[] =
+  process.env.BENCH_TARGETS?.split(',') ?? [...new Set(RESULTS.planted.map(({ target }) => target))].sort();
 
-/** In lists that one process can take: the bugs of a target, or one mutant. */
-export function allMistakes(): Mistake[][] {
-  const bugsOf = (target: string) =>
-    RESULTS.planted
-      .filter((each) => each.target === target)
-      .map(({ bug, seeds }): Mistake => ({ kind: 'planted', target, name: bug, seeds }));
-  const mutantsOf = (target: string) =>
-    killedMutants(target)
-      .slice(0, MUTANTS_PER_TARGET)
-      .map((mutant): Mistake[] => [{ kind: 'mutant', target, name: mutant.id, mutant }]);
-  return [...TARGETS.map(bugsOf), ...TARGETS.flatMap(mutantsOf)];
+/** The bugs of a target, planted ones and mutants in turn. The planted ones are ordered by hash. */
+export function bugsOf(target: string): KnownBug[] {
+  const planted = RESULTS.planted
+    .filter((each) => each.target === target)
+    .toSorted((a, b) => hashString(a.bug) - hashString(b.bug))
+    .map(({ bug, seeds }): KnownBug => ({ kind: 'planted', target, name: bug, seeds }));
+  const mutants = killedMutants(target)
+    .slice(0, MUTANTS_PER_TARGET)
+    .map((mutant): KnownBug => ({ kind: 'mutant', target, name: mutant.id, mutant }));
+  return planted.flatMap((bug, i) => [bug, ...mutants.slice(i, i + 1)]);
 }
 
 /** The mutants inside functions that a checker caught, in the order of their hashes. */
@@ -49,10 +53,10 @@ export function killedMutants(target: string): Mutant[] {
     .filter(({ file, mutation }) => isInFunction(mutation, readFileSync(path.join(DIST, file), 'utf8')));
 }
 
-/** Among these is one that shows it. */
-export async function* scenariosFor(mistake: Mistake): AsyncGenerator<Scenario> {
-  const { target, name } = mistake;
-  if (mistake.kind === 'planted') return yield* scenariosOf({ target, bug: name }, mistake.seeds - 1);
+/** One of these fails. */
+export async function* scenariosFor(bug: KnownBug): AsyncGenerator<Scenario> {
+  const { target, name } = bug;
+  if (bug.kind === 'planted') return yield* scenariosOf({ target, bug: name }, bug.seeds - 1);
   const catalog = new Catalog();
   const input = { target, workload: ALL, ...SHORT_RUN };
   for (let seed = 0; seed < SOAKED_SEEDS; seed++) yield await swarm(input, seed, catalog);
@@ -60,27 +64,19 @@ export async function* scenariosFor(mistake: Mistake): AsyncGenerator<Scenario> 
     yield await swarm({ ...input, workload, nemeses: [] }, 0, catalog);
 }
 
-/** Tells the sites of the functions that hold the mistake. Only the bench knows that. */
-export function culpritsAmong(sites: readonly ProbeSite[], mistake: Mistake): (site: ProbeSite) => boolean {
-  if (mistake.kind === 'planted') return plantedAmong(sites, mistake);
-  const [name, number] = mistake.mutant.place.split(':');
-  const file = path.join(PROJECT, name!);
-  const above = sites
-    .map(({ within }) => within)
-    .filter((fn) => fn.file === file && fn.line <= Number(number));
-  const line = Math.max(...above.map((fn) => fn.line));
-  return ({ within }) => within.file === file && within.line === line;
-}
-
-/** The functions in the file of the bug, but for those that only put its classes in place. */
-function plantedAmong(
-  sites: readonly ProbeSite[],
-  { target, name: bug }: Mistake,
-): (site: ProbeSite) => boolean {
-  const file = path.join(PROJECT, 'targets', target, 'bugs', `${bug}.ts`);
-  const classes = [...readFileSync(file, 'utf8').matchAll(/^class (\w+)/gm)].map(([, name]) => name);
-  const makers = sites.filter(({ text }) => classes.some((name) => text.includes(`new ${name}(`)));
-  const wiring = new Set(makers.map(({ within }) => within.name));
-  if (classes.length > 0) wiring.add('program');
-  return ({ within }) => within.file === file && !wiring.has(within.name);
+/**
+ * Whether the function contains the bug. A planted bug is a file of its own, in which every function counts;
+ * a mutant is in one function.
+ */
+export function isCulprit({ file, line }: ProbeSite['within'], bug: KnownBug): boolean {
+  if (bug.kind === 'planted')
+    return file === path.join(PROJECT, 'targets', bug.target, 'bugs', `${bug.name}.ts`);
+  const [name, number] = bug.mutant.place.split(':');
+  if (file !== path.join(PROJECT, name!) || line > Number(number)) return false;
+  // The function ends before the next line that is indented no deeper than its first.
+  const lines = readFileSync(file, 'utf8').split('\n');
+  const indentOf = (text: string) => text.search(/\S/);
+  const isOutside = (text: string) =>
+    indentOf(text) >= 0 && indentOf(text) <= indentOf(lines[line - 1]!) && !/^\s*(\)|\}:)/.test(text);
+  return !lines.slice(line, Number(number)).some(isOutside);
 }

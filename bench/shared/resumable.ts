@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { median, type Row } from '../main.ts';
 
 const CACHE = fileURLToPath(new URL('../../../.cache', import.meta.url));
 
@@ -22,4 +23,13 @@ export function selected<T>(groups: readonly (readonly T[])[]): T[] {
   const rounds = Math.max(...groups.map(({ length }) => length));
   const all = Array.from({ length: rounds }, (_, i) => groups.flatMap((group) => group.slice(i, i + 1)));
   return all.flat().slice(0, Number(process.env.BENCH_CASES ?? Infinity));
+}
+
+/** The sum of each figure whose name starts with `is`, and the median of the others. */
+export function summaryOf(what: string, rows: readonly Row[]): Row {
+  const figures = Object.keys(rows[0]!.figures).map((name) => {
+    const all = rows.map((row) => row.figures[name]!);
+    return [name, name.startsWith('is') ? all.reduce((sum, each) => sum + each) : median(all)];
+  });
+  return { what: `${what}: count or median of ${rows.length}`, figures: Object.fromEntries(figures) };
 }

@@ -62,6 +62,8 @@ export interface SeedTracker {
 export interface ShrinkTracker {
   /** A smaller failing run was found. */
   smaller(size: string): void;
+  /** A later step of `explain` has started. */
+  phase(activity: string): void;
   end(): void;
 }
 
@@ -77,7 +79,7 @@ export function quietContext(
     trackRun: () => ({ begin: ignore, phase: ignore, end: ignore }),
     runStored: ignore,
     trackSeeds: () => ({ add: ignore, end: ignore }),
-    trackShrinking: () => ({ smaller: ignore, end: ignore }),
+    trackShrinking: () => ({ smaller: ignore, phase: ignore, end: ignore }),
   };
   return { catalog: new Catalog(), signal, observer, onForcedExit: () => ignore };
 }

@@ -1,5 +1,6 @@
-/** Explains a failing simulated run: shrinks it, localizes the fault, and asks counterfactual questions. */
+/** Explains a failing simulated run: shrinks it, tries counterfactuals, and localizes the fault. */
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { NodeEvent } from '../core/node-event.ts';
@@ -29,9 +30,9 @@ import { BlamePool } from './explain/blame-pool.ts';
 import { writeReport } from './report.ts';
 import { type ShrinkRequest, withShrunk } from './shrink.ts';
 
-/** Shares of the time that is left when each step starts; the counterfactuals get the rest. */
+/** Shares of the time that is left when each step starts; fault localization gets the rest. */
 const SHRINK_SHARE = 0.5;
-const BLAME_SHARE = 0.4;
+const COUNTERFACTUAL_SHARE = 0.5;
 
 export interface Explained {
   readonly shrinking: Shrinking;
@@ -48,15 +49,15 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
   const found = await withShrunk(
     { ...request, share: SHRINK_SHARE },
     context,
-    async (shrinking, pool, budget) => {
+    async (shrinking, { pool, budget, tracker }) => {
       const { smallest: reproduction, pairs } = shrinking;
-      const blamePool = new BlamePool(request.jobs);
-      const blame = await blamePool
-        .blame(shrinking, budget.part(BLAME_SHARE))
-        .finally(() => blamePool.close());
+      tracker.phase('counterfactuals');
       const replay = await record(reproduction);
-      pool.continueUntil(budget.signal());
+      pool.continueUntil(budget.part(COUNTERFACTUAL_SHARE).signal());
       const explanation = await explanationOf({ reproduction, pairs, trials: pool, replay, record });
+      tracker.phase('patching the program');
+      const blamePool = new BlamePool(request.jobs, () => pool.runs++);
+      const blame = await blamePool.blame(shrinking, budget, catalog).finally(() => blamePool.close());
       return { shrinking, replay, explanation, blame };
     },
   );
@@ -89,6 +90,8 @@ async function observe(
   { scenario, plan, failure }: Reproduction,
   catalog: Catalog,
 ): Promise<RecordedReplay & Pick<RunOutcome, 'results'>> {
+  // A replay blocks this process; between two, the progress line and signals get their turn.
+  await setImmediate();
   const messages: SentMessage[] = [];
   const lines: LogLine[] = [];
   const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };

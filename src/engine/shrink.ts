@@ -1,6 +1,7 @@
 /** Shrinks a stored run to the smallest one that fails in the same way, and writes that beside it. */
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
+import { invalidBySeverity } from '../core/anomalies.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { Failure, Reproduction } from '../core/reproduction.ts';
@@ -14,7 +15,7 @@ import { shown } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
-import type { Context } from './context.ts';
+import type { Context, ShrinkTracker } from './context.ts';
 import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
@@ -43,11 +44,17 @@ export async function shrinkAndRecord(
   return { shrinking, run: await recordedRun({ scenario, plan: smallest.plan, ...recording }, context) };
 }
 
+export interface ShrinkSession {
+  readonly pool: TrialPool;
+  readonly budget: TimeBudget;
+  readonly tracker: ShrinkTracker;
+}
+
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
   { stored, budgetMs, jobs, share = 1 }: ShrinkRequest,
   { catalog, signal, observer }: Context,
-  next: (shrunk: Shrinking, pool: TrialPool, budget: TimeBudget) => Promise<T>,
+  next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
   const original = reproductionOf(stored);
   const { nemeses, pairs, simplifiers } = await pluginsOf(original, catalog);
@@ -72,7 +79,10 @@ export async function withShrunk<T>(
     const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
     const wallMs = performance.now() - startMs;
-    return await next({ original, smallest, pairs, isMinimal, runs: pool.runs, wallMs, file }, pool, budget);
+    return await next(
+      { original, smallest, pairs, isMinimal, runs: pool.runs, wallMs, file },
+      { pool, budget, tracker },
+    );
   } finally {
     tracker.end();
     pool.close();
@@ -93,7 +103,7 @@ export function reproductionOf(stored: StoredRun): Reproduction {
 export function failureOf({ result, dir }: StoredRun): Failure {
   const reject = (why: string) => new BadInputError('nothing-to-shrink', `${shown(dir)} ${why}`);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
-  const bad = result.results.find(({ valid, anomalies }) => valid === false && anomalies.length > 0);
+  const bad = invalidBySeverity(result.results).find(({ anomalies }) => anomalies.length > 0);
   if (bad === undefined) throw reject('is not invalid: there is no failure to investigate');
   const { checker, anomalies } = bad;
   return { checker, type: anomalies[0]!.type };

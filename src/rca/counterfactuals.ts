@@ -22,15 +22,18 @@ export interface CounterfactualInput {
 }
 
 /** A run that was hard to shrink has too many messages to try; the last ones are used. */
-const MESSAGES_MAX = 3000;
-const BLOCKED_MAX = 300;
+const MESSAGES_MAX = 1000;
+const BLOCKED_MAX = 200;
 const FAULTS_MAX = 8;
 /** How far a fault is shifted in both directions, in milliseconds. */
 const MOVES_MS = [1, 3, 10, 30, 100, 300];
 
-/** Drops each message between nodes once. */
+/** Drops each message between nodes once, the latest first. */
 export function lostChanges(messages: readonly SentMessage[]): Change[] {
-  return messages.slice(-MESSAGES_MAX).map((message) => ({ kind: 'lost', message }));
+  return messages
+    .slice(-MESSAGES_MAX)
+    .toReversed()
+    .map((message) => ({ kind: 'lost', message }));
 }
 
 /** The counterfactuals to try once the decisive messages are known. */

@@ -11,8 +11,9 @@ import type { SentMessage } from '../core/sent-message.ts';
 import { type Change, changed, forked, latestNsOf } from './change.ts';
 import { type ChangeResult, lostChanges, otherChanges, tryChanges } from './counterfactuals.ts';
 import { nearestPassingRun, type PassingRun } from './nearest-passing-run.ts';
-import { isFault, withoutFaults } from './planned-faults.ts';
+import { isFault } from './planned-faults.ts';
 import type { RecordedReplay } from './recorded-replay.ts';
+import { pValue, SIGNIFICANCE } from './tally.ts';
 import type { Trials } from './trials.ts';
 
 /** How many continuations failed, and how many were run. */
@@ -48,6 +49,10 @@ export interface Explanation {
   /** Messages between nodes without any one of which the run passes. */
   readonly decisive: readonly SentMessage[];
   readonly messageCount: number;
+  /** How many of them were dropped, one at a time. */
+  readonly messagesTried: number;
+  /** False if the budget ran out. */
+  readonly isComplete: boolean;
   /** Other counterfactuals on this exact run. */
   readonly changeResults: readonly ChangeResult[];
   /** Changes that prevent the failure whatever the latencies. */
@@ -56,7 +61,7 @@ export interface Explanation {
   readonly nearestPassing: PassingRun | null;
   /** In time order, from the start of the run. */
   readonly curve: readonly CurvePoint[];
-  /** The steepest rise of the curve; null if it never rises. */
+  /** The steepest rise of the curve; null if no rise is significant. */
   readonly decided: Decision | null;
 }
 
@@ -78,53 +83,63 @@ export interface ExplainInput {
   readonly record: (run: Reproduction) => Promise<RecordedReplay>;
 }
 
-/** Continuations per question. */
+/** Continuations per ratio. */
 const RERUNS = 30;
 /** Of more passing runs than this, those that diverge last are examined. */
-const PASSING_RUNS_MAX = 60;
-const CURVE_POINTS = 16;
-/** How many times the steepest part of the curve is refined. */
-const ZOOMS = 3;
+const PASSING_RUNS_MAX = 30;
+/** The curve starts with this many intervals; its steepest one is then halved this many times. */
+const CURVE = { intervals: 8, halvings: 8 };
 
+/** What the budget did not suffice to measure is omitted. */
 export async function explain(input: ExplainInput): Promise<Explanation> {
   const { reproduction, pairs, trials, replay } = input;
   const { messages } = replay;
-  const likely = (of: Reproduction, atNs: number) => likelihood(trials, of, atNs);
-  const faults = reproduction.plan.ops.filter((op) => isFault(op, pairs));
-  const baseline = await likely(reproduction, 0);
+  const ratioOf = (of: Reproduction, atNs: number) => failureRatio(trials, of, atNs);
+  const compared = async (change: Change, atNs: number) => {
+    const plain = await ratioOf(reproduction, atNs);
+    const other = await ratioOf(changed(reproduction, change, pairs), atNs);
+    return plain.futures === RERUNS && other.futures === RERUNS ? [{ plain, other }] : [];
+  };
+  const baseline = await ratioOf(reproduction, 0);
   const counterfactuals: Counterfactual[] = [];
-  for (const fault of faults) {
-    const ops = withoutFaults(reproduction.plan.ops, new Set([fault]), pairs);
-    const less = { ...reproduction, plan: { ...reproduction.plan, ops } };
-    const atNs = fault.timeNs;
-    counterfactuals.push({
-      fault,
-      withIt: await likely(reproduction, atNs),
-      without: await likely(less, atNs),
-    });
-  }
-  const curve = await curveOf((atNs) => likely(reproduction, atNs), reproduction.plan.endNs ?? 0);
-  const lost = (await tryChanges(input, lostChanges(messages))).filter(({ passes }) => passes);
-  const decisive = lost.flatMap(({ change }) => (change.kind === 'lost' ? [change.message] : []));
-  const changeResults = await tryChanges(input, otherChanges(input, messages, decisive));
+  for (const fault of reproduction.plan.ops.filter((op) => isFault(op, pairs)))
+    for (const { plain, other } of await compared({ kind: 'without', fault }, fault.timeNs))
+      counterfactuals.push({ fault, withIt: plain, without: other });
+  const curve = await curveOf((atNs) => ratioOf(reproduction, atNs), reproduction.plan.endNs ?? 0);
+  const drops = await tryChanges(input, lostChanges(messages));
+  const lost = drops.filter(({ passes }) => passes);
+  const decisive = lost
+    .flatMap(({ change }) => (change.kind === 'lost' ? [change.message] : []))
+    .toReversed();
+  const others = await tryChanges(input, otherChanges(input, messages, decisive));
+  // These are summarized as a whole, so a part of them would mislead.
+  const changeResults = trials.isOver ? [] : others;
   const remedies: Remedy[] = [];
   for (const { change } of changeResults.filter(isRemedy)) {
-    const atNs = curve.find((moment) => share(moment) >= 1 / 2)?.atNs ?? 0;
-    const remedied = changed(reproduction, change, pairs);
-    const [without, withIt] = [await likely(reproduction, atNs), await likely(remedied, atNs)];
-    remedies.push({ change, withIt, without });
+    const atNs = curve.find((point) => share(point) >= 1 / 2)?.atNs ?? 0;
+    for (const { plain, other } of await compared(change, atNs))
+      remedies.push({ change, withIt: other, without: plain });
   }
+  const rise = steepest(curve);
   return {
     baseline,
     counterfactuals,
     decisive,
     messageCount: messages.length,
+    messagesTried: drops.length,
     changeResults,
     remedies,
+    isComplete: !trials.isOver,
     nearestPassing: await nearestAmong(input, [...changeResults, ...lost]),
     curve,
-    decided: steepest(curve),
+    decided: rise !== null && isHigher(rise.after, rise.before) ? rise : null,
   };
+}
+
+/** Whether the first ratio is significantly higher. */
+export function isHigher(higher: Ratio, lower: Ratio): boolean {
+  const tallyOf = ({ failing, futures }: Ratio) => ({ failing, runs: futures });
+  return pValue(tallyOf(higher), tallyOf(lower)) <= SIGNIFICANCE;
 }
 
 function isRemedy({ change, passes }: ChangeResult): boolean {
@@ -140,31 +155,33 @@ async function nearestAmong(
   const latest = changes.toSorted((a, b) => latestNsOf(b) - latestNsOf(a)).slice(0, PASSING_RUNS_MAX);
   const candidates = [];
   for (const change of latest) {
+    if (input.trials.isOver && candidates.length > 0) break;
     candidates.push({ change, replay: await record(changed(reproduction, change, pairs)) });
   }
   return nearestPassingRun(replay, candidates, reproduction.scenario.concurrency);
 }
 
-async function likelihood(trials: Trials, of: Reproduction, atNs: number): Promise<Ratio> {
-  const futures = Array.from({ length: RERUNS }, (_, i) => forked(of, atNs, i));
-  const fails = await trials.tryAll(futures);
+async function failureRatio(trials: Trials, of: Reproduction, atNs: number): Promise<Ratio> {
+  const fails = await trials.tryAll(Array.from({ length: RERUNS }, (_, i) => forked(of, atNs, i)));
   return { failing: fails.filter(Boolean).length, futures: fails.length };
 }
 
-/** Evenly spaced at first, then repeatedly between the two points with the largest rise. */
-async function curveOf(likely: (atNs: number) => Promise<Ratio>, endNs: number): Promise<CurvePoint[]> {
-  let curve: CurvePoint[] = [];
-  let [fromNs, toNs] = [0, endNs];
-  for (let zoom = 0; zoom <= ZOOMS; zoom++) {
-    for (let i = 0; i <= CURVE_POINTS; i++) {
-      const atNs = Math.round(fromNs + ((toNs - fromNs) * i) / CURVE_POINTS);
-      if (curve.some((moment) => moment.atNs === atNs)) continue;
-      curve.push({ atNs, ...(await likely(atNs)) });
-    }
-    curve = curve.toSorted((a, b) => a.atNs - b.atNs);
-    const step = steepest(curve);
-    if (step === null || step.toNs - step.fromNs < CURVE_POINTS * NOISE_BUCKET_NS) break;
-    [fromNs, toNs] = [step.fromNs, step.toNs];
+/** Empty unless all of the evenly spaced points could be measured. */
+async function curveOf(ratioAt: (atNs: number) => Promise<Ratio>, endNs: number): Promise<CurvePoint[]> {
+  const curve: CurvePoint[] = [];
+  const add = async (timeNs: number): Promise<boolean> => {
+    const atNs = Math.round(timeNs);
+    const ratio = await ratioAt(atNs);
+    if (ratio.futures < RERUNS) return false;
+    curve.push({ atNs, ...ratio });
+    curve.sort((a, b) => a.atNs - b.atNs);
+    return true;
+  };
+  for (let i = 0; i <= CURVE.intervals; i++) if (!(await add((endNs * i) / CURVE.intervals))) return [];
+  for (let i = 0; i < CURVE.halvings; i++) {
+    const rise = steepest(curve);
+    if (rise === null || rise.toNs - rise.fromNs < 2 * NOISE_BUCKET_NS) break;
+    if (!(await add((rise.fromNs + rise.toNs) / 2))) break;
   }
   return curve;
 }

@@ -2,6 +2,7 @@
  * A small run as a Lamport diagram: one row per event, in time order, in the lane of its client or node. Each
  * row has a `Detail` level for zooming.
  */
+import { isViolation, parseAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults.ts';
 import type { History } from '../core/history.ts';
@@ -24,7 +25,8 @@ export function diagramOf(
   nodes: readonly string[],
   decisive: readonly SentMessage[],
 ): LamportDiagram {
-  const { history, lines, messages, events, witness } = replay;
+  const { history, messages, events, witness } = replay;
+  const lines = replay.lines.flatMap(readableAssertions);
   const lifecycle = events.filter(({ kind, timeNs }) => kind !== 'synced' && timeNs > 0).map(eventRow);
   const shown = [...operationRows(history, witness), ...lifecycle];
   const numbers = new Set(decisive.map(({ number }) => number));
@@ -119,6 +121,13 @@ function operationRows(history: History, witness: readonly number[]): DiagramRow
 function messageRow({ sentNs, arrivesNs, from, to, message }: SentMessage, detail: Detail): DiagramRow {
   const sent = row('message', { timeNs: sentNs, detail }, [from, to], messageText(message));
   return arrivesNs === null ? { ...sent, isStopped: true } : { ...sent, arrivesMs: arrivesNs / 1e6 };
+}
+
+/** Of the lines that report assertions, only violations are of interest. */
+export function readableAssertions(line: LogLine): LogLine[] {
+  const event = parseAssertionLine(line.text);
+  if (event === undefined || 'malformed' in event) return [line];
+  return isViolation(event) ? [{ ...line, text: `assertion violated: ${event.message}` }] : [];
 }
 
 function logRow({ timeNs, node, text }: LogLine, detail: Detail): DiagramRow {

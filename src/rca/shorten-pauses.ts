@@ -82,6 +82,25 @@ function cut(run: Reproduction, { index, pauseMs, noise }: Cut): Reproduction {
   return { ...run, scenario: { ...scenario, forks }, plan: shorter };
 }
 
+/**
+ * Cuts a period out of the run, with its client operations. Its faults and heals move to its start. What
+ * follows keeps the randomness of its former time.
+ */
+export function withoutPeriod(run: Reproduction, fromNs: number, lengthNs: number): Reproduction {
+  const { plan, scenario } = run;
+  const savedNs = Math.floor(lengthNs / NS_PER_MS) * NS_PER_MS;
+  const ops = plan.ops.flatMap((op) => {
+    if (op.timeNs < fromNs) return [op];
+    const isInside = op.timeNs < fromNs + savedNs;
+    return isInside && op.thread >= 0 ? [] : [{ ...op, timeNs: Math.max(fromNs, op.timeNs - savedNs) }];
+  });
+  return {
+    ...run,
+    scenario: { ...scenario, forks: withoutTime(scenario, { fromNs, savedNs }) },
+    plan: { ...plan, ops, endNs: (plan.endNs ?? 0) - savedNs },
+  };
+}
+
 /** The forks of a run from which this much time is removed, starting at `fromNs`. */
 function withoutTime(
   { seed, forks = [] }: Reproduction['scenario'],

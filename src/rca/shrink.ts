@@ -7,10 +7,11 @@ import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import type { Simplifier } from '../core/simplifier.ts';
+import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
-import { shorterTimes, withoutLongestPause } from './shorten-pauses.ts';
+import { shorterTimes, withoutLongestPause, withoutPeriod } from './shorten-pauses.ts';
 import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
 import { milderFaults, simplerFaults } from './simplify-faults.ts';
 import type { Trials } from './trials.ts';
@@ -58,6 +59,14 @@ const RERUNS_OF_FEW = 8;
 /** The operation budget of all those replays; a simulated second costs about this many operations. */
 const FEW_OPS_MAX = 100_000;
 const OPS_PER_SECOND = 100;
+const RESEEDING_OPS_MAX = 100_000;
+/** A longer run is divided into this many periods, which are cut out as long as that saves a quarter. */
+const LONG_NS = 4e9;
+const PERIODS = [3, 5, 8];
+const PERIOD_ATTEMPTS = 3;
+const PROGRESS = 0.75;
+/** The first operations may be setup. */
+const STARTUP_NS = 0.5e9;
 /** Seconds of operations to keep before the witness, the most aggressive first. */
 const BEFORE_WITNESS_S = [0, 0.3, 1, 3];
 
@@ -86,6 +95,7 @@ class Shrinker {
     await this.#minimizeFaults();
     await this.#truncate();
     await this.#adoptAll(() => withoutLongestPause(this.best));
+    await this.#shortenLongRun();
     await this.#fewFaults();
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
@@ -96,12 +106,58 @@ class Shrinker {
       await this.#adoptAll(() => shorterTimes(this.best, 'other'));
       await this.#truncate();
       if (this.best !== before) continue;
-      if (this.#attempts === RERUNS || this.#isSmall()) break;
+      if (this.#attempts === RERUNS || this.#isSmall() || !this.#canAffordReseeding()) break;
       this.#attempts = RERUNS;
     }
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
     if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
     await this.#minimizeAll();
+  }
+
+  /**
+   * A replay costs in proportion to its length, so time goes first. It also goes best while the load is
+   * dense: with other randomness, another operation takes the place of the witness.
+   */
+  async #shortenLongRun(): Promise<void> {
+    for (let before = Infinity; this.#lengthNs() > LONG_NS && this.#lengthNs() < PROGRESS * before; ) {
+      before = this.#lengthNs();
+      for (const parts of PERIODS) {
+        await this.#cutPeriods(this.#lengthNs() / parts);
+        await this.#truncate();
+      }
+      await this.#adopt(fewerNodes(this.best, this.#input.pairs), PERIOD_ATTEMPTS);
+      await this.#minimizeFaults();
+    }
+  }
+
+  /** From the end, because a cut there leaves the run before it as it is. */
+  async #cutPeriods(lengthNs: number): Promise<void> {
+    for (
+      let fromNs = this.#lengthNs() - lengthNs;
+      fromNs > -1 && this.#lengthNs() > LONG_NS;
+      fromNs -= lengthNs
+    ) {
+      const atNs = Math.max(STARTUP_NS, Math.round(fromNs));
+      const savedNs = fromNs + lengthNs - atNs;
+      if (savedNs < lengthNs / 2) break;
+      const shorter = withoutPeriod(this.best, atNs, savedNs);
+      const reseeded = Array.from({ length: PERIOD_ATTEMPTS - 1 }, (_, i) => forked(shorter, atNs, -1 - i));
+      await this.#adopt([shorter, ...reseeded], 1);
+    }
+  }
+
+  #lengthNs(): number {
+    return this.best.plan.endNs ?? 0;
+  }
+
+  /** The cost of a replay, in operations. */
+  #cost(): number {
+    return this.best.plan.ops.length + (OPS_PER_SECOND * this.#lengthNs()) / 1e9;
+  }
+
+  /** A round tries to remove each operation, several times over. */
+  #canAffordReseeding(): boolean {
+    return RERUNS * this.best.plan.ops.length * this.#cost() <= RESEEDING_OPS_MAX;
   }
 
   /** Simpler values are not worth re-seeding for. */
@@ -180,8 +236,7 @@ class Shrinker {
     const faults = this.#faults();
     if (faults.length <= FEW || faults.length > FEW_AMONG_MAX) return;
     const few = [...faults.map((one) => [one]), ...pairsAmong(faults)];
-    const { ops, endNs = 0 } = this.best.plan;
-    const affordable = Math.floor(FEW_OPS_MAX / (few.length * (ops.length + (OPS_PER_SECOND * endNs) / 1e9)));
+    const affordable = Math.floor(FEW_OPS_MAX / (few.length * this.#cost()));
     if (affordable === 0) return;
     await this.#adopt(
       few.map((kept) => this.#changed(this.#onlyFaults(faults, kept))),

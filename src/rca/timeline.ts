@@ -7,7 +7,7 @@ import type { FaultRecord } from '../core/faults.ts';
 import { type History, NONE } from '../core/history.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
-import { invocationText } from './lamport-diagram.ts';
+import { invocationText, readableAssertions } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 
 export interface RecordedEvents {
@@ -49,7 +49,7 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
     ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
     ...logRows(
       distinctiveLines(
-        logs.filter(({ text }) => !text.includes(CLIENT_ERROR)),
+        logs.filter(({ text }) => !text.includes(CLIENT_ERROR)).flatMap(readableAssertions),
         others,
       ).filter(isInPeriod),
     ),

@@ -3,12 +3,13 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
-/** Time for every step, so that who is suspected does not depend on the machine. */
+/** Time for every step, so that the results do not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
 interface Explained {
   readonly counterfactuals: readonly { readonly without: { readonly futures: number } }[];
   readonly suspects: readonly { readonly name: string; readonly evidence: string }[];
+  readonly basis: string;
   readonly curve: readonly object[];
   readonly decided: { readonly fromMs: number; readonly toMs: number } | null;
   readonly twin: { readonly partsMs: number; readonly sentences: readonly string[] } | null;
@@ -21,7 +22,7 @@ interface ExplainedReal extends Explained {
   readonly search: { readonly found: string };
 }
 
-describe('what would have become of it', () => {
+describe('the counterfactuals of a stale read', () => {
   const user = new User();
   let run: string;
   let explained: Explained;
@@ -32,7 +33,7 @@ describe('what would have become of it', () => {
     explained = (await user.asks(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);
 
-  it('is told of each fault, and over time', () => {
+  it('are measured for each fault, and over time', () => {
     const { counterfactuals, curve, decided } = explained;
     expect(counterfactuals.length).toBeGreaterThan(0);
     for (const { without } of counterfactuals) expect(without.futures).toBe(30);
@@ -41,14 +42,12 @@ describe('what would have become of it', () => {
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);
   });
 
-  it('has the planted function among its suspects', () => {
-    const planted = explained.suspects.find(({ name }) => name === 'StaleRead.isLeadershipConfirmed');
-    expect(planted?.evidence).toMatch(
-      /evaluated [\d,]+ times in all runs, and always had the same result.*always false/,
-    );
+  it('name no suspect, because a patch can only disable reads', () => {
+    expect(explained.suspects).toEqual([]);
+    expect(explained.basis).toMatch(/^No suspect was identified/);
   });
 
-  it('is shown by a run that passes, and answers otherwise', () => {
+  it('include a passing run with another response', () => {
     const { twin, story } = explained;
     const [change, ...answers] = twin!.sentences;
     expect(change).toMatch(/^The nearest passing run is identical up to [\d.]+ s/);
@@ -56,7 +55,7 @@ describe('what would have become of it', () => {
     expect(twin!.partsMs).toBeLessThan(story.rows.at(-1)!.atMs);
   });
 
-  it('is asked of a simulated run where the real one cannot be had again', {
+  it('come from a simulated run if the failing one was real', {
     timeout: TIMEOUT_MS,
   }, async () => {
     const scenario = JSON.parse(user.read(run, 'scenario.json')) as object;
@@ -66,15 +65,5 @@ describe('what would have become of it', () => {
     expect(real.around.map(({ kind }) => kind)).toContain('result');
     expect(real.search.found).not.toContain(run);
     expect(real.twin).not.toBeNull();
-  });
-});
-
-it('suspects the function whose patch mends the long run too', { timeout: TIMEOUT_MS }, async () => {
-  const user = new User();
-  await user.asks('soak crdt --bug dot-reuse --no-report');
-  const { suspects } = (await user.asks(`explain latest ${NO_HURRY}`)) as unknown as Explained;
-  expect(suspects[0]).toMatchObject({
-    name: 'DotsGivenAgain.onRecovered',
-    evidence: expect.stringContaining('The original run passes too'),
   });
 });

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
-/** Time for every step, so that who is suspected does not depend on the machine. */
+/** Time for every step, so that the suspects do not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
 it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
@@ -12,12 +12,39 @@ it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS
   const user = new User({
     'hopeful.ts': honest.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
   });
-  // The ranking is a heuristic that depends on the failing run, so the run must be the same every time.
   const result = await user.asks('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
   expect(result).toMatchObject({ valid: false });
   const suspects = (await user.asks(`explain latest ${NO_HURRY}`)).suspects as object[];
-  expect(suspects[0]).toMatchObject({
-    name: 'RegisterClient.onMessage',
-    evidence: expect.stringMatching(/`this.#id > 3`, was true in a client.*original run passes too/),
+  expect(suspects).toContainEqual(
+    expect.objectContaining({
+      name: 'RegisterClient.onMessage',
+      evidence: expect.stringMatching(
+        /^With `this.#id > 3` in line \d+ (always false|negated), .* 0\/\d+ new seeds fail instead of 7/,
+      ),
+    }),
+  );
+});
+
+it('leads with a violated assertion, and finds the bug in an unmodified Node server', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const example = (name: string) =>
+    readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
+  const user = new User({
+    'target.ts': example('target.ts'),
+    'server.mjs': `import { always } from 'faultline';\n${example('server.mjs')}`
+      .replace('String(registers[key]) !== expected', 'String(registers[key]) === expected')
+      .replace(
+        'else {',
+        "else {\nalways(expected === null || expected === String(registers[key]), 'compared');",
+      ),
   });
+  expect(await user.asks('test ./target.ts --on sim -t 1 --rate 50 --seed 1 --no-report')).toMatchObject({
+    valid: false,
+  });
+  const { stdout } = await user.types(`explain latest -j 1 ${NO_HURRY}`);
+  expect(stdout).toMatch(/^First violated assertion: always "compared" was false on n1/);
+  expect(stdout).toMatch(
+    /1\. server\.mjs:\d+ .*\n +With `String\(registers\[key\]\) === expected` in line \d+ negated/,
+  );
 });

@@ -1,4 +1,6 @@
-/** The progress line of shrinking: the smallest failing run so far, and the budget. */
+/**
+ * The progress line of `shrink` and `explain`: the smallest run so far or the current step, and the budget.
+ */
 import type { ShrinkTracker } from '../../engine/context.ts';
 import { duration, plural } from '../../text/format.ts';
 import type { Terminal } from '../terminal.ts';
@@ -12,6 +14,10 @@ export function shrinkProgress(budgetMs: number, replays: () => number, terminal
   return {
     smaller(size) {
       state = `smallest: ${size}`;
+    },
+    phase(activity) {
+      state = activity;
+      line.refresh();
     },
     end: () => line.end(),
   };

@@ -2,12 +2,14 @@
 import { register } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { rewriteCodeWith } from '../../env/node/loader/rewrite.ts';
 import { serveJobs } from '../pool/worker.ts';
-import type { BlameJob } from './blame-pool.ts';
-import { ExperimentRunner } from './experiment-runner.ts';
+import { type BlameJob, ExperimentRunner } from './experiment-runner.ts';
+import { instrumentedProgram } from './loader-hooks.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 register(new URL(`./loader-hooks${EXTENSION}`, import.meta.url));
+rewriteCodeWith(instrumentedProgram);
 const runner = new ExperimentRunner();
 
-serveJobs((job: BlameJob) => runner.answer(job));
+serveJobs((job: BlameJob) => runner.run(job));

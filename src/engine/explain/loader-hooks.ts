@@ -1,4 +1,4 @@
-/** Hooks for Node's module loader: modules of targets are instrumented as they are loaded. */
+/** Instruments the modules of targets as they are loaded, by Node or by the simulator's own loader. */
 import { existsSync, readFileSync } from 'node:fs';
 import { type LoadHook, SourceMap } from 'node:module';
 import path from 'node:path';
@@ -14,6 +14,13 @@ export const load: LoadHook = async (url, context, nextLoad) => {
   return { ...loaded, source: instrumented(code, locator(code, fileURLToPath(url))) };
 };
 
+/** A module of a simulated Node program. Installed packages are left alone. */
+export function instrumentedProgram(code: string, file: string, sourceMap: string | null): string {
+  if (file.split(path.sep).includes('node_modules')) return code;
+  const map = sourceMap === null ? null : new SourceMap(JSON.parse(sourceMap));
+  return instrumented(code, (line, column) => ({ ...locatorOf(map, file)(line, column), file }), 'script');
+}
+
 /** Bundled targets are in one directory; everything outside this package is the user's. */
 function isOfTarget(url: string): boolean {
   if (!url.startsWith('file:')) return false;
@@ -25,12 +32,15 @@ function isOfTarget(url: string): boolean {
 
 /** The source directory of a module, with a trailing separator. */
 export function sourceDirectoryOf(file: string): string {
-  const code = readFileSync(file, 'utf8');
+  const code = /\.js$/.test(file) ? readFileSync(file, 'utf8') : '';
   return path.dirname(locator(code, file)(code.split('\n').length, 0).file) + path.sep;
 }
 
 function locator(code: string, file: string): Locate {
-  const map = sourceMapOf(code, file);
+  return locatorOf(sourceMapOf(code, file), file);
+}
+
+function locatorOf(map: SourceMap | null, file: string): Locate {
   return (line, column) => {
     const entry = map?.findEntry(line - 1, column);
     if (entry === undefined || !('originalSource' in entry)) return { file, line };

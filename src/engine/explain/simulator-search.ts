@@ -67,7 +67,9 @@ export async function searchSimulator(request: SearchRequest, context: Context):
 /** The same system under the same kinds of faults; timing and load are sampled per seed. */
 function simulatedInput(scenario: Scenario): ScenarioInput {
   const { target, workload, nemeses, bug } = scenario;
-  return { target, workload, nemeses, bug, settings: givenSettings(scenario), on: 'sim' };
+  // Settings may depend on the names of the nodes.
+  const nodes = scenario.nodeNames === undefined ? {} : { nodes: scenario.nodes };
+  return { target, workload, nemeses, bug, ...nodes, settings: givenSettings(scenario), on: 'sim' };
 }
 
 /** Whether the simulator supports the target and its faults. */

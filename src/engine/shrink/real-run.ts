@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { loadMsOf } from '../../core/scenario.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
@@ -57,6 +58,7 @@ export async function shrinkRealRun(
       original,
       witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
       loadS: loadMsOf(scenario) / 1000,
+      nodes: nodesOfScenario(scenario),
       reruns,
       canAimAtLeader: (fault) => scenario.nodes > 1 && 'leader' in nemesisFor(fault, nemeses).targets,
       onSmaller,

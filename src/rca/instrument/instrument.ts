@@ -1,6 +1,7 @@
 /** Instruments the functions of a module to report each step. Line numbers are preserved. */
 import { type AnyNode, type Function as Fn, parse } from 'acorn';
-import type { ProbeSite } from '../blame/probe.ts';
+import { hashString } from '../../core/random.ts';
+import { functionOf, type ProbeSite } from '../blame/experiment.ts';
 import { HOOK, type Wrapping, wrappingsAt } from './sites.ts';
 
 /** Maps a position to the original source. */
@@ -19,41 +20,56 @@ interface Scope {
   /** The outermost function, and the innermost. */
   readonly within?: ProbeSite['within'];
   readonly fn?: Fn;
-  readonly isInCallback?: boolean;
 }
 
 /** `locate` maps a position in this code to the original source. */
-export function instrumented(code: string, locate: Locate): string {
-  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
-  const placeOf = ({ loc }: AnyNode) => locate(loc!.start.line, loc!.start.column);
+export function instrumented(
+  code: string,
+  locate: Locate,
+  sourceType: 'module' | 'script' = 'module',
+): string {
+  const program = parse(code, {
+    ecmaVersion: 'latest',
+    sourceType,
+    locations: true,
+    allowReturnOutsideFunction: true,
+    allowAwaitOutsideFunction: true,
+  });
+  const positionOf = ({ loc }: AnyNode) => locate(loc!.start.line, loc!.start.column);
   const sites: ProbeSite[] = [];
   const wrappings: Wrapping[] = [];
   const visit = (node: AnyNode, outer: Scope): void => {
     let scope = nameScope(node, outer);
+    // Helpers that a compiler has added, such as `__toESM`.
+    if (scope.within === undefined && scope.name.startsWith('__')) return;
     if (isFunction(node)) {
-      const within = scope.within ?? { name: scope.name || '(anonymous)', ...placeOf(scope.holder ?? node) };
-      scope = { ...scope, within, fn: node, isInCallback: scope.fn !== undefined };
+      const within = scope.within ?? {
+        name: scope.name || '(anonymous)',
+        ...positionOf(scope.holder ?? node),
+      };
+      scope = { ...scope, within, fn: node };
     }
     for (const wrapping of scope.fn === undefined ? [] : wrappingsAt(node, scope.fn)) {
       const { kind, shown } = wrapping;
-      const { file, line } = placeOf(shown);
-      const text = kind === 'entry' ? '' : shortened(code.slice(shown.start, shown.end));
-      const id = `${file}:${scope.fn!.start}:${kind}#${sites.length}`;
-      const isDeed = isDeedOf(shown);
-      sites.push({ id, kind, line, text, isDeed, isInCallback: scope.isInCallback!, within: scope.within! });
+      const within = scope.within!;
+      const id = `${functionOf({ within })} #${sites.length}`;
+      sites.push({
+        id,
+        kind,
+        line: positionOf(shown).line,
+        text: shortened(code.slice(shown.start, shown.end)),
+        within,
+      });
       wrappings.push(wrapping);
     }
     for (const child of childrenOf(node)) visit(child, scope);
   };
   visit(program, { owner: '', name: '' });
   // A `var`, because with circular imports a function may be called before this line runs.
-  return `var ${FIRST}=${HOOK}.add(${JSON.stringify(sites)});${wrapped(code, wrappings).replace(/^#!/, '//')}`;
-}
-
-function isDeedOf(node: AnyNode): boolean {
-  if (node.type === 'ChainExpression') return isDeedOf(node.expression);
-  if (node.type === 'UnaryExpression') return node.operator === 'void';
-  return node.type === 'CallExpression' || node.type === 'AssignmentExpression';
+  const list = JSON.stringify(sites);
+  const head = `var ${FIRST}=${HOOK}.add("${hashString(list)}",()=>${list});`;
+  const isStrict = program.body.some((each) => 'directive' in each && each.directive === 'use strict');
+  return `${isStrict ? '"use strict";' : ''}${head}${wrapped(code, wrappings).replace(/^#!/, '//')}`;
 }
 
 function shortened(code: string): string {

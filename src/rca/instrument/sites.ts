@@ -1,9 +1,9 @@
-/** Selects the sites to instrument, and the wrapper that makes each report to `Spans`. */
+/** Selects the sites to instrument, and the wrapper that makes each report to `Probes`. */
 import type { AnyNode, CallExpression, Function as Fn } from 'acorn';
-import type { SiteKind } from '../blame/probe.ts';
+import type { SiteKind } from '../blame/experiment.ts';
 
-/** What instrumented modules call; see `spans.ts`. */
-export const HOOK = '__spans';
+/** What instrumented modules call; see `probes.ts`. */
+export const HOOK = '__probes';
 
 /** A span of code with its prefix and suffix, in which `$` stands for the number of the site. */
 export interface Wrapping {
@@ -24,10 +24,11 @@ export function wrappingsAt(node: AnyNode, fn: Fn): Wrapping[] {
     case 'FunctionDeclaration':
     case 'FunctionExpression':
     case 'ArrowFunctionExpression':
-      return [node.body.type === 'BlockStatement' ? entry(node) : result(node.body, node)];
+      return node.body.type === 'BlockStatement' ? [] : [result(node.body, node)];
     case 'ReturnStatement':
       return node.argument ? [result(node.argument, fn)] : [];
     case 'ExpressionStatement':
+      if (node.directive !== undefined) return [];
       return [wrapping('step', node.expression, [`${HOOK}.skips($)||(`, ')'])];
     case 'IfStatement':
     case 'ConditionalExpression':
@@ -42,17 +43,12 @@ export function wrappingsAt(node: AnyNode, fn: Fn): Wrapping[] {
     case 'CallExpression':
       return ofCall(node);
     default:
-      return partsOf(node);
+      return [...boundsOf(node), ...partsOf(node)];
   }
 }
 
 function wrapping(kind: SiteKind, node: AnyNode, [before, after]: readonly [string, string]): Wrapping {
   return { kind, around: node, shown: node, before: ` ${before}`, after };
-}
-
-function entry(fn: Fn): Wrapping {
-  const around = { start: fn.body.start + 1, end: fn.body.end - 1 };
-  return { ...wrapping('entry', fn.body, [`${HOOK}.begins($,${firstArgumentOf(fn)});`, '']), around };
 }
 
 function result(value: AnyNode, fn: Fn): Wrapping {
@@ -85,6 +81,19 @@ function ofCall(call: CallExpression): Wrapping[] {
 function isOptional(node: AnyNode): boolean {
   if (node.type === 'MemberExpression') return node.optional || isOptional(node.object);
   return node.type === 'CallExpression' && (node.optional || isOptional(node.callee));
+}
+
+/** The way to move the right side of each inequality so that equal values give the other result. */
+const DIRECTIONS: Readonly<Record<string, number>> = { '<': 1, '>=': 1, '<=': -1, '>': -1 };
+
+function boundsOf(node: AnyNode): Wrapping[] {
+  if (node.type !== 'BinaryExpression' || !Object.hasOwn(DIRECTIONS, node.operator)) return [];
+  return [
+    {
+      ...wrapping('bound', node.right, [`${HOOK}.bound($,(`, `),${DIRECTIONS[node.operator]})`]),
+      shown: node,
+    },
+  ];
 }
 
 /** The terms of a sum, and the fields that a spread copy overrides. */

@@ -6,7 +6,7 @@ import type { ScheduledFault } from '../../core/fault-schedule.ts';
 import type { FaultRecord } from '../../core/faults.ts';
 import type { History } from '../../core/history.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
-import { nodeIds, type Scenario } from '../../core/scenario.ts';
+import type { Scenario } from '../../core/scenario.ts';
 
 export interface Schedule {
   /** In time order. */
@@ -98,8 +98,7 @@ export function halved(schedule: Schedule): Schedule[] {
  * Variants with fewer nodes, in which the victims get the first names. With faults, three nodes remain: a
  * smaller cluster tolerates none, and would fail for that reason.
  */
-export function withFewerNodes(schedule: Schedule): Schedule[] {
-  const all = nodeIds(schedule.nodes);
+export function withFewerNodes(schedule: Schedule, all: readonly string[]): Schedule[] {
   const victims = all.filter((node) => schedule.faults.some(({ on }) => on.includes(node)));
   const rename = (name: string) => all[victims.indexOf(name)] ?? name;
   const faults = schedule.faults.map((fault) => ({ ...fault, on: fault.on.map(rename) }));

@@ -19,7 +19,7 @@ it('a schedule keeps roles, names random victims, omits faults without effect, a
         ({ type: i === 0 ? 'invoke' : 'info', process: 'nemesis', f, value: each, timeNs: s * 1e9 }) as const,
     );
   const history = History.of([
-    { type: 'invoke', process: 0, f: 'read', timeNs: 1e9 },
+    { type: 'invoke', process: 0, f: 'read', value: null, timeNs: 1e9 },
     ...nemesis('start-partition', 2, { nodes: ['n1'], shape: 'leader' }),
     ...nemesis('stop-partition', 5, { nodes: [] }),
     ...nemesis('start-partition', 5, { nodes: ['n3'], shape: 'one' }),
@@ -53,6 +53,7 @@ describe('shrinking a schedule', () => {
       original,
       witness: { fromS: 35, untilS: 45 },
       loadS: 70,
+      nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
       canAimAtLeader: () => true,
       reruns: {
         async run(schedule, phase) {

@@ -22,6 +22,8 @@ export interface ScheduleInput {
   readonly witness: { readonly fromS: number; readonly untilS: number };
   /** The length of the original run's load, including recovery. */
   readonly loadS: number;
+  /** The names of the original's nodes. */
+  readonly nodes: readonly string[];
   readonly reruns: Reruns;
   /** Whether the fault's nemesis has the selector `leader`. */
   canAimAtLeader(fault: ScheduledFault): boolean;
@@ -65,7 +67,7 @@ class Search {
     const { original, witness, loadS } = this.#input;
     const calm = { ...original, faults: [], timeLimitS: Math.min(loadS, Math.ceil(witness.untilS + 1)) };
     if (original.faults.length > 0 && !(await this.#adopt([calm]))) await this.#fewerFaults();
-    await this.#adoptIfReliable(withFewerNodes(this.best));
+    await this.#adoptIfReliable(withFewerNodes(this.best, this.#input.nodes));
     await this.#adoptIfReliable([
       this.best.faults.length === 0 ? { ...calm, nodes: this.best.nodes } : compacted(this.best),
     ]);
@@ -87,7 +89,7 @@ class Search {
 
   /** The faults nearest to the witness, each alone. A single victim may have mattered as the leader. */
   #singles(): Schedule[] {
-    const { original, witness, canAimAtLeader } = this.#input;
+    const { original, witness, nodes, canAimAtLeader } = this.#input;
     const distanceS = ({ atS, forS }: ScheduledFault) =>
       Math.max(0, atS - witness.fromS, witness.fromS - atS - forS);
     const nearest = original.faults
@@ -95,7 +97,7 @@ class Search {
       .toSorted((a, b) => distanceS(a) - distanceS(b))
       .slice(0, SINGLES_MAX);
     const onLeader = nearest
-      .filter((fault) => fault.on.length === 1 && /^n\d+$/.test(fault.on[0]!) && canAimAtLeader(fault))
+      .filter((fault) => fault.on.length === 1 && nodes.includes(fault.on[0]!) && canAimAtLeader(fault))
       .map((fault) => ({ ...fault, on: ['leader'] }));
     // A fault that works on whichever node leads reproduces better than one that must hit it by chance.
     return [...onLeader.slice(0, 1), ...nearest, ...onLeader.slice(1)].map((fault) =>

@@ -6,6 +6,7 @@ import {
   type CurvePoint,
   type Decision,
   type Explanation,
+  isHigher,
   type Ratio,
   share,
 } from '../../rca/explain.ts';
@@ -18,14 +19,16 @@ const BAR_WIDTH = 20;
 
 /** What the failure needs, and when it was decided. */
 export function findingsOf(explanation: Explanation): string[] {
-  const { baseline, counterfactuals, decisive, messageCount, decided } = explanation;
-  const among = `of ${plural(messageCount, 'message')} between nodes`;
+  const { baseline, counterfactuals, decisive, messageCount, messagesTried, decided } = explanation;
+  const messages = `${plural(messagesTried, 'message')} between nodes`;
+  const among = messagesTried === messageCount ? `of ${messages}` : `of the last ${messages}`;
   return [
-    `With different latencies, ${of(baseline)}.`,
+    ...(baseline.futures === 0 ? [] : [`With different latencies, ${of(baseline)}.`]),
     ...counterfactualLines(counterfactuals, explanation.changeResults),
     ...(decided === null ? [] : [decisionLine(decided)]),
-    ...(messageCount === 0 ? [] : [decisiveText(decisive.length, among)]),
+    ...(messagesTried === 0 ? [] : [decisiveText(decisive.length, among)]),
     ...changeLines(explanation),
+    ...(explanation.isComplete ? [] : ['The budget ran out before all counterfactuals were measured.']),
   ];
 }
 
@@ -42,7 +45,7 @@ function counterfactualLines(
   all: readonly Counterfactual[],
   changeResults: readonly ChangeResult[],
 ): string[] {
-  const measured = all.filter(({ withIt }) => withIt.failing > 0);
+  const measured = all.filter(({ withIt }) => isHigher(withIt, { ...withIt, failing: 0 }));
   const early = all.length - measured.length;
   return [
     ...(early === 0
@@ -89,6 +92,7 @@ export function rowLines(rows: readonly DiagramRow[]): string[] {
 }
 
 export function curveLines({ curve }: Explanation): string[] {
+  if (curve.every(({ failing }) => failing === curve[0]!.failing)) return [];
   return ['Probability of the failure, given the run up to this time:', ...cornersOf(curve).map(pointLine)];
 }
 
@@ -112,8 +116,8 @@ function decisionLine({ fromNs, toNs, before, after }: Decision): string {
 
 /** This run may need a fault that the failure in general does not. */
 function necessity(withIt: Ratio, without: Ratio): string {
-  if (without.failing === 0) return 'is necessary';
-  return share(without) < share(withIt) / 2 ? 'makes the failure more likely' : 'may not matter';
+  if (!isHigher(withIt, without)) return 'may not matter';
+  return without.failing === 0 ? 'is necessary' : 'makes the failure more likely';
 }
 
 function of({ failing, futures }: Ratio): string {

@@ -7,6 +7,7 @@ import { SourceMap } from 'node:module';
 import path from 'node:path';
 import { Script } from 'node:vm';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
+import { rewritten } from './rewrite.ts';
 import { GENERATED, type Transformed, transform } from './transform.ts';
 
 /** The arguments of a module's body, in this order. */
@@ -77,7 +78,10 @@ function compile(file: string): Omit<Entry, 'version'> {
   const needsCompiler = /\.([cm]?tsx?|jsx)$/.test(file);
   if (!isModule && !needsCompiler && !/(?<![.\w$])import\s*\(/.test(text)) {
     try {
-      return { compiled: { ...plain, instantiate: wrap(text, file, 'function') }, sourceMap: null };
+      return {
+        compiled: { ...plain, instantiate: wrap(rewritten(text, file, null), file, 'function') },
+        sourceMap: null,
+      };
     } catch {
       // As in Node, a file of no declared type may be an ES module. Otherwise the error is raised again.
     }
@@ -85,7 +89,12 @@ function compile(file: string): Omit<Entry, 'version'> {
   const tsconfig = needsCompiler ? nearestFile('tsconfig.json', file) : undefined;
   const { code, sourceMap, hasTopLevelAwait, imports } = transform(text, file, tsconfig);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
-  const instantiate = wrap(code, file, hasTopLevelAwait ? 'async function' : 'function', isEsModule);
+  const instantiate = wrap(
+    rewritten(code, file, sourceMap),
+    file,
+    hasTopLevelAwait ? 'async function' : 'function',
+    isEsModule,
+  );
   const kind = { isTransformed: true, isEsModule, hasInterop: needsCompiler && !isModule };
   return { compiled: { ...kind, hasTopLevelAwait, imports, instantiate }, sourceMap };
 }

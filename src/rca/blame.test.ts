@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { hashString } from '../core/random.ts';
+import type { Reproduction } from '../core/reproduction.ts';
+import type { Experiment, Outcome, Probe, ProbeSite } from './blame/experiment.ts';
+import { functionOf } from './blame/experiment.ts';
+import { blame } from './blame.ts';
+
+const RUN = {
+  version: 1,
+  scenario: { seed: 1, timeLimitS: 60, recoveryS: 10, rate: 200, nemeses: ['kill'] },
+  plan: { version: 1, ops: [{ thread: 0, timeNs: 0, f: 'read' }] },
+  failure: { checker: 'c', type: 't' },
+} as unknown as Reproduction;
+
+const FEATURE = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`feature #${i}+`, 1]));
+
+function siteOf(name: string): ProbeSite {
+  const within = { name, file: '/target/a.ts', line: 1 };
+  return { id: `${functionOf({ within })} #0`, kind: 'step', line: 2, text: name, within };
+}
+
+/**
+ * A program with one patch per name. `fix` fixes the bug. `halt` and `disable` remove it with the responses,
+ * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
+ * pass and every seed a new draw.
+ */
+function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity } = {}) {
+  const outcomeOf = ({ run, patch }: Experiment): Outcome => {
+    const name = patch?.site.within.name ?? '';
+    const draw = (hashString(`${run.scenario.seed} ${name}`) >>> 0) / 2 ** 32;
+    const isExposed =
+      run.plan === undefined
+        ? run.scenario.nemeses.length > 0 && draw < failureRate
+        : run.plan.ops.length > 0 && name === '';
+    const fails = isExposed && (name === '' || name.startsWith('shift'));
+    return {
+      fails,
+      isClean: !fails,
+      responses: name === 'halt' && run.plan === undefined ? 80 : 100,
+      steps: 1000,
+      observed: { hash: Number(name === 'blind'), results: 50 },
+      coverage: name === 'disable' ? {} : FEATURE,
+      patches: names.map((each) => ({ site: siteOf(each), kind: 'skipped', branches: ['feature #0+'] })),
+    };
+  };
+  let left = runsMax;
+  const probe: Probe = async (experiments, _, onOutcome) => {
+    for (const [i, experiment] of experiments.entries()) {
+      if (left-- <= 0) return false;
+      if (onOutcome(outcomeOf(experiment), i)) break;
+    }
+    return true;
+  };
+  return blame({ smallest: RUN, original: RUN, home: '/target/' }, probe);
+}
+
+const DECOYS = ['blind', 'halt', 'disable', 'shift1', 'shift2', 'shift3', 'shift4', 'shift5'];
+
+describe('fault localization', () => {
+  it('names only the patch that fixes new seeds with their responses and coverage', async () => {
+    const { suspects, reason, seeds, patches } = await localize([...DECOYS, 'fix']);
+    expect(suspects.map(({ site }) => site.within.name)).toEqual(['fix']);
+    expect({ reason, failing: seeds.failing, patches }).toEqual({
+      reason: null,
+      failing: 7,
+      patches: { possible: 9, tried: 9, fixing: 9 },
+    });
+  });
+
+  it.each([
+    ['no-fix', DECOYS, {}],
+    ['ambiguous', ['fix1', 'fix2', 'fix3', 'fix4'], {}],
+    ['rare', ['fix'], { failureRate: 0.02 }],
+    ['no-time', ['fix'], { runsMax: 3 }],
+    ['no-time', ['fix'], { runsMax: 45 }],
+  ])('names no suspect if the result is %s', async (reason, names, options) => {
+    expect(await localize(names, options)).toMatchObject({ suspects: [], reason });
+  });
+});
