@@ -4,7 +4,16 @@
  * the same load on the machine.
  */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -50,9 +59,16 @@ const COMMANDS: readonly Command[] = [
 
 const CLI = 'dist/src/cli.js';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-/** Preloaded into each command; its figures include all threads. */
-const PROBE = `if (require('node:worker_threads').isMainThread)
-  process.on('exit', () => require('node:fs').writeFileSync('usage.json', JSON.stringify(process.resourceUsage())));`;
+/**
+ * Preloaded into each command and inherited by its workers; its figures include all threads. A worker ends by
+ * SIGKILL, so it reports with each message that it sends.
+ */
+const PROBE = `if (require('node:worker_threads').isMainThread) {
+  const report = () => require('node:fs').writeFileSync('usage/' + process.pid, JSON.stringify(process.resourceUsage()));
+  process.on('exit', report);
+  const send = process.send?.bind(process);
+  if (send) process.send = (...all) => (report(), send(...all));
+}`;
 
 /** Like Porcupine's etcd logs: five clients read, write and compare-and-set one register. */
 function writeEtcdLog(directory: string): void {
@@ -84,10 +100,18 @@ function writeTransactions(directory: string): void {
 
 function usageOf(root: string, { args }: Command, cwd: string) {
   const argv = ['--require', './probe.cjs', path.join(root, CLI), ...args.split(' ')];
+  const reports = path.join(cwd, 'usage');
+  rmSync(reports, { recursive: true, force: true });
+  mkdirSync(reports);
   const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd, encoding: 'utf8' });
   if (status !== 0) throw new Error(`${root}: faultline ${args} exited with ${status}\n${stdout}${stderr}`);
-  const usage = JSON.parse(readFileSync(path.join(cwd, 'usage.json'), 'utf8')) as NodeJS.ResourceUsage;
-  return { cpuS: (usage.userCPUTime + usage.systemCPUTime) / 1e6, peakMb: usage.maxRSS / 1024 };
+  const usages = readdirSync(reports).map(
+    (pid) => JSON.parse(readFileSync(path.join(reports, pid), 'utf8')) as NodeJS.ResourceUsage,
+  );
+  return {
+    cpuS: usages.reduce((sum, usage) => sum + usage.userCPUTime + usage.systemCPUTime, 0) / 1e6,
+    peakMb: Math.max(...usages.map(({ maxRSS }) => maxRSS)) / 1024,
+  };
 }
 
 function rowOf(command: Command, baseline: string, directory: string): Row {
