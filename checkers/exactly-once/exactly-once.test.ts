@@ -61,7 +61,7 @@ describe('exactly-once', () => {
     expect(check(specs).anomalies).toMatchObject([
       {
         type: 'duplicated-effect',
-        message: "process 9's effects, operation 4, shows 2 effects of 2",
+        message: 'id 2 took effect twice (read by process 9, operation 4)',
         ops: [2, 4],
       },
     ]);
@@ -104,8 +104,8 @@ describe('exactly-once', () => {
       {
         type: 'stale-effect',
         message:
-          "process 9's effects, operation 4, shows that the effect of 2 was accepted with token 6, after token 7 had " +
-          'been accepted for "disk"',
+          'the effect of 2 was accepted with token 6, after token 7 had ' +
+          'been accepted for "disk" (read by process 9, operation 4)',
         ops: [0, 2, 4],
       },
     ]);

@@ -51,7 +51,7 @@ export class Explainer {
     const ops = submit === NONE ? [read] : [submit, read];
     return this.#evidence(
       ops,
-      `${describeOp(this.#history, read)} shows ${count} effects of ${formatValue(id)}`,
+      `id ${formatValue(id)} took effect ${count === 2 ? 'twice' : `${count} times`} ${this.#readBy(read)}`,
       [
         submit === NONE
           ? `No operation submitted ${formatValue(id)}.`
@@ -95,14 +95,18 @@ export class Explainer {
     const submits = [before, entry].flatMap(({ id }) => this.#submitOf(id));
     return this.#evidence(
       [...submits, read],
-      `${describeOp(this.#history, read)} shows that the effect of ${formatValue(entry.id)} was accepted with token ` +
-        `${entry.token}, after token ${before.token} had been accepted for ${formatValue(resource)}`,
+      `the effect of ${formatValue(entry.id)} was accepted with token ` +
+        `${entry.token}, after token ${before.token} had been accepted for ${formatValue(resource)} ${this.#readBy(read)}`,
       [
         `In the ledger that operation ${read} read, ${formatValue(before.id)} with token ${before.token} comes first.`,
         `After it comes ${formatValue(entry.id)} with token ${entry.token}: its holder had lost ${formatValue(resource)} by then.`,
       ],
       { resource, tokens: [before.token, entry.token] },
     );
+  }
+
+  #readBy(read: number): string {
+    return `(read by process ${this.#history.processAt(read)}, operation ${read})`;
   }
 
   #submitOf(id: EffectId): number[] {

@@ -13,14 +13,15 @@ export interface LeasesInput {
   readonly findings: Findings;
 }
 
-type Add = (type: string, job: string | undefined, message: string, steps?: readonly string[]) => void;
+/** `lease`: the one that breaks the rule. */
+type Add = (type: string, lease: LeaseRow | undefined, message: string, steps?: readonly string[]) => void;
 
 export function checkLeases({ requests, read, findings }: LeasesInput): void {
-  const add: Add = (type, job, message, steps = []) =>
+  const add: Add = (type, lease, message, steps = []) =>
     findings.add(type, () => {
-      const submit = job === undefined ? undefined : requests.submissions.get(job)?.any;
+      const submit = lease && requests.submissions.get(lease.job)?.any;
       const ops = submit === undefined ? [read.op] : [submit, read.op].sort((a, b) => a - b);
-      return { message, steps, ops, ...(job === undefined ? {} : { detail: { job } }) };
+      return { message, steps, ops, ...(lease && { detail: { job: lease.job, token: lease.token } }) };
     });
   const leases = [...read.ledger.leases].sort((a, b) => a.token - b.token);
   overlaps(leases, add);
@@ -42,7 +43,7 @@ function overlaps(leases: readonly LeaseRow[], add: Add): void {
     const other = before.get(lease.job);
     before.set(lease.job, lease);
     if (other === undefined || (other.until !== null && other.until < lease.token)) continue;
-    add('two-leases', lease.job, `job ${lease.job} had two leases at a time`, [
+    add('two-leases', lease, `job ${lease.job} had two leases at a time`, [
       describeLease(other),
       describeLease(lease),
     ]);
@@ -59,8 +60,9 @@ function order(leases: readonly LeaseRow[], { submissions }: Requests, add: Add)
     if (early === undefined) continue;
     const message = `job ${lease.job} started before its dependency ${early} had succeeded`;
     const since = doneAt.get(early);
-    const other = since === undefined ? `${early} never succeeded.` : `${early} succeeded at ${since}.`;
-    add('dependency-ignored', lease.job, message, [describeLease(lease), other]);
+    const other =
+      since === undefined ? `Job ${early} never succeeded.` : `Job ${early} succeeded at ${since}.`;
+    add('dependency-ignored', lease, message, [describeLease(lease), other]);
   }
 }
 
@@ -100,9 +102,9 @@ function priorities(leases: readonly LeaseRow[], { ledger, requests }: Known, ad
       const [passed] = ids;
       if (priority <= spec.priority || passed === undefined) continue;
       const message = `job ${spec.id} began before ${passed}, which has the same tenant and a higher priority`;
-      add('priority-ignored', spec.id, message, [
+      add('priority-ignored', lease, message, [
         describeLease(lease),
-        `${passed} had priority ${priority}.`,
+        `Job ${passed} had priority ${priority}.`,
       ]);
       ids.delete(passed);
       break;
@@ -119,7 +121,7 @@ function quotas(leases: readonly LeaseRow[], known: ReadonlyMap<string, Quota>, 
   events.sort((a, b) => a.at - b.at);
   const used = new Map<string, { cpu: number; memory: number; slots: number }>();
   for (const { sign, lease } of events) {
-    const { tenant, cpu, memory, job } = lease;
+    const { tenant, cpu, memory } = lease;
     const sum = used.get(tenant) ?? { cpu: 0, memory: 0, slots: 0 };
     used.set(tenant, sum);
     sum.cpu += sign * cpu;
@@ -130,7 +132,7 @@ function quotas(leases: readonly LeaseRow[], known: ReadonlyMap<string, Quota>, 
     const over = (['cpu', 'memory', 'slots'] as const).find((part) => sum[part] > quota[part]);
     if (over === undefined) continue;
     const message = `tenant ${tenant} had ${sum[over]} of ${over}, above its quota of ${quota[over]}`;
-    add('over-quota', job, message, [describeLease(lease)]);
+    add('over-quota', lease, message, [describeLease(lease)]);
   }
 }
 

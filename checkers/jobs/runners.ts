@@ -28,16 +28,16 @@ export function actOf(text: string): Act | undefined {
 }
 
 /**
- * Dates an anomaly by the last act of its job. The ledger has no times, and it is read at the end of the run,
- * long after the faults that matter.
+ * Dates an anomaly by the first act of the offending lease, or else by the last act of its job. The ledger
+ * has no times, and it is read at the end of the run, long after the faults that matter.
  */
 export function dated(anomaly: Anomaly, logs: readonly LogLine[]): Anomaly {
-  const { job } = (anomaly.detail ?? {}) as { job?: string };
+  const detail = (anomaly.detail ?? {}) as Partial<Act>;
+  const { job, token } = detail;
   if (job === undefined || anomaly.atNs !== undefined) return anomaly;
-  const last = logs.findLast(({ text }) => text.includes(job) && actOf(text)?.job === job);
-  return last === undefined
-    ? anomaly
-    : { ...anomaly, detail: { ...(anomaly.detail as object), atMs: msOf(last.timeNs) } };
+  const acts = logs.filter(({ text }) => text.includes(job) && actOf(text)?.job === job);
+  const line = token === undefined ? acts.at(-1) : acts.find(({ text }) => actOf(text)!.token === token);
+  return line === undefined ? anomaly : { ...anomaly, detail: { ...detail, atMs: msOf(line.timeNs) } };
 }
 
 /** Returns the number of acts. */

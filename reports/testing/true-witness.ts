@@ -45,7 +45,13 @@ function expectTrueSummary(text: string, op: PlainOp): void {
   const size = /→ ([\d,]+) elements(?:, (with|without) (\S+)(?: (\d+) times)?)?$/.exec(text);
   const ledger = /→ a ledger of length ([\d,]+)(?:, with (\d+) effects? of (.*))?$/.exec(text);
   const log = /^\w+, key (\S+): (?!read )(.*)$/.exec(text);
-  if (size !== null) {
+  const jobs = /^ledger → ([\d,]+) jobs?, ([\d,]+) leases?$/.exec(text);
+  if (jobs !== null) {
+    expect(op.output).toMatchObject({
+      jobs: { length: number(jobs[1]) },
+      leases: { length: number(jobs[2]) },
+    });
+  } else if (size !== null) {
     const times = list.filter((item) => JSON.stringify(item) === size[3]).length;
     expect([list.length, times]).toEqual([number(size[1]), size[2] === 'with' ? Number(size[4] ?? 1) : 0]);
   } else if (ledger !== null) {

@@ -1,6 +1,6 @@
 /** Why the run failed: the smallest run that does, what it needs, and when it was decided. */
 import type { Cause } from '../../../src/index.ts';
-import { clip, countText } from '../format.ts';
+import { clip, commandPieces, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
 import { lamportView } from './lamport.ts';
 
@@ -12,7 +12,7 @@ export function causeOf(cause: Cause) {
     diagram: lamportView(story, cause.twin),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),
-    reproduce: cause.reproduce ?? null,
+    reproduce: cause.reproduce === undefined ? null : commandPieces(cause.reproduce),
     hasLevels: story.rows.some(({ detail }) => detail !== undefined),
     summary: clip(summary, LENGTH_MAX),
     leftOut: story.leftOut === 0 ? null : countText(story.leftOut),

@@ -1,10 +1,12 @@
 /** The context of a witness: the faults of that time, the leaders, and the exit of a node. */
 import { describe, expect, it } from 'vitest';
+import { historyOf } from '../../../checkers/testing/history.ts';
 import type { FaultRecord } from '../../../src/index.ts';
 import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodeEndOf } from './node-end.ts';
 import type { NodeSpan } from './node-spans.ts';
 import { nodeStatesOf } from './node-states.ts';
+import { windowOf } from './window.ts';
 
 const fault = (nemesis: string, node: string, atMs: number, untilMs: number | null): FaultRecord => ({
   nemesis,
@@ -22,6 +24,24 @@ const leader = (node: string, term: number, fromMs: number, untilMs: number): No
   untilMs,
   kind: 'leader',
   label: `leader term ${term}`,
+});
+
+describe('the period of an anomaly', () => {
+  const history = historyOf([
+    { process: 0, f: 'plan', fromMs: 1000, toMs: 1100 },
+    { process: 0, f: 'runs', fromMs: 60_000, toMs: 60_100 },
+  ]);
+  const periodOf = (detail: object) =>
+    windowOf({ type: 'odd', message: '', ops: [0, 2], detail }, [0, 2], history);
+
+  it('spans its operations, with the focus on the first', () => {
+    expect(periodOf({})).toEqual({ fromMs: 1000, untilMs: 60_100, focusMs: 1000 });
+  });
+
+  it('leads up to the time that the checker gives, but never past the witness', () => {
+    expect(periodOf({ atMs: 20_000 })).toEqual({ fromMs: 15_000, untilMs: 20_000, focusMs: 20_000 });
+    expect(periodOf({ atMs: 90_000 })?.untilMs).toBe(60_100);
+  });
 });
 
 describe('active faults', () => {

@@ -21,11 +21,16 @@ const LOOKBACK_MS = 5000;
  */
 export function windowOf(anomaly: Anomaly, invocations: readonly number[], history: History): Window | null {
   const { atMs = (anomaly.atNs ?? Number.NaN) / NS_PER_MS } = (anomaly.detail ?? {}) as { atMs?: number };
-  if (Number.isFinite(atMs)) return { fromMs: Math.max(0, atMs - LOOKBACK_MS), untilMs: atMs, focusMs: atMs };
-  if (invocations.length === 0) return null;
   const last = invocations.reduce((latest, op) => Math.max(latest, op, history.pairOf(op)), NONE);
+  const provenMs = last === NONE ? Infinity : history.timeNsAt(last) / NS_PER_MS;
+  if (Number.isFinite(atMs)) {
+    // Nothing that happened after the witness was complete can be its cause.
+    const untilMs = Math.min(atMs, provenMs);
+    return { fromMs: Math.max(0, untilMs - LOOKBACK_MS), untilMs, focusMs: untilMs };
+  }
+  if (last === NONE) return null;
   const fromMs = history.timeNsAt(invocations[0]!) / NS_PER_MS;
-  return { fromMs, untilMs: history.timeNsAt(last) / NS_PER_MS, focusMs: fromMs };
+  return { fromMs, untilMs: provenMs, focusMs: fromMs };
 }
 
 export function overlaps(span: Span, window: Span): boolean {

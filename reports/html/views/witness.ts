@@ -149,8 +149,7 @@ interface RowSource {
 }
 
 function rowsOf(invocations: readonly number[], { anomaly, history, summaries }: RowSource): WitnessRow[] {
-  const named = (anomaly.detail as { transactions?: unknown } | null | undefined)?.transactions;
-  const transactions: readonly { op: number; name?: string }[] = Array.isArray(named) ? named : [];
+  const labels = labelsOf(anomaly);
   const positions = spacing(invocations, history);
   return invocations.map((index, i) => {
     const pair = history.pairOf(index);
@@ -165,7 +164,7 @@ function rowsOf(invocations: readonly number[], { anomaly, history, summaries }:
       index,
       process: String(history.processAt(index)),
       node: history.nodeOf(index) === undefined ? null : plainText(history.nodeOf(index)),
-      label: transactions.find(({ op }) => op === index)?.name ?? null,
+      label: labels.get(index) ?? null,
       text: summaries?.get(index) ?? opText(history, index),
       otherKey: key === undefined || key === anomaly.key ? null : plainText(key),
       outcome,
@@ -177,6 +176,12 @@ function rowsOf(invocations: readonly number[], { anomaly, history, summaries }:
       open,
     };
   });
+}
+
+/** An argument introduces its transactions as `T1 is operation 12 of process 3`. */
+function labelsOf({ steps = [] }: Anomaly): Map<number, string> {
+  const matches = steps.map((step) => /^(T\d+) is .*?operation (\d+)/.exec(step));
+  return new Map(matches.flatMap((match) => (match === null ? [] : [[Number(match[2]), match[1]!]])));
 }
 
 function errorOf(history: History, pair: number): string | null {

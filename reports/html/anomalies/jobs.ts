@@ -1,0 +1,18 @@
+/** Scheduler anomalies. A ledger is too long to quote, and the argument names the rows that matter. */
+import type { AnomalyView } from '../explained.ts';
+import { plural, typeHeadline } from '../format.ts';
+import { responseOf } from '../operations.ts';
+
+const view: AnomalyView = {
+  checkers: ['jobs'],
+  explain({ anomaly, history }) {
+    const summaries = new Map<number, string>();
+    for (const op of anomaly.ops) {
+      const { jobs, leases } = (responseOf(history, op) ?? {}) as { jobs?: unknown[]; leases?: unknown[] };
+      if (jobs !== undefined && leases !== undefined)
+        summaries.set(op, `ledger → ${plural(jobs.length, 'job')}, ${plural(leases.length, 'lease')}`);
+    }
+    return { headline: typeHeadline(anomaly.type), pictures: [], summaries };
+  },
+};
+export default view;
