@@ -21,7 +21,7 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
   'not-leader': { definite: true, doc: 'The node rejected the request because it is not the leader.' },
   unavailable: { definite: true, doc: 'The node rejected the request without attempting it.' },
   'node-not-found': { definite: true, doc: 'The request was addressed to a node that does not exist.' },
-  aborted: { definite: true, doc: 'The node aborted the operation.' },
+  'request-aborted': { definite: true, doc: 'The node aborted the operation.' },
   'not-supported': { definite: true, doc: 'The node does not know this operation.' },
   'malformed-request': { definite: true, doc: 'The node could not read the request and dropped it.' },
   'precondition-failed': { definite: true, doc: 'The precondition of the operation did not hold.' },

@@ -15,7 +15,7 @@ const NAMES: Readonly<Record<number, string>> = {
   11: 'unavailable',
   12: 'malformed-request',
   13: 'crash',
-  14: 'aborted',
+  14: 'request-aborted',
   20: 'key-does-not-exist',
   21: 'key-already-exists',
   22: 'precondition-failed',
