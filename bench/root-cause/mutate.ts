@@ -1,4 +1,4 @@
-/** Given to Node with `--import` and a mutant in its address: that one is made as its module is loaded. */
+/** A loader hook for `--import`, which applies the mutant in its URL as that module is loaded. */
 import { type LoadHook, register } from 'node:module';
 import { isMainThread } from 'node:worker_threads';
 import type { Mutant } from '../../mutants/sample.ts';

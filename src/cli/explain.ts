@@ -70,7 +70,7 @@ async function explainReal(
     const budgetMs = budget.part(SEARCH_SHARE).leftMs;
     search = await searchSimulator({ scenario, failure, jobs, runsDir, budgetMs }, context);
     const others = [...new Set(search.otherFailures)].map((reason) => `  another failure there: ${reason}`);
-    terminal.print([searchLine(search), ...others, '']);
+    if (search.seeds > 0) terminal.print([searchLine(search), ...others, '']);
   }
   const rest = { ...request, budgetMs: budget.leftMs };
   if (search.found !== null) {

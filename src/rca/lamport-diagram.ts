@@ -72,7 +72,7 @@ function isSameKind(one: SentMessage, other: SentMessage): boolean {
 }
 
 /** Each row says which nodes are under a fault after it, and which are down. */
-function withNodeStates(
+export function withNodeStates(
   rows: readonly DiagramRow[],
   faults: readonly FaultRecord[],
   nodes: readonly string[],

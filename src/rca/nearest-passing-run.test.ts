@@ -9,13 +9,13 @@ const LOST: Change = { kind: 'lost', message: sent };
 const DELIVERED: Change = { kind: 'delivered', message: sent };
 const DURABLE: Change = { kind: 'durable', nodes: ['n1'] };
 
-/** One client reads; `answer` null: it never gets one. A node says something at `saidNs`. */
-function reads(answer: number | null, saidNs = 50, valid: RecordedReplay['valid'] = true): RecordedReplay {
+/** One client reads; with `result` null it gets no response. A node logs a line at `loggedNs`. */
+function reads(result: number | null, loggedNs = 50, valid: RecordedReplay['valid'] = true): RecordedReplay {
   const ops: NewOp[] = [{ type: 'invoke', process: 4, f: 'read', key: 1, value: null, timeNs: 100 }];
-  const end: NewOp = { type: 'ok', process: 4, f: 'read', key: 1, value: answer, timeNs: 200 };
+  const end: NewOp = { type: 'ok', process: 4, f: 'read', key: 1, value: result, timeNs: 200 };
   return {
-    history: History.of(answer === null ? ops : [...ops, end]),
-    lines: [{ node: 'n1', timeNs: saidNs, text: 'leads' }],
+    history: History.of(result === null ? ops : [...ops, end]),
+    lines: [{ node: 'n1', timeNs: loggedNs, text: 'leads' }],
     messages: [],
     events: [],
     faults: [],

@@ -4,7 +4,7 @@ import { missingEnds, withoutFaults } from './planned-faults.ts';
 
 const PAIRS = [
   { begin: 'kill', end: 'start' },
-  { begin: 'cut', end: 'mend' },
+  { begin: 'cut', end: 'heal' },
 ];
 const op = (f: string, ...nodes: string[]): PlanOp => ({ thread: -1, timeNs: 0, f, value: { nodes } });
 const write: PlanOp = { thread: 0, timeNs: 0, f: 'write', value: 1 };
@@ -32,14 +32,14 @@ describe('removing a fault', () => {
   });
 
   it('adds a heal where the run was truncated', () => {
-    const ops = [op('kill', 'n1', 'n2'), op('start', 'n1'), op('cut', 'n3'), op('mend')];
+    const ops = [op('kill', 'n1', 'n2'), op('start', 'n1'), op('cut', 'n3'), op('heal')];
     const found = missingEnds(ops, PAIRS, 7);
     expect(found).toEqual([{ thread: -1, timeNs: 7, f: 'start', value: { nodes: ['n2'] } }]);
   });
 
   it('keeps a global heal only while a fault is active', () => {
     const cut = op('cut', 'n1');
-    expect(left([cut, op('mend'), op('mend')])).toEqual(['cut n1', 'mend']);
-    expect(left([cut, op('mend')], cut)).toEqual([]);
+    expect(left([cut, op('heal'), op('heal')])).toEqual(['cut n1', 'heal']);
+    expect(left([cut, op('heal')], cut)).toEqual([]);
   });
 });

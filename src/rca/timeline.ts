@@ -7,7 +7,7 @@ import type { FaultRecord } from '../core/faults.ts';
 import { type History, NONE } from '../core/history.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
-import { invocationText, readableAssertions } from './lamport-diagram.ts';
+import { invocationText, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 
 export interface RecordedEvents {
@@ -54,7 +54,12 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
       ).filter(isInPeriod),
     ),
   ];
-  return rows.toSorted((a, b) => a.atMs - b.atMs);
+  const nodes = [...new Set(faults.flatMap((fault) => fault.nodes))];
+  return withNodeStates(
+    rows.toSorted((a, b) => a.atMs - b.atMs),
+    faults,
+    nodes,
+  );
 }
 
 function operationRows(history: History, invocation: number): DiagramRow[] {

@@ -62,7 +62,7 @@ function ratio({ failing, runs }: Tally): string {
 }
 
 function faultText({ fault, on, forS }: ScheduledFault): string {
-  return `the ${fault}${on.length === 0 ? '' : ` on ${on.join(', ')}`} for ${forS} s`;
+  return `the ${fault} fault${on.length === 0 ? '' : ` on ${on.join(', ')}`} for ${forS} s`;
 }
 
 /** One fault per line, in the format of `--schedule`. */

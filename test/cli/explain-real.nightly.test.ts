@@ -13,16 +13,13 @@ type Explained = ReturnType<typeof scheduleJson> & { readonly around: readonly D
 
 it('finds the fault that it needs, as a schedule that `test` replays', { timeout: TIMEOUT_MS }, async () => {
   const user = new User({
-    'target.ts': example('target.ts'),
-    // The simulator has no `node:worker_threads`, so the failure cannot be explained there.
-    'server.mjs': `import 'node:worker_threads';\n${example('server.mjs')}`.replace(
-      "renameSync('registers.new', 'registers.json');",
-      '',
-    ),
+    // The simulator cannot run a shell, so the failure is explained by reruns.
+    'target.ts': example('target.ts').replace('run: [', `run: ['sh', '-c', 'exec "$@"', 'sh', `),
+    'server.mjs': example('server.mjs').replace("renameSync('registers.new', 'registers.json');", ''),
     'faults.yaml':
-      '- { at: 0.2, fault: pause, on: n1, for: 0.1 }\n- { at: 0.6, fault: kill, on: n1, for: 0.1 }\n',
+      '- { at: 0.5, fault: pause, on: n1, for: 0.2 }\n- { at: 2, fault: kill, on: n1, for: 0.2 }\n',
   });
-  const load = '--rate 100 --ops-per-key 10000 --key-count 8 -t 1 --recovery 1.5 --op-timeout 0.5 --seed 1';
+  const load = '--rate 30 --ops-per-key 10000 --key-count 8 -t 3 --recovery 8 --op-timeout 2 --seed 1';
   expect(await user.asks(`test ./target.ts --schedule faults.yaml ${load} --no-report`)).toMatchObject({
     valid: false,
   });
@@ -33,7 +30,7 @@ it('finds the fault that it needs, as a schedule that `test` replays', { timeout
   expect(schedule.rate.failing).toBeGreaterThan(0);
   expect(around.map(({ text }) => text).join('\n')).toMatch(/ on n1$/m);
   expect(user.runs()).toHaveLength(2);
-  expect(user.read('runs/latest/report.html')).toContain('with only the kill on n1');
+  expect(user.read('runs/latest/report.html')).toContain('with only the kill fault on n1');
   expect(schedule.reproduce).toContain(`--schedule runs/${original}/schedule.yaml`);
 
   const replayed = await user.asks(`${schedule.reproduce.replace('npx faultline ', '')} --no-report`);

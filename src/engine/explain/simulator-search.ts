@@ -1,6 +1,6 @@
 /** Searches simulated runs for a failure that was seen on a real system. */
 
-import { BadInputError } from '../../core/errors.ts';
+import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { assemble } from '../../run/assemble.ts';
@@ -13,6 +13,8 @@ import { givenSettings } from '../shrink/rerunner.ts';
 import { TimeBudget } from '../time-budget.ts';
 
 const SEEDS_MAX = 1000;
+/** If no operation succeeds in this many seeds, the program needs something that is not simulated. */
+const IDLE_SEEDS_MAX = 5;
 
 export interface Search {
   /** Directory of a simulated run that fails in the same way, if one was found. */
@@ -31,7 +33,9 @@ export interface SearchRequest {
   readonly runsDir: string;
 }
 
-/** Ends at the first seed that fails in the same way, or with the budget. */
+/**
+ * Ends at the first seed that fails in the same way, with the budget, or if the target cannot be simulated.
+ */
 export async function searchSimulator(request: SearchRequest, context: Context): Promise<Search> {
   const { scenario, failure, budgetMs, jobs, runsDir } = request;
   const results: SeedResult[] = [];
@@ -45,9 +49,15 @@ export async function searchSimulator(request: SearchRequest, context: Context):
       deadline: new TimeBudget(budgetMs, context.signal).signal(),
       tracker,
       onOutcome(outcome) {
-        if ('error' in outcome) throw outcome.error;
+        if ('error' in outcome) {
+          if (!(outcome.error instanceof FaultlineError)) throw outcome.error;
+          context.observer.note(`the target does not run in the simulator: ${outcome.error.message}`);
+          return true;
+        }
         results.push(outcome.result);
-        return matches(outcome.result);
+        const neverWorks =
+          results.length === IDLE_SEEDS_MAX && results.every(({ counts }) => counts.ok === 0);
+        return matches(outcome.result) || neverWorks;
       },
     },
     context,
