@@ -17,7 +17,8 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
   it('is soaked, and its failure explained with a partition, one broadcast and a final read', async () => {
     const user = userWithExamples();
     const soak = await user.types(
-      'soak maelstrom:faulty/broadcast.mjs -w broadcast --nodes 3 --set topology=line --nemesis partition -t 2 -r 10 --seeds 10 -j 1 --no-report',
+      'soak maelstrom:faulty/broadcast.mjs -w broadcast --nodes 3 --set topology=line ' +
+        '--nemesis partition -t 2 -r 10 --seeds 10 -j 1 --no-report',
     );
     expect(soak.exitCode, soak.stdout).toBe(1);
     const explained = await user.types('explain latest --budget 120 -j 1');
