@@ -1,9 +1,8 @@
-# What the tests of real deployments need on this machine, sourced by run: programs, and a container engine. An
-# engine that is there is used as it is. Where there is none, root on a system with apt gets one for the time of
-# the run, with all its data in a temporary folder. Where something is impossible, the tests that need it are
-# skipped, and we say so.
+# Sourced by .ci/run. Provides the programs and the container engine that the tests of real deployments need.
+# An existing engine is used as is. Otherwise, as root on a system with apt, a temporary engine is started,
+# with its data in a temporary directory. Tests whose requirements cannot be met are skipped and reported.
 
-engine_folder=
+engine_dir=
 
 no_engine() {
   echo "!!! NO CONTAINER ENGINE: what runs in containers is NOT TESTED ($1)"
@@ -17,7 +16,7 @@ can_install() {
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null
 }
 
-# For namespaces, packet filters, clocks, disks, and hosts to log in to.
+# For network namespaces, packet filters, clock and disk faults, and SSH hosts.
 install_tools() {
   if can_install && install_packages iproute2 iptables libfaketime e2fsprogs openssh-client openssh-server; then return; fi
   echo '!!! Programs may be missing that some deployments need; what cannot run is NOT TESTED'
@@ -28,7 +27,7 @@ install_kubectl() {
   echo '!!! NO KUBECTL: the operator is NOT TESTED with it'
 }
 
-# To read pages with; a Chrome does too.
+# For the browser tests; Chrome works too.
 install_browser() {
   if command -v chromium >/dev/null || command -v google-chrome >/dev/null; then return; fi
   if can_install && install_packages chromium; then return; fi
@@ -52,7 +51,7 @@ install_compose() {
   if docker-compose version --short 2>/dev/null | grep -qv '^v\?1\.'; then return; fi
   if [ -x "$prefix/bin/docker-compose" ] || { command -v micromamba >/dev/null &&
     micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge 'docker-compose>=2' >/dev/null; }; then
-    # Only the one program goes first in PATH, ahead of a Compose 1.
+    # Only this program is prepended to PATH, to shadow Compose 1.
     mkdir -p "$prefix/only" && ln -sf ../bin/docker-compose "$prefix/only/"
     export PATH=$prefix/only:$PATH
     return
@@ -66,26 +65,25 @@ start_engine() {
     no_engine 'none answers, and to install one takes root and apt'
     return
   fi
-  # Some systems have the command in a package of its own.
+  # Some distributions package the command separately.
   if ! install_packages docker.io debootstrap || ! { command -v docker >/dev/null || install_packages docker-cli; }; then
     no_engine 'it could not be installed'
     return
   fi
-  engine_folder=$(mktemp -d)
-  export DOCKER_HOST=unix://$engine_folder/docker.sock
-  dockerd --host "$DOCKER_HOST" --data-root "$engine_folder/data" --exec-root "$engine_folder/exec" \
-    --pidfile "$engine_folder/pid" --bridge none >"$engine_folder/log" 2>&1 &
+  engine_dir=$(mktemp -d)
+  export DOCKER_HOST=unix://$engine_dir/docker.sock
+  dockerd --host "$DOCKER_HOST" --data-root "$engine_dir/data" --exec-root "$engine_dir/exec" \
+    --pidfile "$engine_dir/pid" --bridge none >"$engine_dir/log" 2>&1 &
   engine_pid=$!
   for _ in $(seq 120); do
     if engine_answers; then return; fi
     if ! kill -0 "$engine_pid" 2>/dev/null; then break; fi
     sleep 0.5
   done
-  no_engine "dockerd does not run here: $(grep -v level=info "$engine_folder/log" | tail -n 1)"
+  no_engine "dockerd does not run here: $(grep -v level=info "$engine_dir/log" | tail -n 1)"
 }
 
-# Installs those packages that are missing. They would start services, which nobody would stop; a policy keeps
-# them from it.
+# Installs the missing packages. A policy-rc.d file stops them from starting services.
 install_packages() {
   if dpkg --status "$@" >/dev/null 2>&1; then return; fi
   local policy=/usr/sbin/policy-rc.d status=0
@@ -96,16 +94,16 @@ install_packages() {
   return "$status"
 }
 
-# The slow part of the image that nodes run in, while something else is going on; the tests find it made.
+# Prebuilds the slow layers of the node image in the background, so that the tests find them cached.
 prepare_image() {
   bash docker/base-image.sh &&
     DOCKER_BUILDKIT=0 docker build --network host --target machine --file docker/Dockerfile . >/dev/null 2>&1
 }
 
 stop_engine() {
-  if [ -z "$engine_folder" ]; then return; fi
+  if [ -z "$engine_dir" ]; then return; fi
   kill "$engine_pid" 2>/dev/null && wait "$engine_pid" || true
-  # It leaves mounts of its own.
-  awk -v folder="$engine_folder/" 'index($2, folder) == 1 { print $2 }' /proc/mounts | sort -r | xargs -r umount
-  rm -rf --one-file-system "$engine_folder"
+  # The engine leaves mounts behind.
+  awk -v dir="$engine_dir/" 'index($2, dir) == 1 { print $2 }' /proc/mounts | sort -r | xargs -r umount
+  rm -rf --one-file-system "$engine_dir"
 }

@@ -67,7 +67,7 @@ function optimum(requests: Uint32Array, entries: number): number {
     isThere[next[at]!] = 1;
     push(heap, next[at]!);
     if (++size <= entries) continue;
-    // Those in the heap that were used since are not there any more, and never on top: they lie before `at`.
+    // Entries for keys that were requested again are stale. They precede `at`, so they never reach the top.
     isThere[pop(heap)] = 0;
     size--;
   }

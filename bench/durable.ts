@@ -65,10 +65,10 @@ class Client implements JournalOwner {
 }
 
 async function onDisk<T>(use: (env: () => DurableEnv) => Promise<T>): Promise<T> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
+  const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
   const disks: RealDisk[] = [];
   const env = (): DurableEnv => {
-    const disk = new RealDisk(folder, (fn) => fn());
+    const disk = new RealDisk(directory, (fn) => fn());
     disks.push(disk);
     return {
       id: 'n1',
@@ -82,7 +82,7 @@ async function onDisk<T>(use: (env: () => DurableEnv) => Promise<T>): Promise<T>
     return await use(env);
   } finally {
     for (const disk of disks) await disk.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

@@ -19,9 +19,9 @@ const bench: Bench = {
     'Published findings and their controls: how many of three runs end as they should, and the seconds from the ' +
     'command to the verdict, the start of the servers and all.',
   async measure() {
-    return Object.entries(RIGHT).flatMap(([folder, exitCode]) =>
+    return Object.entries(RIGHT).flatMap(([directory, exitCode]) =>
       readdirSync(SERVERS).flatMap((server) => {
-        const own = path.join(SERVERS, server, folder);
+        const own = path.join(SERVERS, server, directory);
         const files = existsSync(own) ? readdirSync(own) : [];
         return files.map((file) => rowOf(path.join(own, file), exitCode));
       }),

@@ -13,7 +13,7 @@ const SIZES = [
   { count: 100_000, repeats: 3 },
   { count: 1_000_000, repeats: 1 },
 ];
-/** Of so many processes one after another invokes, and then each ends: as many are under way at a time. */
+/** All processes invoke in turn and then all complete, so that one operation per process is in flight. */
 const PROCESSES = 20;
 const KEYS = 100;
 
@@ -71,7 +71,7 @@ function ednLine(type: string, { process, key, value, index }: Call): string {
   return `{:type :${type}, :f :txn, :value ${micros}, ${times}}\n`;
 }
 
-/** Writes so many operations, and gives the size of the file. */
+/** Writes `count` operations and returns the file size. */
 function write(file: string, format: FormatName, count: number): number {
   const fd = openSync(file, 'w');
   const [invoked, ended] = TEXTS[format]!;
@@ -107,7 +107,7 @@ function usedBytes(): number {
   return heapUsed + arrayBuffers;
 }
 
-/** What a reading leaves is held while its memory is measured. */
+/** Keeps the parsed history alive while its memory is measured. */
 function cost(read: () => unknown, { count, repeats }: Size): Readonly<Record<string, number>> {
   const costsNs: number[] = [];
   const heldBytes: number[] = [];
@@ -130,15 +130,15 @@ function parsedLines(file: string): Parsed[] {
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Parsed);
 }
 
-/** What a plain reader would do next. */
+/** The next step of a naive reader. */
 function historyOf(parsed: readonly Parsed[]): History {
   return History.of(parsed.map((op) => ({ ...op, f: op.f ?? 'txn', timeNs: op.time ?? 0 })));
 }
 
-function rowsOf(folder: string, size: Size): Row[] {
+function rowsOf(directory: string, size: Size): Row[] {
   const { count } = size;
   return FORMAT_NAMES.filter((format) => format in TEXTS).flatMap((format) => {
-    const file = path.join(folder, format);
+    const file = path.join(directory, format);
     const fileBytesPerOp = write(file, format, count) / count;
     const row = (what: string, read: () => unknown): Row => ({
       what: `${what}, ${count} operations`,
@@ -159,11 +159,11 @@ const formats: Bench = {
     'Reading a history: CPU time and memory that stays, per operation (a transaction of two, or both ' +
     `lines of an operation); medians of three, or one reading of the large size. JSON.parse of every line is the peer: it checks nothing.`,
   async measure() {
-    const folder = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
     try {
-      return SIZES.flatMap((size) => rowsOf(folder, size));
+      return SIZES.flatMap((size) => rowsOf(directory, size));
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   },
 };

@@ -24,9 +24,9 @@ const RETENTION = { segmentBytes: 1 << 20, retentionBytes: 2 << 20, cacheBytes: 
 const BYTES_PER_MB = 1e6;
 
 /** The total size of a node's files. One may be deleted during the scan. */
-function diskMb(folder: string): number {
-  const sizes = readdirSync(folder).map(
-    (file) => statSync(path.join(folder, file), { throwIfNoEntry: false })?.size ?? 0,
+function diskMb(directory: string): number {
+  const sizes = readdirSync(directory).map(
+    (file) => statSync(path.join(directory, file), { throwIfNoEntry: false })?.size ?? 0,
   );
   return sizes.reduce((sum, size) => sum + size, 0) / BYTES_PER_MB;
 }

@@ -45,20 +45,21 @@ const STEPS_OF_CALL = 4;
 const SYNTHETIC_REPEATS = 3;
 const LONG_REPEATS = 3;
 
-const usual: RegisterLoad = { clients: 10, ops: 1_000_000, infoRatio: 0, values: 5, seed: 1 };
+const defaults: RegisterLoad = { clients: 10, ops: 1_000_000, infoRatio: 0, values: 5, seed: 1 };
 
-interface Judged {
+interface Checked {
   outcome: Outcome;
   steps: number;
 }
 
-type Judge = (part: Part, stepsMax: number) => Judged;
+type Algorithm = (part: Part, stepsMax: number) => Checked;
 
-const engine: Judge = ({ semantics, calls }, stepsMax) => decide(problemOf(semantics, calls), { stepsMax });
-const peer: Judge = ({ semantics, calls }, stepsMax) => wingGong(semantics, calls, { stepsMax });
+const engine: Algorithm = ({ semantics, calls }, stepsMax) =>
+  decide(problemOf(semantics, calls), { stepsMax });
+const peer: Algorithm = ({ semantics, calls }, stepsMax) => wingGong(semantics, calls, { stepsMax });
 
 /** A whole history from columns to verdict, in rounds of growing budgets, as in the checker. */
-function judged({ history, options }: Case, judge: Judge, stepsMax: number): Judged {
+function checked({ history, options }: Case, algorithm: Algorithm, stepsMax: number): Checked {
   const semantics = new Semantics(modelByName(options.model));
   const keys = callsByKey(history, semantics, { failObserves: options.failObserves ?? false });
   if ('unknownAt' in keys) throw new Error(`operation ${keys.unknownAt} is unknown`);
@@ -67,7 +68,7 @@ function judged({ history, options }: Case, judge: Judge, stepsMax: number): Jud
   for (let round = FIRST_ROUND_STEPS; open.length > 0 && steps < stepsMax; round *= 8) {
     const left: Part[] = [];
     for (const part of open) {
-      const result = judge(part, Math.min(Math.max(round, STEPS_OF_CALL * part.calls.length), stepsMax));
+      const result = algorithm(part, Math.min(Math.max(round, STEPS_OF_CALL * part.calls.length), stepsMax));
       steps += result.steps;
       if (result.outcome === 'illegal') return { outcome: 'illegal', steps };
       if (result.outcome === 'unknown') left.push(part);
@@ -98,7 +99,7 @@ function compared(cases: readonly Case[], repeats: number): Figures {
   let engineSteps = 0;
   const first = timed(() => {
     for (const each of cases) {
-      const { outcome, steps } = judged(each, engine, STEPS_MAX);
+      const { outcome, steps } = checked(each, engine, STEPS_MAX);
       verdicts.set(each, outcome);
       engineSteps += steps;
     }
@@ -112,14 +113,14 @@ function compared(cases: readonly Case[], repeats: number): Figures {
     open = 0;
     peerOpen = 0;
     for (const each of cases) {
-      const engineMs = timed(() => judged(each, engine, STEPS_MAX)).cpuMs;
+      const engineMs = timed(() => checked(each, engine, STEPS_MAX)).cpuMs;
       slowest.set(each, Math.min(slowest.get(each) ?? Infinity, engineMs));
       sums.engine += engineMs;
       sums.check += timed(() => {
         if (check(each) === 'unknown') open++;
       }).cpuMs;
       sums.peer += timed(() => {
-        const { outcome } = judged(each, peer, PEER_STEPS_MAX);
+        const { outcome } = checked(each, peer, PEER_STEPS_MAX);
         if (outcome === 'unknown') peerOpen++;
         else if (verdicts.get(each) !== 'unknown' && outcome !== verdicts.get(each))
           throw new Error(`the peer says ${outcome}`);
@@ -149,7 +150,9 @@ function recorded(files: readonly string[], options: Options): Figures {
 /** 24 registers: 5 to 40 clients, 0 to 20 % indeterminate operations, 200 and 1000 operations. */
 function synthetic(liesAtRatio: number | undefined): Figures {
   const loads = [5, 10, 20, 40].flatMap((clients) =>
-    [0, 0.05, 0.2].flatMap((infoRatio) => [200, 1000].map((ops) => ({ ...usual, clients, infoRatio, ops }))),
+    [0, 0.05, 0.2].flatMap((infoRatio) =>
+      [200, 1000].map((ops) => ({ ...defaults, clients, infoRatio, ops })),
+    ),
   );
   const lie = liesAtRatio === undefined ? {} : { liesAtRatio };
   const cases = loads.map((load) => ({ history: registerHistory({ ...load, ...lie }), options: ETCD }));
@@ -161,7 +164,7 @@ function long(register: RegisterLoad, through: 'engine' | 'check'): Figures {
   const builtMb = peakMb();
   const each = { history, options: ETCD };
   const work = () => {
-    const verdict = through === 'check' ? check(each) : judged(each, engine, STEPS_MAX).outcome;
+    const verdict = through === 'check' ? check(each) : checked(each, engine, STEPS_MAX).outcome;
     if (verdict === 'unknown') throw new Error('not answered');
   };
   const first = timed(work);
@@ -218,9 +221,9 @@ const linearizableBench: Bench = {
       ...recordedRows(),
       row('24 registers', { kind: 'synthetic' }),
       row('24 registers that lie once', { kind: 'synthetic', liesAtRatio: 0.7 }),
-      ...[10_000, 100_000, 1_000_000].flatMap((ops) => longRows('a register', { ...usual, ops })),
-      ...longRows('distinct writes', { ...usual, values: 0 }),
-      ...longRows('1000 values, a lie near the end', { ...usual, values: 1000, liesAtRatio: 0.99 }),
+      ...[10_000, 100_000, 1_000_000].flatMap((ops) => longRows('a register', { ...defaults, ops })),
+      ...longRows('distinct writes', { ...defaults, values: 0 }),
+      ...longRows('1000 values, a lie near the end', { ...defaults, values: 1000, liesAtRatio: 0.99 }),
     ];
   },
 };

@@ -25,13 +25,13 @@ type Load = TxnLoad & { readonly what: 'check' | 'phases' };
 const REPEATS = 5;
 const STEPS_MAX = 1_000_000;
 
-const usual = { processes: 20, opsMax: 4, writesPerKey: 32, what: 'check' } as const;
+const defaults = { processes: 20, opsMax: 4, writesPerKey: 32, what: 'check' } as const;
 const LOADS: readonly Load[] = [
-  { ...usual, txns: 10_000 },
-  { ...usual, txns: 100_000 },
-  { ...usual, txns: 1_000_000 },
-  { ...usual, txns: 1_000_000, writesPerKey: 256 },
-  { ...usual, txns: 1_000_000, processes: 50, opsMax: 10 },
+  { ...defaults, txns: 10_000 },
+  { ...defaults, txns: 100_000 },
+  { ...defaults, txns: 1_000_000 },
+  { ...defaults, txns: 1_000_000, writesPerKey: 256 },
+  { ...defaults, txns: 1_000_000, processes: 50, opsMax: 10 },
 ];
 
 /** The check of `index.ts`, phase by phase. */
@@ -81,7 +81,7 @@ const listAppendBench: Bench = {
     'The check of a history of transactions over lists, medians, apart from building the history (buildCpuMs, ' +
     'builtMb); the first check runs code that is still cold. Peak memory is that of the whole process.',
   async measure() {
-    const phasesRow = row({ ...usual, txns: 1_000_000, what: 'phases' });
+    const phasesRow = row({ ...defaults, txns: 1_000_000, what: 'phases' });
     return [...LOADS.map(row), { ...phasesRow, what: `${phasesRow.what}: phases` }];
   },
 };

@@ -18,7 +18,7 @@ export interface Bench {
   measure(): Promise<readonly Row[]>;
 }
 
-const FOLDER = path.dirname(fileURLToPath(import.meta.url));
+const DIRECTORY = path.dirname(fileURLToPath(import.meta.url));
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 
 /** The median of several measurements. */
@@ -34,7 +34,7 @@ export function cpuMs(): number {
 }
 
 function names(): string[] {
-  return readdirSync(FOLDER)
+  return readdirSync(DIRECTORY)
     .filter((file) => file.endsWith(EXTENSION) && !file.endsWith('.d.ts') && file !== `main${EXTENSION}`)
     .map((file) => path.basename(file, EXTENSION))
     .sort();
@@ -55,7 +55,7 @@ async function main(): Promise<void> {
     process.exitCode = 254;
     return;
   }
-  const module = await import(pathToFileURL(path.join(FOLDER, name + EXTENSION)).href);
+  const module = await import(pathToFileURL(path.join(DIRECTORY, name + EXTENSION)).href);
   const bench = module.default as Bench;
   console.log(bench.about);
   const rows = await bench.measure();

@@ -64,10 +64,10 @@ const bench: Bench = {
   about:
     'Simulated: disks of 200 MB/s with 5 ms for a sync, a network of 1 Gbit/s; FAULTLINE_GB says how much.',
   async measure() {
-    const folder = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
     const rows: Row[] = [];
     const program = (outer: Env<RaftMessage>): NodeProgram<RaftMessage> => {
-      const disk = timedDisk(outer, path.join(folder, outer.id), DISK);
+      const disk = timedDisk(outer, path.join(directory, outer.id), DISK);
       const env = {
         ...scopedEnv(outer, { files: '', wrap: (same: RaftMessage) => same }),
         nodes: ['n1'],
@@ -84,7 +84,7 @@ const bench: Bench = {
       assert(rows.length > 0, `a node has ended: ${stage.cluster.exits[0]?.reason}`);
       return rows;
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   },
 };

@@ -28,17 +28,17 @@ const INSERT_RATIO = 0.4;
 /** The latest rows of a key are not deleted. */
 const LATEST_ROWS = 6;
 
-const usual = { rowsPerKey: 32, deleteRatio: 0, readsFirst: false };
+const defaults = { rowsPerKey: 32, deleteRatio: 0, readsFirst: false };
 const LOADS: readonly Load[] = [
-  { ...usual, txns: 10_000 },
-  { ...usual, txns: 100_000 },
-  { ...usual, txns: 1_000_000 },
-  { ...usual, txns: 10_000, deleteRatio: 0.08 },
-  { ...usual, txns: 100_000, deleteRatio: 0.08 },
-  { ...usual, txns: 1_000_000, deleteRatio: 0.08 },
-  { ...usual, txns: 10_000, readsFirst: true },
-  { ...usual, txns: 100_000, readsFirst: true },
-  { ...usual, txns: 1_000_000, readsFirst: true },
+  { ...defaults, txns: 10_000 },
+  { ...defaults, txns: 100_000 },
+  { ...defaults, txns: 1_000_000 },
+  { ...defaults, txns: 10_000, deleteRatio: 0.08 },
+  { ...defaults, txns: 100_000, deleteRatio: 0.08 },
+  { ...defaults, txns: 1_000_000, deleteRatio: 0.08 },
+  { ...defaults, txns: 10_000, readsFirst: true },
+  { ...defaults, txns: 100_000, readsFirst: true },
+  { ...defaults, txns: 1_000_000, readsFirst: true },
 ];
 
 /** The keys in use, and all rows. */

@@ -1,6 +1,6 @@
 /**
- * What does the report of a run cost, and is its page smooth? Rendered in a process of its own, so that its
- * memory can be told, and then opened in Chromium, where the time axis is dragged about for a while.
+ * The cost of a run's report. It is rendered in a separate process to measure its memory, then opened in
+ * Chromium, where the time axis is dragged to measure frame times.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -26,13 +26,13 @@ const bench: Bench = {
     'The HTML report: CPU time and peak memory of rendering, size of the file, CPU time until the page can be ' +
     'used, and of a frame while the time axis is brushed (16 ms are 60 frames a second).',
   async measure() {
-    const folder = mkdtempSync(path.join(tmpdir(), 'faultline-report-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'faultline-report-'));
     try {
       const rows: Row[] = [];
-      for (const opCount of SIZES) rows.push(await rowFor(opCount, path.join(folder, `${opCount}.html`)));
+      for (const opCount of SIZES) rows.push(await rowFor(opCount, path.join(directory, `${opCount}.html`)));
       return rows;
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   },
 };
@@ -88,7 +88,7 @@ async function brushed(page: Page): Promise<Record<string, number>> {
   return { frameMs: median(took), slowestFrameMs: Math.max(...took) };
 }
 
-/** In a process of its own: renders one report. */
+/** Renders one report, in a separate process. */
 async function render(opCount: number, file: string): Promise<void> {
   const once = Math.min(opCount, MADE_AT_ONCE);
   const part = sampleRun({ valid: false, opCount: once, seconds: once / OPS_PER_S, concurrency: 20 });
@@ -101,7 +101,7 @@ async function render(opCount: number, file: string): Promise<void> {
   console.log(JSON.stringify({ renderMs, historyMB, peakMB }));
 }
 
-/** The run so many times one after the other, with its faults; the anomaly is in the first. */
+/** Concatenates copies of the run with its faults; only the first contains the anomaly. */
 function repeated({ result, history, logs }: ReportInput, times: number): ReportInput {
   const lengthNs = history.timeNsAt(history.length - 1) + 1;
   const all = new History();

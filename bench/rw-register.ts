@@ -1,9 +1,9 @@
 /**
- * What does rw-register cost? Histories of a serial store under many processes: mini-transactions, which
- * read one or two keys and write some of them again, over keys that are replaced after a number of writes;
- * some fail, some are never heard of again. Blind writes for comparison, whose versions only real time
- * orders. Each size is measured in a process of its own, so that its memory is its own too; the history is
- * built before.
+ * The cost of the rw-register checker, on histories of a serial store with many processes. Mini-transactions
+ * read one or two keys and overwrite some of them; keys are retired after a number of writes; some
+ * transactions fail or are indeterminate. Blind writes, whose versions are ordered only by real time, serve
+ * as a comparison. Each size runs in a separate process to isolate its memory; building the history is not
+ * timed.
  */
 import { type RwRegisterOptions, rwRegister } from '../checkers/rw-register/index.ts';
 import { KeyedRandom } from '../src/core/random.ts';
@@ -25,15 +25,15 @@ type Micro = readonly [f: string, key: number, value: number | null];
 const LIVE_KEYS = 10;
 const WRITE_RATIO = 0.5;
 
-const usual = { processes: 20, writesPerKey: 32, blind: false, options: {} };
+const defaults = { processes: 20, writesPerKey: 32, blind: false, options: {} };
 const LOADS: readonly Load[] = [
-  { ...usual, txns: 10_000 },
-  { ...usual, txns: 100_000 },
-  { ...usual, txns: 1_000_000 },
-  { ...usual, txns: 1_000_000, writesPerKey: 100_000 },
-  { ...usual, txns: 1_000_000, processes: 200 },
-  { ...usual, txns: 1_000_000, blind: true },
-  { ...usual, txns: 1_000_000, options: { sequentialKeys: true, linearizableKeys: true } },
+  { ...defaults, txns: 10_000 },
+  { ...defaults, txns: 100_000 },
+  { ...defaults, txns: 1_000_000 },
+  { ...defaults, txns: 1_000_000, writesPerKey: 100_000 },
+  { ...defaults, txns: 1_000_000, processes: 200 },
+  { ...defaults, txns: 1_000_000, blind: true },
+  { ...defaults, txns: 1_000_000, options: { sequentialKeys: true, linearizableKeys: true } },
 ];
 
 /** The keys in use, and their values. */
@@ -50,7 +50,7 @@ class Registers implements SerialStore<Micro[]> {
     this.#load = load;
   }
 
-  /** A transaction as it is asked for. */
+  /** A transaction as invoked. */
   ask(): Micro[] {
     const seat = this.#random.int(LIVE_KEYS);
     const other = this.#random.int(LIVE_KEYS);

@@ -1,8 +1,7 @@
 /**
- * How soon does a job begin after it was submitted, how long is `scheduler` away when its coordinator dies,
- * and does a job cost more when many others wait? The first two on three nodes that are processes of their
- * own: a job has begun when its worker says so. The last one in the state machine alone, which every node
- * has.
+ * Measures `scheduler`: the latency from submitting a job to its start, the failover time when the
+ * coordinator dies, and the cost of a job as the backlog grows. The first two use three node processes, and a
+ * job has started when its worker reports it. The last uses only the state machine.
  */
 import scheduler, { type JobSpec, type SchedulerMessage, Submitter } from '../targets/scheduler/index.ts';
 import { type Bench, median, type Row } from './main.ts';
@@ -33,7 +32,7 @@ function jobOf(id: string): JobSpec {
   };
 }
 
-/** Nodes, and who wants to know when a job has begun. */
+/** A cluster, and the callbacks waiting for jobs to start. */
 class Cluster {
   readonly #begun = new Map<string, () => void>();
   #nodes!: Nodes<SchedulerMessage>;
@@ -56,7 +55,7 @@ class Cluster {
     this.#begun.delete(id);
   }
 
-  /** `done`: it has begun. */
+  /** `done` is called when the job has started. */
   readonly run: Issue = (number, done) => {
     const id = `b${number}`;
     this.#begun.set(id, done);
@@ -69,7 +68,7 @@ class Cluster {
     return this.#nodes.cpuMs;
   }
 
-  /** From the death of the coordinator until a job begins that was submitted after it. */
+  /** The time from the coordinator's death until a job submitted afterwards starts. */
   async failoverMs(number: number): Promise<number> {
     const leader = this.#nodes.of(await this.#nodes.withRole('leader'));
     const killed = leader.kill();

@@ -1,8 +1,8 @@
 /**
- * What do the weak levels cost? Transactions of eight reads and writes of 20 sessions over keys by Zipf's
- * law, as a causally consistent store makes them, 10 K to 1 M of them; with a first transaction that writes
- * all keys, which makes a careless search quadratic; with many sessions; and single operations for the
- * session guarantees. Each case runs in a process of its own.
+ * The cost of the weak isolation checkers, on 10 K to 1 M transactions from a causally consistent store: 20
+ * sessions, eight reads and writes each, Zipfian keys. Variants: a first transaction that writes all keys,
+ * which makes a naive search quadratic; many sessions; and single operations for the session guarantees. Each
+ * case runs in a separate process.
  */
 import { type CausalLevel, causal } from '../checkers/causal/index.ts';
 import { readAtomic } from '../checkers/read-atomic/index.ts';
@@ -39,10 +39,10 @@ const CHECKERS: Readonly<Record<Name, () => Checker>> = {
   sessions,
 };
 
-const usual: Omit<TxnLoad, 'txns' | 'keys'> = { sessions: 20, microsPerTxn: 8, readRatio: 0.5, seed: 3 };
+const defaults: Omit<TxnLoad, 'txns' | 'keys'> = { sessions: 20, microsPerTxn: 8, readRatio: 0.5, seed: 3 };
 
 function load(txns: number, more: Partial<TxnLoad> = {}): TxnLoad {
-  return { ...usual, txns, keys: txns * KEYS_PER_TXN, ...more };
+  return { ...defaults, txns, keys: txns * KEYS_PER_TXN, ...more };
 }
 
 function checkCpuMs(checker: Checker, history: History): number {

@@ -1,24 +1,24 @@
-# What a node runs in. faultline builds the target `node` by itself when it needs it (see
-# src/deployments/docker/image.ts); by hand, after "npm run build", from the root of the project:
+# The node image. faultline builds the `node` stage on demand (see src/deployments/docker/image.ts). To build
+# it manually, run this from the project root after "npm run build":
 #
 #   docker build -f docker/Dockerfile --target node .
 #
-# Where no image can be pulled, docker/base-image.sh makes the one that this begins with.
+# Without registry access, docker/base-image.sh builds the base image.
 
-# A machine with the programs that do the faults; the slow part, and the same for every target.
+# The fault injection tools. This stage is slow to build and shared by all targets.
 FROM node:20-bookworm-slim AS machine
 RUN apt-get update \
  && apt-get install -y --no-install-recommends iptables iproute2 libfaketime e2fsprogs util-linux \
  && rm -rf /var/lib/apt/lists/*
 
-# The agent, the host of a node and all bundled targets: compiled, and without a library.
+# The agent, the node host and the bundled targets, compiled and without dependencies.
 FROM machine AS node
 COPY package.json /opt/faultline/
 COPY dist /opt/faultline/dist
-# The agent does the faults, so it is root; the process of the node is not.
+# The agent injects faults, so it runs as root; the node process does not.
 ENTRYPOINT ["node", "/opt/faultline/dist/src/deployments/linux/agent.js"]
 
-# For the lab (docker/lab/compose.yaml): a machine with sshd, as users have them. Keys come from the lab.
+# For the lab (docker/lab/compose.yaml): a plain SSH host. The lab provides the keys.
 FROM machine AS host
 RUN apt-get update \
  && apt-get install -y --no-install-recommends openssh-server \
@@ -26,7 +26,7 @@ RUN apt-get update \
 CMD ["/usr/sbin/sshd", "-D", "-e", "-h", "/keys/host", "-o", "AuthorizedKeysFile=/keys/login.pub", \
      "-o", "PasswordAuthentication=no", "-o", "StrictModes=no"]
 
-# With the libraries: the command line of the lab, and the database operator with its members.
+# With dependencies: the lab's CLI, and the database operator and its members.
 FROM node AS control
 RUN apt-get update \
  && apt-get install -y --no-install-recommends openssh-client \

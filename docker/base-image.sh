@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes the image that ours begin with, node:20-bookworm-slim, where none can be pulled: Debian from its
-# packages, and the Node and npm of this machine. Does nothing where the image is there or can be pulled.
+# Builds the base image, node:20-bookworm-slim, without registry access: Debian from its packages, plus this
+# machine's Node and npm. Does nothing if the image exists or can be pulled.
 set -euo pipefail
 
 image=node:20-bookworm-slim
@@ -18,11 +18,11 @@ if docker pull --quiet "$image" 2>/dev/null; then exit 0; fi
 command -v debootstrap >/dev/null || fail "$image cannot be pulled, and to make it debootstrap must be installed"
 echo "$image cannot be pulled; making it"
 
-folder=$(mktemp -d)
-trap 'rm -rf --one-file-system "$folder"' EXIT
-root=$folder/root
-debootstrap --variant=minbase --include=ca-certificates bookworm "$root" >"$folder/log" 2>&1 ||
-  fail "debootstrap failed: $(tail -n 1 "$folder/log")"
+dir=$(mktemp -d)
+trap 'rm -rf --one-file-system "$dir"' EXIT
+root=$dir/root
+debootstrap --variant=minbase --include=ca-certificates bookworm "$root" >"$dir/log" 2>&1 ||
+  fail "debootstrap failed: $(tail -n 1 "$dir/log")"
 
 install -D "$(node -p process.execPath)" "$root/usr/local/bin/node"
 chroot "$root" node --version >/dev/null 2>&1 ||
@@ -34,7 +34,7 @@ ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/local/bin/npm"
 ln -s ../lib/node_modules/npm/bin/npx-cli.js "$root/usr/local/bin/npx"
 chroot "$root" useradd --create-home --uid 1000 --user-group --shell /bin/bash node
 
-# What a container has no use for.
+# Removes what a container does not need.
 rm -rf "$root"/var/cache/apt/* "$root"/var/lib/apt/lists/* "$root"/usr/share/{doc,man,locale,info}/*
 tar --create --one-file-system --directory "$root" . |
   docker import --change 'CMD ["node"]' - "$image" >/dev/null

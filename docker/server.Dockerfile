@@ -1,5 +1,5 @@
-# What a server of somebody else's runs in: an image that has it, or Debian's packages, and our agent beside it.
-# faultline builds this by itself when it needs it (see src/deployments/docker/image.ts).
+# The image for a third-party server: its own image or Debian packages, plus the faultline agent. faultline
+# builds it on demand (see src/deployments/docker/image.ts).
 ARG IMAGE=node:20-bookworm-slim
 
 FROM node:20-bookworm-slim AS runtime
@@ -7,7 +7,7 @@ FROM node:20-bookworm-slim AS runtime
 FROM $IMAGE AS node
 USER root
 ARG PACKAGES
-# Packages start nothing. The server runs as user 1000, and some want to know that one's name.
+# Packages must not start services. The server runs as uid 1000, and some servers need a passwd entry for it.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \

@@ -43,7 +43,7 @@ interface Kinds {
 }
 type Kind = keyof Kinds;
 
-const FOLDERS: Readonly<Record<Exclude<Kind, 'bug'>, string>> = {
+const DIRECTORIES: Readonly<Record<Exclude<Kind, 'bug'>, string>> = {
   target: 'targets',
   server: 'targets/external',
   workload: 'workloads',
@@ -96,13 +96,13 @@ export class Catalog {
 
   /** Names of a kind, sorted. */
   names(kind: Exclude<Kind, 'bug'>): string[] {
-    return [...this.#entries(path.join(ROOT, FOLDERS[kind])).keys()];
+    return [...this.#entries(path.join(ROOT, DIRECTORIES[kind])).keys()];
   }
 
   /** Finds a plug-in by name or by module path. Throws `BadInputError` with the nearest known name. */
   async find<K extends Exclude<Kind, 'bug'>>(kind: K, name: string): Promise<Found<Kinds[K]>> {
     if (isPath(name)) return this.#fromPath(kind, path.resolve(name));
-    const known = this.#entries(path.join(ROOT, FOLDERS[kind]));
+    const known = this.#entries(path.join(ROOT, DIRECTORIES[kind]));
     const file = known.get(name);
     if (file === undefined)
       throw new BadInputError('unknown-name', unknownName(kind, name, [...known.keys()]));
@@ -192,12 +192,12 @@ export class Catalog {
 
   /** Names of a target's deliberate bugs. */
   bugNames(target: Found<AnyTarget>): string[] {
-    return [...this.#entries(this.#bugFolder(target)).keys()];
+    return [...this.#entries(this.#bugDirectory(target)).keys()];
   }
 
   async findBug(target: Found<AnyTarget>, name: string): Promise<Found<Bug>> {
     if (isPath(name)) return this.#fromPath('bug', path.resolve(name));
-    const known = this.#entries(this.#bugFolder(target));
+    const known = this.#entries(this.#bugDirectory(target));
     const file = known.get(name);
     if (file === undefined) {
       const all = await Promise.all([...known.keys()].map((each) => this.findBug(target, each)));
@@ -213,7 +213,7 @@ export class Catalog {
     return { plugin, file };
   }
 
-  #bugFolder(target: Found<AnyTarget>): string {
+  #bugDirectory(target: Found<AnyTarget>): string {
     return path.join(path.dirname(target.file), 'bugs');
   }
 }

@@ -61,7 +61,7 @@ async function load<T extends { program: unknown }>(path: string): Promise<T> {
   return loaded;
 }
 
-/** Reports what the program calls itself, whenever that changes. */
+/** Reports the program's role whenever it changes. */
 class RoleReporter {
   #role: string | null = null;
   #checkedAtMs = Number.NEGATIVE_INFINITY;

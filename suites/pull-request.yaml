@@ -1,4 +1,4 @@
-# What a pull request can wait for: some seeds of every workload, all different, each under its own faults.
+# Short enough for a pull request: a few distinct seeds per workload, each with its own sampled faults.
 name: pull-request
 budget: 300
 shrink: 45

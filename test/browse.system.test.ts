@@ -24,7 +24,7 @@ import { hasBrowser, keepPictures, openBrowser, WIDTHS } from './browser/chromiu
 const POISON = '"><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
 const DAY_MS = 86_400_000;
 /** For a machine on which much else goes on. */
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
 describe.runIf(hasBrowser())('in a browser', () => {
   const home = mkdtempSync(path.join(tmpdir(), 'faultline-browse-'));
@@ -59,7 +59,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
 
   async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: WIDTHS[0], height: 900 }, ...options });
-    context.setDefaultTimeout(PATIENCE_MS);
+    context.setDefaultTimeout(TIMEOUT_MS);
     const page = await context.newPage();
     page.on('console', (message) => {
       if (message.type() === 'error') complaints.push(message.text());
@@ -137,13 +137,13 @@ describe.runIf(hasBrowser())('in a browser', () => {
     const op = (index: number, type: string) =>
       `{"index":${index},"time":19000000000,"type":"${type}","process":9999,"f":"read","value":1}\n`;
     appendFileSync(path.join(dir, 'history.jsonl'), op(1_000_000, 'invoke') + op(1_000_001, 'ok'));
-    await expect.poll(async () => Number(await ok.textContent()), { timeout: PATIENCE_MS }).toBe(before + 1);
+    await expect.poll(async () => Number(await ok.textContent()), { timeout: TIMEOUT_MS }).toBe(before + 1);
     writeFileSync(
       path.join(dir, 'result.part'),
       JSON.stringify(sampleRun({ valid: true, opCount: 200 }).result),
     );
     renameSync(path.join(dir, 'result.part'), path.join(dir, 'result.json'));
-    await expect.poll(() => page.locator('.badge').textContent(), { timeout: PATIENCE_MS }).toBe('✓ Valid');
+    await expect.poll(() => page.locator('.badge').textContent(), { timeout: TIMEOUT_MS }).toBe('✓ Valid');
     rmSync(dir, { recursive: true });
   });
 

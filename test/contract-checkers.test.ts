@@ -7,12 +7,12 @@ import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckContext, type CheckerPlugin, History, type NewOp } from '../src/index.ts';
 import { cases } from './tiers.ts';
 
-const FOLDER = path.resolve(import.meta.dirname, '../checkers');
+const DIRECTORY = path.resolve(import.meta.dirname, '../checkers');
 
 /** `NAME.ts`, or `NAME/index.ts`. */
 function filesByName(): [string, string][] {
-  return readdirSync(FOLDER, { withFileTypes: true }).flatMap((entry): [string, string][] => {
-    const file = path.join(FOLDER, entry.name);
+  return readdirSync(DIRECTORY, { withFileTypes: true }).flatMap((entry): [string, string][] => {
+    const file = path.join(DIRECTORY, entry.name);
     if (entry.isDirectory()) {
       const index = path.join(file, 'index.ts');
       return existsSync(index) ? [[entry.name, index]] : [];
@@ -100,9 +100,9 @@ const oddHistories = fc
 
 /** The test files of a checker: beside its file, or in its folder. */
 function testsOf(name: string): string[] {
-  const files = readdirSync(FOLDER, { recursive: true }).map(String);
+  const files = readdirSync(DIRECTORY, { recursive: true }).map(String);
   const own = files.filter((file) => file.startsWith(`${name}.`) || file.startsWith(`${name}${path.sep}`));
-  return own.filter((file) => file.endsWith('.test.ts')).map((file) => path.join(FOLDER, file));
+  return own.filter((file) => file.endsWith('.test.ts')).map((file) => path.join(DIRECTORY, file));
 }
 
 const found = filesByName();

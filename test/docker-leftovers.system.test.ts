@@ -32,7 +32,7 @@ process.env.FAULTLINE_LEFTOVERS_MARK = mark;
 process.env.TMPDIR = temporary;
 
 function starts(words: string): Started {
-  return user.starts(`test raft --on docker --nodes 3 --rate 500 --no-report ${words}`);
+  return user.start(`test raft --on docker --nodes 3 --rate 500 --no-report ${words}`);
 }
 
 /** Names of containers and networks, numbers of processes, and files, that runs of this user have left. */
@@ -75,7 +75,7 @@ describe.runIf(available)('a run in containers leaves nothing behind', () => {
     run.kill('SIGKILL');
     await run;
     await until(async () => (await leftovers()).length === 0);
-    expect((await user.types('heal')).stdout).not.toContain(user.dir);
+    expect((await user.run('heal')).stdout).not.toContain(user.dir);
   });
 
   // Starts several clusters, and kills one at a random moment.

@@ -7,7 +7,7 @@ import { SimWorld } from '../src/env/sim/world.ts';
 import { valueCodec } from '../src/env/wire/value-codec.ts';
 import { type ConformanceWorld, conformance, type TestFactory } from './env-conformance.ts';
 
-const PATIENCE_NS = 20e9;
+const TIMEOUT_NS = 20e9;
 
 class World implements ConformanceWorld {
   readonly #world: SimWorld;
@@ -52,7 +52,7 @@ class World implements ConformanceWorld {
   }
 
   async runUntil(holds: () => boolean): Promise<void> {
-    const untilNs = this.#world.nowNs + PATIENCE_NS;
+    const untilNs = this.#world.nowNs + TIMEOUT_NS;
     while (!holds()) {
       if (this.#world.nowNs > untilNs || !this.#world.step()) throw new Error('it never came to hold');
     }

@@ -8,7 +8,7 @@ type MicroOp = readonly [f: string, key: number, value: unknown];
 it('the options shape the load, are stored with the run, and every key is read at the end', async () => {
   const user = new User();
   const options = '--key-dist zipf --max-writes-per-key 4';
-  const result = await user.asks(`test raft -w append -t 2 -s 1 ${options} --no-report`);
+  const result = await user.runJson(`test raft -w append -t 2 -s 1 ${options} --no-report`);
   expect(result.valid).toBe(true);
   expect(result.reproduce).toContain(options);
   const ops = user
@@ -21,7 +21,7 @@ it('the options shape the load, are stored with the run, and every key is read a
   expect(Math.max(...appends.map(([, , element]) => element as number))).toBe(4);
   const finalReads = ops.slice(lastWrite + 1).flatMap(({ type, value }) => (type === 'ok' ? value : []));
   expect(finalReads.map(([, key]) => key)).toEqual(expect.arrayContaining(appends.map(([, key]) => key)));
-  expect(await user.asks('replay runs/latest')).toMatchObject({ traceHash: result.traceHash });
+  expect(await user.runJson('replay runs/latest')).toMatchObject({ traceHash: result.traceHash });
 }, 120_000);
 
 it.each([

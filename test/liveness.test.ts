@@ -56,7 +56,7 @@ describe('without any fault', { timeout: 120_000 }, () => {
     ['mute-writes.mjs -t 60 -c 20', 1, /availability: write got no response/],
     ['spinning.mjs --on local -t 4 --recovery 2 --op-timeout 0.5', 1, /availability: no response/],
   ])('test %s exits with %i', async (words, exitCode, reason) => {
-    const result = await user.asks(`test ./${words} --seed 1 --no-report`);
+    const result = await user.runJson(`test ./${words} --seed 1 --no-report`);
     expect(result.reasons).toContainEqual(expect.stringMatching(reason));
     expect(result.exitCode).toBe(exitCode);
   });

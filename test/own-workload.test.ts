@@ -66,7 +66,7 @@ const SHORT = '-t 1 --rate 30 -s 1 --no-report';
 
 describe.concurrent("a user's workload", () => {
   it('is loaded from its own file, and its client is found by name', async () => {
-    const answer = await new InProcessUser(FILES).asks(
+    const answer = await new InProcessUser(FILES).runJson(
       `test ./dispenser.mjs --workload ./tickets.mjs ${SHORT}`,
     );
     expect(answer).toMatchObject({ valid: true, exitCode: 0 });
@@ -74,14 +74,14 @@ describe.concurrent("a user's workload", () => {
 
   it('can be part of the target, and its invariant and model find a bug, again in the stored run', async () => {
     const user = new InProcessUser(FILES);
-    const { reasons, exitCode } = await user.asks(`test ./inline.mjs --set trouble=repeat ${SHORT}`);
+    const { reasons, exitCode } = await user.runJson(`test ./inline.mjs --set trouble=repeat ${SHORT}`);
     expect(reasons).toEqual(['distinct: ticket 8 twice', expect.stringMatching(/^linearizable: /)]);
     expect(exitCode).toBe(1);
-    expect(await user.asks('check latest')).toMatchObject({ valid: false, exitCode: 1 });
+    expect(await user.runJson('check latest')).toMatchObject({ valid: false, exitCode: 1 });
   });
 
   it('is asked for by name if the target has only its client', async () => {
-    const { error, exitCode } = await new InProcessUser(FILES).asks('test ./dispenser.mjs');
+    const { error, exitCode } = await new InProcessUser(FILES).runJson('test ./dispenser.mjs');
     expect(error?.message).toMatch(/unknown workload "tickets".*"workloads".*--workload/);
     expect(exitCode).toBe(254);
   });
@@ -96,19 +96,19 @@ describe.concurrent("an error in the user's code", () => {
     ['generator.mjs', 2, [/^user-code: the run was stopped .*null.*generator\.mjs:3:\d+/]],
     ['checker.mjs', 2, [/^mine: .*null.*checker\.mjs:3:\d+/, /^void: .*result must be an object/]],
   ])('in %s ends with a verdict and its position', async (words, exitCode, reasons) => {
-    const answer = await new User(FILES).asks(`test ./${words} ${SHORT}`);
+    const answer = await new User(FILES).runJson(`test ./${words} ${SHORT}`);
     expect(answer).toMatchObject({ exitCode, reasons: reasons.map((each) => expect.stringMatching(each)) });
   });
 
   it('before the run starts is bad input', async () => {
-    const { error, exitCode } = await new InProcessUser(FILES).asks(`test ./factory.mjs ${SHORT}`);
+    const { error, exitCode } = await new InProcessUser(FILES).runJson(`test ./factory.mjs ${SHORT}`);
     expect(error?.message).toMatch(/^error in your code: .*null.*factory\.mjs:3:\d+/);
     expect(exitCode).toBe(254);
   });
 
   it('in the name of an optional field is a warning', async () => {
     const module = "import target from './inline.mjs'; export default { ...target, failpoint: {} };";
-    const { stderr, exitCode } = await new User({ ...FILES, 'typo.mjs': module }).types(
+    const { stderr, exitCode } = await new User({ ...FILES, 'typo.mjs': module }).run(
       `test ./typo.mjs ${SHORT}`,
     );
     expect(stderr).toMatch(/ignores the field "failpoint" of a target; did you mean "failpoints"\?/);
@@ -117,7 +117,7 @@ describe.concurrent("an error in the user's code", () => {
 
   it('does not end a worker process', async () => {
     const words = 'soak ./inline.mjs --set trouble=reject --nemesis none --rate 30 -t 1 --seeds 2 --jobs 2';
-    const { stdout, exitCode } = await new User(FILES).types(words);
+    const { stdout, exitCode } = await new User(FILES).run(words);
     expect(stdout).toMatch(/boom, at .*dispenser\.mjs:17/);
     expect(exitCode).toBe(2);
   });

@@ -14,7 +14,7 @@ it.each(examples.flatMap((words) => seeds.map((seed) => `${words} --seed ${seed}
   'faultline %s is invalid',
   { timeout: 120_000 },
   async (words) => {
-    const { exitCode, reasons } = await new User().asks(`${words} --no-report`);
+    const { exitCode, reasons } = await new User().runJson(`${words} --no-report`);
     expect(exitCode).toBe(1);
     expect(reasons).toEqual([expect.stringMatching(/^linearizable: /)]);
   },

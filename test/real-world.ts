@@ -14,7 +14,7 @@ import { valueCodec } from '../src/env/wire/value-codec.ts';
 import type { ConformanceWorld, TestFactory } from './env-conformance.ts';
 
 const LOOPBACK = '127.0.0.1';
-const PATIENCE_NS = 20e9;
+const TIMEOUT_NS = 20e9;
 
 interface Running {
   readonly env: RealEnv<unknown>;
@@ -95,7 +95,7 @@ export class RealWorld implements ConformanceWorld {
   }
 
   async runUntil(holds: () => boolean): Promise<void> {
-    const endNs = this.#time.nowNs() + PATIENCE_NS;
+    const endNs = this.#time.nowNs() + TIMEOUT_NS;
     await this.#time.runUntil(() => {
       if (this.#time.nowNs() > endNs) throw new Error(`this does not come to hold: ${holds}`);
       return holds();

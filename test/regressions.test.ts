@@ -4,10 +4,12 @@ import { expect, it } from 'vitest';
 import type { Reproduction } from '../src/core/reproduction.ts';
 import { run } from './contract/compiled.ts';
 
-const FOLDER = new URL('../suites/regressions/', import.meta.url);
+const DIRECTORY = new URL('../suites/regressions/', import.meta.url);
 
-it.each(readdirSync(FOLDER).filter((name) => name.endsWith('.json')))('%s passes', async (name) => {
-  const { scenario, plan, failure } = JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')) as Reproduction;
+it.each(readdirSync(DIRECTORY).filter((name) => name.endsWith('.json')))('%s passes', async (name) => {
+  const { scenario, plan, failure } = JSON.parse(
+    readFileSync(new URL(name, DIRECTORY), 'utf8'),
+  ) as Reproduction;
   const { results } = await run({ scenario, plan });
   expect(results.find(({ checker }) => checker === failure.checker)).toMatchObject({ anomalies: [] });
 });

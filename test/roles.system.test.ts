@@ -28,7 +28,7 @@ async function tested(words: string, target = TARGET) {
     'true-clock.mjs': `import target from '${TARGET}';
       export default { ...target, readClock: async () => Date.now() };`,
   });
-  const { stdout, stderr } = await user.types(`test ${target} ${OPTIONS} ${words}`);
+  const { stdout, stderr } = await user.run(`test ${target} ${OPTIONS} ${words}`);
   expect(existsSync(path.join(user.dir, 'runs/latest/result.json')), stdout + stderr).toBe(true);
   return { user, ...(JSON.parse(user.read('runs/latest/result.json')) as RunResult) };
 }
@@ -69,7 +69,7 @@ describe.concurrent('a target with roles', () => {
 
   it('leaves no daemon behind when the control process is killed', async ({ expect }) => {
     const user = new User();
-    const running = user.starts(`test ${TARGET} ${OPTIONS} -t 100`);
+    const running = user.start(`test ${TARGET} ${OPTIONS} -t 100`);
     await expect.poll(() => daemonsOf(user).map(isRunning), { timeout: 60_000 }).toEqual([true]);
     running.kill('SIGKILL');
     await expect.poll(() => daemonsOf(user).map(isRunning), { timeout: 60_000 }).toEqual([false]);

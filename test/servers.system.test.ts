@@ -12,19 +12,19 @@ import { faultline } from './contract/faultline.ts';
 import { tutorial } from './tutorial.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const FOLDER = 'test/fixtures/http-kv';
+const DIRECTORY = 'test/fixtures/http-kv';
 
-interface Told {
+interface Reported {
   readonly valid: unknown;
   readonly reasons: readonly string[];
   readonly counts: { readonly ok: number };
 }
 
-async function tested(words: string, folder = FOLDER): Promise<Told & { readonly exitCode: number }> {
+async function tested(words: string, folder = DIRECTORY): Promise<Reported & { readonly exitCode: number }> {
   const usual = '--rate 200 --op-timeout 2 --seed 1 --no-report --json';
   const { exitCode, stdout, stderr } = await faultline(['test', ...`${folder}/${words} ${usual}`.split(' ')]);
   expect(stdout, stderr).not.toBe('');
-  return { exitCode, ...(JSON.parse(stdout) as Told) };
+  return { exitCode, ...(JSON.parse(stdout) as Reported) };
 }
 
 describe('the example', () => {
@@ -44,7 +44,7 @@ describe('the example', () => {
   it('survives kills with the fix that the page shows', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'faultline-mended-'));
     try {
-      cpSync(path.join(ROOT, FOLDER), folder, { recursive: true });
+      cpSync(path.join(ROOT, DIRECTORY), folder, { recursive: true });
       writeFileSync(path.join(folder, 'server.mjs'), tutorial.unsynced());
       const faults = '--nemesis kill --nemesis-interval 2 --time-limit 8 --recovery 5';
       const { exitCode, reasons } = await tested(`my-server.ts ${faults}`, folder);

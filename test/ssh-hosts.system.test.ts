@@ -86,7 +86,7 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     const { names, privateKey, knownHosts } = hosts;
     const user = new User();
     const login = `--ssh-private-key ${privateKey} --known-hosts ${knownHosts}`;
-    const run = user.starts(
+    const run = user.start(
       `test raft --on ssh --nodes ${names} ${login} --nemesis partition --nemesis-interval 1`,
     );
     await until(() => here!.leftovers().some((line) => line.endsWith('-j DROP')));

@@ -9,14 +9,14 @@ import { EXHAUSTIVE } from './tiers.ts';
 
 async function scaffolded() {
   const user = new User();
-  const { next } = await user.asks('init');
+  const { next } = await user.runJson('init');
   return { user, command: String(next).replace('npx faultline ', '') };
 }
 
 describe.concurrent('the starter project', () => {
   it('is valid with the printed command', async () => {
     const { user, command } = await scaffolded();
-    const { valid, reasons } = await user.asks(`${command} --no-report`);
+    const { valid, reasons } = await user.runJson(`${command} --no-report`);
     expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
   });
 
@@ -26,7 +26,7 @@ describe.concurrent('the starter project', () => {
       cpSync(path.join(ROOT, 'examples/starter', name), path.join(user.dir, 'chaos', name));
     const plugins = '--workload ./chaos/order-model.ts --nemesis ./chaos/crash-loop.ts --nemesis-interval 1';
     const words = `test ./chaos/target.ts ${plugins} --set storage=memory -t 3 --recovery 5 --no-report`;
-    expect(await user.asks(words)).toMatchObject({
+    expect(await user.runJson(words)).toMatchObject({
       valid: false,
       reasons: [expect.stringMatching(/^linearizable: /)],
       faults: expect.arrayContaining([expect.objectContaining({ nemesis: 'crash-loop', effectCount: 1 })]),

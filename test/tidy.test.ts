@@ -19,7 +19,7 @@ import { lockFile } from './tidy/lock-file.ts';
 import { moduleState } from './tidy/module-state.ts';
 import { nondeterminism } from './tidy/nondeterminism.ts';
 import { printing } from './tidy/printing.ts';
-import { Project, type Rule, shown } from './tidy/project.ts';
+import { formatViolation, Project, type Rule } from './tidy/project.ts';
 import { quotes } from './tidy/quotes.ts';
 import { suiteSchema } from './tidy/suite-schema.ts';
 import { brokenLinks, machineTexts } from './tidy/texts.ts';
@@ -45,7 +45,7 @@ const RULES: Readonly<Record<string, Rule>> = {
 
 describe('the project is tidy:', () => {
   it.each(Object.entries(RULES))('%s', (_, rule) => {
-    expect(rule(project).map(shown)).toEqual([]);
+    expect(rule(project).map(formatViolation)).toEqual([]);
   });
 
   it('the schema of suites says what the command takes', async () => {

@@ -1,6 +1,6 @@
 /**
- * Reads of `cache` as a library in a busy server makes them: what comes in one turn of the event loop travels
- * together, one message for each cache.
+ * A read load for `cache`, as a client library in a busy server generates it: the reads of one event-loop
+ * turn are batched into one message per cache.
  */
 import { type Env, type NodeId, Reader, Writer } from '../../src/index.ts';
 import type { Message } from '../../targets/cache/messages.ts';
@@ -9,15 +9,15 @@ import { Ring } from '../../targets/cache/ring/ring.ts';
 import { rolesOf } from '../../targets/cache/settings.ts';
 import type { Issue } from './closed-loop.ts';
 
-/** So many keys are written at a time. */
+/** Keys per write batch. */
 const BATCH = 500;
-/** More are never under way. */
+/** The maximum number of reads in flight. */
 const IDS = 1 << 16;
 
 export class CacheLoad {
   readonly #env: Env<Message>;
   readonly #keys: readonly string[];
-  /** All keys as they are sent, made once as those of the peers are; each has so many bytes. */
+  /** All keys, encoded in advance as for the other systems. They have a fixed length. */
   readonly #written: DataView;
   readonly #keyBytes: number;
   /** By key: the cache to which it belongs. */
@@ -31,7 +31,7 @@ export class CacheLoad {
   #isSending = false;
   #lastId = 0;
   #sent = 0;
-  /** Over how many caches the reads of the last key should be spread, as its cache has said. */
+  /** The number of caches over which reads of the last key should be spread, according to its owner. */
   replicas = 1;
 
   /** `order`: keys by their numbers, as they are to be read. */
@@ -54,7 +54,7 @@ export class CacheLoad {
     this.#request(F.get, key, done).varint(0);
   };
 
-  /** Waits until each cache answers, and writes every key once. */
+  /** Waits until each cache responds, then writes every key once. */
   async fill(value: Uint8Array): Promise<void> {
     for (const cache of new Set(this.#caches)) {
       const ask = () =>

@@ -1,11 +1,11 @@
 /** Connects to a local server that may still be starting. */
 import { connect, type Socket } from 'node:net';
 
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const POLL_MS = 50;
 
 export async function connected(port: number): Promise<Socket> {
-  const endMs = performance.now() + PATIENCE_MS;
+  const endMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     const socket = connect({ host: '127.0.0.1', port });
     const isOpen = await new Promise<boolean>((resolve) => {

@@ -66,7 +66,7 @@ export function locks(): Answer {
       return { type: 'ok', value: { token: last } };
     }
     if (f === 'release' && held.get(key)?.token === token) held.delete(key);
-    // An old token is refused at once.
+    // A stale token is rejected immediately.
     return f === 'effect' && held.get(key)?.token !== token
       ? { type: 'fail', error: 'precondition-failed' }
       : { type: 'ok' };

@@ -29,7 +29,7 @@ export function etcdVersion(): string | null {
 
 export class EtcdCluster {
   readonly #members: readonly Member[];
-  readonly #folder = mkdtempSync(path.join(tmpdir(), 'faultline-etcd-'));
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-etcd-'));
   readonly #processes: readonly ChildProcess[];
   readonly #clients: EtcdClient[] = [];
 
@@ -62,7 +62,7 @@ export class EtcdCluster {
   async close(): Promise<void> {
     for (const client of this.#clients) client.close();
     await Promise.all(this.#processes.map(ended));
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   async #leader(): Promise<EtcdClient> {
@@ -81,13 +81,13 @@ export class EtcdCluster {
   #spawn({ name, clients, peers }: Member): ChildProcess {
     const options = {
       name,
-      'data-dir': path.join(this.#folder, name),
+      'data-dir': path.join(this.#directory, name),
       'listen-client-urls': clients,
       'advertise-client-urls': clients,
       'listen-peer-urls': peers,
       'initial-advertise-peer-urls': peers,
       'initial-cluster': this.#members.map((each) => `${each.name}=${each.peers}`).join(','),
-      'initial-cluster-token': path.basename(this.#folder),
+      'initial-cluster-token': path.basename(this.#directory),
       logger: 'zap',
       'log-level': 'fatal',
     };

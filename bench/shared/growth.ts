@@ -40,11 +40,11 @@ function historyOf({ generator, final = null, answer }: Load, ops: number): Hist
   let asked = 0;
   const end = (op: Invocation, { timeNs, process }: { timeNs: number; process: number }): Ending => {
     const draw = random.at(asked++);
-    const fate = asked > ops ? 1 : draw.unit();
+    const roll = asked > ops ? 1 : draw.unit();
     const latencyNs = LATENCY_NS + draw.int(LATENCY_NS);
-    if (fate < FAIL_RATIO) return { type: 'fail', error: 'unavailable', latencyNs };
+    if (roll < FAIL_RATIO) return { type: 'fail', error: 'unavailable', latencyNs };
     const completion = answer(op, timeNs, process);
-    const isLost = fate < FAIL_RATIO + INFO_RATIO;
+    const isLost = roll < FAIL_RATIO + INFO_RATIO;
     return isLost ? { type: 'info', error: 'timeout', latencyNs } : { ...completion, latencyNs };
   };
   const generators = phases(stagger(GAP_NS, limit(ops, generator)), final);

@@ -7,7 +7,7 @@ import type { Reply, Request } from '../../targets/kv/requests.ts';
 import { joined, NOTHING_SEEN, type VersionVector } from '../../targets/shared/version-vector.ts';
 import { Batched } from './batched.ts';
 import type { Issue } from './closed-loop.ts';
-import { KEYS, keyOf, placeOf, VALUE } from './put-load.ts';
+import { KEYS, keyIndexOf, keyOf, VALUE } from './put-load.ts';
 import { Waiting } from './waiting.ts';
 
 const VALUE_BYTES = new TextEncoder().encode(VALUE);
@@ -51,7 +51,7 @@ export class KvLoad {
   }
 
   #nodeOf(id: number): number {
-    return placeOf(id, this.#keys) % this.#nodes;
+    return keyIndexOf(id, this.#keys) % this.#nodes;
   }
 
   onMessage(_from: NodeId, message: Message): void {

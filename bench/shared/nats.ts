@@ -22,7 +22,7 @@ export function natsVersion(): string | null {
 }
 
 export class NatsStream {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #server: ChildProcess;
   readonly #socket: Socket;
   /** The unacknowledged messages, in order. */
@@ -30,8 +30,8 @@ export class NatsStream {
   #received = '';
   #last = 0;
 
-  private constructor(folder: string, server: ChildProcess, socket: Socket) {
-    this.#folder = folder;
+  private constructor(directory: string, server: ChildProcess, socket: Socket) {
+    this.#directory = directory;
     this.#server = server;
     this.#socket = socket;
     socket.setNoDelay(true);
@@ -41,10 +41,10 @@ export class NatsStream {
 
   static async start(): Promise<NatsStream> {
     const [port] = await freePorts(1);
-    const folder = mkdtempSync(path.join(tmpdir(), 'faultline-nats-'));
-    const options = ['-a', '127.0.0.1', '-p', String(port), '-js', '-sd', folder];
+    const directory = mkdtempSync(path.join(tmpdir(), 'faultline-nats-'));
+    const options = ['-a', '127.0.0.1', '-p', String(port), '-js', '-sd', directory];
     const server = spawn('nats-server', options, { stdio: 'ignore' });
-    const stream = new NatsStream(folder, server, await connected(port!));
+    const stream = new NatsStream(directory, server, await connected(port!));
     const config = { name: STREAM, subjects: [STREAM], storage: 'file', retention: 'limits' };
     await new Promise<void>((resolve) => {
       stream.#publish(`$JS.API.STREAM.CREATE.${STREAM}`, Buffer.from(JSON.stringify(config)), resolve);
@@ -90,6 +90,6 @@ export class NatsStream {
     const gone = new Promise((resolve) => this.#server.once('exit', resolve));
     this.#server.kill();
     await gone;
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

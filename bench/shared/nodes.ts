@@ -25,7 +25,7 @@ import { cpuMsOf } from './process-cpu.ts';
 const HOST = '127.0.0.1';
 const KB_PER_MB = 1000;
 const POLL_MS = 1;
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
 export interface NodesOptions<M> {
   readonly target: Target<M>;
@@ -39,7 +39,7 @@ export interface NodesOptions<M> {
 export class Nodes<M> {
   readonly ids: readonly NodeId[];
   readonly #options: NodesOptions<M>;
-  readonly #folder = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
   readonly #token = randomUUID();
   readonly #settings: Settings;
   readonly #ports: readonly number[];
@@ -66,7 +66,7 @@ export class Nodes<M> {
 
   /** The data directory. */
   directoryOf(id: NodeId): string {
-    return path.join(this.#folder, id);
+    return path.join(this.#directory, id);
   }
 
   /** Resolves to the first node that reports this role. */
@@ -111,7 +111,7 @@ export class Nodes<M> {
   async close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.stop()));
     await Promise.all(this.ids.map((id) => this.of(id).retire()));
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #address(id: NodeId): { host: string; port: number } {
@@ -148,14 +148,14 @@ function memoryMb(pid: number): number {
   return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / KB_PER_MB;
 }
 
-async function found<T>(look: () => T | undefined, complaint: string): Promise<T> {
-  const endMs = performance.now() + PATIENCE_MS;
+async function found<T>(look: () => T | undefined, message: string): Promise<T> {
+  const endMs = performance.now() + TIMEOUT_MS;
   while (performance.now() < endMs) {
     const seen = look();
     if (seen !== undefined) return seen;
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
-  throw new Error(complaint);
+  throw new Error(message);
 }
 
 /** As `--set` gives them. */

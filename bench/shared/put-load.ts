@@ -6,19 +6,19 @@ const STRIDE = 7919;
 
 export const VALUE = 'v'.repeat(100);
 
-const nameOf = (place: number) => ['key-', String(place).padStart(12, '0')].join('');
+const nameOf = (index: number) => ['key-', String(index).padStart(12, '0')].join('');
 /** Created once, outside the measurement. */
-const NAMES = Array.from({ length: KEYS }, (_, place) => nameOf(place));
+const NAMES = Array.from({ length: KEYS }, (_, index) => nameOf(index));
 
 /** Cycles through the given number of keys. */
-export function placeOf(number: number, keys: number): number {
+export function keyIndexOf(number: number, keys: number): number {
   return ((number % keys) * STRIDE) % keys;
 }
 
 /** 16 bytes. */
 export function keyOf(number: number, keys = KEYS): string {
-  const place = placeOf(number, keys);
-  return place < KEYS ? NAMES[place]! : nameOf(place);
+  const index = keyIndexOf(number, keys);
+  return index < KEYS ? NAMES[index]! : nameOf(index);
 }
 
 /** Every other operation, alternating per round so that every key is both read and written. */

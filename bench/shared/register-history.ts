@@ -117,10 +117,10 @@ class Play {
       this.#history.append({ ...common, type: 'info', value: op.value, error: 'timeout' });
     } else if (op.output === undefined) {
       this.#history.append({ ...common, type: 'fail', value: op.value, error: 'precondition-failed' });
-    } else this.#history.append({ ...common, type: 'ok', value: this.#told(op) });
+    } else this.#history.append({ ...common, type: 'ok', value: this.#resultOf(op) });
   }
 
-  #told(op: Asked): unknown {
+  #resultOf(op: Asked): unknown {
     if (!this.#lies || op.f !== 'read' || op.output === null) return op.output;
     if (this.#asked < this.#load.liesAtRatio! * this.#load.ops) return op.output;
     this.#lies = false;

@@ -40,9 +40,9 @@ export function serialTxns<T>({ txns, processes, random, store }: SerialLoad<T>)
       continue;
     }
     open.delete(seat);
-    const fate = random.unit();
-    const isInfo = fate >= FAIL_RATIO && fate < FAIL_RATIO + INFO_RATIO;
-    const happens = isInfo ? random.chance(0.5) : fate >= FAIL_RATIO;
+    const roll = random.unit();
+    const isInfo = roll >= FAIL_RATIO && roll < FAIL_RATIO + INFO_RATIO;
+    const happens = isInfo ? random.chance(0.5) : roll >= FAIL_RATIO;
     const gave = happens ? store.apply(asked) : undefined;
     if (isInfo) {
       history.append({ ...common, type: 'info', value: asked });

@@ -11,9 +11,9 @@ export interface DiskSpeed {
   readonly syncMs: number;
 }
 
-export function timedDisk(env: Env<never>, folder: string, { bytesPerS, syncMs }: DiskSpeed): Disk {
-  fs.mkdirSync(folder);
-  const at = (file: string) => path.join(folder, file);
+export function timedDisk(env: Env<never>, directory: string, { bytesPerS, syncMs }: DiskSpeed): Disk {
+  fs.mkdirSync(directory);
+  const at = (file: string) => path.join(directory, file);
   const sizeOf = (file: string) => fs.statSync(at(file), { throwIfNoEntry: false })?.size ?? 0;
   const errorOf = (file: string): DiskError | null => (fs.existsSync(at(file)) ? null : 'ENOENT');
   let freeMs = 0;
@@ -44,7 +44,7 @@ export function timedDisk(env: Env<never>, folder: string, { bytesPerS, syncMs }
     },
     append: (file, bytes, done) => disk.write(file, sizeOf(file), bytes, done),
     size: (file, done) => takes(0, () => done(errorOf(file), sizeOf(file))),
-    list: (done) => takes(0, () => done(null, fs.readdirSync(folder).sort())),
+    list: (done) => takes(0, () => done(null, fs.readdirSync(directory).sort())),
     truncate: (file, size, done) => does(() => opened(file, (each) => fs.ftruncateSync(each, size)), done),
     rename: (from, to, done) => does(() => fs.renameSync(at(from), at(to)), done),
     remove: (file, done) => does(() => fs.rmSync(at(file), { force: true }), done),

@@ -1,5 +1,5 @@
-# A suite on four pods: an Indexed Job, each of whose pods runs one shard, and a Job that puts them together.
-# docs/guides/ci.md says how to use it. Both write to one volume, so it must be ReadWriteMany.
+# A suite on four pods: an Indexed Job with one shard per pod, and a Job that merges the results. See
+# docs/guides/ci.md. Both write to one volume, so it must be ReadWriteMany.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -16,8 +16,8 @@ spec:
         - name: shard
           image: faultline
           command: [bash, -c]
-          # A pod that was evicted is started again, and goes on where the last one was. Exit codes up to 2 are
-          # verdicts: nothing that a new pod could mend.
+          # An evicted pod is replaced, and the new one resumes its shard. Exit codes up to 2 are verdicts,
+          # which a retry would not change.
           args:
             - |
               faultline suite "$SUITE" --night "$NIGHT" --shard "$((JOB_COMPLETION_INDEX + 1))/4" \

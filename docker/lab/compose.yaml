@@ -1,11 +1,11 @@
-# A whole lab: a control node, five machines with nothing but SSH on them, and what shows how a run goes.
+# A complete lab: a control node, five plain SSH hosts, Prometheus and Grafana.
 #
 #   npm run build
 #   docker compose -f docker/lab/compose.yaml up --build --detach
 #   docker compose -f docker/lab/compose.yaml exec control faultline test raft --config lab.yaml --nemesis all
 #
-# Grafana: http://localhost:3000, no login. The reports lie in the folder "runs" beside this file.
-# Where no image can be pulled, docker/base-image.sh makes the base of ours; Prometheus and Grafana must be pulled.
+# Grafana is at http://localhost:3000, without a login. Reports are in the "runs" directory next to this file.
+# Without registry access, docker/base-image.sh builds the base image; Prometheus and Grafana must be pulled.
 
 x-machine: &machine
   build:
@@ -15,14 +15,14 @@ x-machine: &machine
   depends_on:
     keys:
       condition: service_completed_successfully
-  # For the faults: the packet filter, and file systems of their own on loop devices.
+  # For fault injection: the packet filter, and file systems on loop devices.
   volumes: ['keys:/keys:ro', '/dev:/dev']
   cap_add: [NET_ADMIN, SYS_ADMIN]
   security_opt: ['apparmor:unconfined']
   device_cgroup_rules: ['b 7:* rwm', 'c 10:237 rwm']
 
 services:
-  # Makes the keys, once: one to log in with, and one by which the control node knows the hosts.
+  # Generates the login key and the host key, once.
   keys:
     build:
       context: ../..

@@ -1,4 +1,4 @@
-# Options of "faultline test" in the lab: where the hosts are, and who may know how the run goes.
+# Options for "faultline test" in the lab: the SSH hosts and the metrics endpoint.
 on: ssh
 nodes: n1,n2,n3,n4,n5
 ssh-private-key: /keys/login

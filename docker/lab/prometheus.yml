@@ -1,5 +1,5 @@
-# Asks the control node how the run goes, and the nodes how they are. Which nodes there are, each run says
-# itself in a file of its folder; here those of the latest count.
+# Scrapes the control node for run metrics, and the nodes for their own. Each run lists its nodes in a service
+# discovery file in its directory; the latest run is used.
 global:
   scrape_interval: 1s
 scrape_configs:

@@ -1,6 +1,6 @@
 /**
- * A planted bug may declare the options with which a random soak reaches it, and declares the seeds that this
- * takes. They apply where the user gave none, unless the user asks for the guided search.
+ * A planted bug may declare the options and the number of seeds with which a random soak finds it. They are
+ * defaults, and do not apply if the user requests the guided search.
  */
 import type { Catalog } from '../catalog.ts';
 import type { Search } from '../engine/soak.ts';

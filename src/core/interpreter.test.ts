@@ -121,7 +121,7 @@ describe('a generator', () => {
 
   it('that asks for nonsense is broken, and the operation is named', async () => {
     const sound = { type: 'invoke', thread: 0, timeNs: 0, f: 'read' };
-    const complaints: [unknown, RegExp][] = [
+    const messages: [unknown, RegExp][] = [
       [{ ...sound, f: undefined }, /"thread":0.*it has no f/],
       [{ ...sound, f: '' }, /it has no f/],
       [{ ...sound, timeNs: Number.NaN }, /its time is not a number/],
@@ -132,9 +132,9 @@ describe('a generator', () => {
       [{ ...sound, type: 'sleep' }, /its value is not a number of nanoseconds/],
       [{ ...sound, type: 'sleep', value: -1 }, /its value is not a number of nanoseconds/],
     ];
-    for (const [op, complaint] of complaints) {
+    for (const [op, message] of messages) {
       const run = new Stage().run(asking(op));
-      await expect(run).rejects.toThrow(complaint);
+      await expect(run).rejects.toThrow(message);
       await expect(run).rejects.toMatchObject({ code: 'generator-broken' });
     }
     await expect(new Stage().run([asking(sound), asking(sound)])).rejects.toThrow(/thread 0 is busy/);

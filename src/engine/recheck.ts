@@ -55,7 +55,7 @@ export async function nemesesOf(scenario: Scenario, catalog: Catalog): Promise<N
   return Promise.all(scenario.nemeses.map(async (name) => (await catalog.find('nemesis', name)).plugin));
 }
 
-/** The result of a run that did not come to its end, as far as its history tells. */
+/** The result of an unfinished run, derived from its history. */
 export function partialResult({ dir, scenario, history }: StoredRun, analysis: Analysis): RunResult {
   const { valid, reasons, results, faults, counts } = analysis;
   return {

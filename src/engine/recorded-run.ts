@@ -123,7 +123,7 @@ function closeQuietly(writer: RunWriter): void {
   }
 }
 
-/** Stores a failure that was found without recording. Null if the disk refuses: the verdict still stands. */
+/** Stores a failure that was found without recording. Null on a disk error; the verdict still stands. */
 export async function storeFailure(request: RecordingRequest, context: Context): Promise<RecordedRun | null> {
   try {
     return await recordedRun(request, context);

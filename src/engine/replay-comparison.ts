@@ -15,7 +15,7 @@ export interface Comparison {
   readonly storedTraceHash: string | null;
   /** Null where the stored run has no trace hash. */
   readonly sameTrace: boolean | null;
-  /** What the comparison shows, in words. */
+  /** A summary of the comparison. */
   readonly summary: string;
 }
 

@@ -23,8 +23,8 @@ export interface Timer {
 }
 
 /**
- * What a program may do to the world. `M` is the target's message type. Every `Env` of faultline has the
- * assertion methods; they are optional so that your own implementations need not.
+ * A program's interface to the outside world. `M` is the target's message type. Every `Env` of faultline has
+ * the assertion methods; they are optional so that your own implementations can omit them.
  */
 export interface Env<M> extends Partial<Assertions> {
   readonly id: NodeId;

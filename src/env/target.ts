@@ -15,7 +15,7 @@ export interface ClientProgram<M> extends Client {
 /** Makes the client of one process for one workload; it talks to `node` first. */
 export type ClientFactory<M> = (env: Env<M>, node: NodeId) => ClientProgram<M>;
 
-/** The cluster for which distances are asked. */
+/** The cluster whose latencies are queried. */
 export interface Placed {
   readonly nodes: readonly NodeId[];
   readonly settings: Settings;

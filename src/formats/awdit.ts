@@ -2,7 +2,7 @@
  * AWDIT's test format: one `r key value` or `w key value` per line; a line of `-` ends a transaction and a
  * line of `=` a session. Keys and values are integers.
  */
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
 import { type HistoryFormat, UNENDED } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
@@ -44,6 +44,6 @@ export const awdit: HistoryFormat = {
 
 function microOpOf(line: string): MicroOp {
   const match = MICRO_OP.exec(line);
-  if (match === null) throw new LineError(`neither "r key value" nor "w key value": ${shown(line)}`);
+  if (match === null) throw new LineError(`neither "r key value" nor "w key value": ${excerpt(line)}`);
   return [match[1] as 'r' | 'w', wholeNumber(match[2]!), wholeNumber(match[3]!)];
 }

@@ -4,7 +4,7 @@
  * nor report lines.
  */
 import { exactJson } from '../store/exact-json.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
 import { fieldNamed } from './field-names.ts';
@@ -44,7 +44,7 @@ export const csv: HistoryFormat = {
     const { delimiter, names } = header;
     for (let line = 0; line <= header.line; line++) nextLine(window);
     const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
-    if (twice !== undefined) throw new LineError(`the header has the column "${shown(twice)}" twice`);
+    if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
     for (let row = nextRow(window, delimiter); row !== undefined; row = nextRow(window, delimiter)) {
       if (row.every((cell) => cell === '') || row.every((cell, i) => cell === names[i])) continue;
       if (row.length < names.length || row.slice(names.length).some((cell) => cell !== '')) {
@@ -145,5 +145,5 @@ function listOf(cell: string): unknown {
   const reader = new EdnReader(new TextWindow([cell]));
   const list = reader.next();
   if (reader.next() === NOTHING && !/\b(?:None|null)\b/.test(cell)) return list;
-  throw new LineError(`a cell is neither JSON nor EDN: ${shown(cell)}`);
+  throw new LineError(`a cell is neither JSON nor EDN: ${excerpt(cell)}`);
 }

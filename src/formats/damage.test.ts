@@ -9,7 +9,7 @@ import { cases, sample as sampleOf, scaled } from '../../test/tiers.ts';
 import { BadInputError } from '../core/errors.ts';
 import { FORMAT_NAMES, type FormatName, type ReadOptions, readHistory } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
-import { Texts, told } from './testing/texts.ts';
+import { eventLines, Texts } from './testing/texts.ts';
 
 const texts = new Texts();
 afterAll(() => texts.remove());
@@ -96,7 +96,7 @@ const NO_TEXT_OF_OURS = /(is not text|damaged gzip|looks like none of the format
 /** The operations in words, or the sentence with which they are refused; anything else fails the test. */
 function outcome(file: string, readOptions: ReadOptions): string {
   try {
-    return told(readHistory(file, readOptions).history).join('\n');
+    return eventLines(readHistory(file, readOptions).history).join('\n');
   } catch (thrown) {
     if (!(thrown instanceof BadInputError)) throw thrown;
     expect(thrown.code).toBe('malformed-history');

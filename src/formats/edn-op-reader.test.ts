@@ -37,7 +37,7 @@ const micro = vectorOf(fc.tuple(fc.constantFrom(':r', ':append', ':w'), atom, re
 const txn = vectorOf(fc.array(micro, { maxLength: 3 }));
 
 function outcome(text: string, chunkBytes: number): unknown {
-  return texts.complaintOf(text, { chunkBytes }) ?? [...texts.read(text, { chunkBytes }).history];
+  return texts.errorMessageOf(text, { chunkBytes }) ?? [...texts.read(text, { chunkBytes }).history];
 }
 
 it('reads what the general reader reads, in chunks of any size', () => {

@@ -7,7 +7,7 @@
  * lists, sets sorted lists, maps objects; tags and metadata are overlooked. See
  * docs/reference/history-formats.md.
  */
-import { DEPTH_MAX, LineError, shown } from '../store/line-error.ts';
+import { DEPTH_MAX, excerpt, LineError } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { characterOf, keyOf, numberOf, sortedSet, unescaped } from './edn-values.ts';
@@ -305,7 +305,7 @@ export class EdnReader {
   #symbol(): unknown {
     const end = this.#tokenEnd(this.#at);
     const token = this.#text.slice(this.#at, end);
-    if (/^['`@~%]/.test(token)) throw new LineError(`not EDN: ${shown(token)}`);
+    if (/^['`@~%]/.test(token)) throw new LineError(`not EDN: ${excerpt(token)}`);
     this.#at = end;
     if (token === 'nil') return null;
     if (token === 'true') return true;

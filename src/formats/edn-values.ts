@@ -1,5 +1,5 @@
 /** Converts EDN atoms to JSON values: numbers, characters, escaped strings, sets and map keys. */
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 
 const WHOLE = /^[-+]?(?:0|[1-9]\d*)N?$/;
 const DECIMAL = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
@@ -20,7 +20,7 @@ export function numberOf(token: string): number | string {
   const hexadecimal = HEXADECIMAL.exec(token);
   if (hexadecimal !== null) return wholeNumber(`${hexadecimal[1]}${BigInt(`0x${hexadecimal[2]}`)}`);
   if (SIGN_SYMBOL.test(token)) return token;
-  throw new LineError(`not a number: ${shown(token)}`);
+  throw new LineError(`not a number: ${excerpt(token)}`);
 }
 
 /** Decimal digits with an optional sign: a number if exact, otherwise a string. */
@@ -45,7 +45,7 @@ export function characterOf(name: string): string {
   if (named !== undefined) return named;
   if (/^u[0-9a-fA-F]{4}$/.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 16));
   if (/^o[0-3]?[0-7]{1,2}$/.test(name)) return String.fromCharCode(Number.parseInt(name.slice(1), 8));
-  throw new LineError(`not a character: \\${shown(name)}`);
+  throw new LineError(`not a character: \\${excerpt(name)}`);
 }
 
 const ESCAPE = /\\(?:u([0-9a-fA-F]{4})|([0-3][0-7]{2}|[0-7]{1,2})|([\s\S]))/g;

@@ -2,7 +2,7 @@
  * Jepsen's history.edn: a sequence of maps, or one vector or list of them, with any line breaks. Porcupine's
  * key-value histories are such maps too, with a `:key`.
  */
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { EdnOpReader } from './edn-op-reader.ts';
@@ -61,16 +61,16 @@ function readEdnItems(window: TextWindow, sink: RecordSink): void {
   }
   reader.skip();
   const more = reader.next();
-  if (more !== NOTHING) throw new LineError(`there is more after the end of the list: ${excerpt(more)}`);
+  if (more !== NOTHING) throw new LineError(`there is more after the end of the list: ${valueExcerpt(more)}`);
 }
 
 function recordOf(value: unknown): OpFields {
   if (isRecord(value)) return value;
   throw new LineError(
-    `not an operation but ${excerpt(value)}; a history is a list of maps, or maps in a row`,
+    `not an operation but ${valueExcerpt(value)}; a history is a list of maps, or maps in a row`,
   );
 }
 
-function excerpt(value: unknown): string {
-  return shown(JSON.stringify(value));
+function valueExcerpt(value: unknown): string {
+  return excerpt(JSON.stringify(value));
 }

@@ -3,7 +3,7 @@
  * keys that it read or wrote, and each key is checked as a register. A violation on one key is a violation of
  * the whole store; the converse does not hold, so the notes say what is left unchecked.
  */
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { HistoryFormat } from './format.ts';
 import { readJsonItems } from './json-items.ts';
@@ -46,7 +46,7 @@ function accessesOf(operation: OpFields): Access[] {
   const [request, response] = [partOf(operation, 'Input'), partOf(operation, 'Output')];
   if (!REQUESTS.includes(request.Type))
     throw new LineError(
-      `not an etcd request: "Input.Type" is ${shown(String(JSON.stringify(request.Type)))}`,
+      `not an etcd request: "Input.Type" is ${excerpt(String(JSON.stringify(request.Type)))}`,
     );
   // The server rejected the request.
   if (response.ClientError) return [];

@@ -4,7 +4,7 @@
  */
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 
 /** Synonyms in lower case, without `_` and `-`. `start` and `end` are those of call/return records. */
@@ -134,8 +134,8 @@ export class FieldNames {
       const { field, rank } = this.#meaningOf(name)!;
       const other = names[field]!;
       if (rank === rankOf(other)) {
-        const both = `"${shown(other)}" or "${shown(name)}"`;
-        throw new LineError(`"${field}" could be ${both}; choose with --fields ${field}=${shown(other)}`);
+        const both = `"${excerpt(other)}" or "${excerpt(name)}"`;
+        throw new LineError(`"${field}" could be ${both}; choose with --fields ${field}=${excerpt(other)}`);
       }
       if (rank < rankOf(other)) names[field] = name;
       this.#ignore(rank < rankOf(other) ? other : name);
@@ -173,7 +173,7 @@ export class FieldNames {
   }
 
   notes(): string[] {
-    const renamed = [...this.#renamed].map(([field, name]) => `${field}=${shown(name)}`).join(',');
+    const renamed = [...this.#renamed].map(([field, name]) => `${field}=${excerpt(name)}`).join(',');
     return [
       ...(renamed === '' ? [] : [`fields are read as with --fields ${renamed}`]),
       ...(this.ignored === ''
@@ -192,7 +192,7 @@ export function missingField(field: Field, expected: string, record: OpFields): 
 }
 
 function listOf(names: readonly string[]): string {
-  const first = names.slice(0, NAMES_SHOWN_MAX).map((name) => `"${shown(name)}"`);
+  const first = names.slice(0, NAMES_SHOWN_MAX).map((name) => `"${excerpt(name)}"`);
   return [...first, ...(names.length > NAMES_SHOWN_MAX ? ['…'] : [])].join(', ');
 }
 

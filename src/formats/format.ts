@@ -16,7 +16,7 @@ export interface RecordSink {
   /** The records that follow are final reads, made after the system had time to converge. */
   startFinalPhase(): void;
   /** Reports an assumption. */
-  note(sentence: string): void;
+  note(message: string): void;
 }
 
 export interface HistoryFormat {

@@ -1,7 +1,7 @@
 /** What a format leaves open: keys inside of values, times that lag, processes that are nobody's, faults. */
 import { afterAll, describe, expect, it } from 'vitest';
 import type { KeyTuplesOption } from './key-tuples.ts';
-import { Texts, told } from './testing/texts.ts';
+import { eventLines, Texts } from './testing/texts.ts';
 
 const texts = new Texts();
 afterAll(() => texts.remove());
@@ -17,14 +17,14 @@ function ednOf(...ops: readonly string[]): string {
     .join('');
 }
 
-const DOUBT =
+const CAVEAT =
   'every value is a pair, but nothing shows that these are [key value] tuples; --key-tuples yes takes them apart';
 const NO_TIMES = 'there are no times: the order of the operations is taken as time, 1 ms each';
 
 describe('[key value] tuples', () => {
   const read = (keyTuples: KeyTuplesOption, ...ops: readonly string[]) => {
     const { history, notes } = texts.read(ednOf(...ops), { keyTuples });
-    return { told: told(history), notes: notes.filter((note) => note !== NO_TIMES) };
+    return { eventLines: eventLines(history), notes: notes.filter((note) => note !== NO_TIMES) };
   };
   const READ = ['0 invoke read [:x nil]', '0 ok read [:x 1]'];
   const CAS = ['0 invoke cas [1 2]', '0 ok cas [1 2]'];
@@ -32,54 +32,54 @@ describe('[key value] tuples', () => {
 
   it('are shown by a read of nothing, or by a pair in a pair', () => {
     expect(read('auto', ...READ)).toEqual({
-      told: ['0 invoke read null key "x"', '0 ok read 1 key "x"'],
+      eventLines: ['0 invoke read null key "x"', '0 ok read 1 key "x"'],
       notes: ['values are [key value] tuples: 1 independent key'],
     });
     expect(read('auto', ...KEYED_CAS)).toEqual({
-      told: ['0 invoke cas [1,2] key 7', '0 info cas null key 7'],
+      eventLines: ['0 invoke cas [1,2] key 7', '0 info cas null key 7'],
       notes: ['values are [key value] tuples: 1 independent key'],
     });
   });
 
   it('show it for all operations, also for those before', () => {
-    const { told, notes } = read('auto', '1 invoke write [:y 3]', '1 ok write [:y 3]', ...READ);
-    expect(told[0]).toBe('1 invoke write 3 key "y"');
+    const { eventLines, notes } = read('auto', '1 invoke write [:y 3]', '1 ok write [:y 3]', ...READ);
+    expect(eventLines[0]).toBe('1 invoke write 3 key "y"');
     expect(notes).toEqual(['values are [key value] tuples: 2 independent keys']);
   });
 
   it('are in doubt where every value is a pair and nothing shows more', () => {
     expect(read('auto', ...CAS)).toEqual({
-      told: ['0 invoke cas [1,2]', '0 ok cas [1,2]'],
-      notes: [DOUBT],
+      eventLines: ['0 invoke cas [1,2]', '0 ok cas [1,2]'],
+      notes: [CAVEAT],
     });
   });
 
   it('are none where one value is no pair, or an end has another key, or there is a key', () => {
     const ends = ['1 invoke read [:x nil]', '1 ok read [:y 1]'];
-    expect(read('auto', ...READ, '1 invoke write 5').told[0]).toBe('0 invoke read ["x",null]');
-    expect(read('auto', ...ends).told[0]).toBe('1 invoke read ["x",null]');
+    expect(read('auto', ...READ, '1 invoke write 5').eventLines[0]).toBe('0 invoke read ["x",null]');
+    expect(read('auto', ...ends).eventLines[0]).toBe('1 invoke read ["x",null]');
     const keyed = ednOf(...READ).replaceAll(':f', ':key 5, :f');
-    expect(told(texts.read(keyed).history)[0]).toBe('0 invoke read ["x",null] key 5');
+    expect(eventLines(texts.read(keyed).history)[0]).toBe('0 invoke read ["x",null] key 5');
     const micros = '0 invoke txn [[:append 1 2] [:r 1 nil]]';
     expect(read('auto', micros)).toEqual({
-      told: ['0 invoke txn [["append",1,2],["r",1,null]]'],
+      eventLines: ['0 invoke txn [["append",1,2],["r",1,null]]'],
       notes: [],
     });
   });
 
   it('are whatever the user says', () => {
-    expect(read('yes', ...CAS).told).toEqual(['0 invoke cas 2 key 1', '0 ok cas 2 key 1']);
+    expect(read('yes', ...CAS).eventLines).toEqual(['0 invoke cas 2 key 1', '0 ok cas 2 key 1']);
     expect(read('no', ...READ)).toEqual({
-      told: ['0 invoke read ["x",null]', '0 ok read ["x",1]'],
+      eventLines: ['0 invoke read ["x",null]', '0 ok read ["x",1]'],
       notes: [],
     });
-    expect(texts.complaintOf(ednOf(...READ, '1 invoke write 5'), { keyTuples: 'yes' })).toBe(
+    expect(texts.errorMessageOf(ednOf(...READ, '1 invoke write 5'), { keyTuples: 'yes' })).toBe(
       'line 3: the value of write is 5, and not a [key value] tuple',
     );
   });
 
   it('are no matter of the nemesis', () => {
-    expect(read('yes', ':nemesis info kill :n1', ...READ, ':nemesis info kill nil').told).toEqual([
+    expect(read('yes', ':nemesis info kill :n1', ...READ, ':nemesis info kill nil').eventLines).toEqual([
       'nemesis invoke kill "n1"',
       '0 invoke read null key "x"',
       '0 ok read 1 key "x"',
@@ -101,7 +101,7 @@ describe('times', () => {
 
   it('that lag by more are of another order', () => {
     const far = ednOf('0 invoke read nil @100000402', '1 invoke read nil @401');
-    expect(texts.complaintOf(far)).toBe(
+    expect(texts.errorMessageOf(far)).toBe(
       'line 2: time runs backwards: 401 comes after 100000402 ' +
         '(--ignore-times takes the order of the lines, --sort-by-time that of the times)',
     );
@@ -112,13 +112,13 @@ describe('times', () => {
   it('may not lag in JSON Lines, where nobody takes them beforehand', () => {
     const line = (time: number, process: number) =>
       `${JSON.stringify({ type: 'invoke', process, f: 'read', time })}\n`;
-    expect(texts.complaintOf(line(2, 0) + line(1, 1))).toMatch(
+    expect(texts.errorMessageOf(line(2, 0) + line(1, 1))).toMatch(
       /^line 2: time runs backwards: 1 comes after 2/,
     );
   });
 
   it('are of all operations or of none: the first decides', () => {
-    expect(texts.complaintOf(ednOf('0 invoke read nil @5', '0 ok read 1'))).toMatch(
+    expect(texts.errorMessageOf(ednOf('0 invoke read nil @5', '0 ok read 1'))).toMatch(
       /^line 2: "time" is missing/,
     );
     const { history, notes } = texts.read(ednOf('0 invoke read nil @-1', '0 ok read 1 @-1'));
@@ -139,15 +139,15 @@ describe('a process that is nobody', () => {
     const { history, notes } = texts.read(
       ednOf('nil invoke write 1', 'nil invoke write 2', '0 invoke read nil'),
     );
-    expect(told(history)).toEqual(['0 invoke read null']);
+    expect(eventLines(history)).toEqual(['0 invoke read null']);
     expect(notes).toContain('invocations whose process is null are skipped, as in Jepsen: 2');
   });
 
   it('ends nothing', () => {
-    expect(texts.complaintOf(ednOf('nil invoke write 1', 'nil ok write 1'))).toBe(
+    expect(texts.errorMessageOf(ednOf('nil invoke write 1', 'nil ok write 1'))).toBe(
       'line 2: "process" is null; it must be an integer from 0 or "nemesis"',
     );
-    expect(texts.complaintOf(`${ednOf('0 invoke read nil')}{:type :ok, :f :read}`)).toMatch(
+    expect(texts.errorMessageOf(`${ednOf('0 invoke read nil')}{:type :ok, :f :read}`)).toMatch(
       /^line 2: "process" is missing/,
     );
   });
@@ -163,7 +163,7 @@ describe('faults', () => {
         ':nemesis info start nil',
       ),
     );
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       'nemesis invoke start null',
       'nemesis info start null',
       'nemesis invoke stop null',

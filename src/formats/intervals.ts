@@ -3,7 +3,7 @@
  * Porcupine leaves `Input` and `Output` to the user, so only their common shapes are understood.
  */
 import type { CompletionType } from '../core/op.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { type FieldNames, fieldNamed, missingField, type NamedFields } from './field-names.ts';
 import { falseFlagOf, functionOf, isError, isRead, typeOf } from './vocabulary.ts';
@@ -50,14 +50,14 @@ export function callOf(fields: NamedFields, record: OpFields, names: FieldNames)
   if (f === 'cas' && (output === false || /^swapped/i.test(flag ?? '') || falseFlagOf(output) !== undefined))
     return { ...call, outcome: 'fail' };
   if (flag !== undefined || (output === false && !isRead(f) && argument !== false && f !== 'contains')) {
-    const what = flag === undefined ? 'its output' : `"${shown(flag)}"`;
+    const what = flag === undefined ? 'its output' : `"${excerpt(flag)}"`;
     const rule = 'give each record a "type": ok, fail if it had no effect, or info if that is unknown';
     if (outcome === undefined) throw new LineError(`${what} is false, which is ambiguous; ${rule}`);
   }
   if (isStructure && valueNamed(output, FOUND) === false) return { ...call, outcome: 'ok', result: null };
   if (!isRead(f)) return { ...call, outcome: 'ok', result: resultOfUpdate(call, returned.value) };
   if (isStructure && returned.value === undefined && hasData(output)) {
-    const example = `--fields output=Output.${shown(Object.keys(output)[0]!)}`;
+    const example = `--fields output=Output.${excerpt(Object.keys(output)[0]!)}`;
     throw new LineError(`the output of ${f} has no "value"; name the field that was read, as in ${example}`);
   }
   // A flat record has one value column, for what is written and for what is read.
@@ -79,7 +79,7 @@ function functionNamed(name: unknown, record: OpFields): unknown {
   if (typeof name === 'string') return KEY_VALUE_SYNONYMS.get(name.toLowerCase()) ?? functionOf(name);
   const why = 'the numbers of operations differ between programs';
   throw new LineError(
-    `the operation is ${shown(JSON.stringify(name))}; ${why}, so write a name such as "get" or "put"`,
+    `the operation is ${excerpt(JSON.stringify(name))}; ${why}, so write a name such as "get" or "put"`,
   );
 }
 

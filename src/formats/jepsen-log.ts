@@ -4,7 +4,7 @@
  * tabs or, once copied from a terminal, by spaces. Other lines are skipped and counted, unless they show that
  * operations are missing.
  */
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
@@ -112,14 +112,15 @@ class Log {
   #skip(line: string, window: TextWindow): void {
     const last = this.#last;
     if (!this.#hasEnded && LIKE_OPERATION.test(line))
-      throw new LineError(`not a whole operation (process, :type, :f and value): ${shown(line)}`);
+      throw new LineError(`not a whole operation (process, :type, :f and value): ${excerpt(line)}`);
     this.#hasEnded ||= TEST_ENDS.test(line);
     this.#isMaelstrom ||= line.includes(' maelstrom.');
     this.#skipped++;
     if (last === undefined) return;
     if (window.isUnended && !this.#hasEnded && (line[0] === last[0] || /^\d/.test(line)))
-      throw new LineError(`the last line was cut off: ${shown(line)}`);
-    if (ELLIPSIS.test(line)) this.#gap ??= `operations are missing: line ${window.line} is "${shown(line)}"`;
+      throw new LineError(`the last line was cut off: ${excerpt(line)}`);
+    if (ELLIPSIS.test(line))
+      this.#gap ??= `operations are missing: line ${window.line} is "${excerpt(line)}"`;
     if (TEST_STARTS.test(line))
       this.#gap ??= `another test starts at line ${window.line}; check each on its own`;
     if (this.#isMaelstrom && FINAL_PHASE.test(line)) this.#sink.startFinalPhase();

@@ -4,7 +4,7 @@
  * a whole.
  */
 import { exactJson, jsonStringEnd } from '../store/exact-json.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 
@@ -30,7 +30,7 @@ export function readJsonItems(window: TextWindow, take: (fields: OpFields) => vo
   }
   if (isList) window.at++;
   if (!Number.isNaN(nextSign(window))) {
-    throw new LineError(`there is more text after the end of the list: ${excerpt(window)}`);
+    throw new LineError(`there is more text after the end of the list: ${upcomingText(window)}`);
   }
 }
 
@@ -60,7 +60,7 @@ function nextSign(window: TextWindow): number {
 
 function goOver(window: TextWindow, { sign, wanted, name }: { sign: number; wanted: number; name: string }) {
   if (Number.isNaN(sign)) throw cutOff('the list');
-  if (sign !== wanted) throw new LineError(`${name} should stand before ${excerpt(window)}`);
+  if (sign !== wanted) throw new LineError(`${name} should stand before ${upcomingText(window)}`);
   window.at++;
   nextSign(window);
 }
@@ -69,7 +69,8 @@ function nextObject(window: TextWindow): OpFields {
   for (;;) {
     const { text, at } = window;
     if (at >= text.length) throw cutOff('the list');
-    if (text.charCodeAt(at) !== OPEN_OBJECT) throw new LineError(`not an operation but ${excerpt(window)}`);
+    if (text.charCodeAt(at) !== OPEN_OBJECT)
+      throw new LineError(`not an operation but ${upcomingText(window)}`);
     const end = objectEnd(text, at);
     if (end >= 0) {
       window.at = end;
@@ -97,16 +98,16 @@ function parsed(text: string): OpFields {
     value = exactJson(text);
   } catch (thrown) {
     if (thrown instanceof LineError) throw thrown;
-    throw new LineError(`not JSON: ${shown(text)}`);
+    throw new LineError(`not JSON: ${excerpt(text)}`);
   }
   if (isRecord(value)) return value;
-  throw new LineError(`not an operation but ${shown(text)}`);
+  throw new LineError(`not an operation but ${excerpt(text)}`);
 }
 
 /** The rest of the line, truncated. */
-function excerpt(window: TextWindow): string {
+function upcomingText(window: TextWindow): string {
   while (window.text.length - window.at < EXCERPT_CHARS && window.more());
-  return shown(window.text.slice(window.at, window.at + EXCERPT_CHARS).split('\n', 1)[0]!);
+  return excerpt(window.text.slice(window.at, window.at + EXCERPT_CHARS).split('\n', 1)[0]!);
 }
 
 function cutOff(what: string): LineError {

@@ -8,7 +8,7 @@
 import { History } from '../core/history.ts';
 import type { Key } from '../core/op.ts';
 import type { HistoryBuilder } from '../store/history-builder.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields, type ParsedOp } from '../store/op-parser.ts';
 
 export type KeyTuplesOption = 'auto' | 'yes' | 'no';
@@ -41,7 +41,7 @@ export class KeyTuples {
     if (op.value === null && openKey !== undefined) return { ...op, key: openKey };
     const tuple = tupleOf(op.f, op.value);
     if (tuple === undefined) {
-      const text = shown(JSON.stringify(op.value));
+      const text = excerpt(JSON.stringify(op.value));
       throw new LineError(`the value of ${op.f} is ${text}, and not a [key value] tuple`);
     }
     this.#count++;
@@ -76,8 +76,8 @@ export class KeyTuples {
       return { history: keyed, notes: [`values are [key value] tuples: ${keys}`] };
     }
     if (!this.#fits || this.#count === 0) return { history, notes: [] };
-    const doubt = 'every value is a pair, but nothing shows that these are [key value] tuples';
-    return { history, notes: [`${doubt}; --key-tuples yes takes them apart`] };
+    const caveat = 'every value is a pair, but nothing shows that these are [key value] tuples';
+    return { history, notes: [`${caveat}; --key-tuples yes takes them apart`] };
   }
 }
 

@@ -4,7 +4,7 @@
  * initial state, which is null here.
  */
 import type { Key } from '../core/op.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
 import type { HistoryFormat, RecordSink } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
@@ -43,7 +43,7 @@ class Reading {
 
   add(line: string): void {
     const match = MICRO_OP.exec(line);
-    if (match === null) throw new LineError(`not w(key,value,session,transaction): ${shown(line)}`);
+    if (match === null) throw new LineError(`not w(key,value,session,transaction): ${excerpt(line)}`);
     const [, f, key, value, session, txn] = match as unknown as [
       string,
       'r' | 'w',

@@ -1,6 +1,6 @@
 /** Gives every client a process number, whether the file has numbers, names or no processes at all. */
 import type { OpType, ProcessId } from '../core/op.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { PROCESS_MAX, processField } from '../store/op-parser.ts';
 
 const NAMES_SHOWN_MAX = 8;
@@ -61,12 +61,12 @@ export class Processes {
 
   #mixed(process: unknown): LineError {
     const above = { number: 'have numbers', name: 'have names', absent: 'have none' }[this.#style!];
-    return new LineError(`"process" is ${shown(JSON.stringify(process))}, but the clients above ${above}`);
+    return new LineError(`"process" is ${excerpt(JSON.stringify(process))}, but the clients above ${above}`);
   }
 
   notes(): string[] {
     if (this.#style !== 'name') return [];
-    const pairs = [...this.#names].slice(0, NAMES_SHOWN_MAX).map(([id, name]) => `${shown(name)} is ${id}`);
+    const pairs = [...this.#names].slice(0, NAMES_SHOWN_MAX).map(([id, name]) => `${excerpt(name)} is ${id}`);
     return [`processes are numbered: ${pairs.join(', ')}${this.#names.size > NAMES_SHOWN_MAX ? ', …' : ''}`];
   }
 }

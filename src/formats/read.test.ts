@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { FORMAT_NAMES, FORMATS, formatNamed } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
-import { Texts, told } from './testing/texts.ts';
+import { eventLines, Texts } from './testing/texts.ts';
 
 const texts = new Texts();
 afterAll(() => texts.remove());
@@ -14,11 +14,11 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   it('is recognized by its content, whatever the ends of lines, blanks and a byte order mark', () => {
     expect(texts.read(text).format).toBe(name);
     expect(texts.read(`\uFEFF\n  \n${text}`).format).toBe(name);
-    expect(told(texts.read(text.replaceAll('\n', '\r')).history)).toEqual(told(history));
+    expect(eventLines(texts.read(text.replaceAll('\n', '\r')).history)).toEqual(eventLines(history));
     const windows = texts.read(text.replaceAll('\n', '\r\n'));
-    expect({ format: windows.format, told: told(windows.history) }).toEqual({
+    expect({ format: windows.format, eventLines: eventLines(windows.history) }).toEqual({
       format: name,
-      told: told(history),
+      eventLines: eventLines(history),
     });
   });
 
@@ -33,7 +33,7 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   it('is read as what the user says that it is', () => {
     expect(texts.read(text, { format: name }).format).toBe(name);
     if (name === 'etcd' || name === 'porcupine-json') {
-      expect(texts.complaintOf(text, { ignoreTimes: true })).toMatch(/ordered only by their times/);
+      expect(texts.errorMessageOf(text, { ignoreTimes: true })).toMatch(/ordered only by their times/);
       return;
     }
     expect([...texts.read(text, { ignoreTimes: true }).history].map(({ timeNs }) => timeNs)).toEqual(
@@ -48,7 +48,7 @@ describe('what comes out', () => {
   it('of JSON Lines is what stands there', () => {
     const { history, notes } = historyOf('jsonl');
     expect(notes).toEqual([]);
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke write "ä \\"1\\"" key "x"',
       '0 ok write "ä \\"1\\"" key "x"',
       'nemesis invoke kill ["n1"]',
@@ -60,7 +60,7 @@ describe('what comes out', () => {
 
   it("of Jepsen's EDN has names for keywords, and faults with a beginning and an end", () => {
     const { history, notes, realtime } = historyOf('edn');
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke txn [["append","x",1],["r",2,null]]',
       '0 ok txn [["append","x",1],["r",2,[1,2,3]]]',
       'nemesis invoke start {"nodes":["n1","n2"]}',
@@ -75,7 +75,7 @@ describe('what comes out', () => {
 
   it("of elle-cli's JSON has names without colons, and transactions named so", () => {
     const { history, notes } = historyOf('elle-json');
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke txn [["append","k}",1],["r",2,null]]',
       '0 ok txn [["append","k}",1],["r",2,[1,2]]]',
       '1 invoke txn [["r",2,null]]',
@@ -89,7 +89,7 @@ describe('what comes out', () => {
 
   it("of Jepsen's log has only the lines of operations", () => {
     const { history, notes } = historyOf('jepsen-log');
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke write 4',
       '0 ok write 4',
       '1 invoke cas [4,1]',
@@ -105,7 +105,7 @@ describe('what comes out', () => {
   });
 
   it("of Porcupine's text has keys", () => {
-    expect(told(historyOf('porcupine-kv').history)).toEqual([
+    expect(eventLines(historyOf('porcupine-kv').history)).toEqual([
       '0 invoke append "x 0 ø y" key "7"',
       '0 ok append "x 0 ø y" key "7"',
       '1 invoke get null key "7"',
@@ -115,7 +115,7 @@ describe('what comes out', () => {
 
   it("of Plume's text has a process a session, initial reads, and what was aborted", () => {
     const { history, notes, realtime } = historyOf('plume');
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke txn [["w",1,5],["r",2,null]]',
       '1 invoke txn [["w",1,6]]',
       '0 ok txn [["w",1,5],["r",2,null]]',
@@ -135,7 +135,7 @@ describe('what comes out', () => {
 
   it("of AWDIT's text has a process a session", () => {
     const { history, realtime } = historyOf('awdit');
-    expect(told(history)).toEqual([
+    expect(eventLines(history)).toEqual([
       '0 invoke txn [["r",1,null],["w",2,7]]',
       '1 invoke txn [["r",2,null]]',
       '0 ok txn [["r",1,0],["w",2,7]]',
@@ -159,18 +159,18 @@ describe('recognition', () => {
     const other =
       '{"type":"invoke","process":0,"f":"read"}\n{"type":"ok","process":0,"f":"read","value":1}\n';
     const { format, history } = texts.read(other);
-    expect({ format, told: told(history) }).toEqual({
+    expect({ format, eventLines: eventLines(history) }).toEqual({
       format: 'elle-json',
-      told: ['0 invoke read null', '0 ok read 1'],
+      eventLines: ['0 invoke read null', '0 ok read 1'],
     });
   });
 
   it('refuses what looks like nothing that is known', () => {
-    expect(texts.complaintOf('once upon a time')).toBe(
+    expect(texts.errorMessageOf('once upon a time')).toBe(
       `FILE looks like none of the formats that are read: ${FORMAT_NAMES.join(', ')}; --format says which it is`,
     );
-    expect(texts.complaintOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 1, 2))).toBe('FILE is not text');
-    expect(texts.complaintOf('JEPSEN\0\0\0')).toBe(
+    expect(texts.errorMessageOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 1, 2))).toBe('FILE is not text');
+    expect(texts.errorMessageOf('JEPSEN\0\0\0')).toBe(
       "FILE is not text but a binary file of Jepsen's store; check the history.edn beside it",
     );
   });

@@ -217,8 +217,8 @@ function binaryKind(head: string, path: string): string {
   return /^(?:[ -~]\0|\0[ -~]){4}/.test(head) ? ' in UTF-8; it may be UTF-16 without a byte order mark' : '';
 }
 
-function notRecognized(sentence: string): BadInputError {
-  return new BadInputError('malformed-history', sentence);
+function notRecognized(message: string): BadInputError {
+  return new BadInputError('malformed-history', message);
 }
 
 /** Points out that the text looks like another format than the given one. */

@@ -8,7 +8,7 @@ import { cases } from '../../test/tiers.ts';
 import type { History } from '../core/history.ts';
 import { type ReadOptions, readHistory } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
-import { Texts, told } from './testing/texts.ts';
+import { eventLines, Texts } from './testing/texts.ts';
 
 const texts = new Texts();
 afterAll(() => texts.remove());
@@ -16,9 +16,10 @@ afterAll(() => texts.remove());
 type Fields = Record<string, unknown>;
 const jsonLines = (records: readonly Fields[]) => records.map((each) => `${JSON.stringify(each)}\n`).join('');
 const read = (records: readonly Fields[], options?: ReadOptions) => texts.read(jsonLines(records), options);
-const events = (records: readonly Fields[], options?: ReadOptions) => told(read(records, options).history);
+const events = (records: readonly Fields[], options?: ReadOptions) =>
+  eventLines(read(records, options).history);
 const errorOf = (records: readonly Fields[], options?: ReadOptions) =>
-  texts.complaintOf(jsonLines(records), options);
+  texts.errorMessageOf(jsonLines(records), options);
 const timesOf = (history: History) => [...history].map(({ timeNs }) => timeNs);
 
 const RECORDS: readonly Fields[] = [
@@ -151,7 +152,7 @@ describe('times', () => {
           `{:index ${i} :type :${type} :process ${process} :f :${f} :time ${times[i]}}`,
       ).join('\n');
     expect(timesOf(texts.read(edn([5e9, 1e9, 6e9, 7e9])).history)).toEqual([5e9, 5e9, 6e9, 7e9]);
-    expect(texts.complaintOf(edn([1e9, 5e9, 2e9, 7e9]))).toMatch(/^line 3: time runs backwards/);
+    expect(texts.errorMessageOf(edn([1e9, 5e9, 2e9, 7e9]))).toMatch(/^line 3: time runs backwards/);
   });
 });
 
@@ -170,7 +171,7 @@ describe('processes', () => {
 
   it('of completions without invocations have no real-time order', () => {
     const { history, realtime } = read(RECORDS.slice(2));
-    expect(told(history)).toEqual([0, 2, 1, 3].map((i) => EVENTS[i]));
+    expect(eventLines(history)).toEqual([0, 2, 1, 3].map((i) => EVENTS[i]));
     expect(realtime).toBe(false);
   });
 });
@@ -245,7 +246,7 @@ describe('CSV', () => {
       'ok|0|cas|[1 2]',
       'invoke|0|write|"a ""b""\r\nc"',
     ];
-    expect(told(texts.read(rows.join('\r\n').replaceAll('|', delimiter)).history)).toEqual([
+    expect(eventLines(texts.read(rows.join('\r\n').replaceAll('|', delimiter)).history)).toEqual([
       '0 invoke cas [1,2]',
       '0 ok cas [1,2]',
       '0 invoke write "a \\"b\\"\\r\\nc"',
@@ -253,7 +254,7 @@ describe('CSV', () => {
   });
 
   it('rejects a row with another number of cells', () => {
-    expect(texts.complaintOf('type,process,f,value\ninvoke,0,cas,[1,2]\n')).toMatch(
+    expect(texts.errorMessageOf('type,process,f,value\ninvoke,0,cas,[1,2]\n')).toMatch(
       /^line 2: the row has 5 cells.*quote/,
     );
   });
@@ -266,12 +267,12 @@ describe('logs', () => {
 
   it('may have colours, and end with the verdict', () => {
     const { history } = texts.read(`\x1B[32m${write.replaceAll('\n', '\x1B[0m\n')}Everything looks good!`);
-    expect(told(history)).toEqual(['0 invoke write 1', '0 ok write 1']);
+    expect(eventLines(history)).toEqual(['0 invoke write 1', '0 ok write 1']);
   });
 
   it('keep the value of a fault as text if it is not EDN', () => {
     const { history } = texts.read(line(':nemesis\t:info\t:kill\t[#<Atom@1: 2>]'));
-    expect(told(history)).toEqual(['nemesis invoke kill "[#<Atom@1: 2>]"']);
+    expect(eventLines(history)).toEqual(['nemesis invoke kill "[#<Atom@1: 2>]"']);
   });
 
   it("mark Maelstrom's final reads", () => {
@@ -288,17 +289,17 @@ describe('logs', () => {
     [line('0 :ok :read 1', 'my.logger'), /^line 3: not a whole operation/],
     [line('0 :invoke :write [1 2 ...]'), /^line 3: the value was abbreviated/],
   ])('are rejected where operations would be lost: %j', (middle, message) => {
-    expect(texts.complaintOf(write + middle + write)).toMatch(message);
+    expect(texts.errorMessageOf(write + middle + write)).toMatch(message);
   });
 });
 
 describe('sources', () => {
-  const expected = told(texts.read(SAMPLES.edn).history);
+  const expected = eventLines(texts.read(SAMPLES.edn).history);
 
   it('may be gzip or UTF-16', () => {
     const utf16 = Buffer.from(`\uFEFF${SAMPLES.edn}`, 'utf16le');
     for (const bytes of [gzipSync(SAMPLES.edn), utf16, Buffer.from(utf16).swap16()])
-      expect(told(texts.read(bytes, { chunkBytes: 7 }).history)).toEqual(expected);
+      expect(eventLines(texts.read(bytes, { chunkBytes: 7 }).history)).toEqual(expected);
   });
 
   it('of an etcd report are the files of all clients', () => {
@@ -309,7 +310,7 @@ describe('sources', () => {
       writeFileSync(file, text);
       return file;
     });
-    expect(told(readHistory(report).history)).toEqual([
+    expect(eventLines(readHistory(report).history)).toEqual([
       '1 invoke write "7" key "a"',
       '2 invoke read null key "a"',
       '1 ok write "7" key "a"',

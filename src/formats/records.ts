@@ -6,7 +6,7 @@
 import type { History } from '../core/history.ts';
 import type { OpType, ProcessId } from '../core/op.ts';
 import { TxnBuffer } from '../core/txn-buffer.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields } from '../store/op-parser.ts';
 import { type FieldMapping, FieldNames, missingField, type NamedFields } from './field-names.ts';
 import type { RecordSink } from './format.ts';
@@ -88,8 +88,8 @@ export class Records implements RecordSink {
     this.#intake = new Intake({ keyTuples: options.keyTuples });
   }
 
-  note(sentence: string): void {
-    if (!this.#notes.includes(sentence)) this.#notes.push(sentence);
+  note(message: string): void {
+    if (!this.#notes.includes(message)) this.#notes.push(message);
   }
 
   startFinalPhase(): void {
@@ -173,7 +173,7 @@ export class Records implements RecordSink {
     const isSorted = this.#options.order === 'times';
     if (this.#shape === undefined) {
       this.#shape = type === 'invoke' || isSorted ? 'events' : 'completions';
-      const message = `process ${process} ends ${shown(String(f ?? 'txn'))} (${type}), which it never invoked`;
+      const message = `process ${process} ends ${excerpt(String(f ?? 'txn'))} (${type}), which it never invoked`;
       if (this.#shape === 'completions') this.#orphan = new EarlierLineError(message, this.#options.line());
     }
     if (value !== undefined) this.#hasValues = true;

@@ -3,7 +3,7 @@
  * that cannot be inferred is not an error here; it is reported to the checkers that measure durations.
  */
 import type { History } from '../core/history.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 
 const UNITS = {
   ns: { ns: 1, name: 'nanoseconds' },
@@ -87,7 +87,7 @@ export class Times {
 
 function badTime(field: string, time: unknown, expected: string): LineError {
   const hint = field === 'time' ? ' (--ignore-times takes the order of the lines instead)' : '';
-  return new LineError(`"${field}" is ${shown(JSON.stringify(time))}; it must be ${expected}${hint}`);
+  return new LineError(`"${field}" is ${excerpt(JSON.stringify(time))}; it must be ${expected}${hint}`);
 }
 
 export function unitNs(unit: TimeUnit): number {

@@ -1,6 +1,6 @@
 /** Other tools' spellings of operation types, function names and results. */
 import type { OpType } from '../core/op.ts';
-import { LineError, shown } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields, typeField } from '../store/op-parser.ts';
 
 /** `error` is absent on purpose: it does not say whether the operation may have taken effect. */
@@ -64,17 +64,17 @@ export function falseFlagOf(record: unknown): string | undefined {
 export function checkSuccess(f: string, argument: unknown, result: unknown): void {
   if (!UPDATES.has(f) || (result !== false && falseFlagOf(result) === undefined)) return;
   if (JSON.stringify(argument) === JSON.stringify(result)) return;
-  throw notApplied(f, `its result is ${shown(JSON.stringify(result))}`);
+  throw notApplied(f, `its result is ${excerpt(JSON.stringify(result))}`);
 }
 
 /** The same for an `ok` that says so beside its value, as in `"success": false`. */
 export function checkFlags(f: unknown, output: unknown, record: OpFields): void {
   const flag = falseFlagOf(record);
-  if (flag !== undefined) throw notApplied(f, `"${shown(flag)}" is false`);
+  if (flag !== undefined) throw notApplied(f, `"${excerpt(flag)}" is false`);
   if (typeof f === 'string' && output !== undefined) checkSuccess(f, undefined, output);
 }
 
 function notApplied(f: unknown, sign: string): LineError {
   const rule = 'record an operation that did not take effect with type fail';
-  return new LineError(`${shown(String(f))} completes with type ok, but ${sign}; ${rule}`);
+  return new LineError(`${excerpt(String(f))} completes with type ok, but ${sign}; ${rule}`);
 }

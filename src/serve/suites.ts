@@ -1,4 +1,4 @@
-/** Finished suite runs, which lie in `runs/suites` with their failing runs inside them. */
+/** Finished suite runs. They are stored in `runs/suites`, each with its failing runs. */
 import { lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import * as v from 'valibot';

@@ -71,7 +71,7 @@ export function isMissing(thrown: unknown): boolean {
   return errnoOf(thrown) === 'ENOENT' || errnoOf(thrown) === 'ENOTDIR';
 }
 
-export function isFolder(thrown: unknown): boolean {
+export function isDirectoryError(thrown: unknown): boolean {
   return errnoOf(thrown) === 'EISDIR';
 }
 

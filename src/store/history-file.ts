@@ -6,7 +6,7 @@
 import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history.ts';
 import { fileChunks } from './file-chunks.ts';
-import { isFolder, isMissing } from './file-errors.ts';
+import { isDirectoryError, isMissing } from './file-errors.ts';
 import { HistoryBuilder } from './history-builder.ts';
 import { LineError, NotJsonError } from './line-error.ts';
 import { OpLineReader } from './op-line-reader.ts';
@@ -72,6 +72,6 @@ export function inputError(thrown: unknown, { path, line }: { path: string; line
   }
   const cause = thrown instanceof Error ? thrown.cause : undefined;
   if (isMissing(cause)) return new BadInputError('no-such-file', `there is no history file ${path}`, thrown);
-  if (!isFolder(cause)) return thrown;
+  if (!isDirectoryError(cause)) return thrown;
   return new BadInputError('no-such-file', `${path} is a directory; a history is a file`, thrown);
 }

@@ -20,7 +20,7 @@ export const DEPTH_MAX = 200;
 const SHOWN_CHARS_MAX = 40;
 
 /** The start of a text, for quoting in an error message. */
-export function shown(text: string): string {
+export function excerpt(text: string): string {
   return truncate(text, SHOWN_CHARS_MAX);
 }
 

@@ -5,7 +5,7 @@
 import { type NewOp, OP_TYPES } from '../core/history.ts';
 import type { Key, OpType, ProcessId } from '../core/op.ts';
 import { exactJson } from './exact-json.ts';
-import { LineError, NotJsonError, shown } from './line-error.ts';
+import { excerpt, LineError, NotJsonError } from './line-error.ts';
 
 export interface ParsedOp extends NewOp {
   readonly index: number | undefined;
@@ -45,10 +45,10 @@ export function objectOf(text: string): OpFields {
     value = exactJson(text);
   } catch (thrown) {
     if (thrown instanceof LineError) throw thrown;
-    throw new NotJsonError(`not JSON: ${shown(text)}`);
+    throw new NotJsonError(`not JSON: ${excerpt(text)}`);
   }
   if (isRecord(value)) return value;
-  throw new LineError(`not an operation but ${shown(text)}; a history has one JSON object a line`);
+  throw new LineError(`not an operation but ${excerpt(text)}; a history has one JSON object a line`);
 }
 
 export function isRecord(value: unknown): value is OpFields {
@@ -106,5 +106,5 @@ function errorField(error: unknown): string {
 
 function wrong(field: string, value: unknown, expected: string): LineError {
   if (value === undefined) return new LineError(`"${field}" is missing; it must be ${expected}`);
-  return new LineError(`"${field}" is ${shown(JSON.stringify(value))}; it must be ${expected}`);
+  return new LineError(`"${field}" is ${excerpt(JSON.stringify(value))}; it must be ${expected}`);
 }

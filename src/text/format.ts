@@ -49,7 +49,7 @@ export function shown(file: string): string {
 }
 
 /** An untrusted name, truncated to one short line. */
-export function shownName(name: string): string {
+export function displayName(name: string): string {
   const line = name.replace(/\p{Cc}+/gu, ' ');
   return line.length <= NAME_CHARS_MAX ? line : `${line.slice(0, NAME_CHARS_MAX)}…`;
 }

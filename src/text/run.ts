@@ -1,6 +1,6 @@
 /**
- * The console text of a run: the verdict, why, what was done to the system, and last, where the eye rests,
- * the next command. It is short on purpose; the report has the rest.
+ * The console output of a run: the verdict, its reasons, the injected faults, and finally the next command to
+ * run. It is short on purpose; the report has the rest.
  */
 
 import { anomalyCount, bySeverity, invalidBySeverity } from '../core/anomalies.ts';
@@ -33,7 +33,7 @@ export function runLines(run: RecordedRun, paint: Painter): string[] {
   return [...findingLines(run.result, paint), ...nextStepLines(run)];
 }
 
-/** The verdict, the witnesses, and what was done. */
+/** The verdict, the witnesses, and the run's statistics. */
 export function findingLines(result: RunResult, paint: Painter): string[] {
   return [
     headline(result, paint),
@@ -106,7 +106,7 @@ export function reasonLines(result: Pick<RunResult, 'results' | 'reasons'>, pain
   return reasons.map((reason) => `  ${mark('unknown', paint)} ${reason}`);
 }
 
-/** What was done: operations, faults with their proof, time. */
+/** The run's statistics: operations, faults with their evidence, and time. */
 export function activityLines(result: RunResult): string[] {
   const { ok, fail, info } = result.counts;
   const { durationMs, wallMs, scenario } = result;

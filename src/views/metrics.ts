@@ -1,6 +1,6 @@
 /**
- * Performance metrics of a run, and outlier detection between nights. An outlier is far from the median of
- * the previous nights, in units of their median absolute deviation (Iglewicz and Hoaglin, 1993).
+ * Performance metrics of a run, and outlier detection across suite runs. An outlier is far from the median of
+ * the previous runs, in units of their median absolute deviation (Iglewicz and Hoaglin, 1993).
  */
 import type { CheckResult } from '../core/verdict.ts';
 
@@ -16,9 +16,9 @@ export const METRICS = {
 export type MetricName = keyof typeof METRICS;
 export const METRIC_NAMES = Object.keys(METRICS) as readonly MetricName[];
 
-/** The number of previous nights needed for a baseline. */
-const NIGHTS_MIN = 5;
-const NIGHTS_MAX = 20;
+/** The number of previous suite runs needed for a baseline. */
+const TREND_RUNS_MIN = 5;
+const TREND_RUNS_MAX = 20;
 /** Five standard deviations: for normal data, one is 1.4826 median absolute deviations. */
 const DEVIATIONS_MIN = 5 * 1.4826;
 /** A smaller relative change is ignored, however steady the baseline. */
@@ -48,9 +48,9 @@ export function medians(all: readonly Metrics[]): Metrics {
   );
 }
 
-/** Appends a night to the trend, and drops the oldest beyond the limit. */
+/** Appends a suite run to the trend, and drops the oldest beyond the limit. */
 export function trendWith(trend: readonly Metrics[], figures: Metrics): Metrics[] {
-  return [...trend, figures].slice(-NIGHTS_MAX);
+  return [...trend, figures].slice(-TREND_RUNS_MAX);
 }
 
 export interface MetricChange {
@@ -61,12 +61,12 @@ export interface MetricChange {
   readonly isWorse: boolean;
 }
 
-/** The outliers in the last night of a trend. */
+/** The outliers in the last run of a trend. */
 export function changesIn(trend: readonly Metrics[]): MetricChange[] {
   return METRIC_NAMES.flatMap((name): MetricChange[] => {
     const to = trend.at(-1)?.[name];
     const before = trend.slice(0, -1).flatMap((each) => each[name] ?? []);
-    if (to === undefined || before.length < NIGHTS_MIN) return [];
+    if (to === undefined || before.length < TREND_RUNS_MIN) return [];
     const from = median(before);
     const deviation = median(before.map((value) => Math.abs(value - from)));
     const distance = Math.abs(to - from);

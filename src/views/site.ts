@@ -129,7 +129,7 @@ export type SitePage =
 export interface PageLocation {
   /** The path from the page to the root of the site: `` or `../../`. */
   readonly root: string;
-  /** It is exported, so the page does in script what the server would do, or omits it. */
+  /** A static export: the page does in script what the server would do, or omits it. */
   readonly isStatic: boolean;
   /** The runs directory, for display. */
   readonly runsDir: string;

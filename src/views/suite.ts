@@ -1,6 +1,6 @@
 /**
  * The outcome of a suite: a matrix of verdicts and the distinct failures. It is stored as `outcome.json`,
- * rendered as a page, and compared with the next night; see docs/guides/ci.md.
+ * rendered as a page, and serves as the baseline of the next suite run; see docs/guides/ci.md.
  */
 
 import type { Verdict } from '../core/verdict.ts';
@@ -11,7 +11,7 @@ export const SUITE_VERSION = 1;
 
 /** A cell of the matrix: many seeds of one target and workload under one kind of fault. */
 export interface SuiteCell {
-  /** Stable across nights. */
+  /** Stable across suite runs. */
   readonly id: string;
   /** Target and workload; for a regression, its file or command. */
   readonly row: string;
@@ -33,11 +33,11 @@ export interface CellOutcome extends SuiteCell {
   readonly ownMs: number;
   /** The `id` of the failure that ended it. */
   readonly failure: string | null;
-  /** Medians over its seeds, for the previous nights and this one. */
+  /** Medians over its seeds, for the previous suite runs and this one. */
   readonly trend: readonly Metrics[];
 }
 
-/** A metric of a cell that is an outlier among the previous nights. */
+/** A metric of a cell that is an outlier among the previous suite runs. */
 export type CellChange = MetricChange & { readonly cell: string };
 
 /** Cells as a table; null if a row has no cell in a column. */
@@ -71,7 +71,7 @@ export interface ShrunkFailure {
 
 /** A distinct failure: a checker and an anomaly type, for one target and workload. */
 export interface SuiteFailure {
-  /** Stable across nights, and usable as a file name. */
+  /** Stable across suite runs, and usable as a file name. */
   readonly id: string;
   readonly subject: string;
   readonly checker: string;
@@ -87,7 +87,7 @@ export interface SuiteFailure {
   /** Null if it was not shrunk; `note` says why. */
   readonly shrunk: ShrunkFailure | null;
   readonly note: string | null;
-  /** The first of the consecutive nights in which it occurred. */
+  /** The first of the consecutive suite runs in which it occurred. */
   readonly since: string;
   readonly isNew: boolean;
   /** The commit of the last run in which one of its cells was valid, if known; `bisect` starts there. */
@@ -112,7 +112,7 @@ export interface SuiteTrouble {
   readonly reproduce: string | null;
 }
 
-/** A failure of the previous night that did not recur. */
+/** A failure of the previous suite run that did not recur. */
 export interface GoneFailure {
   readonly id: string;
   readonly subject: string;
@@ -136,7 +136,7 @@ export interface SuiteOutcome {
   /** New ones first. */
   readonly failures: readonly SuiteFailure[];
   readonly troubles: readonly SuiteTrouble[];
-  /** The night that it is compared with, if any. */
+  /** The baseline suite run, if any. */
   readonly previous: string | null;
   readonly gone: readonly GoneFailure[];
   /** Regressions first. */

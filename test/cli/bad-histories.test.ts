@@ -178,7 +178,7 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
 describe.concurrent('a history is refused', () => {
   it.each(Object.entries(REFUSED))('%s', async (_, { text, file = 'a.jsonl', words = '', says }) => {
     const user = new InProcessUser({ [file]: text });
-    const { exitCode, stdout, stderr } = await user.types(`check ${file} ${words}`);
+    const { exitCode, stdout, stderr } = await user.run(`check ${file} ${words}`);
     const complaint = stderr.split('\n').at(-1);
     expect(complaint).toMatch(says);
     expect(complaint).toMatch(/^faultline: /);
@@ -208,7 +208,7 @@ const UNKNOWN: Readonly<Record<string, Wrong>> = {
 
 describe.concurrent('a history is unknown', () => {
   it.each(Object.entries(UNKNOWN))('%s', async (_, { text, file = 'a.jsonl', words = '', says }) => {
-    const { exitCode, stdout } = await new InProcessUser({ [file]: text }).types(
+    const { exitCode, stdout } = await new InProcessUser({ [file]: text }).run(
       `check ${file} --no-report ${words}`,
     );
     expect(stdout).toMatch(/^UNKNOWN {2}a\./);

@@ -100,7 +100,7 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
 
 describe.concurrent('one sentence, and exit code 254', () => {
   it.each(WRONG)('faultline %s', async (words, sentence) => {
-    const { exitCode, stdout, stderr } = await user.types(words);
+    const { exitCode, stdout, stderr } = await user.run(words);
     expect(stderr).toMatch(sentence);
     expect(stderr.split('\n')).toHaveLength(1);
     expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
@@ -113,14 +113,14 @@ it('nothing is left behind by a command that was refused', () => {
 
 describe.concurrent('on request', () => {
   it('--debug adds the stack trace', async () => {
-    const { exitCode, stderr } = await user.types('test ./throws.ts --debug');
+    const { exitCode, stderr } = await user.run('test ./throws.ts --debug');
     expect(stderr).toMatch(/\n\s+at .*\n/);
     expect(stderr).toMatch(/caused by: Error: no database at hand/);
     expect(exitCode).toBe(254);
   });
 
   it('--json says it in an object', async () => {
-    const { version, error, exitCode } = await user.asks('test raftt');
+    const { version, error, exitCode } = await user.runJson('test raftt');
     expect({ version, exitCode, code: error?.code }).toEqual({
       version: 1,
       exitCode: 254,

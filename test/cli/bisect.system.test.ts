@@ -76,7 +76,7 @@ describe('a regression', () => {
     project.write('chaos/target.ts', "export { default } from './real.ts';\n");
     project.write('chaos/real.ts', "export { default } from '../server.ts';\n");
     project.write('build.sh', 'test ! -e broken\n');
-    expect(await project.asks(`test ./chaos/target.ts ${FAULTS} --no-report`)).toMatchObject({
+    expect(await project.runJson(`test ./chaos/target.ts ${FAULTS} --no-report`)).toMatchObject({
       valid: false,
     });
   }, TIMEOUT_MS);
@@ -86,7 +86,7 @@ describe('a regression', () => {
   }, async () => {
     const before = project.state();
     const options = `--good ${good} --build .\t./build.sh --keep build.sh --budget 600 -j 1`;
-    const bisected = (await project.asks(`bisect latest ${options}`)) as unknown as Bisected;
+    const bisected = (await project.runJson(`bisect latest ${options}`)) as unknown as Bisected;
     expect(bisected).toMatchObject({
       exitCode: 1,
       isEstablished: true,
@@ -105,7 +105,7 @@ describe('a regression', () => {
     ['--good HEAD~1 --keep missing', '--keep missing: there is no such file'],
     ['--good HEAD~1 --build false', 'cannot be tested: "false" failed'],
   ])('rejects "%s"', { timeout: TIMEOUT_MS }, async (options, message) => {
-    const { error, exitCode } = await project.asks(`bisect latest ${options} --budget 1`);
+    const { error, exitCode } = await project.runJson(`bisect latest ${options} --budget 1`);
     expect([exitCode, error!.message]).toEqual([254, expect.stringContaining(message)]);
     expect(project.git('worktree', 'list').split('\n')).toHaveLength(1);
   });
@@ -117,10 +117,10 @@ it('a suite bisects a new failure from its last green commit', { timeout: TIMEOU
     'targets: ./server.ts, nemeses: kill, nemesis-interval: 0.3, time-limit: 2, recovery: 1, op-timeout: 0.2, rate: 50';
   project.write('suite.yaml', `name: nightly\ntests:\n  - { ${test}, seeds: 3 }\n`);
   const good = project.commit('Add the server');
-  expect(await project.asks('suite suite.yaml --night a -j 1')).toMatchObject({ valid: true });
+  expect(await project.runJson('suite suite.yaml --night a -j 1')).toMatchObject({ valid: true });
   project.edit(RENAME, WRONG_RENAME);
   const bad = project.commit('Rename the files');
-  const { stdout, exitCode } = await project.types('suite suite.yaml --night b -j 1 --bisect');
+  const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect');
   expect(stdout).toMatch(new RegExp(`bisect +npx faultline bisect runs/suites/\\S+ --good ${good}`));
   expect(stdout).toContain(`First bad commit: ${bad.slice(0, 10)} Rename the files`);
   expect(exitCode).toBe(1);

@@ -11,7 +11,7 @@ it("a schedule is found from the option file's ancestors, but the working direct
   const user = new InProcessUser();
   mkdirSync(path.join(user.dir, 'project/tests'), { recursive: true });
   user.write('project/tests/run.yaml', 'target: raft\nschedule: faults.yaml\n');
-  const error = async () => (await user.types('test --config project/tests/run.yaml')).stderr;
+  const error = async () => (await user.run('test --config project/tests/run.yaml')).stderr;
   expect(await error()).toContain('cannot read faults.yaml');
   user.write('project/faults.yaml', '- { at: 1, fault: from-project, for: 1 }\n');
   expect(await error()).toContain('from-project');

@@ -20,12 +20,12 @@ it('finds the fault that it needs, as a schedule that `test` replays', { timeout
       '- { at: 0.5, fault: pause, on: n1, for: 0.2 }\n- { at: 2, fault: kill, on: n1, for: 0.2 }\n',
   });
   const load = '--rate 30 --ops-per-key 10000 --key-count 8 -t 3 --recovery 8 --op-timeout 2 --seed 1';
-  expect(await user.asks(`test ./target.ts --schedule faults.yaml ${load} --no-report`)).toMatchObject({
+  expect(await user.runJson(`test ./target.ts --schedule faults.yaml ${load} --no-report`)).toMatchObject({
     valid: false,
   });
   const [original] = user.runs();
 
-  const { schedule, around } = (await user.asks('explain latest')) as unknown as Explained;
+  const { schedule, around } = (await user.runJson('explain latest')) as unknown as Explained;
   expect(schedule.faults).toMatchObject([{ fault: 'kill', on: ['n1'], without: { failing: 0 } }]);
   expect(schedule.rate.failing).toBeGreaterThan(0);
   expect(around.map(({ text }) => text).join('\n')).toMatch(/ on n1$/m);
@@ -33,6 +33,6 @@ it('finds the fault that it needs, as a schedule that `test` replays', { timeout
   expect(user.read('runs/latest/report.html')).toContain('with only the kill fault on n1');
   expect(schedule.reproduce).toContain(`--schedule runs/${original}/schedule.yaml`);
 
-  const replayed = await user.asks(`${schedule.reproduce.replace('npx faultline ', '')} --no-report`);
+  const replayed = await user.runJson(`${schedule.reproduce.replace('npx faultline ', '')} --no-report`);
   expect(replayed.faults).toMatchObject([{ f: 'kill', nodes: ['n1'] }]);
 });

@@ -12,9 +12,7 @@ const KEYED = lines(
 
 describe.concurrent('a file is exported', () => {
   it("as Jepsen's EDN, to standard output", async () => {
-    const { exitCode, stdout, stderr } = await new InProcessUser({ 'a.jsonl': KEYED }).types(
-      'export a.jsonl',
-    );
+    const { exitCode, stdout, stderr } = await new InProcessUser({ 'a.jsonl': KEYED }).run('export a.jsonl');
     expect(stdout).toBe(
       [
         '{:index 0, :type :invoke, :process 0, :f :write, :value ["x" 1], :time 1}',
@@ -30,7 +28,7 @@ describe.concurrent('a file is exported', () => {
   });
 
   it('as JSON Lines, from the log of another tool', async () => {
-    const { stdout } = await new InProcessUser({ 'a.log': LOG }).types('export a.log --format jsonl');
+    const { stdout } = await new InProcessUser({ 'a.log': LOG }).run('export a.log --format jsonl');
     expect(stdout.split('\n').map((line) => JSON.parse(line))).toEqual([
       { index: 0, type: 'invoke', process: 0, f: 'write', value: 1, time: 0 },
       { index: 1, type: 'ok', process: 0, f: 'write', value: 1, time: 1_000_000 },
@@ -39,7 +37,7 @@ describe.concurrent('a file is exported', () => {
 
   it('as OpenTelemetry spans, a line for each service', async () => {
     const user = new InProcessUser({ 'a.jsonl': KEYED });
-    expect(await user.asks('export a.jsonl --format otlp --out spans.jsonl')).toMatchObject({
+    expect(await user.runJson('export a.jsonl --format otlp --out spans.jsonl')).toMatchObject({
       format: 'otlp',
       lines: 2,
     });
@@ -54,18 +52,18 @@ describe.concurrent('a file is exported', () => {
 
   it('to a file, which says the same when it is exported back', async () => {
     const user = new InProcessUser({ 'a.jsonl': KEYED });
-    const there = await user.types('export a.jsonl --out a.edn');
+    const there = await user.run('export a.jsonl --out a.edn');
     expect(there).toMatchObject({ exitCode: 0, stdout: 'exported      4 lines to a.edn' });
-    const answer = await user.asks('export a.edn --key-tuples yes --format jsonl --out b.jsonl');
+    const answer = await user.runJson('export a.edn --key-tuples yes --format jsonl --out b.jsonl');
     expect(answer).toMatchObject({ format: 'jsonl', lines: 4, run: null, complete: true, exitCode: 0 });
     expect(answer.notes).toContain('values are [key value] tuples: 2 independent keys');
-    await user.types('export a.jsonl --format jsonl --out c.jsonl');
+    await user.run('export a.jsonl --format jsonl --out c.jsonl');
     expect(user.read('b.jsonl')).toBe(user.read('c.jsonl'));
   });
 
   it('of sessions with a warning that no format can say so', async () => {
     const user = new InProcessUser({ 'a.txt': 'w 1 1\n=====\nr 1 1\n' });
-    const { stdout, stderr } = await user.types('export a.txt --from awdit');
+    const { stdout, stderr } = await user.run('export a.txt --from awdit');
     expect(stdout.split('\n')[0]).toBe(
       '{:index 0, :type :invoke, :process 0, :f :txn, :value [[:w 1 1]], :time 0}',
     );
@@ -73,7 +71,7 @@ describe.concurrent('a file is exported', () => {
   });
 
   it('of nothing as nothing', async () => {
-    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': '' }).types('export a.jsonl');
+    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': '' }).run('export a.jsonl');
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
   });
 });
@@ -81,20 +79,20 @@ describe.concurrent('a file is exported', () => {
 describe('a run is exported', () => {
   const user = new InProcessUser();
   beforeAll(async () => {
-    await user.types('test raft --nemesis kill -t 2 --recovery 1 --nemesis-interval 0.5 -s 3 --no-report');
+    await user.run('test raft --nemesis kill -t 2 --recovery 1 --nemesis-interval 0.5 -s 3 --no-report');
   });
 
   it('and judged alike by what reads the export', async () => {
-    const answer = await user.asks('export latest --out history.edn');
+    const answer = await user.runJson('export latest --out history.edn');
     expect(answer.run).toMatch(/-raft-register-seed3$/);
     const [first] = user.read('history.edn').split('\n');
     expect(first).toMatch(/^{:index 0, :type :invoke, :process \d+, :f :(read|write|cas), :value \[\S+ /);
-    const judged = await user.asks('check history.edn --no-report --key-tuples yes');
+    const judged = await user.runJson('check history.edn --no-report --key-tuples yes');
     expect(judged).toMatchObject({ valid: true, format: 'edn', lines: answer.lines, exitCode: 0 });
   });
 
   it('and so is its history as a file, recognized by what stands in it', async () => {
-    const answer = await user.asks('check history.edn --no-report');
+    const answer = await user.runJson('check history.edn --no-report');
     expect(answer).toMatchObject({ valid: true, checker: 'linearizable' });
     expect(answer.notes).toContainEqual(
       expect.stringMatching(/^values are \[key value] tuples: \d+ independent/),
@@ -115,7 +113,7 @@ describe.concurrent('an export is refused', () => {
 
   it.each(Object.entries(WRONG))('faultline %s', async (words, sentence) => {
     const user = new InProcessUser({ 'a.jsonl': lines(INVOKE, OK), 'torn.jsonl': `${INVOKE}\n{"type":` });
-    const { exitCode, stdout, stderr } = await user.types(words);
+    const { exitCode, stdout, stderr } = await user.run(words);
     const said = words.endsWith('--json') ? JSON.parse(stdout).error.message : stderr.split('\n').at(-1);
     expect(said).toMatch(sentence);
     expect(exitCode).toBe(words.includes('--out') ? 255 : 254);

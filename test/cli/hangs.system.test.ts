@@ -18,7 +18,7 @@ describe.concurrent('the watchdog', () => {
     expect(stdout).toMatch(/at .*onMessage .*t\.mjs:1\d:/);
     expect(stdout).toMatch(/\nreproduce +npx faultline test \.\/t\.mjs .*--seed 5$/);
     expect(exitCode).toBe(1);
-    expect(await user.asks('check latest')).toMatchObject({ valid: false });
+    expect(await user.runJson('check latest')).toMatchObject({ valid: false });
   });
 
   it.each(
@@ -93,7 +93,7 @@ describe.concurrent('incomplete work', () => {
     ['test raft -t 1 --runs a-file', 255],
   ])('%s writes its results', async (args, code) => {
     const user = new User({ 'a-file': '' });
-    const { exitCode } = await user.types(`${args} --results out/j.xml,r.json`);
+    const { exitCode } = await user.run(`${args} --results out/j.xml,r.json`);
     expect(exitCode).toBe(code);
     expect(user.read('out/j.xml')).toMatch(/errors="1"/);
     expect(JSON.parse(user.read('r.json')).error.code).not.toBe('unfinished');
@@ -101,7 +101,7 @@ describe.concurrent('incomplete work', () => {
 
   it('an error does not replace a file that is not a result', async () => {
     const user = new User({ 'history.json': '[]' });
-    expect((await user.types('check --results history.json')).exitCode).toBe(254);
+    expect((await user.run('check --results history.json')).exitCode).toBe(254);
     expect(user.read('history.json')).toBe('[]');
   });
 

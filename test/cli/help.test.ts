@@ -8,14 +8,14 @@ const user = new InProcessUser();
 
 describe.concurrent('help', () => {
   it('shows every command, and is no error when asked for', async () => {
-    const { exitCode, stdout, stderr } = await user.types('--help');
+    const { exitCode, stdout, stderr } = await user.run('--help');
     for (const { name, summary } of COMMANDS)
       expect(stdout).toMatch(new RegExp(`  ${name}\\b.*${summary.slice(0, 20)}`));
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
   });
 
   it('is what faultline alone answers, as an error', async () => {
-    const { exitCode, stdout, stderr } = await user.types('');
+    const { exitCode, stdout, stderr } = await user.run('');
     expect(stderr).toMatch(/Commands:\n {2}test TARGET/);
     expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
   });
@@ -23,7 +23,7 @@ describe.concurrent('help', () => {
   it.each(COMMANDS.map((spec) => [spec.name, spec] as const))(
     'of %s names every option, and teaches',
     async (name, spec) => {
-      const { exitCode, stdout } = await user.types(`${name} --help`);
+      const { exitCode, stdout } = await user.run(`${name} --help`);
       for (const [option, { short }] of Object.entries(optionsOf(spec))) {
         expect(stdout).toContain(short === undefined ? `--${option}` : `-${short}, --${option}`);
       }
@@ -33,7 +33,7 @@ describe.concurrent('help', () => {
   );
 
   it('knows its version', async () => {
-    const { exitCode, stdout } = await user.types('--version');
+    const { exitCode, stdout } = await user.run('--version');
     expect(stdout).toMatch(/^\d+\.\d+\.\d+$/);
     expect(exitCode).toBe(0);
   });
@@ -41,7 +41,7 @@ describe.concurrent('help', () => {
 
 describe.concurrent('list', () => {
   it('has the shape that scripts rely on', async () => {
-    const all = await user.asks('list');
+    const all = await user.runJson('list');
     expect(Object.keys(all)).toEqual(
       expect.arrayContaining(['targets', 'workloads', 'nemeses', 'checkers', 'deployments']),
     );
@@ -66,7 +66,7 @@ describe.concurrent('list', () => {
   });
 
   it('narrows to one kind, for people', async () => {
-    const { exitCode, stdout } = await user.types('list nemeses');
+    const { exitCode, stdout } = await user.run('list nemeses');
     expect(stdout).toMatch(/^nemeses\n {2}api .*\n {2}clock /s);
     expect(stdout).not.toMatch(/targets|deployments/);
     expect(exitCode).toBe(0);

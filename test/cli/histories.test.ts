@@ -14,7 +14,7 @@ describe.concurrent('a history is read', () => {
       'without times': lines(INVOKE, OK).replace(/,"time":\d/g, ''),
     }),
   )('%s', async (_, text) => {
-    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': text }).types(
+    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': text }).run(
       'check a.jsonl --no-report',
     );
     expect(stdout).toMatch(/^VALID {2}a\.jsonl\n {2}✓ linearizable: /);
@@ -25,7 +25,7 @@ describe.concurrent('a history is read', () => {
     const written = lines(INVOKE, OK).replace(/"value":1/g, '"value":9007199254740993');
     const read = op({ type: 'ok', process: 1, f: 'read', time: 4 });
     const text = written + lines(READ, read.replace('"value":1', '"value":9007199254740992'));
-    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': text }).types(
+    const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': text }).run(
       'check a.jsonl --no-report',
     );
     expect(stdout).toMatch(/read .*9007199254740992/);
@@ -35,7 +35,7 @@ describe.concurrent('a history is read', () => {
   it('with its times, or with the order of its lines', async () => {
     const text = lines(op({ type: 'invoke', time: 9 }), OK);
     const user = new InProcessUser({ 'a.jsonl': text });
-    const answer = await user.asks('check a.jsonl --ignore-times --no-report');
+    const answer = await user.runJson('check a.jsonl --ignore-times --no-report');
     expect(answer).toMatchObject({ valid: true, lines: 2, report: null });
     expect(answer.notes).toContain(
       'recorded times are ignored: the order of the operations is taken as time, 1 ms each',
@@ -45,7 +45,7 @@ describe.concurrent('a history is read', () => {
 
 describe.concurrent('a name that is no history file', () => {
   it('of nothing says so', async () => {
-    const { exitCode, stderr } = await new InProcessUser().types('check gone');
+    const { exitCode, stderr } = await new InProcessUser().run('check gone');
     expect(stderr).toMatch(/there is no file gone, and there is no run "gone" in runs/);
     expect(exitCode).toBe(254);
   });
@@ -54,11 +54,11 @@ describe.concurrent('a name that is no history file', () => {
     const user = new InProcessUser();
     mkdirSync(path.join(user.dir, 'store'));
     user.write('store/history.edn', EDN);
-    expect(await user.asks('check store --no-report')).toMatchObject({ format: 'edn', run: null });
+    expect(await user.runJson('check store --no-report')).toMatchObject({ format: 'edn', run: null });
   });
 
   it('of a folder of anything else is refused', async () => {
-    const { exitCode, stderr } = await new InProcessUser().types('check .');
+    const { exitCode, stderr } = await new InProcessUser().run('check .');
     expect(stderr).toMatch(/\. is not a run: it has no scenario\.json/);
     expect(exitCode).toBe(254);
   });
@@ -68,8 +68,8 @@ describe('a failed cas in a log', () => {
   it('is an observation only on request', async () => {
     const text = ['invoke :write 6', 'ok :write 6', 'invoke :cas [6 7]', 'fail :cas [6 7]'];
     const user = new InProcessUser({ 'a.log': text.map((line) => `0 :${line}\n`).join('') });
-    expect((await user.types('check a.log --no-report')).exitCode).toBe(0);
-    expect((await user.types('check a.log --no-report -o failObserves=true')).exitCode).toBe(1);
+    expect((await user.run('check a.log --no-report')).exitCode).toBe(0);
+    expect((await user.run('check a.log --no-report -o failObserves=true')).exitCode).toBe(1);
   });
 });
 
@@ -78,7 +78,7 @@ describe('several histories', () => {
     const user = new InProcessUser({ 'a,b.log': LOG, 'bad.edn': '{:type', 'history.txt': LOG });
     mkdirSync(path.join(user.dir, 'other'));
     user.write('other/history.txt', LOG);
-    const answer = await user.asks('check bad.edn a,b.log history.txt other/history.txt');
+    const answer = await user.runJson('check bad.edn a,b.log history.txt other/history.txt');
     expect(answer).toMatchObject({
       exitCode: 254,
       valid: 'unknown',
@@ -101,8 +101,8 @@ describe('what was taken for granted', () => {
       'there are no times: the order of the operations is taken as time, 1 ms each',
       'the operations (write) suggest: linearizable (model cas-register); --checker and --model choose others',
     ];
-    expect((await user.types('check a.log --no-report')).stderr.split('\n')).toEqual(said);
-    const answer = await user.asks('check a.log');
+    expect((await user.run('check a.log --no-report')).stderr.split('\n')).toEqual(said);
+    const answer = await user.runJson('check a.log');
     expect(answer).toMatchObject({ valid: true, format: 'jepsen-log', notes: said, run: null, lines: 2 });
     const page = user.read('runs', path.basename(String(answer.report)));
     for (const sentence of said) expect(page).toContain(sentence.replaceAll("'", '&#x27;'));

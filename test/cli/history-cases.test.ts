@@ -26,7 +26,7 @@ describe('check', () => {
     cpSync(path.join(CASES, name), user.dir, { recursive: true });
     const spec = JSON.parse(readFileSync(path.join(user.dir, 'case.json'), 'utf8')) as Case;
     const { exitCode, stdout, stderr } = await (spec.stdin === undefined
-      ? user.types(spec.args.join(' '))
+      ? user.run(spec.args.join(' '))
       : execa(process.execPath, [COMMAND, ...spec.args], { input: user.read(spec.stdin), reject: false }));
     const output = `${stdout}\n${stderr}`;
     expect(exitCode, `${spec.expect}\n${output}`).toBe(spec.expectExit);

@@ -9,7 +9,7 @@ import type * as interrupt from '../../src/cli/interrupt.ts';
 import type * as invocation from '../../src/cli/invocation.ts';
 import type * as terminal from '../../src/cli/terminal.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
-import { type Answer, COMMAND, User } from './user.ts';
+import { type CliResult, COMMAND, User } from './user.ts';
 
 const load = createRequire(COMMAND);
 const { Interrupt } = load('./cli/interrupt.js') as typeof interrupt;
@@ -20,8 +20,8 @@ const { Terminal } = load('./cli/terminal.js') as typeof terminal;
 let queue: Promise<unknown> = Promise.resolve();
 
 export class InProcessUser extends User {
-  override types(words: string): Promise<Answer> {
-    if (EXHAUSTIVE) return super.types(words);
+  override run(words: string): Promise<CliResult> {
+    if (EXHAUSTIVE) return super.run(words);
     const args = words.split(' ').filter((word) => word !== '');
     const answer = queue.then(() => runIn(this.dir, args));
     queue = answer.catch(() => {});
@@ -29,7 +29,7 @@ export class InProcessUser extends User {
   }
 }
 
-async function runIn(directory: string, args: readonly string[]): Promise<Answer> {
+async function runIn(directory: string, args: readonly string[]): Promise<CliResult> {
   const [stdout, stderr] = [capture(), capture()];
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
   const terminal = new Terminal({ json: args.includes('--json'), ...streams, env: process.env });

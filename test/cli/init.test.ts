@@ -9,7 +9,7 @@ describe.concurrent('faultline init', () => {
     const user = new InProcessUser();
     mkdirSync(path.join(user.dir, 'faults'));
     user.write('faults/workload.ts', 'mine');
-    expect(await user.asks('init faults')).toMatchObject({
+    expect(await user.runJson('init faults')).toMatchObject({
       exitCode: 0,
       created: ['faults/target.ts', 'faults/server/server.mjs', 'faults/chaos.test.ts', expect.any(String)],
       skipped: ['faults/workload.ts'],
@@ -28,7 +28,7 @@ describe.concurrent('faultline init', () => {
     ['file', /cannot create file\/target\.ts/],
   ])('rejects the directory %s and writes nothing', async (directory, message) => {
     const user = new InProcessUser({ file: '' });
-    const { exitCode, stderr } = await user.types(`init ${directory}`);
+    const { exitCode, stderr } = await user.run(`init ${directory}`);
     expect(stderr).toMatch(message);
     expect({ exitCode, files: readdirSync(user.dir) }).toEqual({ exitCode: 254, files: ['file'] });
   });

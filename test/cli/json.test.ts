@@ -45,7 +45,7 @@ describe('the schema of --json', () => {
   const ofTest = fieldsAfter('## `test`');
 
   it('is that of a run, of its faults, and of its file', async () => {
-    const answer = await user.asks('test raft --nemesis kill --nemesis-interval 1 -t 5 -s 1 --no-report');
+    const answer = await user.runJson('test raft --nemesis kill --nemesis-interval 1 -t 5 -s 1 --no-report');
     expectSchema(answer, ofTest);
     const [fault] = answer.faults as object[];
     expectSchema(fault!, fieldsAfter('A fault:'));
@@ -54,7 +54,7 @@ describe('the schema of --json', () => {
   });
 
   it('is that of a soak', async () => {
-    const answer = await user.asks('soak raft --nemesis kill -t 5 --seeds 1');
+    const answer = await user.runJson('soak raft --nemesis kill -t 5 --seeds 1');
     const own = fieldsAfter('## `soak`');
     const ofFailure = ofTest.all.filter((name) => name in answer);
     expectSchema(answer, { all: [...own.all, ...ofFailure], sure: own.sure });
@@ -62,12 +62,12 @@ describe('the schema of --json', () => {
 
   it('is that of a suite', async () => {
     const tests = 'tests: [{ targets: raft, workloads: register, nemeses: none, seeds: 1, time-limit: 1 }]';
-    const answer = await new InProcessUser({ 'suite.yaml': tests }).asks('suite suite.yaml');
+    const answer = await new InProcessUser({ 'suite.yaml': tests }).runJson('suite suite.yaml');
     expectSchema(answer, fieldsAfter('## `suite`'));
   });
 
   it('is that of a check, and of its anomalies', async () => {
-    const answer = await user.asks(
+    const answer = await user.runJson(
       'check stale.jsonl --results out/run.json,out/junit.xml,out/summary.md,github',
     );
     expectSchema(answer, fieldsAfter('## `check`'));
@@ -75,13 +75,13 @@ describe('the schema of --json', () => {
     expect(JSON.parse(user.read('out', 'run.json'))).toMatchObject({ command: 'check', valid: false });
     expect(user.read('out', 'junit.xml')).toContain('<failure type="invalid"');
     expect(user.read('out', 'summary.md')).toContain('INVALID');
-    const { stderr } = await user.types('check stale.jsonl --no-report --results github');
+    const { stderr } = await user.run('check stale.jsonl --no-report --results github');
     expect(stderr).toMatch(/^::error title=/m);
   });
 
   it('refuses results that it does not know before anything runs', async () => {
     const other = new InProcessUser();
-    const { exitCode, stderr } = await other.types('test raft --results out.txt');
+    const { exitCode, stderr } = await other.run('test raft --results out.txt');
     expect({ exitCode, stderr }).toEqual({
       exitCode: 254,
       stderr: 'faultline: --results takes files that end in .xml, .md, .json, or github, not "out.txt"',

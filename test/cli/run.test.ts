@@ -14,7 +14,7 @@ const FIELDS = [
 describe.concurrent('a run under faults', () => {
   it('is valid, says what was done, and is stored', async () => {
     const user = new User();
-    const { exitCode, stdout, stderr } = await user.types(
+    const { exitCode, stdout, stderr } = await user.run(
       'test raft --nemesis kill -t 6 --recovery 2 --nemesis-interval 1 -s 7',
     );
     expect(stdout).toMatch(/^VALID {2}raft register on sim, seed 7\n/);
@@ -34,7 +34,7 @@ describe.concurrent('a run under faults', () => {
   it('gives scripts one object, and the same run for the same seed', async () => {
     const user = new InProcessUser();
     const words = 'test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 11 --no-report';
-    const [first, second] = [await user.asks(words), await user.asks(words)];
+    const [first, second] = [await user.runJson(words), await user.runJson(words)];
     expect(Object.keys(first)).toEqual(expect.arrayContaining(FIELDS));
     expect(first).toMatchObject({
       version: 1,
@@ -58,7 +58,7 @@ describe.concurrent('a run under faults', () => {
   });
 
   it('draws a seed and prints it where none is given', async () => {
-    const { stdout, stderr } = await new InProcessUser().types('test raft -t 1 --no-report');
+    const { stdout, stderr } = await new InProcessUser().run('test raft -t 1 --no-report');
     const seed = /seed (\d+)$/m.exec(stderr)?.[1];
     expect(stdout).toContain(`, seed ${seed}\n`);
     expect(stdout).toContain(`--seed ${seed}`);
@@ -69,12 +69,12 @@ describe.concurrent('a run under faults', () => {
       'ci.yaml':
         'target: raft\nnodes: 3\nseed: 5\ntime-limit: 1\nnemesis: [kill, partition]\nno-report: true\n',
     });
-    const { scenario } = await user.asks('test --config ci.yaml --seed 6 --nemesis none --rate 50');
+    const { scenario } = await user.runJson('test --config ci.yaml --seed 6 --nemesis none --rate 50');
     expect(scenario).toMatchObject({ nodes: 3, seed: 6, timeLimitS: 1, nemeses: [], rate: 50 });
   });
 
   it('is verified on request', async () => {
-    const { exitCode, stdout } = await new InProcessUser().types('test raft -t 2 --verify --no-report');
+    const { exitCode, stdout } = await new InProcessUser().run('test raft -t 2 --verify --no-report');
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(0);
   });
@@ -83,20 +83,20 @@ describe.concurrent('a run under faults', () => {
 describe.concurrent('a system that is wrong', () => {
   it('is invalid: exit code 1, a witness, and a replay that shows it again', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
-    const { exitCode, stdout } = await user.types('test ./forgetful.ts -t 2 -s 1');
+    const { exitCode, stdout } = await user.run('test ./forgetful.ts -t 2 -s 1');
     expect(stdout).toMatch(/^INVALID {2}\.\/forgetful\.ts register on sim, seed 1\n/);
     expect(stdout).toMatch(/✗ linearizable: .*\n +nonlinearizable: key .*\n +1\. process \d/);
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(1);
     const command = /\nreplay +npx faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
-    const again = await user.types(command!);
+    const again = await user.run(command!);
     expect(again.stdout).toMatch(/\nreplay +same trace hash [0-9a-f]{16}$/);
     expect(again.exitCode).toBe(1);
   });
 
   it('ends a series at the first run that is not valid', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
-    const answer = await user.asks('test ./forgetful.ts -t 1 -s 3 --test-count 3 --no-report');
+    const answer = await user.runJson('test ./forgetful.ts -t 1 -s 3 --test-count 3 --no-report');
     expect(answer).toMatchObject({ valid: false, seed: 3, exitCode: 1 });
     expect(answer.tests).toHaveLength(1);
     expect(user.runs()).toHaveLength(1);
@@ -104,14 +104,14 @@ describe.concurrent('a system that is wrong', () => {
 
   it('is unknown where nothing could be tested; what it prints is kept out of the way', async () => {
     const user = new User({ 'refusing.ts': REFUSING });
-    const answer = await user.asks('test ./refusing.ts -t 1 --no-report');
+    const answer = await user.runJson('test ./refusing.ts -t 1 --no-report');
     expect(answer).toMatchObject({ valid: 'unknown', exitCode: 2 });
     expect(answer.reasons).toContain('no operation succeeded, so nothing was tested');
   });
 
   it('is unknown where it does not replay, and the first difference is named', async () => {
     const user = new User({ 'unrepeatable.ts': UNREPEATABLE });
-    const { exitCode, stdout } = await user.types('test ./unrepeatable.ts -t 1 -s 1 --verify --no-report');
+    const { exitCode, stdout } = await user.run('test ./unrepeatable.ts -t 1 -s 1 --verify --no-report');
     expect(stdout).toMatch(/^UNKNOWN/);
     expect(stdout).toMatch(/\? the run does not replay: event \d+ differs: first .*; then /);
     expect(exitCode).toBe(2);
@@ -121,7 +121,7 @@ describe.concurrent('a system that is wrong', () => {
 describe.concurrent('a series of valid runs', () => {
   it('counts the seed up', async () => {
     const user = new InProcessUser();
-    const { tests } = await user.asks('test raft -t 1 -s 40 --test-count 3 --no-report');
+    const { tests } = await user.runJson('test raft -t 1 -s 40 --test-count 3 --no-report');
     expect(tests).toMatchObject([
       { seed: 40, valid: true },
       { seed: 41, valid: true },

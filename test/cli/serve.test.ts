@@ -8,12 +8,12 @@ import { InProcessUser } from './in-process.ts';
 const user = new InProcessUser();
 
 beforeAll(async () => {
-  await user.types('test raft -t 2 -s 1 --no-report');
+  await user.run('test raft -t 2 -s 1 --no-report');
 });
 
 describe('serve', () => {
   it('answers until Ctrl-C, which is no error', async () => {
-    const serving = user.starts('serve --listen 0 --json');
+    const serving = user.start('serve --listen 0 --json');
     const [said] = (await once(serving.stderr, 'data')) as [Buffer];
     const url = /http:\S+\//.exec(said.toString())![0];
     const page = await (await fetch(`${url}index.json`)).json();
@@ -30,7 +30,7 @@ describe('serve', () => {
   });
 
   it('--export leaves a site with all files of the runs', async () => {
-    const { site, runs, exitCode } = await user.asks('serve --export site');
+    const { site, runs, exitCode } = await user.runJson('serve --export site');
     expect({ site, runs, exitCode }).toEqual({
       site: path.join(user.dir, 'site', 'index.html'),
       runs: 1,
@@ -43,8 +43,8 @@ describe('serve', () => {
   });
 
   it('says what cannot be meant', async () => {
-    expect((await user.types('serve --listen here')).stderr).toMatch(/--listen takes a port such as/);
-    expect((await user.types('serve --export site --runs nowhere')).stderr).toMatch(
+    expect((await user.run('serve --listen here')).stderr).toMatch(/--listen takes a port such as/);
+    expect((await user.run('serve --export site --runs nowhere')).stderr).toMatch(
       /there are no runs in nowhere/,
     );
   });

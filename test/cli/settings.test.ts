@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { TUNED } from './modules.ts';
-import type { JsonAnswer } from './user.ts';
+import type { JsonOutput } from './user.ts';
 
 const user = new InProcessUser({
   'tuned.ts': TUNED,
@@ -13,7 +13,7 @@ const user = new InProcessUser({
 const BRIEF = '-t 0.3 --recovery 0.1 --no-report';
 
 /** What nodes and clients have found in their `Env`, each once. */
-function found({ run }: JsonAnswer): unknown[] {
+function found({ run }: JsonOutput): unknown[] {
   const folder = path.join(run, 'logs');
   const lines = readdirSync(folder).flatMap((name) =>
     readFileSync(path.join(folder, name), 'utf8').split('\n'),
@@ -29,7 +29,7 @@ describe.concurrent('settings', () => {
   it('are drawn by the seed in the simulator, the same for all nodes and clients', async () => {
     const drawn = new Set<unknown>();
     for (let seed = 0; seed < 8; seed++) {
-      const answer = await user.asks(`test ./tuned.ts -s ${seed} ${BRIEF}`);
+      const answer = await user.runJson(`test ./tuned.ts -s ${seed} ${BRIEF}`);
       const { settings } = answer.scenario as { settings: Record<string, { value: number }> };
       expect(settings).toEqual({
         segmentBytes: { value: expect.any(Number), by: 'seed' },
@@ -43,23 +43,23 @@ describe.concurrent('settings', () => {
   });
 
   it('have their usual values for real', async () => {
-    expect(found(await user.asks(`test ./tuned.ts --on local ${BRIEF}`))).toEqual(['65536 index']);
+    expect(found(await user.runJson(`test ./tuned.ts --on local ${BRIEF}`))).toEqual(['65536 index']);
   });
 
   it('are what the user says, there and here, and in the command that shows the run again', async () => {
     for (const on of ['sim', 'local']) {
       const words = `test ./tuned.ts -s 1 --on ${on} --set segmentBytes=99 --set reads=lease ${BRIEF}`;
-      const answer = await user.asks(words);
+      const answer = await user.runJson(words);
       expect(found(answer)).toEqual(['99 lease']);
       expect(answer.reproduce).toContain('--set segmentBytes=99,reads=lease');
-      const { comparison } = await user.asks(`replay ${answer.run}`);
+      const { comparison } = await user.runJson(`replay ${answer.run}`);
       expect(comparison).toEqual(on === 'sim' ? expect.objectContaining({ sameTrace: true }) : null);
     }
   });
 
   it('may stand in a file, and are for a soak as well', async () => {
-    expect(found(await user.asks(`test ./tuned.ts --config ci.yaml ${BRIEF}`))).toEqual(['128 lease']);
-    const { seeds } = await user.asks(`soak ./tuned.ts --seeds 2 --set reads=lease -k ${BRIEF}`);
+    expect(found(await user.runJson(`test ./tuned.ts --config ci.yaml ${BRIEF}`))).toEqual(['128 lease']);
+    const { seeds } = await user.runJson(`soak ./tuned.ts --seeds 2 --set reads=lease -k ${BRIEF}`);
     for (const { reproduce } of seeds as { reproduce: string }[])
       expect(reproduce).toMatch(/--set reads=lease --/);
   });
@@ -72,7 +72,7 @@ describe.concurrent('settings', () => {
     ['segmentBytes=', /--set segmentBytes must be a number of at least 16, not ""/],
     ['reads=quorum', /--set reads must be one of index, lease, not "quorum"/],
   ])('are refused in a sentence: %s', async (words, sentence) => {
-    const { exitCode, stderr } = await user.types(`test ./tuned.ts --set ${words}`);
+    const { exitCode, stderr } = await user.run(`test ./tuned.ts --set ${words}`);
     expect(stderr).toMatch(sentence);
     expect(exitCode).toBe(254);
   });

@@ -8,11 +8,11 @@ import type { PlanOp } from '../../src/core/plan.ts';
 import type { Reproduction } from '../../src/core/reproduction.ts';
 import { pluginsOf } from '../../src/engine/shrink.ts';
 import { isFault, withoutFaults } from '../../src/rca/planned-faults.ts';
-import { type JsonAnswer, User } from './user.ts';
+import { type JsonOutput, User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
 
-interface Shrunk extends JsonAnswer {
+interface Shrunk extends JsonOutput {
   readonly isMinimal: boolean;
   readonly replays: number;
   readonly size: { readonly faults: number; readonly operations: number };
@@ -27,9 +27,9 @@ describe('a run that fails', () => {
   let shrunk: Shrunk;
 
   beforeAll(async () => {
-    await user.asks('soak raft --bug stale-read --search random --no-report');
+    await user.runJson('soak raft --bug stale-read --search random --no-report');
     run = `runs/${user.runs()[0]}`;
-    shrunk = (await user.asks(`shrink ${run} --no-report`)) as unknown as Shrunk;
+    shrunk = (await user.runJson(`shrink ${run} --no-report`)) as unknown as Shrunk;
   }, TIMEOUT_MS);
 
   it('becomes small', () => {
@@ -41,7 +41,7 @@ describe('a run that fails', () => {
 
   it('is the same run each time, in a process of its own', { timeout: TIMEOUT_MS }, async () => {
     for (let i = 0; i < 2; i++) {
-      const again = await user.asks(`test ${run}/shrunk.json --no-report`);
+      const again = await user.runJson(`test ${run}/shrunk.json --no-report`);
       expect(again).toMatchObject({ exitCode: 1, traceHash: shrunk.traceHash });
     }
   });
@@ -63,14 +63,14 @@ describe('a run that fails', () => {
       ...faults.map((gone) => withoutFaults(plan.ops, new Set([gone]), pairs)),
     ]) {
       user.write('less.json', JSON.stringify({ ...small, plan: { ...plan, ops } }));
-      const { error, anomalies } = await user.asks('test less.json --no-report');
+      const { error, anomalies } = await user.runJson('test less.json --no-report');
       expect(error).toBeUndefined();
       expect(anomalies).not.toContainEqual(expect.objectContaining(failure));
     }
   });
 
   it('shrinks to the same run again from what is remembered', { timeout: TIMEOUT_MS }, async () => {
-    const again = await user.asks(`shrink ${run} --no-report --jobs 1`);
+    const again = await user.runJson(`shrink ${run} --no-report --jobs 1`);
     expect(again).toMatchObject({ traceHash: shrunk.traceHash, size: shrunk.size, replays: 1 });
   });
 });

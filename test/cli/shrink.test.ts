@@ -8,8 +8,8 @@ describe('there is nothing to shrink in', () => {
   const user = new InProcessUser({ 'other.json': '{"version":1}' });
 
   it('a valid run', { timeout: TIMEOUT_MS }, async () => {
-    await user.asks('test raft --time-limit 2 --seed 1 --no-report');
-    const { error } = await user.asks('shrink latest');
+    await user.runJson('test raft --time-limit 2 --seed 1 --no-report');
+    const { error } = await user.runJson('shrink latest');
     expect(error!.message).toMatch(/is not invalid: there is no failure to investigate$/);
   });
 
@@ -22,24 +22,24 @@ describe('there is nothing to shrink in', () => {
       anomalies: [{ type: 'x', message: 'x', ops: [] }],
     };
     user.write('runs/latest/result.json', JSON.stringify({ ...result, results: [bad] }));
-    const { error } = await user.asks('explain latest');
+    const { error } = await user.runJson('explain latest');
     expect(error!.message).toContain('does not fail any more, though its trace is the same');
   });
 
   it('a file with options that it has settled already', async () => {
     user.write('small.json', '{"version":1,"scenario":{},"plan":{"ops":[]},"failure":{}}');
-    const { error } = await user.asks('test small.json --seed 5');
+    const { error } = await user.runJson('test small.json --seed 5');
     expect(error!.message).toBe('small.json describes the whole run; omit --seed, or edit the file');
   });
 
   it('a file that is not there', async () => {
-    const { error, exitCode } = await user.asks('test gone.json');
+    const { error, exitCode } = await user.runJson('test gone.json');
     expect(error).toEqual({ code: 'no-such-file', message: 'there is no file gone.json' });
     expect(exitCode).toBe(254);
   });
 
   it('a file that is something else', async () => {
-    const { error } = await user.asks('test other.json');
+    const { error } = await user.runJson('test other.json');
     expect(error!.message).toContain('is not a reproduction; "faultline shrink RUN" makes one');
   });
 });

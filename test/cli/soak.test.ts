@@ -9,7 +9,7 @@ describe.concurrent('soak', () => {
   it('gives the same seeds the same verdicts, however many at a time', async () => {
     const user = new InProcessUser();
     const words = 'soak raft --seeds 4 --first-seed 3 -t 2 --recovery 1 --nemesis-interval 0.3';
-    const [one, three] = [await user.asks(`${words} --jobs 1`), await user.asks(`${words} --jobs 3`)];
+    const [one, three] = [await user.runJson(`${words} --jobs 1`), await user.runJson(`${words} --jobs 3`)];
     expect(one).toMatchObject({ command: 'soak', run: null, seed: null, anomalies: [] });
     expect((one.seeds as { seed: number }[]).map(({ seed }) => seed)).toEqual([3, 4, 5, 6]);
     expect(three.seeds).toEqual(one.seeds);
@@ -18,7 +18,7 @@ describe.concurrent('soak', () => {
   });
 
   it('draws a workload for each seed where it shall take all', async () => {
-    const { seeds } = await new InProcessUser().asks(
+    const { seeds } = await new InProcessUser().runJson(
       'soak raft --workload all --seeds 8 -t 1 --nemesis none --jobs 2',
     );
     const commands = (seeds as { reproduce: string }[]).map(({ reproduce }) => reproduce);
@@ -27,7 +27,7 @@ describe.concurrent('soak', () => {
 
   it('ends at the first invalid seed, stores it, and shows how to see it again', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
-    const { exitCode, stdout } = await user.types(
+    const { exitCode, stdout } = await user.run(
       'soak ./forgetful.ts --seeds 50 -t 1 --nemesis none --jobs 2',
     );
     expect(stdout).toMatch(/^INVALID {2}\.\/forgetful\.ts register on sim, seed 0\n/);
@@ -36,7 +36,7 @@ describe.concurrent('soak', () => {
     expect(stdout).toMatch(/\nINVALID {2}soak of \.\/forgetful\.ts register: 1 seed of 50, 1 invalid\n/);
     expect(exitCode).toBe(1);
     const command = /\nreplay +npx faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
-    expect(await user.types(command!)).toMatchObject({
+    expect(await user.run(command!)).toMatchObject({
       exitCode: 1,
       stdout: expect.stringMatching(/same trace hash/),
     });
@@ -44,7 +44,7 @@ describe.concurrent('soak', () => {
 
   it('goes on when asked to', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
-    const answer = await user.asks(
+    const answer = await user.runJson(
       'soak ./forgetful.ts --seeds 4 -t 1 --nemesis none --keep-going --no-report',
     );
     expect(answer).toMatchObject({ valid: false, seed: 0, totals: { seeds: 4, invalid: 4 }, exitCode: 1 });
@@ -53,7 +53,7 @@ describe.concurrent('soak', () => {
 
   it('names the seed of a process that dies', async () => {
     const user = new User({ 'deadly.ts': DEADLY });
-    const { exitCode, stdout, stderr } = await user.types('soak ./deadly.ts --seeds 200 --jobs 1 -t 2');
+    const { exitCode, stdout, stderr } = await user.run('soak ./deadly.ts --seeds 200 --jobs 1 -t 2');
     expect(stderr).toMatch(
       /the worker that ran seed 0 died \(SIGKILL\); to run it alone: npx faultline test .* --seed 0$/,
     );

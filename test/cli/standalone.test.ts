@@ -11,9 +11,9 @@ const STALE = path.join(import.meta.dirname, '../fixtures/histories/csv/history.
 describe('the bundle', () => {
   it('gives the same result and report; --debug runs without it', async () => {
     const user = new User();
-    const { elapsedMs: _, ...bundled } = await user.asks(`check ${STALE}`);
+    const { elapsedMs: _, ...bundled } = await user.runJson(`check ${STALE}`);
     expect(user.read('runs/history.csv.report.html')).toContain('<svg');
-    expect(await user.asks(`check ${STALE} --debug`)).toMatchObject({ ...bundled, exitCode: 1 });
+    expect(await user.runJson(`check ${STALE} --debug`)).toMatchObject({ ...bundled, exitCode: 1 });
   });
 
   it('loads no module from outside itself', async () => {

@@ -27,7 +27,7 @@ describe.concurrent('a history file', () => {
   });
 
   it('is judged as a register', async () => {
-    const answer = await user.asks('check good.jsonl --checker linearizable --model cas-register');
+    const answer = await user.runJson('check good.jsonl --checker linearizable --model cas-register');
     expect(answer).toMatchObject({
       valid: true,
       checker: 'linearizable',
@@ -39,7 +39,7 @@ describe.concurrent('a history file', () => {
   });
 
   it('is invalid with the operations that contradict each other', async () => {
-    const answer = await user.asks('check stale.jsonl');
+    const answer = await user.runJson('check stale.jsonl');
     expect(answer).toMatchObject({ valid: false, run: null, exitCode: 1 });
     expect(answer.anomalies).toMatchObject([
       { checker: 'linearizable', type: 'nonlinearizable', ops: [0, 2] },
@@ -52,7 +52,7 @@ describe('a run whose harness was killed', () => {
   let name = '';
 
   beforeAll(async () => {
-    const running = user.starts('test raft --nemesis kill -t 2000 -s 1');
+    const running = user.start('test raft --nemesis kill -t 2000 -s 1');
     // The folder of all runs is there a moment before that of this one.
     while (!existsSync(path.join(user.dir, 'runs')) || user.runs().length === 0) await sleep(20);
     [name = ''] = user.runs();
@@ -64,7 +64,7 @@ describe('a run whose harness was killed', () => {
   });
 
   it('is judged up to its last whole line', async () => {
-    const { exitCode, stdout, stderr } = await user.types('check latest');
+    const { exitCode, stdout, stderr } = await user.run('check latest');
     expect(stderr).toMatch(/did not finish; read [\d,]+ lines .* truncated last line/);
     expect(stdout).toMatch(/^UNKNOWN/);
     expect(stdout).toMatch(/✓ linearizable/);
@@ -72,20 +72,20 @@ describe('a run whose harness was killed', () => {
   });
 
   it('has a report', async () => {
-    const { exitCode, stdout } = await user.types(`report ${name} --out half.html`);
+    const { exitCode, stdout } = await user.run(`report ${name} --out half.html`);
     expect(stdout).toMatch(/^report +half\.html$/);
     expect(user.read('half.html')).toMatch(/^<!doctype html>/i);
     expect(exitCode).toBe(0);
   });
 
   it('is replayed as far as it went, with nothing to compare it to', async () => {
-    const answer = await user.asks(`replay runs/${name}`);
+    const answer = await user.runJson(`replay runs/${name}`);
     expect(answer).toMatchObject({ seed: 1, comparison: { sameTrace: null } });
   });
 
   it('is listed as such, and heals to nothing', async () => {
-    expect((await user.types('list runs')).stdout).toMatch(/unfinished/);
-    expect(await user.types('heal latest')).toMatchObject({
+    expect((await user.run('list runs')).stdout).toMatch(/unfinished/);
+    expect(await user.run('heal latest')).toMatchObject({
       exitCode: 0,
       stdout: expect.stringMatching(/nothing to heal/),
     });
@@ -96,17 +96,17 @@ describe('a whole run', () => {
   const user = new InProcessUser();
   beforeAll(
     async () =>
-      void (await user.types('test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 2')),
+      void (await user.run('test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 2')),
   );
 
   it('is judged again with the same verdict', async () => {
-    const answer = await user.asks('check latest');
+    const answer = await user.runJson('check latest');
     expect(answer).toMatchObject({ valid: true, complete: true, exitCode: 0 });
     expect(answer.checker).toMatch(/linearizable/);
   });
 
   it('replays bit for bit, and says so', async () => {
-    const answer = await user.asks('replay latest');
+    const answer = await user.runJson('replay latest');
     expect(answer).toMatchObject({ valid: true, comparison: { sameTrace: true }, exitCode: 0 });
     expect(answer.run).toBe(answer.replayOf);
   });
@@ -115,14 +115,14 @@ describe('a whole run', () => {
     const result = path.join('runs', user.runs()[0]!, 'result.json');
     const stored = JSON.parse(user.read(result));
     user.write(result, JSON.stringify({ ...stored, traceHash: '0123456789abcdef' }));
-    const { exitCode, stdout } = await user.types('replay latest');
+    const { exitCode, stdout } = await user.run('replay latest');
     expect(stdout).toMatch(/but 0123456789abcdef is stored; replays agree with each other, so .* changed/);
     expect(exitCode).toBe(0);
   });
 
   it('is replayed from its history where its plan is gone', async () => {
     rmSync(path.join(user.dir, 'runs', user.runs()[0]!, 'plan.json'));
-    const answer = await user.asks('replay latest --save');
+    const answer = await user.runJson('replay latest --save');
     expect(answer).toMatchObject({ valid: true });
     expect(answer.run).not.toBe(answer.replayOf);
     expect(user.runs()).toHaveLength(2);

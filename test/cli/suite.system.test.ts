@@ -11,7 +11,7 @@ import { DEADLY, FORGETFUL } from './modules.ts';
 import { User } from './user.ts';
 
 /** A server that keeps what it says. */
-const HONEST = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
+const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
 const LOAD = 'time-limit: 1, recovery: 1, rate: 50';
 const FAST = 'nemesis-interval: 0.3';
 
@@ -23,10 +23,10 @@ tests:
 `;
 const FORGETFUL_ONLY = `shrink: 0\ntests: [{ targets: ./forgetful.ts, nemeses: none, seeds: 2, ${LOAD} }]`;
 /** Much happens in each of these tests, and the machine may have other work. */
-const PATIENCE = { timeout: 240_000 };
+const TIMEOUT = { timeout: 240_000 };
 
 async function outcomeOf(user: User, words: string) {
-  const answer = await user.asks(words);
+  const answer = await user.runJson(words);
   return answer as unknown as SuiteOutcome & { exitCode: number; dir: string; page: string };
 }
 
@@ -45,10 +45,10 @@ async function hasResults(user: User, dir: string): Promise<void> {
   while (!(existsSync(file) && readFileSync(file, 'utf8').includes('\n'))) await sleep(20);
 }
 
-describe.concurrent('a suite', PATIENCE, () => {
+describe.concurrent('a suite', TIMEOUT, () => {
   it('ends with one page: new failures with what shows them again, then the matrix', async () => {
     const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': MATRIX });
-    const { exitCode, stdout } = await user.types(
+    const { exitCode, stdout } = await user.run(
       'suite matrix.yaml --night one --results summary.md,junit.xml',
     );
     expect(exitCode).toBe(1);
@@ -58,9 +58,9 @@ describe.concurrent('a suite', PATIENCE, () => {
     expect(user.read('summary.md')).toMatch(/#### New failure\n\n\*\*\.\/forgetful\.ts register: /);
     expect(user.read('junit.xml')).toContain('tests="3" failures="1" errors="0"');
     const again = /\n {2}reproduce +npx faultline (.+)\n/.exec(stdout)![1]!;
-    expect(await user.types(`${again} --no-report`)).toMatchObject({ exitCode: 1 });
+    expect(await user.run(`${again} --no-report`)).toMatchObject({ exitCode: 1 });
     const smallest = /\n {2}as a file +npx faultline (.+)\n/.exec(stdout)![1]!;
-    expect(await user.types(`${smallest} --no-report`)).toMatchObject({ exitCode: 1 });
+    expect(await user.run(`${smallest} --no-report`)).toMatchObject({ exitCode: 1 });
   });
 
   it('compares each night with the one before', async () => {
@@ -69,7 +69,7 @@ describe.concurrent('a suite', PATIENCE, () => {
     expect(first).toMatchObject({ previous: null, failures: [{ isNew: true, shrunk: null }] });
     const old = await outcomeOf(user, 'suite nights.yaml --night two');
     expect(old.failures).toMatchObject([{ isNew: false, since: 'one' }]);
-    user.write('forgetful.ts', HONEST);
+    user.write('forgetful.ts', CORRECT);
     const mended = await outcomeOf(user, 'suite nights.yaml --night three');
     expect(mended).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
   });
@@ -79,7 +79,7 @@ describe.concurrent('a suite', PATIENCE, () => {
     const words = 'suite matrix.yaml --night one --jobs 2 --out';
     const whole = await outcomeOf(user, `${words} whole`);
 
-    const running = user.starts(`${words} cut`);
+    const running = user.start(`${words} cut`);
     await hasResults(user, 'cut');
     running.kill('SIGINT');
     expect(await running).toMatchObject({
@@ -93,21 +93,21 @@ describe.concurrent('a suite', PATIENCE, () => {
     const places = lines.map((line) => JSON.parse(line)).map(({ cell, place }) => `${place} ${cell}`);
     expect(new Set(places).size).toBe(places.length);
 
-    for (const i of [1, 2, 3]) await user.types(`${words} part${i} --shard ${i}/3`);
+    for (const i of [1, 2, 3]) await user.run(`${words} part${i} --shard ${i}/3`);
     const merged = await outcomeOf(user, 'merge part3 part1 part2 --out merged');
     expect(essence(merged)).toEqual(essence(whole));
     expect(existsSync(path.join(merged.dir, merged.failures[0]!.report!))).toBe(true);
 
     const partly = await outcomeOf(user, 'merge part1 part3 --out partly');
     expect(partly.troubles).toMatchObject([{ where: 'shard 2 of 3', sentence: 'its results are missing' }]);
-    const twice = await user.types('merge part1 part1 --out twice');
+    const twice = await user.run('merge part1 part1 --out twice');
     expect(twice.stderr).toMatch(/part1 is shard 1 of 3, and so is .*part1; leave one out/);
-    expect(await user.types('merge whole part1')).toMatchObject({ exitCode: 254 });
+    expect(await user.run('merge whole part1')).toMatchObject({ exitCode: 254 });
   });
 
   it('tells what could not be run from what is wrong, and goes on', async () => {
     const tests = `tests: [{ targets: [./deadly.ts, ./honest.ts], nemeses: none, seeds: 2, ${LOAD} }]`;
-    const files = { 'deadly.ts': DEADLY, 'honest.ts': HONEST };
+    const files = { 'deadly.ts': DEADLY, 'honest.ts': CORRECT };
     const user = new User({ ...files, 'trouble.yaml': tests });
     const { exitCode, cells, troubles } = await outcomeOf(user, 'suite trouble.yaml --jobs 1');
     expect(exitCode).toBe(255);

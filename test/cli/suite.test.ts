@@ -42,7 +42,7 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
 describe.concurrent('one sentence with the line, before anything runs, for', () => {
   it.each(WRONG)('%s', async (_, text, sentence) => {
     const user = new InProcessUser({ 'wrong.yaml': text });
-    const { exitCode, stdout, stderr } = await user.types('suite wrong.yaml');
+    const { exitCode, stdout, stderr } = await user.run('suite wrong.yaml');
     expect(stderr).toMatch(sentence);
     expect(stderr.split('\n')).toHaveLength(1);
     expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
@@ -54,9 +54,9 @@ describe.concurrent('one sentence with the line, before anything runs, for', () 
       'fine.yaml': 'tests: [{ targets: raft }]',
       'suite.json': '{ "version": 99 }',
     });
-    expect((await user.types('suite fine.yaml --shard 5/4')).stderr).toMatch(
+    expect((await user.run('suite fine.yaml --shard 5/4')).stderr).toMatch(
       /--shard must be .* as in 2\/4, not "5\/4"/,
     );
-    expect((await user.types('merge .')).stderr).toMatch(/written by a newer faultline \(version 99, /);
+    expect((await user.run('merge .')).stderr).toMatch(/written by a newer faultline \(version 99, /);
   });
 });

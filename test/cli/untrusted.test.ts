@@ -11,7 +11,7 @@ import { FORGETFUL } from './modules.ts';
 const author = new User({ 'forgetful.ts': FORGETFUL });
 
 beforeAll(async () => {
-  const { valid } = await author.asks(
+  const { valid } = await author.runJson(
     'test ./forgetful.ts --nemesis kill --nemesis-interval 0.2 -t 1 -s 1 --rate 30 --no-report',
   );
   expect(valid).toBe(false);
@@ -51,7 +51,7 @@ describe.concurrent('a module inside the run directory', () => {
 
   it.each(['replay', 'shrink', 'explain'])('is not loaded by %s', async (command) => {
     const user = received({ target: './artifact/planted.mjs' });
-    expect(await user.asks(`${command} artifact`)).toMatchObject({
+    expect(await user.runJson(`${command} artifact`)).toMatchObject({
       exitCode: 254,
       error: {
         code: 'untrusted-module',
@@ -68,13 +68,13 @@ describe.concurrent('a module inside the run directory', () => {
     );
     const failure = { checker: 'linearizable', type: 'nonlinearizable' };
     user.write('shrunk.json', JSON.stringify({ version: 1, scenario, plan, failure }));
-    expect((await user.asks('test shrunk.json')).error?.code).toBe('untrusted-module');
+    expect((await user.runJson('test shrunk.json')).error?.code).toBe('untrusted-module');
     expect(user.isMarked).toBe(false);
   });
 
   it('is not needed by check if it is the target', async () => {
     const user = received({ target: './artifact/planted.mjs' });
-    expect(await user.asks('check artifact')).toMatchObject({ exitCode: 1, valid: false });
+    expect(await user.runJson('check artifact')).toMatchObject({ exitCode: 1, valid: false });
     expect(user.isMarked).toBe(false);
   });
 
@@ -85,7 +85,7 @@ describe.concurrent('a module inside the run directory', () => {
   ])('is not loaded by %s', async (command, fields) => {
     const user = received(fields);
     rmSync(user.path('artifact/result.json'));
-    expect((await user.asks(command)).error?.code).toBe('untrusted-module');
+    expect((await user.runJson(command)).error?.code).toBe('untrusted-module');
     expect(user.isMarked).toBe(false);
   });
 });
@@ -95,7 +95,7 @@ describe.concurrent("the user's own module", () => {
     const user = new Recipient({ 'forgetful.ts': FORGETFUL, 'package.json': '{}' });
     mkdirSync(user.path('docs'));
     const inDocs = Object.assign(new User(), { dir: user.path('docs') });
-    const { stdout, stderr, exitCode } = await inDocs.types('replay ../artifact --json');
+    const { stdout, stderr, exitCode } = await inDocs.run('replay ../artifact --json');
     expect(stderr).toContain('loading the target ../forgetful.ts from the current project');
     expect(exitCode).toBe(1);
     expect(JSON.parse(stdout).traceHash).toBe(JSON.parse(user.read('artifact/result.json')).traceHash);
@@ -103,7 +103,7 @@ describe.concurrent("the user's own module", () => {
 
   it('can be given on the command line', async () => {
     const given = path.join(author.dir, 'forgetful.ts');
-    const { stderr, exitCode } = await new Recipient().types(`replay artifact --module ${given}`);
+    const { stderr, exitCode } = await new Recipient().run(`replay artifact --module ${given}`);
     expect(stderr).toMatch(/loading the target \S+forgetful\.ts from the command line/);
     expect(exitCode).toBe(1);
   });
@@ -113,7 +113,7 @@ it.concurrent('heal runs no stored command', async () => {
   const user = new Recipient();
   const running = (undos: string[][]) => JSON.stringify({ control: null, processes: [], undos });
   user.write('artifact/running.json', running([['touch', user.path('marker')]]));
-  const { error, exitCode } = await user.asks('heal artifact');
+  const { error, exitCode } = await user.runJson('heal artifact');
   expect([exitCode, error?.message]).toEqual([254, expect.stringMatching(/running\.json was not healed/)]);
   expect(user.isMarked).toBe(false);
 });
@@ -122,7 +122,7 @@ describe.concurrent('report', () => {
   it('does not write through a link', async () => {
     const user = new Recipient({ 'precious.txt': 'precious' });
     symlinkSync('../precious.txt', user.path('artifact/report.html'));
-    expect((await user.types('report artifact')).exitCode).toBe(0);
+    expect((await user.run('report artifact')).exitCode).toBe(0);
     expect(user.read('precious.txt')).toBe('precious');
     expect(lstatSync(user.path('artifact/report.html')).isFile()).toBe(true);
   });
@@ -134,7 +134,7 @@ describe.concurrent('report', () => {
       'artifact/result.json',
       result.replaceAll('"linearized": [', '"linearized": [null, null], "was": ['),
     );
-    const { error, exitCode } = await user.asks('report artifact');
+    const { error, exitCode } = await user.runJson('report artifact');
     expect([exitCode, error?.message]).toEqual([
       254,
       expect.stringContaining('result of artifact cannot be rendered'),
@@ -145,7 +145,7 @@ describe.concurrent('report', () => {
     const user = new Recipient({ 'precious.txt': 'precious\n' });
     mkdirSync(user.path('artifact/logs'), { recursive: true });
     symlinkSync('../../precious.txt', user.path('artifact/logs/n9.log'));
-    expect((await user.asks('report artifact')).error).toMatchObject({ code: 'unsafe-path' });
+    expect((await user.runJson('report artifact')).error).toMatchObject({ code: 'unsafe-path' });
     expect(existsSync(user.path('artifact/report.html'))).toBe(false);
   });
 });
@@ -153,7 +153,7 @@ describe.concurrent('report', () => {
 it.concurrent('replay rejects a plan of a newer version', async () => {
   const user = new Recipient({ 'forgetful.ts': FORGETFUL });
   user.edit('artifact/plan.json', { version: 2 });
-  expect((await user.asks('replay artifact')).error).toEqual({
+  expect((await user.runJson('replay artifact')).error).toEqual({
     code: 'newer-run',
     message: expect.stringMatching(/plan\.json was written by a newer faultline/),
   });
@@ -164,7 +164,7 @@ it.concurrent('serve --export names a damaged run and exports the others', async
   for (const name of ['damaged', 'whole'])
     cpSync(user.path('artifact'), user.path(`runs/${name}`), { recursive: true });
   user.edit('runs/damaged/result.json', { results: 7 });
-  const { stderr, exitCode } = await user.types('serve --export site');
+  const { stderr, exitCode } = await user.run('serve --export site');
   expect(stderr).toContain('runs/damaged/result.json is damaged: results must be a list, not 7');
   expect(exitCode).toBe(0);
   expect(JSON.parse(user.read('site/runs/whole/index.json')).result.valid).toBe(false);
@@ -180,7 +180,7 @@ it.concurrent('a key cannot clear the terminal, issue a CI command or start a li
     { type: 'ok', f: 'read', value: 2 },
   ].map((op, time) => JSON.stringify({ time, process: 0, key, ...op }));
   const user = new User({ 'key.jsonl': history.join('\n') });
-  const { stdout, stderr, exitCode } = await user.types(
+  const { stdout, stderr, exitCode } = await user.run(
     'check key.jsonl --no-report --results summary.md,github',
   );
   expect(exitCode).toBe(1);
@@ -194,7 +194,7 @@ it.concurrent('a key cannot clear the terminal, issue a CI command or start a li
 it.concurrent('a suite with 10^9 cells is rejected', async () => {
   const thousand = (prefix: string) => Array.from({ length: 1000 }, (_, i) => prefix + i).join(', ');
   const test = `{ targets: [${thousand('./t')}], on: [${thousand('d')}], nemeses: [${thousand('n')}] }`;
-  const { error } = await new User({ 'huge.yaml': `tests:\n  - ${test}` }).asks('suite huge.yaml');
+  const { error } = await new User({ 'huge.yaml': `tests:\n  - ${test}` }).runJson('suite huge.yaml');
   expect(error?.message).toMatch(/huge\.yaml, line 2: .* 1.000.000.000 cells; the limit is 10.000/);
 });
 
@@ -205,7 +205,7 @@ describe.concurrent('a suite directory', () => {
   let made: User;
   beforeAll(async () => {
     made = new User({ 'forgetful.ts': FORGETFUL, 's.yaml': FILE });
-    expect((await made.types(SUITE)).exitCode).toBe(1);
+    expect((await made.run(SUITE)).exitCode).toBe(1);
   });
 
   function received() {
@@ -224,21 +224,21 @@ describe.concurrent('a suite directory', () => {
       'shard/results.jsonl',
       results.replaceAll('"target":"./forgetful.ts"', '"target":"./shard/planted.mjs"'),
     );
-    expect((await user.asks(`${SUITE} --resume`)).error?.message).toContain('./shard/planted.mjs');
+    expect((await user.runJson(`${SUITE} --resume`)).error?.message).toContain('./shard/planted.mjs');
     expect(user.isMarked).toBe(false);
   });
 
   it('cannot make merge read a file outside it', async () => {
     const { user, failure } = received();
     user.edit(failure, { shrunk: { size: '', steps: [], file: '../precious.json', report: null } });
-    const { error } = await user.asks('merge shard --out merged');
+    const { error } = await user.runJson('merge shard --out merged');
     expect(error?.message).toContain('shrunk.file must be a path inside the suite directory');
   });
 
   it('is merged without its links', async () => {
     const { user } = received();
     symlinkSync(user.path('precious.json'), user.path('shard/runs/link.json'));
-    expect((await user.types('merge shard --out merged')).exitCode).toBe(1);
+    expect((await user.run('merge shard --out merged')).exitCode).toBe(1);
     expect(readdirSync(user.path('merged/runs'))).toEqual([expect.stringMatching(/forgetful-register/)]);
   });
 });

@@ -10,14 +10,14 @@ import { scratchDirectory } from '../setup/scratch.ts';
 
 export const COMMAND = fileURLToPath(new URL('../../dist/src/cli.js', import.meta.url));
 
-export interface Answer {
+export interface CliResult {
   readonly exitCode: number | undefined;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** What is looked at in an object of `--json`; docs/reference/json.md has the rest. */
-export interface JsonAnswer {
+export interface JsonOutput {
   readonly version: number;
   readonly valid: boolean | 'unknown';
   readonly run: string;
@@ -57,18 +57,28 @@ export class User {
   }
 
   /** Starts `faultline WORDS`; the words are split at spaces. */
-  starts(words: string): Started {
+  start(words: string): Started {
     return start(words, this.dir);
   }
 
-  async types(words: string): Promise<Answer> {
-    const { exitCode, stdout, stderr } = await this.starts(words);
+  async run(words: string): Promise<CliResult> {
+    const { exitCode, stdout, stderr } = await this.start(words);
     return { exitCode, stdout, stderr };
   }
 
   /** The one object that `--json` prints, and nothing else may. */
-  async asks(words: string): Promise<JsonAnswer & { readonly exitCode: number | undefined }> {
-    const { exitCode, stdout } = await this.types(`${words} --json`);
-    return { ...(JSON.parse(stdout) as JsonAnswer), exitCode };
+  async runJson(words: string): Promise<JsonOutput & { readonly exitCode: number | undefined }> {
+    const { exitCode, stdout } = await this.run(`${words} --json`);
+    return { ...(JSON.parse(stdout) as JsonOutput), exitCode };
+  }
+
+  /** @deprecated Use `run`. */
+  types(words: string): Promise<CliResult> {
+    return this.run(words);
+  }
+
+  /** @deprecated Use `runJson`. */
+  asks(words: string): ReturnType<User['runJson']> {
+    return this.runJson(words);
   }
 }

@@ -17,7 +17,7 @@ it.each([
 ])('test %s finds its files', async (options) => {
   const user = new InProcessUser();
   user.write('copy.yaml', `schedule: ${path.relative(user.dir, ETCD)}/pauses.yaml\n`);
-  const { stderr } = await user.types(`test ${options} --on sim`);
+  const { stderr } = await user.run(`test ${options} --on sim`);
   expect(stderr).toMatch(ALL_READ);
   expect(stderr).not.toContain('cannot read');
 });

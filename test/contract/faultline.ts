@@ -9,14 +9,14 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const COMMAND = path.join(ROOT, 'dist/src/cli.js');
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
-export interface Answer {
+export interface CliResult {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /** Runs `faultline ARGS`, and adds `--runs` with a folder that is gone afterwards. */
-export async function faultline(args: readonly string[]): Promise<Answer> {
+export async function faultline(args: readonly string[]): Promise<CliResult> {
   if (!existsSync(COMMAND)) throw new Error('the command is not built; run "npm run build" first');
   const runs = mkdtempSync(path.join(tmpdir(), 'faultline-runs-'));
   try {
@@ -26,7 +26,7 @@ export async function faultline(args: readonly string[]): Promise<Answer> {
   }
 }
 
-function started(args: readonly string[]): Promise<Answer> {
+function started(args: readonly string[]): Promise<CliResult> {
   const options = { cwd: ROOT, maxBuffer: OUTPUT_BYTES_MAX };
   return new Promise((resolve) => {
     const child = execFile(process.execPath, [COMMAND, ...args], options, (_, stdout, stderr) =>

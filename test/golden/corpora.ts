@@ -9,7 +9,7 @@ import path from 'node:path';
 const BESIDE = path.resolve(import.meta.dirname, '../../../shared/corpora');
 
 /** Folder of a corpus; undefined, and said so, where it is absent. */
-export function corpusFolder(name: string): string | undefined {
+export function corpusDirectory(name: string): string | undefined {
   const folder = path.join(process.env.FAULTLINE_CORPORA ?? BESIDE, name);
   if (existsSync(folder)) return folder;
   console.log(`golden histories "${name}" are absent (FAULTLINE_CORPORA says where they are): NOT CHECKED`);

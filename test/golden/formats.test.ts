@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readHistory } from '../../src/formats/read.ts';
-import { corpusFolder } from './corpora.ts';
+import { corpusDirectory } from './corpora.ts';
 
 const CORPORA: readonly (readonly [name: string, format: string, files: number, lines: number])[] = [
   ['elle', 'jsonl', 275, 26_372],
@@ -16,7 +16,7 @@ const CORPORA: readonly (readonly [name: string, format: string, files: number, 
 
 describe('golden histories', () => {
   it.each(CORPORA)('of %s in the format %s: %d files, %d lines', (name, format, files, lines) => {
-    const folder = corpusFolder(name);
+    const folder = corpusDirectory(name);
     if (folder === undefined) return;
     const read = readdirSync(folder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && !/^(expected|README)/.test(entry.name))

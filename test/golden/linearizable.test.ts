@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { type LinearizableOptions, linearizable } from '../../checkers/linearizable/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { Verdict } from '../../src/index.ts';
-import { corpusFolder, expectedIn } from './corpora.ts';
+import { corpusDirectory, expectedIn } from './corpora.ts';
 
 /** Knossos lets its multi-register begin with zeros. */
 const ZEROS = { x: 0, y: 0 };
@@ -21,7 +21,7 @@ function verdictOf(file: string, options: LinearizableOptions): Verdict {
   return isEmpty ? true : valid;
 }
 
-const porcupine = corpusFolder('porcupine');
+const porcupine = corpusDirectory('porcupine');
 
 describe.skipIf(porcupine === undefined)("Porcupine's histories", () => {
   const expected = expectedIn<boolean>(porcupine ?? '');
@@ -35,7 +35,7 @@ describe.skipIf(porcupine === undefined)("Porcupine's histories", () => {
   });
 });
 
-const knossos = corpusFolder('knossos');
+const knossos = corpusDirectory('knossos');
 
 describe.skipIf(knossos === undefined)("Knossos' histories", () => {
   const expected = expectedIn<{ model: string; valid: boolean }>(knossos ?? '');

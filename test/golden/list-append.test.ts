@@ -10,7 +10,7 @@ import { impliedBy } from '../../checkers/transactions/anomaly-types.ts';
 import { modelName } from '../../checkers/transactions/consistency-models.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { History } from '../../src/index.ts';
-import { corpusFolder, expectedIn } from './corpora.ts';
+import { corpusDirectory, expectedIn } from './corpora.ts';
 import {
   type Difference,
   NOTHING_TESTED,
@@ -40,7 +40,7 @@ const GAVE_UP = /cycle-exists$|timeout$|^empty/;
 /** Of models that speak of real time. */
 const OF_REAL_TIME = /^strict|^strong-(?!session)/;
 
-const folder = corpusFolder('elle');
+const folder = corpusDirectory('elle');
 const expected = Object.entries(expectedIn<Expected>(folder ?? ''))
   .filter(([, { kind }]) => kind === 'list-append')
   .map(([file, verdict]) => [file.replace(/list-append--|\.jsonl$/g, ''), verdict] as const);

@@ -8,7 +8,7 @@ import { type RwRegisterOptions, rwRegister } from '../../checkers/rw-register/i
 import { boundaryOf } from '../../checkers/transactions/consistency-models.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { CheckResult } from '../../src/index.ts';
-import { corpusFolder, expectedIn } from './corpora.ts';
+import { corpusDirectory, expectedIn } from './corpora.ts';
 
 interface Verdict {
   readonly valid: boolean | 'unknown' | 'throws';
@@ -60,7 +60,7 @@ const KEY_DIFFERENCES: Readonly<Record<string, string>> = {
   'rw-register--fuzz-stale-ro-108.jsonl linearizable': 'a write of unknown outcome was read',
 };
 
-const folder = corpusFolder('elle');
+const folder = corpusDirectory('elle');
 const all = expectedIn<Expected>(folder ?? '');
 const histories = Object.entries(all).filter(([, { kind }]) => kind === 'rw-register');
 

@@ -9,7 +9,7 @@ import { causal } from '../../checkers/causal/index.ts';
 import { readAtomic } from '../../checkers/read-atomic/index.ts';
 import { readCommitted } from '../../checkers/read-committed/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
-import { corpusFolder } from './corpora.ts';
+import { corpusDirectory } from './corpora.ts';
 
 const LEVELS = { 'read-committed': readCommitted(), 'read-atomic': readAtomic(), causal: causal() };
 
@@ -34,7 +34,7 @@ const ISOVISTA: Readonly<Record<string, readonly boolean[]>> = {
   'yugabyte_tcc.txt': [true, false, false],
 };
 
-const awdit = corpusFolder('awdit');
+const awdit = corpusDirectory('awdit');
 describe.skipIf(awdit === undefined)("AWDIT's histories", () => {
   it.each(Object.entries(AWDIT))('keep %s and no more', (folder, expected) => {
     const all = readdirSync(path.join(awdit!, folder), { recursive: true }).map(String);
@@ -45,7 +45,7 @@ describe.skipIf(awdit === undefined)("AWDIT's histories", () => {
   });
 });
 
-const isovista = corpusFolder('isovista');
+const isovista = corpusDirectory('isovista');
 describe.skipIf(isovista === undefined)("IsoVista's histories", () => {
   it.each(Object.entries(ISOVISTA))('%s', (file, expected) => {
     expect(verdicts(path.join(isovista!, file))).toEqual(expected);

@@ -60,9 +60,7 @@ describe.concurrent('a node that', { timeout: 120_000 }, () => {
     ],
   ])('%s', async (name, script, message) => {
     const user = userWith(script);
-    const { exitCode, stdout } = await user.types(
-      `${TEST} --init-timeout ${name === 'ignores init' ? 3 : 60}`,
-    );
+    const { exitCode, stdout } = await user.run(`${TEST} --init-timeout ${name === 'ignores init' ? 3 : 60}`);
     expect(stdout).toMatch(message);
     expect(stdout).toContain('stderr: my last words');
     expect(stdout.match(/[✓✗?] /g)).toHaveLength(1);
@@ -74,7 +72,7 @@ describe.concurrent('a node that', { timeout: 120_000 }, () => {
     'has children leaves none when faultline gets %s',
     async (signal) => {
       const user = userWith(`${INIT}\ntouch started\nwait`);
-      const running = user.starts(`${TEST} --init-timeout 60`);
+      const running = user.start(`${TEST} --init-timeout 60`);
       const started = (node: string) => existsSync(path.join(user.dir, 'store/latest/data', node, 'started'));
       await vi.waitFor(() => expect(started('n0') && started('n1')).toBe(true), { timeout: 60_000 });
       expect(processesOf(user).length).toBeGreaterThanOrEqual(6);
@@ -87,7 +85,7 @@ describe.concurrent('a node that', { timeout: 120_000 }, () => {
   it('names an interpreter that does not exist', async () => {
     const user = userWith('');
     user.write('node.sh', '#!/bin/sh\r\n');
-    const { exitCode, stderr } = await user.types(TEST);
+    const { exitCode, stderr } = await user.run(TEST);
     expect(stderr).toMatch(/cannot start .*node\.sh: the interpreter in its #! line does not exist/);
     expect(exitCode).toBe(254);
   });

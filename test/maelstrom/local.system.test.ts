@@ -21,7 +21,7 @@ const has = (program: string) => execaSync(program, ['--version'], { reject: fal
 async function expectValid(workload: string, program: string): Promise<void> {
   const recoveryS = CONVERGENT.includes(workload) ? 3 : 0.5;
   const words = `maelstrom test -w ${workload} --bin ${program} ${LOAD} ${FAULTS} --recovery ${recoveryS}`;
-  const { exitCode, stdout, stderr } = await new User().types(words);
+  const { exitCode, stdout, stderr } = await new User().run(words);
   expect(exitCode, stdout + stderr).toBe(0);
 }
 
@@ -31,7 +31,7 @@ describe.concurrent('real nodes', { timeout: TIMEOUT_MS }, () => {
   );
 
   it.each(sample(FAULTY, 1, 6))('a faulty node fails %s', async (workload, file, options, witness) => {
-    const { exitCode, stdout } = await new User().types(
+    const { exitCode, stdout } = await new User().run(
       `maelstrom test -w ${workload} --bin ${EXAMPLES}/js/faulty/${file} ${LOAD} --recovery 1 ${options}`,
     );
     expect(stdout).toMatch(witness);
@@ -69,7 +69,7 @@ describe.concurrent('real nodes', { timeout: TIMEOUT_MS }, () => {
     const user = new User({
       'node.ts': `import '${EXAMPLES}/js/unique-ids.mjs';\nexport type Unused = number;`,
     });
-    const { exitCode, stdout, stderr } = await user.types(
+    const { exitCode, stdout, stderr } = await user.run(
       'maelstrom test -w unique-ids --bin node.ts --nodes a,b --time-limit 2 --rate 50 --recovery 1 --init-timeout 60 ' +
         '–nemesis kill,pause --nemesis-interval 0.3 --op-timeout 1 --log-stderr --log-net-send',
     );
@@ -89,6 +89,6 @@ describe.concurrent('real nodes', { timeout: TIMEOUT_MS }, () => {
       /:servers \{:send-count 0,[\s\S]*\n :valid\? true\}\n$/,
     );
     for (const stored of ['store/latest', 'store/latest/history.edn'])
-      expect((await user.types(`check ${stored} --no-report`)).stdout).toMatch(/^VALID.*\n {2}✓ unique-ids/);
+      expect((await user.run(`check ${stored} --no-report`)).stdout).toMatch(/^VALID.*\n {2}✓ unique-ids/);
   });
 });

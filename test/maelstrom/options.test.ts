@@ -53,7 +53,7 @@ describe('faultline maelstrom test', () => {
     ],
   ])('rejects %s', async (words, message) => {
     const user = new InProcessUser({ 'node.py': '', 'node.js': '' });
-    expect(await user.types(`maelstrom ${words}`)).toMatchObject({
+    expect(await user.run(`maelstrom ${words}`)).toMatchObject({
       exitCode: 254,
       stderr: expect.stringMatching(message),
     });

@@ -12,7 +12,7 @@ const FAULTS =
 const user = new InProcessUser();
 cpSync(`${EXAMPLES}/js`, user.dir, { recursive: true });
 
-const test = (words: string) => user.types(`maelstrom test ${SIM} --no-report ${words}`);
+const test = (words: string) => user.run(`maelstrom test ${SIM} --no-report ${words}`);
 
 describe('in the simulator', { timeout: 120_000 }, () => {
   it.each(CORRECT)('%s passes under faults', async (workload, file) => {
@@ -28,12 +28,14 @@ describe('in the simulator', { timeout: 120_000 }, () => {
   });
 
   it('the reproduce command gives the same trace, and the store has what Maelstrom reports', async () => {
-    const { reproduce, traceHash } = await user.asks(
+    const { reproduce, traceHash } = await user.runJson(
       `maelstrom test ${SIM} -w broadcast --bin broadcast.mjs --latency 50 --no-report`,
     );
-    expect(await user.asks(`${String(reproduce).replace('npx faultline', '')} --no-report`)).toMatchObject({
-      traceHash,
-    });
+    expect(await user.runJson(`${String(reproduce).replace('npx faultline', '')} --no-report`)).toMatchObject(
+      {
+        traceHash,
+      },
+    );
     expect(user.read('store/latest/results.edn')).toMatch(
       /:msgs-per-op \d[\s\S]*:stable-latencies \{0 \d+,\s+0\.5 \d+/,
     );
@@ -41,7 +43,7 @@ describe('in the simulator', { timeout: 120_000 }, () => {
       /:type :invoke, .* :f :read, :value nil, .*:final\? true\}\n/,
     );
     for (const stored of ['store/latest', 'store/latest/history.edn'])
-      expect((await user.types(`check ${stored} --no-report`)).stdout).toMatch(/^VALID[\s\S]*✓ set-full/);
+      expect((await user.run(`check ${stored} --no-report`)).stdout).toMatch(/^VALID[\s\S]*✓ set-full/);
   });
 
   it.each([
@@ -100,7 +102,7 @@ node.on('generate', () => ({ id: node.id + '-' + next++ }));`,
 const node = new Node();
 node.on('echo', async () => ({ echo: await node.read('lin-kv', '<script>', 'nothing') }));`,
     );
-    await user.types(`maelstrom test ${SIM} -w echo --bin markup.mjs`);
+    await user.run(`maelstrom test ${SIM} -w echo --bin markup.mjs`);
     const section = /id="messages"[\s\S]*?<\/ol>/.exec(user.read('store/latest/report.html'))![0];
     expect(section).toMatch(/n\d → lin-kv: <\/span>.*&lt;script&gt;/);
   });

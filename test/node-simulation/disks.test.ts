@@ -21,7 +21,7 @@ const LOGGED = tutorial.inMemory().replace(
 
 function soak(options: string, target = tutorial.target()) {
   const user = new InProcessUser({ 'server.mjs': LOGGED, 'my-server.ts': target });
-  return user.types(`${SOAK} --nemesis-interval 0.3 ${options}`);
+  return user.run(`${SOAK} --nemesis-interval 0.3 ${options}`);
 }
 
 it('a synced log survives power failures and slow disks', async () => {

@@ -16,14 +16,14 @@ describe('a program that', () => {
     ['in microtasks', 'setTimeout(async () => { for (;;) await null; }, 1000);'],
   ])('spins %s is invalid', async (_, code) => {
     vi.stubEnv('FAULTLINE_HANG_TIMEOUT', '4');
-    const { exitCode, stdout, stderr } = await userWith(code).types(TEST);
+    const { exitCode, stdout, stderr } = await userWith(code).run(TEST);
     expect(stdout, stderr).toMatch(/the target hung at 1\.0.*n1 did not return/);
     expect(exitCode).toBe(1);
   });
 
   it('doubles its timers is a livelock', async () => {
     const code = 'const f = () => [1, 2].map(() => setTimeout(f, 1)); setTimeout(f, 900);';
-    const { exitCode, stdout } = await userWith(code).types(TEST);
+    const { exitCode, stdout } = await userWith(code).run(TEST);
     expect(stdout).toMatch(/livelock/);
     expect(exitCode).toBe(1);
   });
@@ -32,9 +32,9 @@ describe('a program that', () => {
     const code =
       "import fs from 'node:fs'; fs.mkdirSync(String(new Date(2020, 0, 1)) + new Date().getHours());";
     vi.stubEnv('TZ', 'UTC');
-    const { traceHash } = await userWith(code).asks(TEST);
+    const { traceHash } = await userWith(code).runJson(TEST);
     expect(traceHash).toMatch(/^\w{16}$/);
     vi.stubEnv('TZ', 'Asia/Kolkata');
-    expect(await userWith(`${code} console.log('more');`).asks(TEST)).toMatchObject({ traceHash });
+    expect(await userWith(`${code} console.log('more');`).runJson(TEST)).toMatchObject({ traceHash });
   });
 });

@@ -14,7 +14,7 @@ const filesWith = (code: string, target = tutorial.target()) => ({
 
 async function outcomeOf(files: Record<string, string>, options = '') {
   const user = new InProcessUser(files);
-  const { exitCode, stdout, stderr } = await user.types(`${TEST} ${options}`);
+  const { exitCode, stdout, stderr } = await user.run(`${TEST} ${options}`);
   return { exitCode, output: stdout + stderr, log: () => user.read('runs/latest/logs/n1.log') };
 }
 
@@ -124,7 +124,7 @@ describe('a program that', () => {
       'lib/where.ts',
       'enum A { B }\ntype C = A;\nexport const where = async (c: C = A.B) =>\n  new Error(A[c]).stack;',
     );
-    expect((await user.types(TEST)).exitCode).toBe(0);
+    expect((await user.run(TEST)).exitCode).toBe(0);
     expect(user.read('runs/latest/logs/n1.log')).toMatch(
       /Error: B\n.*lib\/where\.ts:4:3\)\n.*main\.ts:3:\d+\)\n.*listening/,
     );

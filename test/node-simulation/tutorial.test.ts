@@ -15,23 +15,23 @@ describe('the tutorial in the simulator', () => {
     ['unsynced', 'power'],
   ] as const)('the %s server fails under %s, replays, and shrinks', async (variant, nemesis) => {
     const user = userWith(tutorial[variant]());
-    const soaked = await user.types(`${SOAK} ${SHORT} --nemesis ${nemesis} --seeds 3`);
+    const soaked = await user.run(`${SOAK} ${SHORT} --nemesis ${nemesis} --seeds 3`);
     expect(soaked.exitCode, soaked.stderr).toBe(1);
     const { traceHash } = JSON.parse(user.read('runs/latest/result.json'));
     // In a process of its own, where nothing is cached.
     const reproduce = /^reproduce +npx faultline (.*)$/m.exec(soaked.stdout)![1]!;
-    expect(JSON.parse((await user.starts(`${reproduce} --no-report --json`)).stdout)).toMatchObject({
+    expect(JSON.parse((await user.start(`${reproduce} --no-report --json`)).stdout)).toMatchObject({
       traceHash,
     });
 
-    const shrunk = await user.types('shrink latest --jobs 1 --no-report');
+    const shrunk = await user.run('shrink latest --jobs 1 --no-report');
     const [, faults, operations] = /Shrunk to (\d+) faults?, (\d+) operations?/.exec(shrunk.stdout) ?? [];
     expect(Number(faults), shrunk.stdout + shrunk.stderr).toBeLessThanOrEqual(2);
     expect(Number(operations)).toBeLessThanOrEqual(5);
   });
 
   it('the unsynced server survives kills', async () => {
-    const { exitCode, stdout } = await userWith(tutorial.unsynced()).types(
+    const { exitCode, stdout } = await userWith(tutorial.unsynced()).run(
       `${SOAK} ${SHORT} --nemesis kill --seeds 2`,
     );
     expect(exitCode, stdout).toBe(0);
@@ -39,14 +39,14 @@ describe('the tutorial in the simulator', () => {
 
   it('the synced server survives power failures', { timeout: scaled(180_000, 1_800_000) }, async () => {
     const faults = `--nemesis kill,power,crash-point,pause,disk-slow --seeds ${scaled(4, 1000)}`;
-    const { exitCode, stdout } = await userWith(tutorial.synced()).types(`${SOAK} ${SHORT} ${faults}`);
+    const { exitCode, stdout } = await userWith(tutorial.synced()).run(`${SOAK} ${SHORT} ${faults}`);
     expect(exitCode, stdout).toBe(0);
   });
 
   it('runs in a suite', async () => {
     const suite =
       'tests:\n  - { targets: ./my-server.ts, on: sim, nemeses: pause, seeds: 1, time-limit: 3, rate: 20 }\n';
-    const { exitCode, stdout, stderr } = await userWith(tutorial.inMemory(), { 'suite.yaml': suite }).types(
+    const { exitCode, stdout, stderr } = await userWith(tutorial.inMemory(), { 'suite.yaml': suite }).run(
       'suite suite.yaml --jobs 1',
     );
     expect(exitCode, stdout + stderr).toBe(0);

@@ -5,17 +5,17 @@
  */
 import path from 'node:path';
 import { reExportedBy } from './imports.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 import { isNode, type Node, nameOf } from './syntax.ts';
 
-const SENTENCE_LENGTH_MIN = 20;
+const COMMENT_LENGTH_MIN = 20;
 const DOCUMENTED: ReadonlySet<string> = new Set([
   'FunctionDeclaration',
   'ClassDeclaration',
   'TSInterfaceDeclaration',
 ]);
 
-export function comments(project: Project): Complaint[] {
+export function comments(project: Project): Violation[] {
   const sdk = project.sources.get('src/index.ts');
   const modules =
     sdk === undefined ? [] : reExportedBy(sdk).flatMap((file) => project.sources.get(file) ?? []);
@@ -25,21 +25,21 @@ export function comments(project: Project): Complaint[] {
   ];
 }
 
-function silent(source: Source): Complaint {
+function silent(source: Source): Violation {
   const problem = 'does not say what it is for';
-  return { file: source.path, line: 1, problem, mend: 'Open it with a comment: its purpose, and the idea' };
+  return { file: source.path, line: 1, problem, fix: 'Open it with a comment: its purpose, and the idea' };
 }
 
 /** Tests are told by what they describe. */
 function hasOpening(source: Source): boolean {
   if (/\.test\.ts$/.test(source.path)) return true;
   const first = source.comments.find(({ start }) => !source.text.startsWith('#!', start));
-  if (first === undefined || first.value.length < SENTENCE_LENGTH_MIN) return false;
+  if (first === undefined || first.value.length < COMMENT_LENGTH_MIN) return false;
   const before = source.text.slice(0, first.start).replace(/^#!.*/, '');
   return before.trim() === '' && !/^\s*biome-ignore/.test(first.value);
 }
 
-function undocumented(source: Source): Complaint[] {
+function undocumented(source: Source): Violation[] {
   return (source.program.body as Node[])
     .filter((statement) => isNode(statement.declaration) && DOCUMENTED.has(statement.declaration.type))
     .filter((statement) => !isDocumented(statement, source))
@@ -47,7 +47,7 @@ function undocumented(source: Source): Complaint[] {
       file: source.path,
       line: source.lineAt(statement.start),
       problem: `${nameOf((statement.declaration as Node).id)} is in the SDK and has no doc comment`,
-      mend: 'Say what it is: shapes, units, errors',
+      fix: 'Say what it is: shapes, units, errors',
     }));
 }
 

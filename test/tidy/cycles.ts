@@ -5,15 +5,15 @@
  */
 import path from 'node:path';
 import { type Edge, edgesOf } from './imports.ts';
-import type { Complaint, Project } from './project.ts';
+import type { Project, Violation } from './project.ts';
 
-export function cycles(project: Project): Complaint[] {
+export function cycles(project: Project): Violation[] {
   const edges = edgesOf(project).filter(({ kind }) => kind === 'value' || kind === 'type');
   return components(edges)
     .filter((files) => !isForgiven(files, edges))
     .map((files) => {
       const problem = `is in a cycle of imports: ${files.join(', ')}`;
-      return { file: files[0]!, line: 0, problem, mend: 'Move what both need into a file of its own' };
+      return { file: files[0]!, line: 0, problem, fix: 'Move what both need into a file of its own' };
     });
 }
 

@@ -5,7 +5,7 @@
  * by `new URL('./x.ts', import.meta.url)`.
  */
 import { edgesFrom } from './imports.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 
 const ENTRIES = [
   /^src\/(cli|api\/[^/]+|host|host\/operate|host\/gateway|index)\.ts$/,
@@ -32,7 +32,7 @@ const BY_NAME = [
 ];
 
 /** What only tests need is in a folder named `testing`, or in `test`; the product is all the rest. */
-export function testOnlyFiles(project: Project): Complaint[] {
+export function testOnlyFiles(project: Project): Violation[] {
   const used = reachedFrom(project, (source) => !source.isTest);
   return [...reachedFrom(project, (source) => source.isTest)]
     .filter((source) => !source.isTest && !used.has(source) && !isDeclaration(source, project))
@@ -41,11 +41,11 @@ export function testOnlyFiles(project: Project): Complaint[] {
       file: source.path,
       line: 0,
       problem: 'is used by tests only',
-      mend: 'Move it to a folder named testing beside it, or use it',
+      fix: 'Move it to a folder named testing beside it, or use it',
     }));
 }
 
-export function deadFiles(project: Project): Complaint[] {
+export function deadFiles(project: Project): Violation[] {
   const reached = reachedFrom(project, () => true);
   const code = project.code.filter(
     (source) =>
@@ -58,7 +58,7 @@ export function deadFiles(project: Project): Complaint[] {
     file: source.path,
     line: 0,
     problem: 'is used by nothing',
-    mend: 'Delete it, or use it',
+    fix: 'Delete it, or use it',
   }));
 }
 
@@ -82,12 +82,12 @@ function isNamed(source: Source, project: Project): boolean {
   const [folder, file] = source.path.split('/').slice(-2);
   const name = file === undefined || !file.startsWith('index.') ? (file ?? folder!) : `${folder}/${file}`;
   return project.all.some(
-    (other) => other !== source && (other.text.includes(name) || readsFolderOf(source, other)),
+    (other) => other !== source && (other.text.includes(name) || readsDirectoryOf(source, other)),
   );
 }
 
 /** Code that lies above the folder and names it. */
-function readsFolderOf(source: Source, reader: Source): boolean {
+function readsDirectoryOf(source: Source, reader: Source): boolean {
   const folders = source.path.split('/').slice(0, -1);
   const folder = folders.pop();
   if (folder === undefined || folders.length === 0 || !reader.isCode) return false;

@@ -2,10 +2,10 @@
 import { describe, expect, it } from 'vitest';
 import { moduleState } from './module-state.ts';
 import { nondeterminism } from './nondeterminism.ts';
-import { Project, type Rule, shown } from './project.ts';
+import { formatViolation, Project, type Rule } from './project.ts';
 
 function said(rule: Rule, text: string, file = 'src/core/x.ts'): string[] {
-  return rule(Project.of({ [file]: text })).map(shown);
+  return rule(Project.of({ [file]: text })).map(formatViolation);
 }
 
 describe('nondeterminism', () => {

@@ -5,7 +5,7 @@
  * (`NAME.ts` or `NAME/index.ts`). A folder without an index is shared by its own kind.
  */
 import { type Import, importsOf, resolved } from './imports.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 
 interface Layer {
   readonly name: string;
@@ -67,13 +67,13 @@ const SDK = 'src/index.ts';
 /** Hosts of a target's own, for a real Kubernetes: they give programs their world, as `src/host` does. */
 export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
 
-export function layering(project: Project): Complaint[] {
+export function layering(project: Project): Violation[] {
   return project.code
     .filter((source) => !isFree(source))
     .flatMap((source) => {
       const home = homeOf(source.path);
       if (home === undefined) return [homeless(source)];
-      return importsOf(source).flatMap((each) => complaintsAbout(source, each, project));
+      return importsOf(source).flatMap((each) => violationsIn(source, each, project));
     });
 }
 
@@ -91,12 +91,12 @@ function kindOf(file: string): string {
   return file.split('/')[0]!;
 }
 
-function homeless(source: Source): Complaint {
+function homeless(source: Source): Violation {
   const problem = 'belongs to no layer';
-  return { file: source.path, line: 0, problem, mend: 'Move it, or add a layer to test/tidy/layers.ts' };
+  return { file: source.path, line: 0, problem, fix: 'Move it, or add a layer to test/tidy/layers.ts' };
 }
 
-function complaintsAbout(source: Source, each: Import, project: Project): Complaint[] {
+function violationsIn(source: Source, each: Import, project: Project): Violation[] {
   const target = resolved(source, each.specifier);
   if (target === undefined || each.kind === 'url') return [];
   const problem = problemOf(source, target, project);
@@ -104,17 +104,17 @@ function complaintsAbout(source: Source, each: Import, project: Project): Compla
   return [{ file: source.path, line: each.line, ...problem }];
 }
 
-type Problem = Pick<Complaint, 'problem' | 'mend'>;
+type Problem = Pick<Violation, 'problem' | 'mend'>;
 
 function problemOf(source: Source, target: string, project: Project): Problem | undefined {
   const imported = project.sources.get(target);
   if (imported === undefined) {
-    const mend = 'Imports name an existing file, with its extension';
-    return { problem: `imports ${target}, which is not there`, mend };
+    const fix = 'Imports name an existing file, with its extension';
+    return { problem: `imports ${target}, which is not there`, fix };
   }
   if (imported.isTest) {
-    const mend = 'Only tests import tests; move what both need out of it';
-    return { problem: `imports the test file ${target}`, mend };
+    const fix = 'Only tests import tests; move what both need out of it';
+    return { problem: `imports the test file ${target}`, fix };
   }
   const kind = kindOf(source.path);
   return kind in PLUG_INS ? plugInProblem(source.path, target, project) : layerProblem(source.path, target);
@@ -130,7 +130,7 @@ function layerProblem(file: string, target: string): Problem | undefined {
   const allowed = imports.length === 0 ? 'nothing but itself' : imports.join(', ');
   return {
     problem: `imports ${target}: ${own} may not import ${other ?? 'what is outside of src'}`,
-    mend: `The layer ${own} may import ${allowed}; pass the thing in as an argument, or move the code`,
+    fix: `The layer ${own} may import ${allowed}; pass the thing in as an argument, or move the code`,
   };
 }
 
@@ -139,16 +139,16 @@ function plugInProblem(file: string, target: string, project: Project): Problem 
   if (IN_PODS.test(file) && ['real', 'host'].includes(homeOf(target) ?? '')) return undefined;
   const [own, other] = [kindOf(file), kindOf(target)];
   if (!(other in PLUG_INS)) {
-    const mend = `Export what you need from ${SDK}, or do without it`;
-    return { problem: `imports ${target}: a plug-in sees nothing of src but ${SDK}`, mend };
+    const fix = `Export what you need from ${SDK}, or do without it`;
+    return { problem: `imports ${target}: a plug-in sees nothing of src but ${SDK}`, fix };
   }
   if (!PLUG_INS[own]!.includes(other)) {
-    const mend = `The order is targets → workloads → checkers; ${own} may import ${PLUG_INS[own]!.join(', ')}`;
-    return { problem: `imports ${target}: ${own} may not import ${other}`, mend };
+    const fix = `The order is targets → workloads → checkers; ${own} may import ${PLUG_INS[own]!.join(', ')}`;
+    return { problem: `imports ${target}: ${own} may not import ${other}`, fix };
   }
   if (isWithinReach(file, target, project)) return undefined;
-  const mend = 'Import its public file, and export there what you need';
-  return { problem: `imports ${target}, which is the inside of another plug-in`, mend };
+  const fix = 'Import its public file, and export there what you need';
+  return { problem: `imports ${target}, which is the inside of another plug-in`, fix };
 }
 
 /** The same plug-in, a public file, or a folder that its whole kind shares. */

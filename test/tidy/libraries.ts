@@ -5,7 +5,7 @@
  */
 import { edgesOf, type Import, importsOf } from './imports.ts';
 import { IN_PODS } from './layers.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 
 interface Library {
   readonly home: RegExp;
@@ -68,7 +68,7 @@ const ON_NODES = [
 ];
 const TOOLS = /^(vitest|vite|fast-check)(\/|$)/;
 
-export function libraries(project: Project): Complaint[] {
+export function libraries(project: Project): Violation[] {
   const product = project.code.filter((source) => isProduct(source));
   const misplaced = product.flatMap((source) =>
     importsOf(source)
@@ -82,23 +82,23 @@ function isProduct(source: Source): boolean {
   return !source.isTest && /^(src|targets|workloads|checkers|nemeses|reports)\//.test(source.path);
 }
 
-function misplacedImport(source: Source, { specifier, line }: Import): Complaint[] {
-  const complain = (problem: string, mend: string) => [{ file: source.path, line, problem, mend }];
+function misplacedImport(source: Source, { specifier, line }: Import): Violation[] {
+  const violation = (problem: string, fix: string) => [{ file: source.path, line, problem, fix }];
   if (specifier.startsWith('node:')) {
     // A checksum is the same on every machine.
     if (specifier === 'node:zlib' && source.path === 'src/env/durable/crc32.ts') return [];
     if (MACHINE.test(source.path) || IN_PODS.test(source.path)) return [];
-    return complain(`imports ${specifier}`, 'Only code that touches the machine may; take it through Env');
+    return violation(`imports ${specifier}`, 'Only code that touches the machine may; take it through Env');
   }
   if (TOOLS.test(specifier) && !(specifier in LIBRARIES))
-    return complain(`imports ${specifier}`, 'Only tests may');
+    return violation(`imports ${specifier}`, 'Only tests may');
   const library = LIBRARIES[packageOf(specifier)];
   if (library === undefined) {
-    const mend = 'Do without it, or give it a home in test/tidy/libraries.ts';
-    return complain(`imports the library ${specifier}, which has no home`, mend);
+    const fix = 'Do without it, or give it a home in test/tidy/libraries.ts';
+    return violation(`imports the library ${specifier}, which has no home`, fix);
   }
   if (library.home.test(source.path)) return [];
-  return complain(`imports ${specifier}`, `It has one home, ${library.home.source}; go through that`);
+  return violation(`imports ${specifier}`, `It has one home, ${library.home.source}; go through that`);
 }
 
 function packageOf(specifier: string): string {
@@ -114,7 +114,7 @@ function loadedBy(project: Project, files: readonly string[]): Source[] {
   return [...loaded];
 }
 
-function loadedOnNodes(project: Project): Complaint[] {
+function loadedOnNodes(project: Project): Violation[] {
   return loadedBy(project, ON_NODES).flatMap((source) =>
     importsOf(source)
       .filter(({ kind, specifier }) => kind === 'value' && LIBRARIES[packageOf(specifier)]?.heavy === false)
@@ -122,12 +122,12 @@ function loadedOnNodes(project: Project): Complaint[] {
         file: source.path,
         line,
         problem: `loads ${specifier} on nodes, where no package is installed`,
-        mend: `Keep this file out of what ${ON_NODES.join(', ')} import`,
+        fix: `Keep this file out of what ${ON_NODES.join(', ')} import`,
       })),
   );
 }
 
-function loadedAtStart(project: Project): Complaint[] {
+function loadedAtStart(project: Project): Violation[] {
   return loadedBy(project, STARTS).flatMap((source) =>
     importsOf(source)
       .filter(({ kind, specifier }) => kind === 'value' && LIBRARIES[packageOf(specifier)]?.heavy)
@@ -135,7 +135,7 @@ function loadedAtStart(project: Project): Complaint[] {
         file: source.path,
         line,
         problem: `loads ${specifier} in every run`,
-        mend: 'Import it where it is used: await import(…)',
+        fix: 'Import it where it is used: await import(…)',
       })),
   );
 }

@@ -2,7 +2,7 @@
  * Lines have at most 110 characters; the formatter does not wrap comments or strings. A line that holds a
  * user-facing message may be longer, so that the message stays searchable.
  */
-import type { Complaint, Project } from './project.ts';
+import type { Project, Violation } from './project.ts';
 
 const LINE_LENGTH_MAX = 110;
 const MESSAGE_LINE_LENGTH_MAX = 140;

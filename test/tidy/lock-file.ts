@@ -3,7 +3,7 @@
  * platforms. Where one is missing (its version could not be had when the lock was written), `npm ci` refuses
  * the lock on every machine.
  */
-import type { Complaint, Project } from './project.ts';
+import type { Project, Violation } from './project.ts';
 
 interface Locked {
   readonly dependencies?: Readonly<Record<string, string>>;
@@ -12,7 +12,7 @@ interface Locked {
 
 const FILE = 'package-lock.json';
 
-export function lockFile(project: Project): Complaint[] {
+export function lockFile(project: Project): Violation[] {
   const source = project.sources.get(FILE);
   if (source === undefined) return [];
   const { packages } = JSON.parse(source.text) as { packages: Readonly<Record<string, Locked>> };
@@ -23,7 +23,7 @@ export function lockFile(project: Project): Complaint[] {
         file: FILE,
         line: 0,
         problem: `${folder || 'the project'} depends on ${name}, which is not locked`,
-        mend: 'Choose a version of which all parts can be had, and install it anew',
+        fix: 'Choose a version of which all parts can be had, and install it anew',
       })),
   );
 }

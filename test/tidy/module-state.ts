@@ -4,10 +4,10 @@
  * like the first. Constants are welcome; a table says that it is one by its type, or by being frozen.
  */
 import { isPure } from './nondeterminism.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 import { isNode, type Node, nameOf, propertyOf, statementsOf, walk } from './syntax.ts';
 
-const MEND =
+const FIX =
   'Put it into an object that a run makes, or make it a constant: readonly type, `as const`, Object.freeze';
 
 /** Objects that nothing can be stored in. */
@@ -16,13 +16,13 @@ const MUTABLE_TYPE =
   /^(Map|Set|WeakMap|WeakSet|Array|Record|Uint\w+Array|Int\w+Array|Float\w+Array)\b|\[\]$|^\{/;
 const READONLY_TYPE = /^(readonly\b|Readonly)/;
 
-export function moduleState(project: Project): Complaint[] {
+export function moduleState(project: Project): Violation[] {
   return project.code
     .filter(isPure)
     .flatMap((source) => [...mutableBindings(source), ...mutableStatics(source)]);
 }
 
-function mutableBindings(source: Source): Complaint[] {
+function mutableBindings(source: Source): Violation[] {
   return statementsOf(source.program)
     .filter((statement) => statement.type === 'VariableDeclaration' && statement.declare !== true)
     .flatMap((statement) =>
@@ -32,7 +32,7 @@ function mutableBindings(source: Source): Complaint[] {
           file: source.path,
           line: source.lineAt(each.start),
           problem: `keeps state in the module: ${statement.kind as string} ${nameOf(each.id) ?? '…'}`,
-          mend: MEND,
+          fix: FIX,
         })),
     );
 }
@@ -61,12 +61,12 @@ function isStateless(init: Node): boolean {
   return STATELESS.has(name) || (isEmpty && /^(Uint|Int|Float|BigInt|BigUint)\w+Array$/.test(name));
 }
 
-function mutableStatics(source: Source): Complaint[] {
-  const found: Complaint[] = [];
+function mutableStatics(source: Source): Violation[] {
+  const found: Violation[] = [];
   walk(source.program, (node) => {
     if (node.type !== 'PropertyDefinition' || node.static !== true || isConstant(node)) return;
     const problem = `keeps state in a static field: ${nameOf(node.key) ?? '…'}`;
-    found.push({ file: source.path, line: source.lineAt(node.start), problem, mend: MEND });
+    found.push({ file: source.path, line: source.lineAt(node.start), problem, fix: FIX });
   });
   return found;
 }

@@ -5,7 +5,7 @@
  */
 
 import { IN_PODS } from './layers.ts';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 import { globalReferences, type Reference } from './scopes.ts';
 import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 
@@ -37,43 +37,43 @@ const GLOBALS: ReadonlyMap<string, string> = new Map([
   ...names('WeakRef FinalizationRegistry', 'Nobody knows when the collector runs; use a Map'),
 ]);
 
-function names(words: string, mend: string): [string, string][] {
-  return words.split(' ').map((word) => [word, mend]);
+function names(words: string, fix: string): [string, string][] {
+  return words.split(' ').map((word) => [word, fix]);
 }
 
-export function nondeterminism(project: Project): Complaint[] {
+export function nondeterminism(project: Project): Violation[] {
   return project.code
     .filter((source) => isPure(source) && source.path !== TRAPPER)
     .flatMap((source) => [...bannedGlobals(source), ...bannedSyntax(source)]);
 }
 
-function complaint(source: Source, node: Node, what: { problem: string; mend: string }): Complaint {
+function violation(source: Source, node: Node, what: { problem: string; fix: string }): Violation {
   return { file: source.path, line: source.lineAt(node.start), ...what };
 }
 
-function bannedGlobals(source: Source): Complaint[] {
+function bannedGlobals(source: Source): Violation[] {
   return globalReferences(source.program).flatMap((reference) => {
     const found = bannedGlobal(reference) ?? (PROGRAM.test(source.path) ? promise(reference) : undefined);
-    return found === undefined ? [] : [complaint(source, reference.node, found)];
+    return found === undefined ? [] : [violation(source, reference.node, found)];
   });
 }
 
-type Found = Pick<Complaint, 'problem' | 'mend'>;
+type Found = Pick<Violation, 'problem' | 'mend'>;
 
 function bannedGlobal({ name, node, parent }: Reference): Found | undefined {
-  const mend = GLOBALS.get(name);
-  if (mend !== undefined) return { problem: `uses ${name}`, mend };
+  const fix = GLOBALS.get(name);
+  if (fix !== undefined) return { problem: `uses ${name}`, fix };
   const property = propertyOf(parent);
   if (name === 'Math' && (property === 'random' || property === 'pow')) {
     const better = property === 'random' ? USE_ENV : 'Its result differs between versions of Node; multiply';
-    return { problem: `uses Math.${property}`, mend: better };
+    return { problem: `uses Math.${property}`, fix: better };
   }
   if (name !== 'Date' || property === 'UTC' || isDateOfGivenTime(node, parent)) return undefined;
-  return { problem: 'reads the clock or time zone of the machine through Date', mend: USE_ENV };
+  return { problem: 'reads the clock or time zone of the machine through Date', fix: USE_ENV };
 }
 
 function promise({ name }: Reference): Found | undefined {
-  return name === 'Promise' ? { problem: 'uses Promise', mend: SYNCHRONOUS } : undefined;
+  return name === 'Promise' ? { problem: 'uses Promise', fix: SYNCHRONOUS } : undefined;
 }
 
 /** `new Date(ms)` asks nobody. */
@@ -82,29 +82,29 @@ function isDateOfGivenTime(node: Node, parent: Node): boolean {
   return parent.callee === node && (parent.arguments as Node[]).length > 0;
 }
 
-function bannedSyntax(source: Source): Complaint[] {
-  const found: Complaint[] = [];
+function bannedSyntax(source: Source): Violation[] {
+  const found: Violation[] = [];
   walk(source.program, (node) => {
     const banned = bannedNode(node) ?? (PROGRAM.test(source.path) ? asynchrony(node) : undefined);
-    if (banned !== undefined) found.push(complaint(source, node, banned));
+    if (banned !== undefined) found.push(violation(source, node, banned));
   });
   return found;
 }
 
 function bannedNode(node: Node): Found | undefined {
   if (node.operator === '**' || node.operator === '**=')
-    return { problem: 'uses **', mend: 'Its result differs between versions of Node; multiply' };
+    return { problem: 'uses **', fix: 'Its result differs between versions of Node; multiply' };
   if (node.type === 'ImportExpression')
-    return { problem: 'imports dynamically', mend: 'Import at the top: what runs must not depend on timing' };
+    return { problem: 'imports dynamically', fix: 'Import at the top: what runs must not depend on timing' };
   const property = propertyOf(node);
   if (property === 'localeCompare' || property?.startsWith('toLocale'))
-    return { problem: `uses ${property}`, mend: BY_CODE_UNIT };
+    return { problem: `uses ${property}`, fix: BY_CODE_UNIT };
   return undefined;
 }
 
 function asynchrony(node: Node): Found | undefined {
   const isAsync = (isFunction(node) && node.async === true) || node.type === 'AwaitExpression';
   return isAsync
-    ? { problem: `is asynchronous (${nameOf(node.id) ?? node.type})`, mend: SYNCHRONOUS }
+    ? { problem: `is asynchronous (${nameOf(node.id) ?? node.type})`, fix: SYNCHRONOUS }
     : undefined;
 }

@@ -8,19 +8,19 @@ import { type ParseResult, parseSync } from 'vite';
 import type { Node } from './syntax.ts';
 
 /** What is wrong, where, and how to mend it. */
-export interface Complaint {
+export interface Violation {
   readonly file: string;
   /** From 1; 0 where the whole file is meant. */
   readonly line: number;
   readonly problem: string;
-  readonly mend: string;
+  readonly fix: string;
 }
 
-export type Rule = (project: Project) => Complaint[];
+export type Rule = (project: Project) => Violation[];
 
 /** One line for a person, clickable in most terminals. */
-export function shown({ file, line, problem, mend }: Complaint): string {
-  return `${file}${line > 0 ? `:${line}` : ''} ${problem}. ${mend}.`;
+export function formatViolation({ file, line, problem, fix }: Violation): string {
+  return `${file}${line > 0 ? `:${line}` : ''} ${problem}. ${fix}.`;
 }
 
 export class Source {

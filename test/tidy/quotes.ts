@@ -2,11 +2,11 @@
  * Pages quote code as it stands: a block after `<!-- from FILE -->` is a part of that file, to the letter, so
  * that what a reader copies is what a test runs.
  */
-import type { Complaint, Project } from './project.ts';
+import type { Project, Violation } from './project.ts';
 
 const QUOTE = /<!-- from (\S+) -->\n```\w*\n([\s\S]*?)```/g;
 
-export function quotes(project: Project): Complaint[] {
+export function quotes(project: Project): Violation[] {
   return project.all
     .filter(({ path }) => path.endsWith('.md'))
     .flatMap((page) =>
@@ -16,7 +16,7 @@ export function quotes(project: Project): Complaint[] {
           file: page.path,
           line: page.lineAt(match.index),
           problem: `quotes what ${match[1]} does not say`,
-          mend: 'Copy the lines again',
+          fix: 'Copy the lines again',
         })),
     );
 }

@@ -11,7 +11,7 @@ import { libraries } from './libraries.ts';
 import { lineLength } from './line-length.ts';
 import { lockFile } from './lock-file.ts';
 import { printing } from './printing.ts';
-import { Project, type Rule, shown } from './project.ts';
+import { formatViolation, Project, type Rule } from './project.ts';
 import { quotes } from './quotes.ts';
 import { brokenLinks, machineTexts } from './texts.ts';
 
@@ -19,7 +19,7 @@ type Files = Readonly<Record<string, string>>;
 
 /** What the rule says of a project of these files. */
 function said(rule: Rule, files: Files): string[] {
-  return rule(Project.of(files)).map(shown);
+  return rule(Project.of(files)).map(formatViolation);
 }
 
 /** The rule must complain exactly once, in these words. */

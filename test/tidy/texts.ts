@@ -3,13 +3,13 @@
  * names none, so that anyone's registry serves), and links between pages that lead nowhere.
  */
 import path from 'node:path';
-import type { Complaint, Project, Source } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 
 /** One letter of each word stands in brackets, so that this file does not complain of itself. */
 const HOME = /(?<![\w.$}-])\/(wor[k]|hom[e]|roo[t]|User[s])\//;
 const REGISTRY = /npm[j]s\.(org|com)|yarn[p]kg|npm[m]irror|py[p]i\.org|crates[.]io|proxy[.]golang/;
 
-export function machineTexts(project: Project): Complaint[] {
+export function machineTexts(project: Project): Violation[] {
   return project.all.flatMap((source) => [
     ...lines(source, HOME, 'names a folder of one machine', 'Use a relative path, or a temporary folder'),
     ...lines(source, REGISTRY, 'names a package registry', 'Leave the choice to whoever installs'),
@@ -19,16 +19,16 @@ export function machineTexts(project: Project): Complaint[] {
   ]);
 }
 
-function lines(source: Source, banned: RegExp, problem: string, mend: string): Complaint[] {
+function lines(source: Source, banned: RegExp, problem: string, fix: string): Violation[] {
   return source.lines.flatMap((text, i) =>
-    banned.test(text) ? [{ file: source.path, line: i + 1, problem, mend }] : [],
+    banned.test(text) ? [{ file: source.path, line: i + 1, problem, fix }] : [],
   );
 }
 
 const LINK = /\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g;
 
 /** Links of Markdown pages to files and folders of the project. */
-export function brokenLinks(project: Project): Complaint[] {
+export function brokenLinks(project: Project): Violation[] {
   const files = [...project.sources.keys(), ...project.binaries];
   const exists = (target: string) => files.some((file) => file === target || file.startsWith(`${target}/`));
   return project.all
@@ -42,7 +42,7 @@ export function brokenLinks(project: Project): Complaint[] {
             file: source.path,
             line: i + 1,
             problem: `links to ${target}, which is not there`,
-            mend: 'Mend the link',
+            fix: 'Mend the link',
           })),
       ),
     );

@@ -33,7 +33,7 @@ metadata: { name: database-operator }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: database-operator }
 subjects: [{ kind: ServiceAccount, name: database-operator }]
 ---
-# A member says on its pod whether it leads.
+# Each member reports on its own pod whether it is the leader.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: database-member }

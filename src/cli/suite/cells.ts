@@ -48,7 +48,7 @@ export async function cellsOf({ suite, night, catalog, note }: CellRequest): Pro
         cells.set(cell.id, cell);
       }
     } catch (thrown) {
-      throw thrown instanceof BadInputError ? suite.complaint(line, messageOf(thrown)) : thrown;
+      throw thrown instanceof BadInputError ? suite.error(line, messageOf(thrown)) : thrown;
     }
   };
   for (const given of suite.regressions)

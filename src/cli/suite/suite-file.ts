@@ -18,7 +18,7 @@ export interface SuiteFile {
   readonly regressions: readonly GivenRegression[];
   readonly tests: readonly GivenTest[];
   /** An error about something on this line. */
-  complaint(line: number, what: string): BadInputError;
+  error(line: number, what: string): BadInputError;
 }
 
 /** The path of a reproduction, or a command that ran a seed. */
@@ -58,7 +58,7 @@ export async function readSuite(file: string): Promise<SuiteFile> {
     failFast: fields['fail-fast'] === true,
     regressions: regressions.flatMap((text, i) => regressionsOf(yaml, text, yaml.lineOf(['regressions', i]))),
     tests: tests.map((test, i) => testOf(yaml, test, i, budgetS)),
-    complaint: yaml.error,
+    error: yaml.error,
   };
   if (suite.tests.length + suite.regressions.length > 0) return suite;
   throw yaml.error(1, 'there is nothing to run: "tests" and "regressions" are missing or empty');

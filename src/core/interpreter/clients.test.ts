@@ -208,13 +208,13 @@ describe('a client that throws', () => {
 });
 
 describe('a completion that is none', () => {
-  const complaint = /^The client completed .*"f":"read".* with .*; its type must be ok, fail or info\.$/;
+  const message = /^The client completed .*"f":"read".* with .*; its type must be ok, fail or info\.$/;
 
   it('is the fault of the client, and names the operation', async () => {
     for (const nonsense of [{ type: 'invoke' }, {}, undefined, 'ok']) {
       const stage = answering(nonsense as Completion);
       const run = stage.run(clients(read), oneThread);
-      await expect(run).rejects.toThrow(complaint);
+      await expect(run).rejects.toThrow(message);
       await expect(run).rejects.toMatchObject({ code: 'client-broken' });
     }
   });
@@ -232,8 +232,8 @@ describe('a completion that is none', () => {
       });
       return stage;
     };
-    await expect(swallowing(false).run(clients(read), oneThread)).rejects.toThrow(complaint);
-    await expect(swallowing(true).run(clients(read), oneThread)).rejects.toThrow(complaint);
+    await expect(swallowing(false).run(clients(read), oneThread)).rejects.toThrow(message);
+    await expect(swallowing(true).run(clients(read), oneThread)).rejects.toThrow(message);
   });
 });
 

@@ -43,7 +43,10 @@ function problemOf(op: PlannedOp, context: Context, router: NemesisRouter): stri
 }
 
 function generatorBroken(op: PlannedOp, problem: string): FaultlineError {
-  return new FaultlineError('generator-broken', `The generator asked for ${shown(op)}, but ${problem}.`);
+  return new FaultlineError(
+    'generator-broken',
+    `The generator asked for ${formatValue(op)}, but ${problem}.`,
+  );
 }
 
 /** Wraps what a generator threw, unless it is a `FaultlineError` already. */
@@ -62,11 +65,11 @@ export function checkCompletion(completion: Completion, op: PlannedOp): void {
   if (type === 'ok' || type === 'fail' || type === 'info') return;
   throw new FaultlineError(
     'client-broken',
-    `The client completed ${shown(op)} with ${shown(completion)}; its type must be ok, fail or info.`,
+    `The client completed ${formatValue(op)} with ${formatValue(completion)}; its type must be ok, fail or info.`,
   );
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
   return text.length <= 200 ? text : `${text.slice(0, 200)}…`;
 }

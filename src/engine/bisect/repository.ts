@@ -40,7 +40,7 @@ export async function git(cwd: string, args: readonly string[], options: GitOpti
   return Buffer.from(stdout).toString(options.isRaw === true ? 'latin1' : 'utf8');
 }
 
-/** Null if git says no. */
+/** Null if git fails. */
 async function tryGit(cwd: string, args: readonly string[]): Promise<string | null> {
   return git(cwd, args).catch((thrown) => {
     if (thrown instanceof BadInputError || !(thrown instanceof FaultlineError)) throw thrown;

@@ -6,8 +6,8 @@ import { type FaultRecord, faultsOf } from '../../core/faults.ts';
 import type { History } from '../../core/history.ts';
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts';
 import { checkSafely, STEPS_MAX } from '../../run/analysis.ts';
-import { shown } from '../../store/line-error.ts';
-import { shownName } from '../../text/format.ts';
+import { excerpt } from '../../store/line-error.ts';
+import { displayName } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { nemesesOf, recheck } from '../recheck.ts';
@@ -64,7 +64,7 @@ function optionWithoutChecker(name: string): BadInputError {
 function nothingFits(history: History, faults: readonly FaultRecord[]): CheckVerdict {
   const fs = clientFs(history);
   if (fs.length > 0) {
-    const shownFs = fs.slice(0, FS_SHOWN_MAX).map(shownName).join(', ');
+    const shownFs = fs.slice(0, FS_SHOWN_MAX).map(displayName).join(', ');
     const examples = fs.slice(0, EXAMPLES_MAX).map((f) => exampleOf(history, f));
     const message = `no checker is known to fit the operations ${shownFs} with values such as ${examples.join(', ')}`;
     throw new BadInputError(
@@ -84,7 +84,7 @@ function exampleOf(history: History, f: string): string {
     example = i;
     if (history.typeAt(i) === 'ok') break;
   }
-  return `${shownName(f)} ${shown(JSON.stringify(history.valueAt(example)))}`;
+  return `${displayName(f)} ${excerpt(JSON.stringify(history.valueAt(example)))}`;
 }
 
 function checkWith(

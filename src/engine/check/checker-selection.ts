@@ -13,7 +13,7 @@ import {
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history.ts';
 import type { Durations } from '../../formats/times.ts';
-import { shownName } from '../../text/format.ts';
+import { displayName } from '../../text/format.ts';
 
 /** What the user specified; the rest is inferred. */
 export interface CheckerRequest {
@@ -90,7 +90,7 @@ function namedChoices(
   });
   const open = choices.filter(({ suggested }) => Object.keys(suggested).length > 0);
   if (open.length === 0) return { choices };
-  const taken = open.map(({ checker, suggested }) => `${checker.name}${shownOptions(suggested)}`);
+  const taken = open.map(({ checker, suggested }) => `${checker.name}${formatOptions(suggested)}`);
   return { choices, note: `the operations suggest: ${taken.join(', ')}` };
 }
 
@@ -105,16 +105,17 @@ function create(plugin: CheckerPlugin, options: CheckerOptions, durations: Durat
 }
 
 function noteOf(choices: readonly Choice[], history: History): string {
-  const taken = choices.map(({ checker, options }) => `${checker.name}${shownOptions(options)}`).join(', ');
+  const taken = choices.map(({ checker, options }) => `${checker.name}${formatOptions(options)}`).join(', ');
   const fs = clientFs(history);
-  const shown = fs.slice(0, FS_SHOWN_MAX).map(shownName).join(', ') + (fs.length > FS_SHOWN_MAX ? ', …' : '');
+  const shown =
+    fs.slice(0, FS_SHOWN_MAX).map(displayName).join(', ') + (fs.length > FS_SHOWN_MAX ? ', …' : '');
   return `the operations (${shown}) suggest: ${taken}; --checker and --model choose others`;
 }
 
 /** A message names no more functions than these. */
 export const FS_SHOWN_MAX = 6;
 
-function shownOptions(options: CheckerOptions): string {
+function formatOptions(options: CheckerOptions): string {
   const pairs = Object.entries(options).map(([name, value]) => `${name} ${String(value)}`);
   return pairs.length === 0 ? '' : ` (${pairs.join(', ')})`;
 }

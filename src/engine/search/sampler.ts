@@ -43,7 +43,7 @@ const WEIGHTS: Partial<Record<Capability, number>> = {
 };
 const TRIGGERED_RATIO = 0.65;
 
-/** What the input gives stays; the rest is sampled from the seed. */
+/** Explicit inputs are kept; the rest is sampled from the seed. */
 export async function sampleScenario(
   input: ScenarioInput,
   seed: number,

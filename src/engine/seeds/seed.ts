@@ -17,10 +17,11 @@ const VERIFY_EVERY = 20;
 
 export type SeedSpec =
   /**
-   * What the input leaves open is sampled from the seed, for a guided or a random soak, or is the default.
+   * Unspecified inputs are sampled from the seed in a guided or random soak, and otherwise take their
+   * defaults.
    */
   | { readonly input: ScenarioInput; readonly seed: number; readonly open: 'guided' | 'sampled' | 'default' }
-  /** A branch has a `seed` of its own, by which its soak knows it. */
+  /** A branch has its own `seed`, which identifies it within the soak. */
   | { readonly scenario: Scenario; readonly plan?: Plan; readonly seed?: number };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {

@@ -37,7 +37,7 @@ export class Rerunner implements Reruns {
   /** The latest failing rerun of each schedule. */
   readonly #kept = new Map<string, RecordedRun>();
   readonly #latest: string | null;
-  /** What a run takes besides its load: startup, final reads and checking. */
+  /** The fixed overhead of a run: startup, final reads and checking. */
   #overheadMs: number;
 
   constructor(request: RerunRequest, context: Context) {

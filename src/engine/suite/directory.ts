@@ -47,7 +47,7 @@ export async function openSuite(request: OpenRequest): Promise<OpenSuite> {
     checkSame(before, { cells, provenance });
     return { store: before, cells };
   }
-  const night = request.night ?? nightOf(provenance);
+  const night = request.night ?? defaultRunId(provenance);
   const cells = await request.cellsOf(night);
   const plain = cells.map(({ work: _, ...cell }) => cell);
   const head = { version: SUITE_VERSION, name, night, shard, cells: plain, provenance } as const;
@@ -66,7 +66,7 @@ export function createSuite(head: SuiteHead, { runsDir, out }: SuiteDirectories,
 }
 
 /** `3f2a1b9c8d7e-2026-12-21` */
-function nightOf({ git, startedAt }: SuiteHead['provenance']): string {
+function defaultRunId({ git, startedAt }: SuiteHead['provenance']): string {
   const commit = git === null ? 'no-commit' : git.replace(/^(\w+)/, (hash) => hash.slice(0, COMMIT_CHARS));
   return `${commit}-${startedAt.slice(0, 'yyyy-mm-dd'.length)}`;
 }
@@ -82,7 +82,7 @@ function interrupted({ name, shard, out, runsDir }: OpenRequest): SuiteStore | n
   return dir === undefined ? null : new SuiteStore(dir);
 }
 
-/** Results from two versions of a system say nothing about either. */
+/** Results from two versions of a system must not be mixed. */
 function checkSame(
   { dir, head, lines }: SuiteStore,
   now: Pick<OpenSuite, 'cells'> & Pick<SuiteHead, 'provenance'>,

@@ -57,7 +57,7 @@ export function isError(line: UnitLine): line is UnitLine & UnitError {
   return 'trouble' in line;
 }
 
-/** Witnesses are left out: a rerun yields them again. */
+/** Witnesses are omitted: a rerun reproduces them. */
 export function lineOf({ cell, place }: Unit, outcome: SeedOutcome): UnitLine {
   if ('error' in outcome)
     return { cell, place, trouble: messageOf(outcome.error), reproduce: outcome.reproduce };

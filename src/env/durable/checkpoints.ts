@@ -5,19 +5,19 @@
  *
  * ```ts
  * const checkpoints = new Checkpoints(env, { name: 'state', onDiskError });
- * checkpoints.load((part) => state.restore(part), (checkpoint) => …);  // first of all; null: there is none
+ * checkpoints.load((part) => state.restore(part), (checkpoint) => …);  // call first; null if there is none
  * const capture = state.capture(checkpoints.since);
  * checkpoints.save({ number, header, capture }, () => …);              // not while `isSaving`
  * ```
  *
- * To bring a checkpoint, which may be larger than memory, to another node:
+ * To transfer a checkpoint, which may be larger than memory, to another node:
  *
  * ```ts
- * const source = checkpoints.open();                      // stays as it is until `source.close()`
+ * const source = checkpoints.open();                      // unchanged until `source.close()`
  * source.read(offset, length, (error, range) => …);
- * const incoming = checkpoints.receive(checkpoint);       // there: what `source.checkpoint` says
+ * const incoming = checkpoints.receive(checkpoint);       // on the receiver, with `source.checkpoint`
  * incoming.write(offset, range);                          // until `incoming.isComplete`
- * checkpoints.adopt(incoming, (isAdopted) => …);          // true: it counts, and can be loaded
+ * checkpoints.adopt(incoming, (isAdopted) => …);          // true if it is now current
  * ```
  *
  * `load` throws `CorruptFileError` from a disk callback if data is corrupt or missing. On a full disk a new
@@ -39,15 +39,15 @@ import type { DurableEnv } from './journal.ts';
 
 /** Options of `Checkpoints`. */
 export interface CheckpointsOptions {
-  /** The prefix of the file names. */
+  /** The file name prefix. */
   readonly name: string;
-  /** A disk error other than a full disk: nothing can be relied on any more. */
+  /** Called on a disk error other than a full disk; the disk's content is then unknown. */
   onDiskError(operation: string, error: DiskError): void;
 }
 
 /** A checkpoint to save. */
 export interface NewCheckpoint {
-  /** Larger than that of the last one. */
+  /** Must be greater than the previous checkpoint's number. */
   readonly number: number;
   /** The owner's metadata, returned with the checkpoint. */
   readonly header: Uint8Array;
@@ -56,7 +56,7 @@ export interface NewCheckpoint {
 
 const SPACE_RETRY_MS = 200;
 
-/** See the top of this file. */
+/** Saves, loads and transfers checkpoints. */
 export class Checkpoints {
   readonly #env: DurableEnv;
   readonly #options: CheckpointsOptions;

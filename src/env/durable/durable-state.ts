@@ -4,13 +4,13 @@
  *
  * ```ts
  * const state = new DurableState(env, { name: 'counters', segmentBytes: 64 << 20, owner });
- * state.recover(() => …);              // first of all
- * state.record().string(key);          // for each change, which is then made in memory too
- * const { position } = state;          // it may be acknowledged when `state.durable` is there
+ * state.recover(() => …);              // call first
+ * state.record().string(key);          // for each change, which is then applied in memory
+ * const { position } = state;          // acknowledge once `state.durable` reaches it
  * state.flush();                       // at the end of every turn, when memory and records agree
  * ```
  *
- * Programs that need more control, as they get states from other nodes, use `Journal` and `Checkpoints`.
+ * Programs that need more control, such as installing snapshots from peers, use `Journal` and `Checkpoints`.
  */
 import type { DiskError } from '../disk.ts';
 import type { Reader } from '../wire/reader.ts';
@@ -31,7 +31,7 @@ export interface StateOwner {
   capture(since: number): Capture;
   /** `durable` has advanced. */
   onDurable(): void;
-  /** A disk error other than a full disk: nothing may be acknowledged from now on. */
+  /** Called on a disk error other than a full disk. Nothing may be acknowledged afterwards. */
   onDiskError(operation: string, error: DiskError): void;
 }
 
@@ -49,7 +49,7 @@ export interface DurableStateOptions {
 
 const NO_HEADER = new Uint8Array(0);
 
-/** See the top of this file. */
+/** A journal with periodic checkpoints. */
 export class DurableState {
   readonly #journal: Journal;
   readonly #checkpoints: Checkpoints;
@@ -76,7 +76,7 @@ export class DurableState {
     this.#checkpoints = new Checkpoints(env, { name: `${name}-state`, onDiskError });
   }
 
-  /** Position of the last record; 0: there is none yet. */
+  /** Position of the last record; 0 if there is none. */
   get position(): number {
     return this.#journal.position;
   }

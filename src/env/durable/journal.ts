@@ -4,11 +4,11 @@
  *
  * ```ts
  * const journal = new Journal(env, { name: 'log', segmentBytes: 64 << 20, owner });
- * journal.recover(() => …);                    // first of all: gives the owner the records that there are
+ * journal.recover(() => …);                    // call first; replays the records to the owner
  * journal.record().string(key).string(value);  // ends where the next record begins
  * const { position } = journal;                // of that record: 1, 2, 3 …
  * journal.flush();                             // at the end of every turn (`onTurnEnd`)
- * journal.dropBefore(position);                // what came before this record is needed no more
+ * journal.dropBefore(position);                // earlier records are no longer needed
  * ```
  *
  * Group commit: records accumulate while a sync is in flight, and are then written as one frame. A frame is
@@ -44,7 +44,7 @@ export interface JournalOptions {
 /** A frame is sealed at this many bytes, so that sealing and copying it stay short. */
 const FRAME_BYTES = 1 << 20;
 
-/** See the top of this file. */
+/** A segmented write-ahead log with group commit. */
 export class Journal {
   readonly #env: DurableEnv;
   readonly #owner: JournalOwner;
@@ -62,7 +62,7 @@ export class Journal {
   readonly #sealed: Frame[] = [];
   /** A written frame, for reuse. */
   #spare: Frame | null = null;
-  /** Of the last sealed frame. */
+  /** The checksum of the last sealed frame. */
   #sum = 0;
   #sealedBytes = 0;
   #durable = 0;
@@ -82,7 +82,7 @@ export class Journal {
     });
   }
 
-  /** Position of the last record; 0: there is none yet. */
+  /** Position of the last record; 0 if there is none. */
   get position(): number {
     return this.#open.position;
   }
@@ -121,10 +121,10 @@ export class Journal {
   }
 
   #resume({ reader, segments, bytes, tornBytes }: Recovery, done: () => void): void {
-    const { position, place, end, sum } = reader;
+    const { position, address, end, sum } = reader;
     this.#segments.push(...segments);
     this.#sealedBytes = bytes;
-    this.#open.begin({ segment: place.segment, number: place.number + 1, offset: end }, position);
+    this.#open.begin({ segment: address.segment, number: address.number + 1, offset: end }, position);
     this.#sum = sum;
     this.#durable = position;
     this.#isBusy = false;
@@ -144,12 +144,12 @@ export class Journal {
    */
   flush(): void {
     if (this.#isBusy) return;
-    const { isEmpty, endOffset, place } = this.#open;
+    const { isEmpty, endOffset, address } = this.#open;
     const isFull = endOffset >= this.#segmentBytes;
     if (!isEmpty && (isFull || this.#sealed.length === 0)) {
       this.#seal();
       // Only at the end of a turn does the owner's state match its records exactly.
-      if (isFull) this.#beginSegment(place.segment + 1);
+      if (isFull) this.#beginSegment(address.segment + 1);
     }
     if (this.#sealed.length > 0) this.#write(this.#sealed[0]!);
   }
@@ -173,7 +173,7 @@ export class Journal {
 
   #seal(): void {
     const sealed = this.#open;
-    const { segment, number } = sealed.place;
+    const { segment, number } = sealed.address;
     sealed.seal();
     this.#sum = sealed.sum;
     this.#sealedBytes += sealed.size;
@@ -203,7 +203,7 @@ export class Journal {
   }
 
   #written(frame: Frame): void {
-    const { segment, number } = frame.place;
+    const { segment, number } = frame.address;
     if (number === 1) this.#segments.push({ number: segment, position: frame.positionBefore });
     this.#durable = frame.position;
     this.#sealed.shift();

@@ -22,7 +22,7 @@ export interface HostSpec {
   /** All settings of the target. */
   readonly settings: Settings;
   readonly dataDirectory: string;
-  /** Port 0: one that the system chooses. */
+  /** Port 0 selects an ephemeral port. */
   readonly listen: Address;
   readonly addresses: Readonly<Record<NodeId, Address>>;
   /** Where to serve `/metrics` and `/health`; off by default. */

@@ -52,12 +52,12 @@ export class Lanes<T> {
     this.#advance(file);
   }
 
-  /** Runs when all that was added before in these lanes is done; what is added later waits for it. */
+  /** Runs after all earlier operations in these lanes, and blocks later ones. */
   addAlone(lanes: readonly string[], run: () => Promise<void>): void {
     if (!this.#stopped) this.#enqueue(lanes, run);
   }
 
-  /** Runs when all that was added before, in any lane, is done; all that is added later waits for it. */
+  /** Runs after all earlier operations in every lane, and blocks all later ones. */
   addBarrier(lane: string, run: () => Promise<void>): void {
     if (this.#stopped) return;
     const job = this.#enqueue([lane, ...this.active()], async () => {

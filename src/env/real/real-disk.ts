@@ -151,7 +151,7 @@ export class RealDisk implements Disk {
     const group: DirSync = { done: [done], begun: false };
     this.#alone([DIRECTORY, ...this.#lanes.active()], async () => {
       group.begun = true;
-      const error = await outcome(() => this.#syncFolder());
+      const error = await outcome(() => this.#syncDirectory());
       for (const each of group.done) this.#run(() => each(error));
     });
     this.#dirSync = group;
@@ -199,7 +199,7 @@ export class RealDisk implements Disk {
     return earlier ?? outcome(async () => (await this.#open(file, false)).sync());
   }
 
-  async #syncFolder(): Promise<void> {
+  async #syncDirectory(): Promise<void> {
     const directory = await open(this.#directory);
     try {
       await directory.sync();

@@ -125,7 +125,7 @@ export class RealEnv<M> implements Env<M> {
 
   // ---- what the host does ---------------------------------------------------------------------
 
-  /** Opens the port (0: one that the system chooses) and resolves to it. */
+  /** Listens on the port (0 for an ephemeral one) and resolves to it. */
   listen(address: Address): Promise<number> {
     return this.#listener.listen(address);
   }
@@ -136,7 +136,7 @@ export class RealEnv<M> implements Env<M> {
     this.#touch();
   }
 
-  /** Runs code of the program; what it throws ends this incarnation. */
+  /** Runs program code; an exception ends this incarnation. */
   enter(fn: () => void, caller: Caller = 'host'): void {
     if (this.#stopped) return;
     this.#from = null;

@@ -6,7 +6,7 @@ export type Entry = Inode | Directory | Symlink;
 export class Directory {
   /** What programs see. */
   entries = new Map<string, Entry>();
-  /** What a power failure is certain to leave. */
+  /** The content that is guaranteed to survive a power failure. */
   readonly durable = new Map<string, Entry>();
   /** The number of names that refer to it: 0 once it is removed. */
   links = 0;

@@ -27,7 +27,7 @@ interface Pending {
 interface Damage {
   readonly offset: number;
   readonly before: Uint8Array;
-  /** Empty where the end of the file was cut off. */
+  /** Empty for a truncation. */
   readonly after: Uint8Array;
 }
 

@@ -39,7 +39,7 @@ export class Process {
 
   constructor(machine: Machine, onAssertion: (event: AssertionLogEvent) => void = () => {}) {
     this.machine = machine;
-    // A handler runs on after a crash has struck in the middle of it; what it asserts then never happened.
+    // A handler keeps running after a crash point inside it; its later assertions must be ignored.
     this.assertionSink = loggingTo((event) => this.alive && onAssertion(event));
   }
 }

@@ -10,7 +10,7 @@ import type { Conditions } from './conditions.ts';
 import type { Inode } from './inode.ts';
 import type { Storage } from './storage.ts';
 
-/** What the disk needs of the world: a callback later, unless the process is dead by then. */
+/** What the disk needs from the simulator: delayed callbacks, dropped if the process has died. */
 export interface DiskHost {
   /** False when the process is dead: the call must have no effect. */
   live(): boolean;

@@ -280,7 +280,7 @@ export class SimWorld {
   }
 
   #enqueue(to: Machine, from: NodeId, { message, digest, cause }: Envelope, arrivalNs: number): number {
-    // Nobody listens on a machine without a process: the connection is refused.
+    // No process is listening, so the connection is refused.
     if (to.process === null) return LOST;
     const event = new SimEvent(arrivalNs, this.#seq++, to.process, from, message, digest);
     event.cause = cause;

@@ -20,7 +20,7 @@ export class Texts {
   }
 
   /** The sentence with which the text is refused, without the file; undefined where it is not. */
-  complaintOf(text: string | Uint8Array, options: ReadOptions & { readonly name?: string } = {}) {
+  errorMessageOf(text: string | Uint8Array, options: ReadOptions & { readonly name?: string } = {}) {
     const file = this.fileOf(text, options.name);
     try {
       readHistory(file, options);
@@ -37,7 +37,7 @@ export class Texts {
 }
 
 /** Operations in words: `0 invoke write 1`, `0 ok write 1 key x`. */
-export function told(history: History): string[] {
+export function eventLines(history: History): string[] {
   return [...history].map(({ process, type, f, value, key, error }) =>
     [
       `${process} ${type} ${f} ${JSON.stringify(value)}`,

@@ -9,7 +9,7 @@ import { ifPossible, OWN_SHARED_MEMORY } from './wrappers.ts';
 
 /** The thread-safe build. */
 const LIBRARY = 'faketime/libfaketimeMT.so.1';
-const FOLDERS = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
+const DIRECTORIES = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
 
 /**
  * Debian has a directory per architecture under /usr/lib; Fedora, Alpine and Arch do not. Throws a
@@ -17,7 +17,7 @@ const FOLDERS = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
  */
 export function findFaketime(node: string): string {
   const architectures = readdirSync('/usr/lib').filter((name) => name.includes('-linux-'));
-  const directories = [...FOLDERS, ...architectures.map((name) => join('/usr/lib', name))];
+  const directories = [...DIRECTORIES, ...architectures.map((name) => join('/usr/lib', name))];
   const found = directories.map((directory) => join(directory, LIBRARY)).find((path) => existsSync(path));
   if (found !== undefined) return found;
   const message = `clock faults need libfaketime, which is not installed on the machine of ${node}`;

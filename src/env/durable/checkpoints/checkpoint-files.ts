@@ -1,12 +1,12 @@
 /**
- * The files of checkpoints on a disk:
+ * The checkpoint files on disk:
  *
- *   NAME-manifest     which checkpoint counts
- *   NAME-000007       its parts
- *   NAME-000008.new   one that does not count yet
+ *     NAME-manifest     names the current checkpoint
+ *     NAME-000007       its parts
+ *     NAME-000008.new   an uncommitted checkpoint
  *
- * A file gets its final name only after the manifest names it, and names become durable in order: where there
- * is such a file and no manifest, the manifest is lost.
+ * A file gets its final name only after the manifest refers to it, and renames become durable in order. So
+ * a committed file without a manifest means that the manifest was lost.
  */
 import type { Disk, DiskDone, DiskError } from '../../disk.ts';
 import { MalformedError } from '../../wire/reader.ts';

@@ -1,8 +1,8 @@
 /**
- * The manifest says which checkpoint counts, in which file it is and where it ends there. It is replaced as a
- * whole, and that is the moment at which a new checkpoint takes the place of the old one.
+ * The manifest records the current checkpoint, its file and its length. Replacing the manifest atomically is
+ * the commit point of a new checkpoint.
  *
- *   crc32 | format | checkpoint | number of the file | bytes of the full capture
+ *     crc32 | format | checkpoint | file number | size of the full capture
  */
 import { MalformedError, Reader } from '../../wire/reader.ts';
 import { Writer } from '../../wire/writer.ts';
@@ -13,9 +13,9 @@ const FORMAT = 1;
 
 export interface Manifest {
   readonly checkpoint: Checkpoint;
-  /** Number of its file. */
+  /** The file number. */
   readonly file: number;
-  /** So much of it is the full capture; what follows was built on that. */
+  /** Size of the full capture; the rest of the file holds its deltas. */
   readonly fullBytes: number;
 }
 

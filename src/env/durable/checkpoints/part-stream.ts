@@ -8,7 +8,7 @@ export type PartConsumer = (part: Uint8Array) => void;
 
 export class PartStream {
   readonly #take: PartConsumer;
-  /** Of the last part so far. */
+  /** The checksum of the last part so far. */
   sum = 0;
   /** Size of all parts so far. */
   bytes = 0;

@@ -1,8 +1,9 @@
 /**
- * The parts of a checkpoint in a file, one behind the other. The checksum of each covers that of the one
- * before it, so that the last one vouches for all.
+ * Writes the parts of a checkpoint in sequence. The checksums are chained, so the last one covers all parts.
  *
- * part:  crc32 | bytes | crc32 of the part before | content       the sum covers all that follows it
+ *     part:  crc32 | length | crc32 of the previous part | content
+ *
+ * The checksum covers the rest of the part.
  */
 import { Writer } from '../../wire/writer.ts';
 import { crc32 } from '../crc32.ts';
@@ -19,7 +20,7 @@ export interface PartsEnd {
 /** Buffers parts for writing. */
 export class PartWriter {
   readonly #writer = new Writer();
-  /** Of the last part so far. */
+  /** The checksum of the last part so far. */
   sum: number;
 
   constructor(sum: number) {

@@ -1,11 +1,12 @@
 /**
- * A frame: the records that become durable together. It names its segment and its place there, so that what
- * an earlier use of the disk left behind is never taken for the next one.
+ * A frame: the records that become durable together. It carries its segment and sequence number, so that
+ * stale data on the disk is never mistaken for the next frame.
  *
- * frame:   crc32 | payload bytes | segment | number | payload       the sum covers all that follows it
- * payload: (record bytes | record) …                                all numbers here: 32 bits
+ *     frame:    crc32 | payload length | segment | number | payload
+ *     payload:  (record length | record) …
  *
- * The payload of a segment's first frame begins with the segment's head (`segment-head.ts`).
+ * All integers are 32 bits, and the checksum covers the rest of the frame. The payload of a segment's first
+ * frame starts with the segment header (`segment-head.ts`).
  */
 import { Writer } from '../../wire/writer.ts';
 import { crc32 } from '../crc32.ts';
@@ -14,7 +15,7 @@ export const FRAME_HEADER_BYTES = 16;
 export const RECORD_HEADER_BYTES = 4;
 
 /** The position of a frame. */
-export interface FramePlace {
+export interface FrameAddress {
   readonly segment: number;
   /** 1 for the first of the segment. */
   readonly number: number;
@@ -26,7 +27,7 @@ export interface FramePlace {
 export class Frame {
   readonly #writer = new Writer();
   #recordAt = 0;
-  place: FramePlace = { segment: 0, number: 0, offset: 0 };
+  address: FrameAddress = { segment: 0, number: 0, offset: 0 };
   /** Position of the last record before it, and of the last one in it. */
   positionBefore = 0;
   position = 0;
@@ -35,12 +36,12 @@ export class Frame {
   sum = 0;
 
   /** Resets the frame and returns its writer, for the segment head. */
-  begin(place: FramePlace, position: number): Writer {
-    this.place = place;
+  begin(address: FrameAddress, position: number): Writer {
+    this.address = address;
     this.positionBefore = position;
     this.position = position;
     this.isEmpty = true;
-    return this.#writer.clear().u32(0).u32(0).u32(place.segment).u32(place.number);
+    return this.#writer.clear().u32(0).u32(0).u32(address.segment).u32(address.number);
   }
 
   /** Starts a record, which ends where the next one starts. */
@@ -57,7 +58,7 @@ export class Frame {
   }
 
   get endOffset(): number {
-    return this.place.offset + this.#writer.length;
+    return this.address.offset + this.#writer.length;
   }
 
   /** Seals the frame. */
@@ -81,9 +82,9 @@ export class Frame {
   }
 }
 
-/** The end of the frame at `place.offset`, or -1 if there is no complete frame with that number. */
-export function frameEnd(bytes: Uint8Array, view: DataView, place: FramePlace): number {
-  const { offset, segment, number } = place;
+/** The end of the frame at `address.offset`, or -1 if there is no complete frame with that number. */
+export function frameEnd(bytes: Uint8Array, view: DataView, address: FrameAddress): number {
+  const { offset, segment, number } = address;
   if (offset + FRAME_HEADER_BYTES > bytes.length) return -1;
   if (view.getUint32(offset + 12, true) !== number || view.getUint32(offset + 8, true) !== segment) return -1;
   const end = offset + FRAME_HEADER_BYTES + view.getUint32(offset + 4, true);

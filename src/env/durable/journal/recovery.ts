@@ -31,7 +31,7 @@ export class Recovery {
   /** Oldest first; empty for a new journal. */
   readonly segments: Segment[] = [];
   tornBytes = 0;
-  /** Of all segments. */
+  /** The total size of all segments. */
   bytes = 0;
 
   /** `done` is called once, when the owner has all records. */
@@ -73,9 +73,9 @@ export class Recovery {
   }
 
   #end(content: Uint8Array): void {
-    const { end, place } = this.reader;
+    const { end, address } = this.reader;
     this.tornBytes = content.length - end;
-    this.#lastFrame = content.slice(place.offset, end);
+    this.#lastFrame = content.slice(address.offset, end);
     this.#finish();
   }
 
@@ -92,11 +92,11 @@ export class Recovery {
   /** Makes what was read durable, including the directory entries. */
   settle(done: DiskDone): void {
     const { disk, files } = this.#host;
-    const { place } = this.reader;
-    const file = files.file(place.segment, '.open');
+    const { address } = this.reader;
+    const file = files.file(address.segment, '.open');
     inOrder(
       [
-        (next) => writeEnd(disk, { file, offset: place.offset, bytes: this.#lastFrame }, next),
+        (next) => writeEnd(disk, { file, offset: address.offset, bytes: this.#lastFrame }, next),
         (next) => disk.syncDir(next),
       ],
       done,

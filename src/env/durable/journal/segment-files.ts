@@ -1,11 +1,11 @@
 /**
- * The files of a journal. Their names say what there must be, and names change at once and need no space, so
- * that a missing segment is told from one that was dropped, or not begun:
+ * The files of a journal. Each segment's state is in its name, because a rename is atomic and needs no space.
+ * Recovery can thus distinguish a missing segment from one that was dropped or never started:
  *
- *   NAME-000004.dropped   up to here, all was dropped on purpose; empty
- *   NAME-000005           full: there is a next one
- *   NAME-000006.open      the last one
- *   NAME-000007.new       being written aside; counts for nothing
+ *     NAME-000004.dropped   an empty marker: segments up to this one were dropped on purpose
+ *     NAME-000005           a full segment, which must have a successor
+ *     NAME-000006.open      the active segment
+ *     NAME-000007.new       being created; ignored by recovery
  */
 import type { Disk, DiskDone, DiskError } from '../../disk.ts';
 import { CorruptFileError } from '../corrupt-file.ts';
@@ -59,7 +59,7 @@ export class SegmentFiles {
 
   /** Makes a frame durable, at the end of its segment or as the start of a new one. */
   write(frame: Frame, done: DiskDone): void {
-    const { segment, number, offset } = frame.place;
+    const { segment, number, offset } = frame.address;
     if (number === 1) {
       this.#create(frame, done);
       return;
@@ -75,8 +75,8 @@ export class SegmentFiles {
   }
 
   /** The new segment must exist before the previous one is marked full; renames become durable in order. */
-  #create({ place, bytes }: Frame, done: DiskDone): void {
-    const { segment } = place;
+  #create({ address, bytes }: Frame, done: DiskDone): void {
+    const { segment } = address;
     const disk = this.#disk;
     const aside = this.file(segment, '.new');
     inOrder(

@@ -4,7 +4,7 @@
  */
 import { MalformedError, Reader } from '../../wire/reader.ts';
 import { CorruptFileError } from '../corrupt-file.ts';
-import { FRAME_HEADER_BYTES, type FramePlace, frameEnd } from './frame.ts';
+import { FRAME_HEADER_BYTES, type FrameAddress, frameEnd } from './frame.ts';
 import type { JournalOwner } from './owner.ts';
 import { readHead } from './segment-head.ts';
 
@@ -33,10 +33,10 @@ export class SegmentReader {
   readonly #after: number | null;
   readonly #reader = new Reader(new Uint8Array(0));
   #positionBefore = 0;
-  /** Of the last record so far. */
+  /** Position of the last record so far. */
   position = 0;
   /** The last complete frame so far, its end, and its checksum. */
-  place: FramePlace = { segment: 0, number: 0, offset: 0 };
+  address: FrameAddress = { segment: 0, number: 0, offset: 0 };
   end = 0;
   sum = 0;
 
@@ -52,32 +52,32 @@ export class SegmentReader {
   read(source: SegmentSource): number {
     const { content, segment, file } = source;
     const view = new DataView(content.buffer, content.byteOffset, content.byteLength);
-    let place: FramePlace = { segment, number: 1, offset: 0 };
-    let end = frameEnd(content, view, place);
+    let address: FrameAddress = { segment, number: 1, offset: 0 };
+    let end = frameEnd(content, view, address);
     if (end < 0) throw new CorruptFileError(`${file} is damaged at its beginning: durable records are lost`);
     while (end >= 0) {
-      this.#readFrame(source, place, end);
-      this.place = place;
+      this.#readFrame(source, address, end);
+      this.address = address;
       this.end = end;
-      this.sum = view.getUint32(place.offset, true);
-      place = { segment, number: place.number + 1, offset: end };
-      end = frameEnd(content, view, place);
+      this.sum = view.getUint32(address.offset, true);
+      address = { segment, number: address.number + 1, offset: end };
+      end = frameEnd(content, view, address);
     }
-    this.#checkTail(source, view, place);
+    this.#checkTail(source, view, address);
     return this.#positionBefore;
   }
 
-  #checkTail({ content, file, isLast }: SegmentSource, view: DataView, place: FramePlace): void {
-    if (place.offset === content.length) return;
-    if (!isLast || goesOn(content, view, place))
-      throw new CorruptFileError(`${file} is damaged at byte ${place.offset}: durable records are lost`);
+  #checkTail({ content, file, isLast }: SegmentSource, view: DataView, address: FrameAddress): void {
+    if (address.offset === content.length) return;
+    if (!isLast || hasLaterFrame(content, view, address))
+      throw new CorruptFileError(`${file} is damaged at byte ${address.offset}: durable records are lost`);
   }
 
-  #readFrame({ content, file }: SegmentSource, place: FramePlace, end: number): void {
+  #readFrame({ content, file }: SegmentSource, address: FrameAddress, end: number): void {
     const after = this.#after ?? 0;
-    const reader = this.#reader.reset(content, place.offset + FRAME_HEADER_BYTES, end);
+    const reader = this.#reader.reset(content, address.offset + FRAME_HEADER_BYTES, end);
     try {
-      if (place.number === 1) this.#readHead(reader, file);
+      if (address.number === 1) this.#readHead(reader, file);
       while (reader.remaining > 0) {
         const size = reader.u32();
         const next = reader.offset + size;
@@ -91,14 +91,14 @@ export class SegmentReader {
     }
   }
 
-  /** Only the first preamble matters; later ones repeat what the records in between said. */
+  /** Only the first preamble matters; later ones are implied by the records in between. */
   #readHead(reader: Reader, file: string): void {
     const { journal, position, sum } = readHead(reader);
     if (journal !== this.#journal)
       throw new CorruptFileError(`${file} belongs to ${journal}, and this is ${this.#journal}`);
     const preamble = reader.bytes();
     this.#positionBefore = position;
-    if (this.place.number === 0) {
+    if (this.address.number === 0) {
       this.position = position;
       if (this.#after === null) this.#owner.readPreamble?.(new Reader(preamble));
       else if (position > this.#after)
@@ -116,7 +116,7 @@ export class SegmentReader {
  * Whether a complete later frame follows. It must be searched for, since the broken frame's length is
  * unreliable.
  */
-function goesOn(bytes: Uint8Array, view: DataView, broken: FramePlace): boolean {
+function hasLaterFrame(bytes: Uint8Array, view: DataView, broken: FrameAddress): boolean {
   const numberMax = broken.number + (bytes.length - broken.offset) / FRAME_HEADER_BYTES;
   for (let offset = broken.offset + 1; offset + FRAME_HEADER_BYTES <= bytes.length; offset++) {
     const number = view.getUint32(offset + 12, true);

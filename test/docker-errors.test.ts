@@ -37,7 +37,7 @@ async function engineThat(answers: RequestListener): Promise<string> {
 
 test('no engine', async () => {
   process.env.DOCKER_HOST = `unix://${folder}/none.sock`;
-  const { exitCode, stderr } = await user.types('test raft --on docker');
+  const { exitCode, stderr } = await user.run('test raft --on docker');
   expect(stderr).toMatch(/there is no container engine at .*none\.sock: install Docker and start it/);
   expect(stderr.trim().split('\n').length).toBe(1);
   expect(exitCode).toBe(254);
@@ -71,7 +71,7 @@ test('an image that is not there and cannot be built', async () => {
     const refusal = 'pull access denied for node';
     response.end(resource === 'build' ? `${JSON.stringify({ error: refusal })}\n` : '{}');
   });
-  const { exitCode, stderr } = await user.types('test raft --on docker');
+  const { exitCode, stderr } = await user.run('test raft --on docker');
   expect(stderr).toMatch(/cannot build the node image: pull access denied.*docker\/base-image\.sh/);
   expect(new Set(asked)).toEqual(new Set(['_ping', 'images', 'build']));
   expect(exitCode).toBe(255);

@@ -9,22 +9,22 @@ import { COMMAND, User } from './cli/user.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const ACTION = '.github/actions/suite';
-const HONEST = readFileSync(path.join(ROOT, 'test/fixtures/my-target.ts'), 'utf8');
+const CORRECT = readFileSync(path.join(ROOT, 'test/fixtures/my-target.ts'), 'utf8');
 /** What a pull request might do to make a server faster: answer, then save. */
-const HASTY = HONEST.replace(
+const HASTY = CORRECT.replace(
   'this.#save(() => reply(true, value));',
   'reply(true, value);\n      this.#save(() => {});',
 );
 const SUITE = `shrink: 30
 tests: [{ targets: ./server.ts, nemeses: kill, seeds: 40, time-limit: 10, nemesis-interval: 0.4 }]`;
 /** The machine may have other work. */
-const PATIENCE = { timeout: 240_000 };
+const TIMEOUT = { timeout: 240_000 };
 
 function read(file: string): string {
   return readFileSync(path.join(ROOT, file), 'utf8');
 }
 
-describe.concurrent('the step of the action', PATIENCE, () => {
+describe.concurrent('the step of the action', TIMEOUT, () => {
   /** Runs it as a job would, in a folder of the user. */
   async function step(user: User, settings: Readonly<Record<string, string>>) {
     const env = { COMMAND: `${process.execPath} ${COMMAND}`, NIGHT: 'one', ...settings };
@@ -72,7 +72,7 @@ describe.concurrent('the step of the action', PATIENCE, () => {
   });
 });
 
-describe('the pods of the Indexed Job', PATIENCE, () => {
+describe('the pods of the Indexed Job', TIMEOUT, () => {
   interface Job {
     readonly spec: {
       readonly completions?: number;
@@ -84,7 +84,7 @@ describe('the pods of the Indexed Job', PATIENCE, () => {
 
   it('run all shards and put them together', async () => {
     const tests = 'tests: [{ targets: ./server.ts, nemeses: none, seeds: 4, time-limit: 1, recovery: 1 }]';
-    const user = new User({ 'server.ts': HONEST, 'suite.yaml': tests });
+    const user = new User({ 'server.ts': CORRECT, 'suite.yaml': tests });
     mkdirSync(path.join(user.dir, 'bin'));
     user.write('bin/faultline', `#!/bin/sh\nexec "${process.execPath}" "${COMMAND}" "$@"\n`);
     chmodSync(path.join(user.dir, 'bin/faultline'), 0o755);

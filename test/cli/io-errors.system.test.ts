@@ -22,7 +22,7 @@ async function recorded(user: User): Promise<string> {
 describe.concurrent('Ctrl-C', () => {
   it('ends the run, judges what is there and stores it', async () => {
     const user = new User();
-    const running = user.starts(LONG);
+    const running = user.start(LONG);
     await recorded(user);
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
@@ -36,7 +36,7 @@ describe.concurrent('Ctrl-C', () => {
 
   it('twice leaves at once, and what was recorded stays', async () => {
     const user = new User();
-    const running = user.starts(LONG);
+    const running = user.start(LONG);
     const history = await recorded(user);
     running.kill('SIGINT');
     running.kill('SIGTERM');
@@ -48,7 +48,7 @@ describe.concurrent('Ctrl-C', () => {
 
   it('ends a soak with what it has', async () => {
     const user = new User();
-    const running = user.starts('soak raft --seeds 1000 -t 1 --json');
+    const running = user.start('soak raft --seeds 1000 -t 1 --json');
     await new Promise((resolve) => running.stderr.once('data', resolve));
     running.kill('SIGTERM');
     const { exitCode, stdout } = await running;
@@ -61,7 +61,7 @@ describe.concurrent('Ctrl-C', () => {
   it.skipIf(process.platform !== 'linux')('ends real processes too', async () => {
     const user = new User();
     // The first kill must not come before the interrupt: it might leave no process to look for.
-    const running = user.starts(
+    const running = user.start(
       'test raft --nemesis kill --nemesis-interval 100 --on local -t 500 --no-report',
     );
     await recorded(user);
@@ -92,7 +92,7 @@ function commandLine(pid: string): string[] {
 describe.concurrent('a disk that refuses', () => {
   it('is one sentence where there can be no folder of runs', async () => {
     const user = new User({ runs: 'a file' });
-    const { exitCode, stdout, stderr } = await user.types('test raft -t 1');
+    const { exitCode, stdout, stderr } = await user.run('test raft -t 1');
     expect(stderr).toMatch(
       /\nfaultline: cannot create runs: there is a file where a directory should be; choose another/,
     );
@@ -114,7 +114,7 @@ describe.concurrent('a disk that refuses', () => {
       /faultline: cannot write .*history\.jsonl: .*; the first \d+ lines of the history are safe in/,
     );
     expect(exitCode).toBe(255);
-    const check = await user.types('check latest');
+    const check = await user.run('check latest');
     expect(check.stdout).toMatch(/✓ linearizable/);
     expect(check.exitCode).toBe(2);
   });

@@ -18,7 +18,7 @@ import { EXHAUSTIVE } from './tiers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('fixtures/http-kv', import.meta.url));
 /** Images are built on the way. */
-const PATIENCE = { timeout: 600_000 };
+const TIMEOUT = { timeout: 600_000 };
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultline-installed-'));
 const archive = path.join(folder, 'server.tar.gz');
@@ -64,7 +64,7 @@ describe('on this machine', () => {
 });
 
 describe.skipIf(noEngine !== undefined)('in containers', () => {
-  it('a server runs from an archive, in the image that it names', PATIENCE, async () => {
+  it('a server runs from an archive, in the image that it names', TIMEOUT, async () => {
     expect(await said(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker')).toMatch(
       /^VALID/,
     );
@@ -72,14 +72,14 @@ describe.skipIf(noEngine !== undefined)('in containers', () => {
 
   // Builds an image with apt.
   if (EXHAUSTIVE) {
-    it('Redis comes from its package, and can write to the files that it was given', PATIENCE, async () => {
+    it('Redis comes from its package, and can write to the files that it was given', TIMEOUT, async () => {
       expect(await said('redis-sentinel', '--on docker')).toMatch(/^VALID/);
     });
   }
 });
 
 describe.skipIf(noHosts !== undefined)('on hosts', () => {
-  it('a folder is brought there once, etcd is partitioned, and nothing is left', PATIENCE, async () => {
+  it('a folder is brought there once, etcd is partitioned, and nothing is left', TIMEOUT, async () => {
     const there = await SshHosts.start(['n1', 'n2', 'n3']);
     try {
       const { names, privateKey, knownHosts } = there.hosts;
