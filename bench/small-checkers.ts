@@ -12,7 +12,7 @@ import { mutualExclusion } from '../checkers/mutual-exclusion/index.ts';
 import { set } from '../checkers/set/index.ts';
 import { setFull } from '../checkers/set-full/index.ts';
 import { uniqueIds } from '../checkers/unique-ids/index.ts';
-import { type Asked, asked, type Context, type Generator, History, type Invocation } from '../src/index.ts';
+import { type Asked, type Context, type Generator, History, type Invocation, nextOp } from '../src/index.ts';
 import bankWorkload from '../workloads/bank.ts';
 import counterWorkload from '../workloads/counter.ts';
 import lockWorkload from '../workloads/lock.ts';
@@ -46,7 +46,7 @@ class Numbered implements Generator {
   }
 
   op(context: Context): Asked {
-    const answer = asked(this.#operation(this.#next), context);
+    const answer = nextOp(this.#operation(this.#next), context);
     return Array.isArray(answer) ? [answer[0], new Numbered(this.#operation, this.#next + 1)] : answer;
   }
 

@@ -10,7 +10,6 @@
 import {
   type Asked,
   aboutEvery,
-  askedThen,
   type Cluster,
   type Context,
   type DiskDamage,
@@ -21,6 +20,7 @@ import {
   majorityOf,
   type Nemesis,
   type NodeId,
+  nextOpThen,
   restartExited,
   selectorsFrom,
   victims,
@@ -72,7 +72,7 @@ class Corruptions implements Generator {
     const [targets, faulty, unrepaired] = [this.#targets, this.#faulty, this.#unrepaired];
     const node = unrepaired.length > 0 && random.chance(REPAIR_RATIO) ? undefined : this.#pickNode(context);
     if (node === undefined)
-      return askedThen({ f: END, value: { nodes: unrepaired } }, context, new Corruptions(targets, faulty));
+      return nextOpThen({ f: END, value: { nodes: unrepaired } }, context, new Corruptions(targets, faulty));
     const named = targets.filter((target) => target in KINDS);
     const damage = random.pick(named.length > 0 ? named : Object.keys(DEFAULT_KINDS));
     const next = new Corruptions(
@@ -80,7 +80,7 @@ class Corruptions implements Generator {
       [...new Set([...faulty, node])],
       [...new Set([...unrepaired, node])],
     );
-    return askedThen({ f: BEGIN, value: { nodes: [node], damage } }, context, next);
+    return nextOpThen({ f: BEGIN, value: { nodes: [node], damage } }, context, next);
   }
 
   update(): Generator {

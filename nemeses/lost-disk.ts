@@ -9,7 +9,6 @@
 import {
   type Asked,
   aboutEvery,
-  asked,
   type Context,
   eligibleNodes,
   type Generator,
@@ -17,6 +16,7 @@ import {
   majorityOf,
   type Nemesis,
   type NodeId,
+  nextOp,
   selectorsFrom,
   whenDone,
 } from '../src/index.ts';
@@ -54,7 +54,7 @@ class DiskLosses implements Generator {
     const next = isOne && faulty.length > 0 ? [random.pick(faulty)] : faulty;
     const isReplacing = this.#lost.length > 0;
     const op = { f: isReplacing ? REPLACE : LOSE, value: { nodes: isReplacing ? this.#lost : next } };
-    const step = asked(op, context);
+    const step = nextOp(op, context);
     if (typeof step !== 'object' || step === null) return step;
     return [step[0], new DiskLosses(this.#targets, faulty, isReplacing ? [] : next)];
   }

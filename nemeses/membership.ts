@@ -7,7 +7,6 @@
 import {
   type Asked,
   aboutEvery,
-  asked,
   type Cluster,
   type Context,
   type Effect,
@@ -18,6 +17,7 @@ import {
   majorityOf,
   type Nemesis,
   type NodeId,
+  nextOp,
   once,
   selectorsFrom,
   victims,
@@ -61,7 +61,7 @@ class MembershipChanges implements Generator {
 
   op(context: Context): Asked {
     const op = this.#next(context);
-    const step = asked(op, context);
+    const step = nextOp(op, context);
     if (typeof step !== 'object' || step === null) return step;
     return [step[0], this.#after(op)];
   }

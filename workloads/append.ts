@@ -10,10 +10,10 @@
 import { listAppend } from '../checkers/list-append/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   fewerSteps,
   type Generator,
+  nextOpThen,
   numbersAt,
   renumbered,
   type Workload,
@@ -46,7 +46,7 @@ class ListTransactions implements Generator {
       pool = pool.afterWrite(index, random);
       return ['append', key, writes + 1];
     });
-    return askedThen({ f: 'txn', value }, context, new ListTransactions(pool));
+    return nextOpThen({ f: 'txn', value }, context, new ListTransactions(pool));
   }
 
   update(): Generator {

@@ -9,7 +9,6 @@
 import { backup as backupChecker } from '../checkers/backup/index.ts';
 import {
   type Asked,
-  asked,
   type Context,
   delay,
   eachThread,
@@ -17,6 +16,7 @@ import {
   type Generator,
   type GeneratorLike,
   limit,
+  nextOp,
   numbersAt,
   onThreads,
   phases,
@@ -49,7 +49,7 @@ class Operations implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked({ f: 'backup', value: null }, context);
+    const step = nextOp({ f: 'backup', value: null }, context);
     if (!Array.isArray(step)) return step;
     if (context.random.chance(this.#backupRatio)) return [step[0], this];
     const { invocation, written } = nextUpdate(this.#updates, context.random);

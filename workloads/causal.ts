@@ -11,14 +11,14 @@ import { causal as causalChecker } from '../checkers/causal/index.ts';
 import { sessions } from '../checkers/sessions/index.ts';
 import {
   type Asked,
-  asked,
-  askedThen,
   type Context,
   firstKeys,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type Key,
+  nextOp,
+  nextOpThen,
   type PlannedOp,
   renumbered,
   type ThreadId,
@@ -59,8 +59,8 @@ class Operations implements Generator {
   op(context: Context): Asked {
     const { random } = context;
     const key = random.int(this.#keyCount);
-    if (random.chance(READ_RATIO)) return askedThen({ f: 'read', key, value: null }, context, this);
-    const step = asked({ f: 'write', key, value: this.#next }, context);
+    if (random.chance(READ_RATIO)) return nextOpThen({ f: 'read', key, value: null }, context, this);
+    const step = nextOp({ f: 'write', key, value: this.#next }, context);
     if (!Array.isArray(step)) return step;
     const [op] = step as [PlannedOp, GeneratorLike];
     const next = new Operations(this.#keyCount, this.#next + 1, this.#read);

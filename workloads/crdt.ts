@@ -11,12 +11,12 @@
 import { CRDT_TYPES, type CrdtType, crdt } from '../checkers/crdt/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   type Generator,
   type GeneratorEvent,
   type Invocation,
   type Key,
+  nextOpThen,
   type Random,
   renumbered,
   smallerAmounts,
@@ -88,11 +88,11 @@ class Operations implements Generator {
     const key = random.pick(this.#keys);
     const set = this.#state.sets.get(key) ?? EMPTY;
     const isRead = random.unit() * Math.max(READ_PER_OP, READ_RATIO * set.size) < READ_RATIO * READ_PER_OP;
-    if (isRead) return askedThen({ f: 'read', key, value: null }, context, this);
+    if (isRead) return nextOpThen({ f: 'read', key, value: null }, context, this);
     const { invocation, set: after } = this.#updated(key, set, random);
     const fresh = this.#state.fresh + (invocation.value === this.#state.fresh ? 1 : 0);
     const next = this.#with({ fresh, ...(after && { sets: new Map(this.#state.sets).set(key, after) }) });
-    return askedThen({ ...invocation, key }, context, next);
+    return nextOpThen({ ...invocation, key }, context, next);
   }
 
   #updated(key: Key, set: SetState, random: Random): Updated {

@@ -6,12 +6,12 @@
 import { exactlyOnce } from '../checkers/exactly-once/index.ts';
 import {
   type Asked,
-  asked,
   type Context,
   delay,
   type Generator,
   type Invocation,
   limit,
+  nextOp,
   renumbered,
   untilOk,
   valuesOf,
@@ -40,7 +40,7 @@ class Submissions implements Generator {
     const { random } = context;
     const isRetry = this.#next > 0 && random.chance(RETRY_RATIO);
     const id = isRetry ? this.#next - 1 - random.int(Math.min(this.#next, RETRIED_MAX)) : this.#next;
-    const step = asked({ f: 'submit', value: id }, context);
+    const step = nextOp({ f: 'submit', value: id }, context);
     if (!Array.isArray(step)) return step;
     return [step[0], isRetry ? this : new Submissions(id + 1)];
   }

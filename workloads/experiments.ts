@@ -6,7 +6,7 @@
 import { answered } from '../checkers/answered.ts';
 import { type Experiment, type Report, testimony } from '../checkers/testimony/index.ts';
 import type { Asked, Context, Generator, GeneratorEvent, Workload } from '../src/index.ts';
-import { askedThen, delay } from '../src/index.ts';
+import { delay, nextOpThen } from '../src/index.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 /** An experiment comprises about a dozen operations, so this rate matches the load of other workloads. */
@@ -34,10 +34,10 @@ class Experiments implements Generator {
     const { random } = context;
     if (random.chance(RECALL_RATIO)) {
       const value = this.#known.length > 0 ? random.pick(this.#known) : FIRST;
-      return askedThen({ f: 'recall', value }, context, this);
+      return nextOpThen({ f: 'recall', value }, context, this);
     }
     const value: Experiment = { seed: random.int(SEEDS), lies: random.chance(LIE_RATIO) };
-    return askedThen({ f: 'experiment', value }, context, this);
+    return nextOpThen({ f: 'experiment', value }, context, this);
   }
 
   update(_: Context, { op }: GeneratorEvent): Generator {

@@ -6,10 +6,10 @@
 import { fairShare as fairShareChecker } from '../checkers/fair-share/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   type Generator,
   type Invocation,
+  nextOpThen,
   type Random,
   type Workload,
 } from '../src/index.ts';
@@ -38,9 +38,9 @@ class Load implements Generator {
 
   op(context: Context): Asked {
     const { random } = context;
-    if (random.chance(TENANT_RATIO)) return askedThen(tenant(random.pick(TENANTS)), context, this);
-    if (random.chance(READ_RATIO)) return askedThen({ f: 'shares', value: null }, context, this);
-    return askedThen({ f: 'submit', value: this.#job(random) }, context, new Load(this.#next + 1));
+    if (random.chance(TENANT_RATIO)) return nextOpThen(tenant(random.pick(TENANTS)), context, this);
+    if (random.chance(READ_RATIO)) return nextOpThen({ f: 'shares', value: null }, context, this);
+    return nextOpThen({ f: 'submit', value: this.#job(random) }, context, new Load(this.#next + 1));
   }
 
   #job(random: Random) {

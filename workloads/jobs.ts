@@ -6,13 +6,13 @@
 import { jobs as jobsChecker } from '../checkers/jobs/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   delay,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type Invocation,
+  nextOpThen,
   type Random,
   type Workload,
 } from '../src/index.ts';
@@ -89,11 +89,11 @@ class Load implements Generator {
   op(context: Context): Asked {
     const [next, isDrained] = [this.#next, this.#isDrained];
     if (this.#cancels)
-      return askedThen({ f: 'cancel', value: `j${next - 1}` }, context, new Load(next, { isDrained }));
+      return nextOpThen({ f: 'cancel', value: `j${next - 1}` }, context, new Load(next, { isDrained }));
     const isOther = next > 0 && context.random.chance(OTHER_RATIO);
-    if (isOther) return askedThen(this.#other(context.random), context, this);
+    if (isOther) return nextOpThen(this.#other(context.random), context, this);
     const cancels = isSlow(next) && next % (2 * SLOW_EVERY) > SLOW_EVERY;
-    return askedThen(
+    return nextOpThen(
       { f: 'submit', value: jobOf(next) },
       context,
       new Load(next + 1, { cancels, isDrained }),
@@ -127,7 +127,7 @@ class UntilEnded implements Generator {
 
   op(context: Context): Asked {
     if (this.#readsLeft === 0) return null;
-    return askedThen(LEDGER, context, new UntilEnded(this.#readsLeft - 1, this.#open));
+    return nextOpThen(LEDGER, context, new UntilEnded(this.#readsLeft - 1, this.#open));
   }
 
   update(_context: Context, { op }: GeneratorEvent): GeneratorLike {

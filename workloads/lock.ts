@@ -11,13 +11,13 @@
 import { mutualExclusion } from '../checkers/mutual-exclusion/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   eachProcess,
   type Generator,
   type GeneratorEvent,
   type Invocation,
   type Key,
+  nextOpThen,
   type Op,
   type Random,
   type Workload,
@@ -57,7 +57,7 @@ class Holder implements Generator {
   op(context: Context): Asked {
     const pausedUntilNs = this.#hold?.pausedUntilNs ?? 0;
     if (context.timeNs < pausedUntilNs) return pausedUntilNs;
-    return askedThen(this.#invocation(context.random), context, this);
+    return nextOpThen(this.#invocation(context.random), context, this);
   }
 
   #invocation(random: Random): Invocation {

@@ -11,14 +11,14 @@
 import { log } from '../checkers/log/index.ts';
 import {
   type Asked,
-  asked,
-  askedThen,
   type Context,
   eachProcess,
   fewerSteps,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
+  nextOp,
+  nextOpThen,
   onThreads,
   type Random,
   timeLimit,
@@ -68,7 +68,7 @@ class LogOperations implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked({ f: 'poll', value: POLL }, context);
+    const step = nextOp({ f: 'poll', value: POLL }, context);
     if (!Array.isArray(step)) return step;
     const [op] = step;
     const process = context.processOf(op.thread);
@@ -121,7 +121,7 @@ class Drain implements Generator {
     if (context.timeNs < notBeforeNs) return notBeforeNs;
     const assign = { f: 'assign', value: { keys, seek: 'beginning' } };
     const next = this.#with({ isInFlight: true });
-    return askedThen(isAssigned ? { f: 'poll', value: POLL } : assign, context, next);
+    return nextOpThen(isAssigned ? { f: 'poll', value: POLL } : assign, context, next);
   }
 
   update({ timeNs }: Context, { op }: GeneratorEvent): GeneratorLike {

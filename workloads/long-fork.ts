@@ -5,10 +5,10 @@
 import { longFork } from '../checkers/long-fork/index.ts';
 import {
   type Asked,
-  asked,
   type Context,
   type Generator,
   type Invocation,
+  nextOp,
   type Workload,
 } from '../src/index.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
@@ -32,7 +32,7 @@ class ForkOperations implements Generator {
     const invocation: Invocation = isWrite
       ? { f: 'txn', value: [['w', this.#written, 1]] }
       : { f: 'txn', value: this.#groupRead(random.int(RECENT_GROUPS)) };
-    const step = asked(invocation, context);
+    const step = nextOp(invocation, context);
     if (!Array.isArray(step)) return step;
     return [step[0], isWrite ? new ForkOperations(this.#written + 1) : this];
   }

@@ -10,10 +10,10 @@
 import { predicate } from '../checkers/predicate/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   fewerSteps,
   type Generator,
+  nextOpThen,
   type Workload,
 } from '../src/index.ts';
 import { finalTxnReads } from './shared/final-txn-reads.ts';
@@ -52,7 +52,7 @@ class RowTransactions implements Generator {
       pool = pool.afterWrite(index, random);
       return ['i', key, writes + 1];
     });
-    return askedThen({ f: 'txn', value }, context, new RowTransactions(pool));
+    return nextOpThen({ f: 'txn', value }, context, new RowTransactions(pool));
   }
 
   update(): Generator {

@@ -11,7 +11,6 @@ import { queue } from '../checkers/queue/index.ts';
 import { totalQueue } from '../checkers/total-queue/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   eachThread,
   type Generator,
@@ -19,6 +18,7 @@ import {
   type GeneratorLike,
   type Invocation,
   limit,
+  nextOpThen,
   type Op,
   renumbered,
   valuesOf,
@@ -43,8 +43,8 @@ class QueueOperations implements Generator {
 
   op(context: Context): Asked {
     const isEnqueue = context.random.chance(ENQUEUE_RATIO);
-    if (!isEnqueue) return askedThen(DEQUEUE, context, this);
-    return askedThen({ f: 'enqueue', value: this.#next }, context, new QueueOperations(this.#next + 1));
+    if (!isEnqueue) return nextOpThen(DEQUEUE, context, this);
+    return nextOpThen({ f: 'enqueue', value: this.#next }, context, new QueueOperations(this.#next + 1));
   }
 
   update(): Generator {
@@ -61,7 +61,7 @@ class UntilEmpty implements Generator {
   }
 
   op(context: Context): Asked {
-    return askedThen(DEQUEUE, context, this);
+    return nextOpThen(DEQUEUE, context, this);
   }
 
   update(_context: Context, { op }: GeneratorEvent): GeneratorLike {

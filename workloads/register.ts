@@ -19,8 +19,7 @@
 import { linearizable } from '../checkers/linearizable/index.ts';
 import {
   type Asked,
-  asked,
-  askedThen,
+  afterEvent,
   type Context,
   concurrentKeys,
   firstKeys,
@@ -29,11 +28,12 @@ import {
   type GeneratorLike,
   type Invocation,
   limit,
+  nextOp,
+  nextOpThen,
   type Op,
   processLimit,
   type Random,
   renumbered,
-  told,
   valuesOf,
   type Workload,
   type WorkloadOptions,
@@ -74,12 +74,12 @@ class KeyOperations implements Generator {
     const { random } = context;
     const { latest } = this.#known;
     const kind = random.int(4);
-    if (kind < 2) return askedThen(READ, context, this);
+    if (kind < 2) return nextOpThen(READ, context, this);
     const [value, known] = this.#value(random);
     // A cas never expects a missing value, because not every system supports that comparison.
     const isCas = kind === 2 && latest !== null;
     const invocation: Invocation = isCas ? { f: 'cas', value: [latest, value] } : { f: 'write', value };
-    return askedThen(invocation, context, new KeyOperations(known));
+    return nextOpThen(invocation, context, new KeyOperations(known));
   }
 
   #value(random: Random): [number, Known] {
@@ -121,16 +121,16 @@ class Revisits implements Generator {
     const { random } = context;
     if (retiredCount > 0 && random.chance(REVISIT_RATIO)) {
       const among = random.chance(0.5) ? Math.min(retiredCount, RECENTLY_RETIRED_KEYS) : retiredCount;
-      return askedThen({ ...READ, key: retiredCount - 1 - random.int(among) }, context, this);
+      return nextOpThen({ ...READ, key: retiredCount - 1 - random.int(among) }, context, this);
     }
-    const step = asked(this.#inner, context);
+    const step = nextOp(this.#inner, context);
     if (!Array.isArray(step)) return step;
     const [op, next] = step;
     return [op, this.#with(next, Math.max(this.#keyCount, Number(op.key) + 1))];
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
-    return this.#with(told(this.#inner, context, event), this.#keyCount);
+    return this.#with(afterEvent(this.#inner, context, event), this.#keyCount);
   }
 
   #with(inner: GeneratorLike, count: number): Revisits {

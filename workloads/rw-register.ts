@@ -8,9 +8,9 @@
 import { rwRegister } from '../checkers/rw-register/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   type Generator,
+  nextOpThen,
   numbersAt,
   type Random,
   renumbered,
@@ -46,7 +46,7 @@ class MiniTransactions implements Generator {
       value.push(['w', key, writes + 1]);
       pool = pool.afterWrite(index, random);
     }
-    return askedThen({ f: 'txn', value }, context, new MiniTransactions(pool));
+    return nextOpThen({ f: 'txn', value }, context, new MiniTransactions(pool));
   }
 
   #pickIndices(random: Random): number[] {
@@ -58,7 +58,7 @@ class MiniTransactions implements Generator {
   #revisit(retired: readonly number[], context: Context): Asked {
     const { random } = context;
     const keys = new Set([random.pick(retired), random.pick(retired)]);
-    return askedThen({ f: 'txn', value: [...keys].map((key): MicroOp => ['r', key, null]) }, context, this);
+    return nextOpThen({ f: 'txn', value: [...keys].map((key): MicroOp => ['r', key, null]) }, context, this);
   }
 
   update(): Generator {

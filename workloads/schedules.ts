@@ -6,11 +6,11 @@
 import { schedules as schedulesChecker } from '../checkers/schedules/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   delay,
   type Generator,
   type Invocation,
+  nextOpThen,
   type Workload,
 } from '../src/index.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
@@ -49,8 +49,8 @@ class Load implements Generator {
     const { random } = context;
     const planned = this.#planned;
     const isNew = planned === 0 || (planned < PLANS_MAX && random.chance(PLAN_RATIO));
-    if (isNew) return askedThen(plan(planned), context, new Load(planned + 1));
-    return askedThen({ f: 'runs', value: `s${random.int(planned)}` }, context, this);
+    if (isNew) return nextOpThen(plan(planned), context, new Load(planned + 1));
+    return nextOpThen({ f: 'runs', value: `s${random.int(planned)}` }, context, this);
   }
 
   update(): Generator {

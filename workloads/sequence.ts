@@ -7,11 +7,11 @@ import { crdt } from '../checkers/crdt/index.ts';
 import { listOrder } from '../checkers/list-order/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   firstKeys,
   type Generator,
   type GeneratorEvent,
+  nextOpThen,
   renumbered,
   valuesOf,
   type Workload,
@@ -50,12 +50,12 @@ class Operations implements Generator {
   op(context: Context): Asked {
     const { random } = context;
     const key = random.int(this.#keyCount);
-    if (random.chance(READ_RATIO)) return askedThen({ f: 'read', key, value: null }, context, this);
+    if (random.chance(READ_RATIO)) return nextOpThen({ f: 'read', key, value: null }, context, this);
     const observed = this.#observed.get(key) ?? [];
     if (observed.length > 0 && random.chance(observed.length / (2 * SHORT)))
-      return askedThen({ f: 'remove', key, value: random.pick(observed) }, context, this);
+      return nextOpThen({ f: 'remove', key, value: random.pick(observed) }, context, this);
     const next = new Operations(this.#keyCount, this.#fresh + 1, this.#observed);
-    return askedThen({ f: 'add', key, value: this.#fresh }, context, next);
+    return nextOpThen({ f: 'add', key, value: this.#fresh }, context, next);
   }
 
   update(_context: Context, { op }: GeneratorEvent): Generator {

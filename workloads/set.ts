@@ -9,7 +9,6 @@ import { set } from '../checkers/set/index.ts';
 import { setFull } from '../checkers/set-full/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   delay,
   eachThread,
@@ -18,6 +17,7 @@ import {
   type GeneratorLike,
   type Invocation,
   limit,
+  nextOpThen,
   onThreads,
   renumbered,
   untilOk,
@@ -56,13 +56,13 @@ class SetOperations implements Generator {
     const { random } = context;
     const size = this.#next / this.#keyCount;
     if (random.unit() * Math.max(READ_PER_OP / READ_RATIO_MAX, size) < READ_PER_OP) {
-      return askedThen(readOf(random.int(this.#keyCount)), context, this);
+      return nextOpThen(readOf(random.int(this.#keyCount)), context, this);
     }
     const isRepeated = this.#next > 0 && random.chance(REPEAT_RATIO);
     const back = isRepeated ? 1 + random.int(Math.min(this.#next, REPEATED_MAX)) : 0;
     const element = this.#next - back;
     const add = { f: 'add', key: element % this.#keyCount, value: element };
-    return askedThen(add, context, isRepeated ? this : new SetOperations(this.#keyCount, element + 1));
+    return nextOpThen(add, context, isRepeated ? this : new SetOperations(this.#keyCount, element + 1));
   }
 
   update(): Generator {

@@ -10,11 +10,11 @@
 import { siblings as siblingsChecker } from '../checkers/siblings/index.ts';
 import {
   type Asked,
-  asked,
   type Context,
   firstKeys,
   type Generator,
   type GeneratorLike,
+  nextOp,
   type PlannedOp,
   renumbered,
   valuesOf,
@@ -50,7 +50,7 @@ class Operations implements Generator {
     const ops = this.#ops;
     const inUse = Math.min(KEYS_IN_USE, this.#keyCount);
     const key = (Math.floor(ops / OPS_PER_TURN) + random.int(inUse)) % this.#keyCount;
-    const step = asked({ f: 'read', key, value: null }, context);
+    const step = nextOp({ f: 'read', key, value: null }, context);
     if (!Array.isArray(step)) return step;
     const [read] = step as [PlannedOp, GeneratorLike];
     const next = new Operations(this.#keyCount, ops + 1);

@@ -7,12 +7,12 @@ import { answered } from '../checkers/answered.ts';
 import { mutualExclusion } from '../checkers/mutual-exclusion/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   eachProcess,
   firstKeys,
   type Generator,
   type GeneratorEvent,
+  nextOpThen,
   type Workload,
 } from '../src/index.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
@@ -43,12 +43,12 @@ class Worker implements Generator {
     if (held !== undefined && context.timeNs < held.untilNs) return held.untilNs;
     const { random } = context;
     if (held === undefined || held.isAbandoned)
-      return askedThen(
+      return nextOpThen(
         { f: 'acquire', key: random.int(KEYS), value: { slots: SLOTS, leaseMs: LEASE_MS } },
         context,
         new Worker(),
       );
-    return askedThen({ f: 'release', key: held.key, value: null }, context, this);
+    return nextOpThen({ f: 'release', key: held.key, value: null }, context, this);
   }
 
   update({ random, timeNs }: Context, { op }: GeneratorEvent): Generator {

@@ -6,11 +6,11 @@
 import { staleness as stalenessChecker } from '../checkers/staleness/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   eachThread,
   firstKeys,
   type Generator,
+  nextOpThen,
   renumbered,
   valuesOf,
   type Workload,
@@ -44,9 +44,9 @@ class Operations implements Generator {
   op(context: Context): Asked {
     const { random } = context;
     const key = random.int(this.#keyCount);
-    if (random.chance(READ_RATIO)) return askedThen(readOf(key), context, this);
+    if (random.chance(READ_RATIO)) return nextOpThen(readOf(key), context, this);
     const write = { f: 'write', key, value: this.#next };
-    return askedThen(write, context, new Operations(this.#keyCount, this.#next + 1));
+    return nextOpThen(write, context, new Operations(this.#keyCount, this.#next + 1));
   }
 
   update(): Generator {

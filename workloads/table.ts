@@ -6,13 +6,13 @@
 import { linearizable } from '../checkers/linearizable/index.ts';
 import {
   type Asked,
-  askedThen,
   type Context,
   concurrentKeys,
   firstKeys,
   type Generator,
   type Invocation,
   limit,
+  nextOpThen,
   processLimit,
   renumbered,
   valuesOf,
@@ -40,11 +40,11 @@ class KeyOperations implements Generator {
 
   op(context: Context): Asked {
     const { random } = context;
-    if (this.#reads > 0) return askedThen(READ, context, new KeyOperations(this.#next, this.#reads - 1));
-    if (random.chance(0.5)) return askedThen(READ, context, this);
+    if (this.#reads > 0) return nextOpThen(READ, context, new KeyOperations(this.#next, this.#reads - 1));
+    if (random.chance(0.5)) return nextOpThen(READ, context, this);
     if (random.chance(REMOVE_RATIO))
-      return askedThen(REMOVE, context, new KeyOperations(this.#next, READS_AFTER_REMOVAL));
-    return askedThen({ f: 'write', value: this.#next }, context, new KeyOperations(this.#next + 1, 0));
+      return nextOpThen(REMOVE, context, new KeyOperations(this.#next, READS_AFTER_REMOVAL));
+    return nextOpThen({ f: 'write', value: this.#next }, context, new KeyOperations(this.#next + 1, 0));
   }
 
   update(): Generator {

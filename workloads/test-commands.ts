@@ -5,7 +5,6 @@
 import { testCommands } from '../checkers/test-commands.ts';
 import {
   type Asked,
-  askedThen,
   type CommandListing,
   type Context,
   commandKind,
@@ -13,6 +12,7 @@ import {
   type GeneratorEvent,
   type GeneratorLike,
   type Invocation,
+  nextOpThen,
   once,
   phases,
   type Random,
@@ -51,7 +51,7 @@ class AfterListing implements Generator {
     if (this.#isInFlight) return 'pending';
     if (this.#attemptsLeft === 0) return null;
     const waiting = { attemptsLeft: this.#attemptsLeft - 1, isInFlight: true };
-    return askedThen({ f: this.#f, value: null }, context, new AfterListing(this.#f, this.#next, waiting));
+    return nextOpThen({ f: this.#f, value: null }, context, new AfterListing(this.#f, this.#next, waiting));
   }
 
   update({ random }: Context, { op }: GeneratorEvent): GeneratorLike {

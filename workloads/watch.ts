@@ -10,14 +10,14 @@
 import { watch as watchChecker } from '../checkers/watch/index.ts';
 import {
   type Asked,
-  asked,
-  askedThen,
   type Context,
   eachProcess,
   fewerSteps,
   type Generator,
   type GeneratorEvent,
   type Invocation,
+  nextOp,
+  nextOpThen,
   numbersAt,
   onThreads,
   renumbered,
@@ -68,7 +68,7 @@ class Operations implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked({ f: 'watch', value: null }, context);
+    const step = nextOp({ f: 'watch', value: null }, context);
     if (!Array.isArray(step)) return step;
     const [op] = step;
     const { random } = context;
@@ -143,7 +143,7 @@ class WatchToEnd implements Generator {
     if (context.timeNs < notBeforeNs) return notBeforeNs;
     const invocation: Invocation =
       last === undefined ? { f: 'read', value: null } : { f: 'watch', value: { from } };
-    return askedThen(invocation, context, this.#with({ isInFlight: true }));
+    return nextOpThen(invocation, context, this.#with({ isInFlight: true }));
   }
 
   update({ timeNs }: Context, { op }: GeneratorEvent): Generator | null {

@@ -6,13 +6,13 @@
  */
 import {
   type Asked,
-  askedThen,
   type Context,
   eligibleNodes,
   type Generator,
   type Invocation,
   isLeading,
   type NodeId,
+  nextOpThen,
 } from '../../src/index.ts';
 import { chooseCut, faultValue, idsOf, split } from './shapes.ts';
 
@@ -87,7 +87,7 @@ class Succession implements Generator {
       oldUntilNs: timeNs + STALE_LEADER_NS,
     };
     const op: Invocation = { f: END, value: { nodes: [], shift: remaining > 0 } };
-    return askedThen(op, context, remaining > 0 ? new Succession(next) : null);
+    return nextOpThen(op, context, remaining > 0 ? new Succession(next) : null);
   }
 }
 
@@ -96,7 +96,7 @@ function isolate(leader: NodeId | undefined, context: Context, next: Stage): Ask
   const all = idsOf(context.cluster);
   const { nodes, links } = leader === undefined ? chooseCut('one', context) : split('', [leader], all);
   const value = { ...faultValue({ nodes, links, shape: 'succession' }), shift: true };
-  return askedThen({ f: BEGIN, value }, context, new Succession({ ...next, isolated: nodes[0]! }));
+  return nextOpThen({ f: BEGIN, value }, context, new Succession({ ...next, isolated: nodes[0]! }));
 }
 
 /** Starts a succession with the current leader. */

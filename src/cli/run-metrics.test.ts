@@ -18,7 +18,7 @@ function values(metrics: RunMetrics): (readonly [string, number])[] {
     );
 }
 
-test('operations add up over several runs, and a fault that is off is there as zero', () => {
+test('operations accumulate across runs, and an inactive fault is reported as zero', () => {
   const metrics = new RunMetrics();
   expect(values(metrics)).toEqual([
     ['ok', 0],
@@ -43,6 +43,6 @@ test('operations add up over several runs, and a fault that is off is there as z
   ]);
 });
 
-test.each(['x', '0', '70000', 'host:'])('"%s" is no address', async (text) => {
+test.each(['x', '0', '70000', 'host:'])('"%s" is not an address', async (text) => {
   await expect(RunMetrics.serve(text)).rejects.toThrow('--metrics takes a port');
 });

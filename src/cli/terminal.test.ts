@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { Terminal } from './terminal.ts';
 
-/** A terminal on streams that can be read, as a terminal of so many columns or as a pipe. */
+/** A terminal on captured streams: a TTY of the given width, or a pipe. */
 function terminal(given: { tty?: boolean; json?: boolean; env?: Record<string, string>; columns?: number }) {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()].map((stream) =>
     Object.assign(stream, { isTTY: given.tty === true, columns: given.columns ?? 80 }),
@@ -13,18 +13,18 @@ function terminal(given: { tty?: boolean; json?: boolean; env?: Record<string, s
 }
 
 describe('colours', () => {
-  it('are for terminals', () => {
+  it('are used on terminals', () => {
     const { shown, out } = terminal({ tty: true });
     shown.out(shown.paint.in('x', 'red'));
     expect(out()).toBe('\u001b[31mx\u001b[0m\n');
     expect(terminal({ tty: false }).shown.paint.in('x', 'red')).toBe('x');
   });
 
-  it.each([{ NO_COLOR: '1' }, { TERM: 'dumb' }])('are left out where the user says so: %o', (env) => {
+  it.each([{ NO_COLOR: '1' }, { TERM: 'dumb' }])('are disabled on request: %o', (env) => {
     expect(terminal({ tty: true, env }).shown.paint.verdict('VALID', true)).toBe('VALID');
   });
 
-  it('tell verdicts apart', () => {
+  it('distinguish verdicts', () => {
     const { paint } = terminal({ tty: true }).shown;
     const painted = ([true, false, 'unknown'] as const).map((valid) => paint.verdict('x', valid));
     expect(new Set(painted).size).toBe(3);
@@ -43,15 +43,15 @@ it('text is escaped on every path, also where it imitates a colour', () => {
   expect(err()).toBe(`${lines}\r\u001b[2K${line}`);
 });
 
-describe('the live line', () => {
-  it('is rewritten in place, and cut to the width of the terminal', () => {
+describe('the progress line', () => {
+  it('is rewritten in place, and truncated to the terminal width', () => {
     const { shown, err } = terminal({ tty: true, columns: 10 });
     shown.live('one');
     shown.live('two and more than fits');
     expect(err()).toBe('\r\u001b[2Kone\r\u001b[2Ktwo and m');
   });
 
-  it('makes room for a note, and comes back below it', () => {
+  it('is cleared for a note, and redrawn below it', () => {
     const { shown, err } = terminal({ tty: true });
     shown.live('busy');
     err();
@@ -59,7 +59,7 @@ describe('the live line', () => {
     expect(err()).toBe('\r\u001b[2Kheard\n\r\u001b[2Kbusy');
   });
 
-  it('is not there where nothing can be rewritten', () => {
+  it('is omitted if the output is not a terminal', () => {
     const { shown, err } = terminal({ tty: false });
     shown.live('busy');
     expect(err()).toBe('');
@@ -67,7 +67,7 @@ describe('the live line', () => {
 });
 
 describe('with --json', () => {
-  it('standard output has the object and nothing else, whoever writes', () => {
+  it('standard output carries only the JSON object', () => {
     const { shown, stdout, out, err } = terminal({ json: true });
     shown.out('for people');
     stdout.write('from a module of the user');
@@ -76,7 +76,7 @@ describe('with --json', () => {
     expect(err()).toBe('from a module of the user');
   });
 
-  it('and without it there is no object', () => {
+  it('no JSON object is printed without it', () => {
     const { shown, out } = terminal({});
     shown.out('for people');
     shown.json({ version: 1 });
@@ -91,15 +91,15 @@ describe('an outcome', () => {
     return streams.shown;
   };
 
-  it('that nobody reads any more is no trouble', async () => {
+  it('a closed pipe is not an error', async () => {
     await expect(broken('EPIPE').drained()).resolves.toBeUndefined();
   });
 
-  it('that could not be written is', async () => {
+  it('a failed write is an error', async () => {
     await expect(broken('ENOSPC').drained()).rejects.toMatchObject({ code: 'output-failed' });
   });
 
-  it('is silent once it is over', async () => {
+  it('prints nothing after it is closed', async () => {
     const { shown, out, err } = terminal({});
     shown.end();
     shown.out('late');

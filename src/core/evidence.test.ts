@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evidenceTotals } from './evidence.ts';
 
-test('counts add up, of times the largest is told, and what says nothing together is left out', () => {
+test('counts are summed, times take the maximum, and other values are omitted', () => {
   const faults = [
     { evidence: { packetsDropped: 3, killed: ['n1', 'n2'], pids: [7, 8], driftRatio: 0.01 } },
     { evidence: { packetsDropped: 4, 'start.started': ['n1'], offsetsMs: { n1: 5, n2: -900 } } },

@@ -1,7 +1,7 @@
 /** A nemesis that repeatedly enables a failpoint of the target on all nodes, and disables it again. */
 import type { Context } from './context.ts';
 import type { Asked, Generator } from './generator.ts';
-import { asked } from './generators/ask.ts';
+import { nextOp } from './generators/ask.ts';
 import { aboutEvery } from './generators/spaced.ts';
 import { healAll } from './inject-and-heal.ts';
 import type { FaultPair, Nemesis } from './nemesis.ts';
@@ -25,7 +25,7 @@ class OnAndOff implements Generator {
     const op = this.#isOn
       ? { f: end, value: { nodes } }
       : { f: begin, value: { nodes, mode: context.random.pick(this.#modes) } };
-    const step = asked(op, context);
+    const step = nextOp(op, context);
     return Array.isArray(step) ? [step[0], new OnAndOff(this.#pair, this.#modes, !this.#isOn)] : step;
   }
 

@@ -1,4 +1,4 @@
-/** Faults read off a history: who is hit, from when to when, and what proves it. */
+/** Faults reconstructed from a history: their nodes, intervals and evidence. */
 import { describe, expect, it } from 'vitest';
 import { type FaultSource, faultsOf } from './faults.ts';
 import { History, type NewOp } from './history.ts';
@@ -35,7 +35,7 @@ function opsOf(step: Step): NewOp[] {
 }
 
 describe('faultsOf', () => {
-  it('lasts from the invocation that began it to the completion that ended it, with the proof of both', () => {
+  it('spans from the starting invocation to the healing completion, with the evidence of both', () => {
     const history = historyOf([
       { f: 'cut', atMs: 100, nodes: ['n1', 'n2'], evidence: { links: 6 } },
       { f: 'mend', atMs: 400, count: 31, evidence: { dropped: 31 } },
@@ -53,7 +53,7 @@ describe('faultsOf', () => {
     ]);
   });
 
-  it('stays on until the last of its nodes is healed', () => {
+  it('stays active until all of its nodes are healed', () => {
     const steps: Step[] = [
       { f: 'kill', atMs: 10, nodes: ['n1', 'n2'], count: 2 },
       { f: 'start', atMs: 20, nodes: ['n2', 'n3'] },
@@ -63,7 +63,7 @@ describe('faultsOf', () => {
     expect(faultsOf(historyOf(steps), [KILL])[0]?.untilMs).toBe(32);
   });
 
-  it('does not mix up the faults of two nodes, nor of two nemeses', () => {
+  it('keeps the faults of different nodes and nemeses apart', () => {
     const history = historyOf([
       { f: 'kill', atMs: 10, nodes: ['n1'], count: 1 },
       { f: 'kill', atMs: 20, nodes: ['n2'], count: 1 },
@@ -78,7 +78,7 @@ describe('faultsOf', () => {
     ]);
   });
 
-  it('ends everything that is on when the end names no nodes', () => {
+  it('heals all active faults when the heal names no nodes', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },
       { f: 'cut', atMs: 20, nodes: ['n2'] },
@@ -90,7 +90,7 @@ describe('faultsOf', () => {
     ]);
   });
 
-  it('leaves a fault open when its end fails or never returns', () => {
+  it('stays active when its heal fails or never completes', () => {
     for (const broken of [{ error: 'nemesis-failed' }, { completes: false }]) {
       const history = historyOf([
         { f: 'kill', atMs: 10, nodes: ['n1'], count: 1 },
@@ -100,7 +100,7 @@ describe('faultsOf', () => {
     }
   });
 
-  it('keeps a beginning that failed, or never returned, without claiming that it took effect', () => {
+  it('retains a failed or incomplete injection without claiming that it took effect', () => {
     const failed = historyOf([{ f: 'kill', atMs: 10, nodes: ['n1'], error: 'nemesis-failed' }]);
     expect(faultsOf(failed, [KILL])).toMatchObject([
       { nodes: ['n1'], effectCount: 0, untilMs: null, evidence: { error: 'nemesis-failed' } },
@@ -109,7 +109,7 @@ describe('faultsOf', () => {
     expect(faultsOf(hanging, [KILL])).toMatchObject([{ nodes: ['n1'], effectCount: 0, untilMs: null }]);
   });
 
-  it('loses no evidence when begin and end use the same name', () => {
+  it('loses no evidence when start and heal use the same field name', () => {
     const history = historyOf([
       { f: 'kill', atMs: 10, nodes: ['n1'], count: 1, evidence: { pid: 7, signal: 'SIGKILL' } },
       { f: 'start', atMs: 20, nodes: ['n1'], evidence: { pid: 9, signal: 'SIGKILL' } },
@@ -117,7 +117,7 @@ describe('faultsOf', () => {
     expect(faultsOf(history, [KILL])[0]?.evidence).toEqual({ pid: 7, signal: 'SIGKILL', 'start.pid': 9 });
   });
 
-  it('does not end a fault twice, and overlooks client operations and strangers', () => {
+  it('does not heal a fault twice, and ignores client operations and unknown functions', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },
       { f: 'mend', atMs: 20, count: 3 },
@@ -128,7 +128,7 @@ describe('faultsOf', () => {
     expect(faultsOf(history, [PARTITION])).toMatchObject([{ untilMs: 22, effectCount: 3 }]);
   });
 
-  it('survives values that are not what a nemesis writes', () => {
+  it('tolerates malformed nemesis values', () => {
     const history = History.of([
       { process: 'nemesis', f: 'cut', type: 'invoke', value: null, timeNs: 0 },
       { process: 'nemesis', f: 'cut', type: 'info', value: ['n1'], timeNs: 1e6 },

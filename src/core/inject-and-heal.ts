@@ -5,7 +5,7 @@
  */
 import type { Context } from './context.ts';
 import type { Asked, Generator, GeneratorLike } from './generator.ts';
-import { asked } from './generators/ask.ts';
+import { nextOp } from './generators/ask.ts';
 import { once } from './generators/once.ts';
 import { spaced } from './generators/spaced.ts';
 import type { FaultPair, NemesisOptions } from './nemesis.ts';
@@ -36,7 +36,7 @@ class InjectAndHealGenerator implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked(this.#next(context), context);
+    const step = nextOp(this.#next(context), context);
     if (typeof step !== 'object' || step === null) return step;
     const [op] = step;
     const { nodes } = op.value as { nodes: readonly NodeId[] };

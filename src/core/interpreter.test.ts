@@ -1,8 +1,8 @@
-/** The interpreter's own rules: when it wakes, what it asks, how a run ends. */
+/** The interpreter: when it wakes, how it polls the generator, and how a run ends. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Generator, GeneratorEvent, PlannedOp } from './generator.ts';
-import { asked } from './generators/ask.ts';
+import { nextOp } from './generators/ask.ts';
 import { delay } from './generators/delay.ts';
 import { limit } from './generators/limit.ts';
 import { type Ending, play } from './generators/play.ts';
@@ -16,7 +16,7 @@ import type { CompletionType } from './op.ts';
 const read = { f: 'read' };
 const SECOND = 1_000_000_000;
 
-/** A generator that asks for this, whatever it is. */
+/** A generator that yields this value unvalidated. */
 function asking(op: unknown): Generator {
   const generator: Generator = {
     op: () => [op as PlannedOp, null],
@@ -26,7 +26,7 @@ function asking(op: unknown): Generator {
 }
 
 describe('a wake', () => {
-  it('comes after all that happens at its instant, and is the only place where operations begin', async () => {
+  it('follows all other events of its instant, and is the only point at which operations are invoked', async () => {
     const stage = new Stage();
     await stage.run(clients(repeat(read, 6)), { concurrency: 3 });
     expect(stage.events.map(([timeNs, , type]) => `${timeNs} ${type}`)).toEqual([
@@ -37,14 +37,14 @@ describe('a wake', () => {
     ]);
   });
 
-  it('is asked for at the time of the next operation, or of the first deadline', async () => {
+  it('is scheduled for the next operation or the earliest deadline', async () => {
     const stage = new Stage();
     await stage.run(clients(delay(400_000, repeat(read, 2))), { opTimeoutMs: 0.3 });
-    // The start; the first deadline; the first answer, then the second slot; the second answer, too.
+    // The start; the first deadline; the first response, then the second slot; the second response.
     expect(stage.time.wakes).toEqual([0, 300_000, 10, 400_000, 700_000, 400_010]);
   });
 
-  it('has only so much to do before others get their turn', async () => {
+  it('does a bounded amount of work before yielding', async () => {
     let isFirst = true;
     const stage: Stage = new Stage(({ done }) => {
       if (isFirst) stage.time.after(0, () => stage.calls.push(...Array(100_000)));
@@ -58,13 +58,13 @@ describe('a wake', () => {
 });
 
 describe('a generator', () => {
-  it('is told of every recorded event, with its thread, when it has happened', async () => {
+  it('receives every event, with its thread, after it is recorded', async () => {
     const events: GeneratorEvent[] = [];
     const listening = (left: number): Generator => ({
       op: (context) => {
-        // Stays to hear of the last completions.
+        // Stays alive to receive the last completions.
         if (left === 0) return context.freeCount < context.threadCount ? 'pending' : null;
-        const answer = asked(read, context);
+        const answer = nextOp(read, context);
         return Array.isArray(answer) ? [answer[0], listening(left - 1)] : answer;
       },
       update: (context, event) => {
@@ -82,14 +82,14 @@ describe('a generator', () => {
     );
   });
 
-  it('gets the same draws for the same seed and number of operations, and others after the next', () => {
+  it('gets random draws that depend only on the seed and the number of operations', () => {
     const draws = new Map<number, Set<number>>();
     let invoked = 0;
     const drawing: Generator = {
       op: (context) => {
         const known = draws.get(invoked) ?? new Set();
         draws.set(invoked, known.add(context.random.int(1e9)));
-        return invoked === 20 ? null : asked(clients(read), context);
+        return invoked === 20 ? null : nextOp(clients(read), context);
       },
       update: (_, { op }) => {
         if (op.type === 'invoke') invoked++;
@@ -101,7 +101,7 @@ describe('a generator', () => {
     expect(new Set([...draws.values()].flatMap((known) => [...known])).size).toBe(21);
   });
 
-  it('sees the time, the view of the cluster, and who runs where', async () => {
+  it('sees the time, the cluster view, and the process of each thread', async () => {
     const stage = new Stage();
     stage.view = { nodes: [{ id: 'n1', state: 'up', role: 'leader' }] };
     await stage.run(
@@ -119,7 +119,7 @@ describe('a generator', () => {
     expect(stage.history.valueAt(1)).toEqual([0, 2, 'leader']);
   });
 
-  it('that asks for nonsense is broken, and the operation is named', async () => {
+  it('that yields an invalid operation causes an error that names it', async () => {
     const sound = { type: 'invoke', thread: 0, timeNs: 0, f: 'read' };
     const messages: [unknown, RegExp][] = [
       [{ ...sound, f: undefined }, /"thread":0.*it has no f/],
@@ -140,12 +140,12 @@ describe('a generator', () => {
     await expect(new Stage().run([asking(sound), asking(sound)])).rejects.toThrow(/thread 0 is busy/);
   });
 
-  it('may not name a time that has come', async () => {
+  it('may not return a wake time that has passed', async () => {
     const stuck: Generator = { op: (context) => context.timeNs, update: () => stuck };
     await expect(new Stage().run(stuck)).rejects.toThrow('it is 0 ns already');
   });
 
-  it('may plan an operation for later, and is asked again then', async () => {
+  it('may schedule an operation for later, and is polled again then', async () => {
     const later: Generator = {
       op: ({ timeNs }) => [{ type: 'invoke', thread: 1, timeNs: 50, f: 'late', value: timeNs }, null],
       update: () => later,
@@ -158,7 +158,7 @@ describe('a generator', () => {
     ]);
   });
 
-  it('that waits while nothing is under way is asked every 10 ms', async () => {
+  it('that is pending with nothing in flight is polled every 10 ms', async () => {
     const stage = new Stage();
     const forLeader = limit(1, (context) => (context.cluster.nodes.length > 0 ? read : waiting));
     stage.time.after(3 * SECOND, () => {
@@ -168,13 +168,13 @@ describe('a generator', () => {
     expect(stage.history.timeNsAt(0)).toBe(3 * SECOND);
   });
 
-  it('that waits for nothing is broken', async () => {
+  it('that can never make progress is an error', async () => {
     const stage = new Stage();
     await expect(stage.run(waiting)).rejects.toThrow(/pending for 60 s with no operation under way/);
     expect(stage.time.nowNs()).toBe(60 * SECOND);
   });
 
-  it('without a pace against clients without delay is an error, not an endless loop', async () => {
+  it('without pacing, against zero-latency clients, is an error instead of a livelock', async () => {
     const stage = new Stage(({ done }) => done({ type: 'ok' }));
     await expect(stage.run(clients(repeat(read)))).rejects.toThrow(/give it a pace with stagger or delay/);
   });
@@ -183,7 +183,7 @@ describe('a generator', () => {
 const waiting: Generator = { op: () => 'pending', update: () => waiting };
 
 describe('a run', () => {
-  it('is finished when nothing is left to do and nothing is under way', async () => {
+  it('finishes when the generator is exhausted and nothing is in flight', async () => {
     const stage = new Stage();
     const interpreter = stage.interpreter(clients(read));
     expect(interpreter.finished).toBe(false);
@@ -194,11 +194,11 @@ describe('a run', () => {
     expect([stage.time.nowNs(), stage.history.length]).toEqual([10, 2]);
   });
 
-  it('of nothing is finished at once', async () => {
+  it('of an empty generator finishes immediately', async () => {
     expect((await new Stage().run(null)).length).toBe(0);
   });
 
-  it('that is stopped ends what is under way as info, and hears no more', async () => {
+  it('that is stopped completes in-flight operations as info, and ignores later responses', async () => {
     const stage = new Stage(() => {});
     const forever = new Promise<never>(() => {});
     const stuck = { ...idleNemesis('start'), invoke: () => forever };
@@ -221,7 +221,7 @@ describe('a run', () => {
     expect(stage.history.length).toBe(6);
   });
 
-  it('can be stopped by whoever records', async () => {
+  it('can be stopped by the recorder', async () => {
     const stage = new Stage();
     const interpreter = stage.interpreter(clients(stagger(5, repeat(read))), {
       record(op) {
@@ -236,7 +236,7 @@ describe('a run', () => {
     expect(stage.calls.length).toBeLessThanOrEqual(11);
   });
 
-  it('ends with the error of whoever records, though a client swallows it', async () => {
+  it("fails with the recorder's error, even if a client swallows it", async () => {
     const stage: Stage = new Stage(({ done }) => {
       stage.time.after(10, () => {
         try {
@@ -252,7 +252,7 @@ describe('a run', () => {
     await expect(stage.run(clients(read), { record })).rejects.toBe(full);
   });
 
-  it('obeys the rules of processes, whatever clients answer', () => {
+  it('follows the process rules whatever clients return', () => {
     const types: readonly (CompletionType | null)[] = ['ok', 'ok', 'fail', 'info', null];
     const arbitrary = fc.record({ seed: fc.integer(), concurrency: fc.integer({ min: 1, max: 40 }) });
     fc.assert(

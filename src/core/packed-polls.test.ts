@@ -32,7 +32,7 @@ function historyOf(values: readonly unknown[]): History {
 }
 
 describe('packed polls', () => {
-  it('give back any value as it was', () => {
+  it('round-trip any value', () => {
     fc.assert(
       fc.property(fc.array(fc.array(micro)), (values) => {
         const history = historyOf(values);
@@ -41,7 +41,7 @@ describe('packed polls', () => {
     );
   });
 
-  it('are not kept as objects, and are no transactions over keys', () => {
+  it('are not stored as objects, and are not treated as key transactions', () => {
     const value = [['send', 'x', [0, 1]], ['send', 'x', 2], ['poll', { 0: [[3, 4]], y: [] }], ['poll']];
     const history = historyOf([value]);
     expect(history.valueAt(0)).toStrictEqual(value);

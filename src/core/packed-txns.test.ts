@@ -22,7 +22,7 @@ function withValue(given: unknown): History {
 }
 
 describe('packed transactions', () => {
-  it('give back any value as it was', () => {
+  it('round-trip any value', () => {
     const values = fc.oneof(fc.array(micro), oddities);
     fc.assert(
       fc.property(values, (given) => {
@@ -34,7 +34,7 @@ describe('packed transactions', () => {
     );
   });
 
-  it('stand in words: count, then f, key and value of each', () => {
+  it('are laid out as a count, then f, key and value of each micro-operation', () => {
     const given = [
       ['r', 'x', [4, 5]],
       ['w', 'y', -3],
@@ -46,7 +46,7 @@ describe('packed transactions', () => {
     expect([...words.subarray(at[1])]).toEqual([3, 1, 0, 2, 4, 5, 2, 1, -2, -3, 1, 1, -1]);
   });
 
-  it('are left unpacked where a value does not fit, and leave nothing behind', () => {
+  it('stay unpacked if a value does not fit, and leave no partial data', () => {
     const { at, words } = withValue([
       ['w', 'y', 1],
       ['w', 'y', 'text'],
@@ -55,7 +55,7 @@ describe('packed transactions', () => {
     expect(words.length).toBe(5);
   });
 
-  it('survive growth', () => {
+  it('survive buffer growth', () => {
     const history = new History();
     const lists = Array.from({ length: 300 }, (_, i) => [['r', i, Array.from({ length: i }, (_, j) => j)]]);
     for (const [i, value] of lists.entries()) {

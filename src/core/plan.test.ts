@@ -1,4 +1,4 @@
-/** A plan says what was done, and a replay of it does the same again. */
+/** A plan records the operations of a run, and replaying it repeats them. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concurrentKeys } from './generators/independent.ts';
@@ -16,7 +16,7 @@ import type { Invocation } from './op.ts';
 import { type Plan, type PlanOp, planGenerator, planOf } from './plan.ts';
 import { hash3, hashString } from './random.ts';
 
-/** An imagined system whose answers depend on what it is asked, by whom and when, and on nothing else. */
+/** A fake system whose responses depend only on the request, the process and the time. */
 function system(seed: number): (op: Invocation, seat: ClientSeat) => Ending {
   return (op, { process, timeNs }) => {
     const bits = hash3(seed, hashString(`${op.f} ${op.key} ${op.value} ${process}`), timeNs) >>> 0;
@@ -76,7 +76,7 @@ describe('a plan', () => {
 });
 
 describe('a replay', () => {
-  it('gives the same history, event by event', () => {
+  it('reproduces the history event by event', () => {
     const arbitrary = fc.record({ seed: fc.integer(), concurrency: fc.integer({ min: 1, max: 12 }) });
     fc.assert(
       fc.property(arbitrary, ({ seed, concurrency }) => {
@@ -90,15 +90,15 @@ describe('a replay', () => {
     );
   });
 
-  it('of a part differs only by what was left out, where that changed nothing', () => {
-    // Every operation takes as long as any other, so that leaving some out moves no other.
+  it('of a subset differs only by the omitted operations, if they had no effect', () => {
+    // All operations have the same latency, so omitting some does not shift the others.
     const whole = planOf(play(clients(limit(200, stagger(20, repeat({ f: 'r' })))), { concurrency: 5 }), 5);
     const some = whole.ops.filter((_, i) => i % 3 !== 0);
     const history = play(planGenerator({ version: 1, ops: some }), { concurrency: 5 });
     expect(planOf(history, 5).ops).toEqual(some);
   });
 
-  it('waits for a thread that is late, and for no other', () => {
+  it('waits only for a thread that is late', () => {
     const end = ({ value }: Invocation): Ending => ended('ok', value === 1 ? 50 : 10);
     const ops = [op(0, 0, 1), op(0, 20, 2), op(1, 25, 3), op(0, 30, 4), op(1, 60, 5), op(0, 90, 6)];
     expect(replay(ops, { end })).toEqual([
@@ -111,7 +111,7 @@ describe('a replay', () => {
     ]);
   });
 
-  it('keeps the order of a thread, and the order at one time', () => {
+  it('preserves order within a thread and within an instant', () => {
     const ops = [op(1, 10, 1), op(0, 10, 2), op(-1, 10, 3), op(1, 10, 4), op(0, 10, 5)].map((each) =>
       each.thread === -1 ? { ...each, f: 'start' } : each,
     );
@@ -125,7 +125,7 @@ describe('a replay', () => {
     ]);
   });
 
-  it('goes on where a thread crashed', () => {
+  it('continues after a process crashes', () => {
     const end = ({ value }: Invocation): Ending => (value === 1 ? null : ended('info'));
     const made = replay([op(0, 0, 1), op(0, 5, 2), op(0, 7, 3)], { end, opTimeoutMs: 0.0001 });
     expect(made).toEqual([
@@ -135,7 +135,7 @@ describe('a replay', () => {
     ]);
   });
 
-  it('lasts as long as the run did', async () => {
+  it('lasts as long as the original run', async () => {
     for (const ops of [[], [op(0, 0, 1)], [op(0, 0, 1), op(0, 700, 2)]]) {
       const stage = new Stage();
       await stage.run(planGenerator({ version: 1, ops, endNs: 500 }));
@@ -146,11 +146,11 @@ describe('a replay', () => {
     expect(stage.time.nowNs()).toBe(10);
   });
 
-  it('of nothing is nothing', () => {
+  it('of an empty plan is empty', () => {
     expect(planGenerator({ version: 1, ops: [] })).toBe(null);
   });
 
-  it('refuses threads that the run does not have, and threads that are none', () => {
+  it('rejects unknown and invalid threads', () => {
     expect(() => replay([op(2, 0, 1)])).toThrow(
       'The plan has operations for 3 client threads, but the run has 2',
     );

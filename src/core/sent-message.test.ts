@@ -8,6 +8,6 @@ it.each([
   [new Uint8Array(3), 'message'],
   [null, 'message'],
   ['text', 'message'],
-])('%j is told as "%s"', (message, text) => {
+])('%j is formatted as "%s"', (message, text) => {
   expect(messageText(message)).toBe(text);
 });

@@ -1,4 +1,4 @@
-/** The bit set against the plain set that it stands for. */
+/** Compares the bit set with a plain `Set`. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NEMESIS_THREAD } from './context.ts';
@@ -10,7 +10,7 @@ function threadsUpTo(concurrency: number): number[] {
   return [...Array.from({ length: concurrency }, (_, thread) => thread), NEMESIS_THREAD];
 }
 
-it('holds what was added and not removed, ascending, the nemesis last', () => {
+it('iterates over its members in ascending order, the nemesis last', () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.integer({ min: -1, max: 129 })));
   fc.assert(
     fc.property(sizes, steps, (concurrency, changes) => {
@@ -28,7 +28,7 @@ it('holds what was added and not removed, ascending, the nemesis last', () => {
   );
 });
 
-it('finds each thread that two sets have in common', () => {
+it('finds each thread in the intersection of two sets', () => {
   const keeps = fc.func(fc.boolean());
   fc.assert(
     fc.property(sizes, keeps, keeps, (concurrency, keepA, keepB) => {
@@ -41,7 +41,7 @@ it('finds each thread that two sets have in common', () => {
   );
 });
 
-it('knows no thread beyond its own', () => {
+it('does not contain out-of-range threads', () => {
   const set = ThreadSet.of(3, () => true);
   expect([2, 3, 4, 31, 32, 64].map((thread) => set.has(thread))).toEqual([
     true,

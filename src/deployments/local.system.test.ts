@@ -1,4 +1,4 @@
-/** The local deployment from end to end: real processes, real signals, and nothing left behind. */
+/** The local deployment end to end: real processes, real signals, and complete cleanup. */
 import { spawn } from 'node:child_process';
 import {
   existsSync,
@@ -88,7 +88,7 @@ function invoke(client: Client, f: string): Promise<Answer> {
   return new Promise((resolve) => client.invoke({ f }, ({ value }) => resolve(value as Answer)));
 }
 
-/** Asks a node on a new connection. */
+/** Sends a request to a node on a new connection. */
 async function ask(node: string): Promise<Answer> {
   const client = clientOf(node);
   const answer = await invoke(client, 'get');
@@ -112,7 +112,7 @@ function pidOf(node: string): number {
   return runningIn(runDir).find((each) => each.name === node)!.pid;
 }
 
-/** Ports on which a process listens, as the kernel tells. */
+/** The ports on which a process listens, according to the kernel. */
 function listeningPorts(pid: number): number[] {
   const sockets = readdirSync(`/proc/${pid}/fd`).map((fd) => linkOf(`/proc/${pid}/fd/${fd}`));
   const lines = readFileSync('/proc/net/tcp', 'utf8').split('\n').slice(1);
@@ -139,7 +139,7 @@ function canConnect(port: number): Promise<boolean> {
 }
 
 describe('a local cluster', () => {
-  test('starts real processes that talk to each other, and says what they call themselves', async () => {
+  test('starts real processes that communicate, and reports their roles', async () => {
     const { view } = await start();
     const pids = NODES.map(pidOf);
     expect(new Set(pids).size).toBe(3);
@@ -152,7 +152,7 @@ describe('a local cluster', () => {
     expect(hello.map(({ node }) => node).sort()).toEqual(NODES);
   });
 
-  test('a cut goes one way, its proof comes with the mend, and then all is as before', async () => {
+  test('a partition is one-way, and healing it returns the evidence and restores the link', async () => {
     const { faults } = await start();
     const client = clientOf('n1');
     await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
@@ -169,7 +169,7 @@ describe('a local cluster', () => {
     });
   });
 
-  test('kill -9 is one, and a restart finds what was synced', async () => {
+  test('kill sends SIGKILL, and a restart recovers synced data', async () => {
     const { faults, view } = await start();
     const client = clientOf('n1');
     for (let i = 0; i < 3; i++) await invoke(client, 'add');
@@ -211,7 +211,7 @@ describe('a local cluster', () => {
     expect((await faults.process.kill(['n2'])).count).toBe(1);
   });
 
-  test('a node that ends by itself is noticed, and a client that asks it is not told a lie', async () => {
+  test('a node that exits by itself is detected, and its clients get no false outcome', async () => {
     const { view, exits } = await start();
     let completed = false;
     clientOf('n2').invoke({ f: 'break' }, () => {
@@ -223,7 +223,7 @@ describe('a local cluster', () => {
     expect(completed).toBe(false);
   });
 
-  test('a client that throws has told nothing: its operation is info, and the log says why', async () => {
+  test('a client that throws makes its operation info, and the log has the reason', async () => {
     const { exits } = await start();
     const id = `c${processes}`;
     const client = clientOf('n1');
@@ -233,7 +233,7 @@ describe('a local cluster', () => {
     expect(logs.some(({ node, text }) => node === id && text.includes('EchoClient.onMessage'))).toBe(true);
   });
 
-  test('a heal in the middle of a start does not start the node twice', async () => {
+  test('a heal during a start does not start the node twice', async () => {
     const { faults, view } = await start();
     await faults.process.kill(['n1']);
     const both = [faults.process.start(['n1']), cluster!.heal(), faults.process.pause!(['n1'])];
@@ -244,7 +244,7 @@ describe('a local cluster', () => {
     expect(cluster!.exits).toEqual([]);
   });
 
-  test('heal takes every fault away, whoever injected it', async () => {
+  test('heal removes every fault, whichever nemesis injected it', async () => {
     const { faults, view } = await start();
     await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
     await faults.net!.shape!([{ from: 'n1', to: 'n3' }], { delayMs: 60_000 });
@@ -258,7 +258,7 @@ describe('a local cluster', () => {
     });
   });
 
-  test('close leaves no process and no open port, also of nodes that are paused, and can be called twice', async () => {
+  test('close leaves no process or open port, even of paused nodes, and is idempotent', async () => {
     const { faults } = await start();
     const refs = runningIn(runDir);
     expect(refs.map(({ name }) => name).sort()).toEqual(['guardian', ...NODES]);
@@ -272,7 +272,7 @@ describe('a local cluster', () => {
     expect(existsSync(join(runDir, 'running.json'))).toBe(false);
   });
 
-  test('a node that dies at its start is named, with its reason', async () => {
+  test('a node that dies on startup is named, with the reason', async () => {
     process.env.ECHO_BROKEN_NODE = 'n2';
     try {
       cluster = (await local.start(spec())) as RealCluster;
@@ -285,7 +285,7 @@ describe('a local cluster', () => {
     }
   });
 
-  test('a target that cannot be loaded, a port in use, a folder that cannot be written: a sentence each', async () => {
+  test('an unloadable target, a port in use and an unwritable directory each give a clear error', async () => {
     const missing = startLocal({ ...spec(), targetPath: join(runDir, 'none.mjs') });
     await expect(missing).rejects.toThrow(/^the module .*none\.mjs could not be loaded/);
     await start();
@@ -301,7 +301,7 @@ describe('a local cluster', () => {
     await expect(blocked).rejects.toMatchObject({ code: 'cannot-write' });
   });
 
-  test('without a run folder it uses one of its own, and removes it', async () => {
+  test('without a run directory it uses a temporary one, and removes it', async () => {
     cluster = await startLocal({ ...spec(), runDir: '' });
     await cluster.ready();
     expect((await invoke(clientOf('n1'), 'add')).count).toBe(1);
@@ -326,7 +326,7 @@ describe('when the control process is killed', () => {
     console.log('paused');
   `;
 
-  /** A control process of its own, with three nodes of which one is paused. */
+  /** A separate control process with three nodes, one of them paused. */
   async function startControl(): Promise<{ ref: ProcessRef; kill: () => boolean }> {
     const compiled = new URL('../local.js', pathToFileURL(WATCHDOG_PATH)).href;
     const catalog = new URL('../../catalog/module.js', pathToFileURL(WATCHDOG_PATH)).href;
@@ -349,7 +349,7 @@ describe('when the control process is killed', () => {
     return { ref: refOf(child.pid!)!, kill: () => child.kill('SIGKILL') };
   }
 
-  test('the watchdog ends all nodes, paused ones too, and then itself', async () => {
+  test('the watchdog kills all nodes, including paused ones, and then exits', async () => {
     const control = await startControl();
     const refs = runningIn(runDir);
     expect(refs.filter(isAlive).length).toBe(4);
@@ -360,12 +360,12 @@ describe('when the control process is killed', () => {
     expect(existsSync(join(runDir, 'running.json'))).toBe(false);
   });
 
-  test('and the watchdog before it, heal ends what is left', async () => {
+  test('after the watchdog, heal kills the remaining nodes', async () => {
     const control = await startControl();
     const refs = runningIn(runDir);
     process.kill(refs.find(({ name }) => name === 'guardian')!.pid, 'SIGKILL');
     control.kill();
-    // Nodes that run end with their standard input; one that is stopped cannot.
+    // Running nodes exit when their standard input closes; a stopped one cannot.
     const paused = refs.find(({ name }) => name === 'n2')!;
     await until(() => !isAlive(control.ref) && refs.every((ref) => ref === paused || !isAlive(ref)));
     expect(isAlive(paused)).toBe(true);
@@ -375,6 +375,6 @@ describe('when the control process is killed', () => {
   });
 });
 
-test('says when it cannot be used', () => {
+test('reports when it is unavailable', () => {
   expect(local.available()).toEqual({ available: true });
 });

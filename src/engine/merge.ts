@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { BadInputError } from '../core/errors.ts';
 import { copyFiles } from '../store/contained-file.ts';
 import { shown } from '../text/format.ts';
-import type { SuiteTrouble } from '../views/suite.ts';
+import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
 import { createSuite, previousOutcome, type SuiteDirectories } from './suite/directory.ts';
 import { kindsOf } from './suite/failure-kind.ts';
@@ -83,7 +83,7 @@ function differenceOf(a: SuiteHead, b: SuiteHead): string | null {
 }
 
 /** A missing or interrupted shard is an error of the suite, not a verdict on the system. */
-function missing(shards: readonly SuiteStore[]): SuiteTrouble[] {
+function missing(shards: readonly SuiteStore[]): SuiteError[] {
   const { count } = shards[0]!.head.shard!;
   return Array.from({ length: count }, (_, i) => ({ number: i + 1, count })).flatMap((shard) => {
     const store = shards.find(({ head }) => head.shard!.number === shard.number);

@@ -4,7 +4,7 @@
  */
 import { FaultlineError } from '../core/errors.ts';
 import { plural, shown } from '../text/format.ts';
-import type { SuiteTrouble } from '../views/suite.ts';
+import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
 import { type OpenRequest, openSuite, previousOutcome } from './suite/directory.ts';
 import { explore } from './suite/explore.ts';
@@ -28,7 +28,7 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
   try {
     const previous = previousOutcome(request, store);
     context.observer.note(announcement(store, request.jobs));
-    const errors: SuiteTrouble[] = [];
+    const errors: SuiteError[] = [];
     try {
       await explore({ ...request, cells, store }, context);
       await investigate({ ...request, cells, store, previous }, context);

@@ -1,7 +1,7 @@
 /**
- * Damaged texts of every format: bytes changed, cut out, put in and doubled, at random, and one thing
- * repeated a hundred thousand times. Whatever comes of it is a history, or one sentence that says where the
- * damage is; no crash, no stack that overflows, no search without end, and the same whatever the chunks.
+ * Fuzzes every format with changed, deleted, inserted and duplicated bytes, and with one token repeated
+ * 100,000 times. The result must be a history or an error with a position, for any chunking: never a crash, a
+ * stack overflow or a hang.
  */
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ import { eventLines, Texts } from './testing/texts.ts';
 const texts = new Texts();
 afterAll(() => texts.remove());
 
-/** What means something in one format or another, and what means nothing in any. */
+/** Tokens that are significant in some format, and some that are invalid in all. */
 const PIECES = [
   ...['{', '}', '[', ']', '(', ')', '"', '\\', ':', ',', ';', '#', '#_ ', '#{', '#a ', '##', '#:a', '^', "'"],
   ...[
@@ -93,7 +93,7 @@ function readOptions({ isFormatGiven, keyTuples, ignoreTimes }: Chosen, format: 
 const AT_A_LINE = /, line \d+: ./;
 const NO_TEXT_OF_OURS = /(is not text|damaged gzip|looks like none of the formats)/;
 
-/** The operations in words, or the sentence with which they are refused; anything else fails the test. */
+/** The formatted operations or the error message; any other outcome fails the test. */
 function outcome(file: string, readOptions: ReadOptions): string {
   try {
     return eventLines(readHistory(file, readOptions).history).join('\n');
@@ -109,7 +109,7 @@ function outcome(file: string, readOptions: ReadOptions): string {
 describe.each(FORMAT_NAMES)('a damaged text in the format %s', (name) => {
   const sample = Buffer.from(SAMPLES[name]);
 
-  it('is a history or one sentence, the same whatever the chunks', () => {
+  it('yields a history or a clear error, the same for any chunking', () => {
     const edits = fc.array(edit, { minLength: 1, maxLength: 4 });
     fc.assert(
       fc.property(edits, options, fc.integer({ min: 1, max: 40 }), (damage, chosen, chunkBytes) => {
@@ -121,18 +121,18 @@ describe.each(FORMAT_NAMES)('a damaged text in the format %s', (name) => {
     );
   });
 
-  it('is cut off anywhere', () => {
+  it('may be truncated anywhere', () => {
     for (let end = 0; end < sample.length; end += scaled(5, 1)) {
       outcome(texts.fileOf(sample.subarray(0, end)), { format: name });
     }
   });
 });
 
-describe('a hundred thousand of', () => {
+describe('100,000 repetitions of', () => {
   const REPEATS = 100_000;
 
   it.each(sampleOf(PIECES, 8).map((piece) => [JSON.stringify(piece.toString()), piece] as const))(
-    '%s cost neither the stack nor the afternoon',
+    '%s cause neither a stack overflow nor a hang',
     (_, piece) => {
       const many = Buffer.concat(Array<Buffer>(REPEATS).fill(piece));
       for (const format of FORMAT_NAMES) {

@@ -1,4 +1,4 @@
-/** What is exported as Jepsen's EDN, and that it reads back as the same history. */
+/** The export to Jepsen's EDN, and its round trip. */
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { History, type NewOp } from '../core/history.ts';
@@ -27,7 +27,7 @@ const call = fc.record({
   key: fc.oneof(fc.nat(9), name),
 });
 
-/** Calls one after another, each by a process of its own; all of them have keys, or none. */
+/** Sequential calls, each by a different process; either all have keys or none. */
 function historyOf(
   calls: readonly (typeof call extends fc.Arbitrary<infer T> ? T : never)[],
   isKeyed: boolean,

@@ -1,4 +1,4 @@
-/** What a format leaves open: keys inside of values, times that lag, processes that are nobody's, faults. */
+/** What a format leaves ambiguous: keys inside values, lagging timestamps, missing processes, and faults. */
 import { afterAll, describe, expect, it } from 'vitest';
 import type { KeyTuplesOption } from './key-tuples.ts';
 import { eventLines, Texts } from './testing/texts.ts';
@@ -6,7 +6,7 @@ import { eventLines, Texts } from './testing/texts.ts';
 const texts = new Texts();
 afterAll(() => texts.remove());
 
-/** Operations of Jepsen in brief: `0 invoke read [x nil]`, with a time behind `@`. */
+/** Jepsen operations in shorthand: `0 invoke read [x nil]`, with an optional time after `@`. */
 function ednOf(...ops: readonly string[]): string {
   return ops
     .map((op) => {
@@ -30,7 +30,7 @@ describe('[key value] tuples', () => {
   const CAS = ['0 invoke cas [1 2]', '0 ok cas [1 2]'];
   const KEYED_CAS = ['0 invoke cas [7 [1 2]]', '0 info cas nil'];
 
-  it('are shown by a read of nothing, or by a pair in a pair', () => {
+  it('are inferred from a read of nil, or from a nested pair', () => {
     expect(read('auto', ...READ)).toEqual({
       eventLines: ['0 invoke read null key "x"', '0 ok read 1 key "x"'],
       notes: ['values are [key value] tuples: 1 independent key'],
@@ -41,20 +41,20 @@ describe('[key value] tuples', () => {
     });
   });
 
-  it('show it for all operations, also for those before', () => {
+  it('apply to all operations, including earlier ones', () => {
     const { eventLines, notes } = read('auto', '1 invoke write [:y 3]', '1 ok write [:y 3]', ...READ);
     expect(eventLines[0]).toBe('1 invoke write 3 key "y"');
     expect(notes).toEqual(['values are [key value] tuples: 2 independent keys']);
   });
 
-  it('are in doubt where every value is a pair and nothing shows more', () => {
+  it('are ambiguous if every value is a pair and there is no other evidence', () => {
     expect(read('auto', ...CAS)).toEqual({
       eventLines: ['0 invoke cas [1,2]', '0 ok cas [1,2]'],
       notes: [CAVEAT],
     });
   });
 
-  it('are none where one value is no pair, or an end has another key, or there is a key', () => {
+  it('are ruled out by a non-pair value, a completion with another key, or an explicit key', () => {
     const ends = ['1 invoke read [:x nil]', '1 ok read [:y 1]'];
     expect(read('auto', ...READ, '1 invoke write 5').eventLines[0]).toBe('0 invoke read ["x",null]');
     expect(read('auto', ...ends).eventLines[0]).toBe('1 invoke read ["x",null]');
@@ -67,7 +67,7 @@ describe('[key value] tuples', () => {
     });
   });
 
-  it('are whatever the user says', () => {
+  it('can be forced on or off', () => {
     expect(read('yes', ...CAS).eventLines).toEqual(['0 invoke cas 2 key 1', '0 ok cas 2 key 1']);
     expect(read('no', ...READ)).toEqual({
       eventLines: ['0 invoke read ["x",null]', '0 ok read ["x",1]'],
@@ -78,7 +78,7 @@ describe('[key value] tuples', () => {
     );
   });
 
-  it('are no matter of the nemesis', () => {
+  it('do not apply to nemesis operations', () => {
     expect(read('yes', ':nemesis info kill :n1', ...READ, ':nemesis info kill nil').eventLines).toEqual([
       'nemesis invoke kill "n1"',
       '0 invoke read null key "x"',
@@ -91,7 +91,7 @@ describe('[key value] tuples', () => {
 describe('times', () => {
   const READ = ['0 invoke read nil @1000', '1 invoke read nil @400', '0 ok read 1 @1200'];
 
-  it('that lag a little follow the order of the lines', () => {
+  it('that lag slightly follow the line order', () => {
     const { history, notes } = texts.read(ednOf(...READ));
     expect([...history].map(({ timeNs }) => timeNs)).toEqual([1000, 1000, 1200]);
     expect(notes).toEqual([
@@ -99,7 +99,7 @@ describe('times', () => {
     ]);
   });
 
-  it('that lag by more are of another order', () => {
+  it('that lag by more contradict the line order', () => {
     const far = ednOf('0 invoke read nil @100000402', '1 invoke read nil @401');
     expect(texts.errorMessageOf(far)).toBe(
       'line 2: time runs backwards: 401 comes after 100000402 ' +
@@ -109,7 +109,7 @@ describe('times', () => {
     expect([...texts.read(far, { ignoreTimes: true }).history].map(({ timeNs }) => timeNs)).toEqual([0, 1e6]);
   });
 
-  it('may not lag in JSON Lines, where nobody takes them beforehand', () => {
+  it('may not lag in JSON Lines, where they are not taken ahead of the write', () => {
     const line = (time: number, process: number) =>
       `${JSON.stringify({ type: 'invoke', process, f: 'read', time })}\n`;
     expect(texts.errorMessageOf(line(2, 0) + line(1, 1))).toMatch(
@@ -117,7 +117,7 @@ describe('times', () => {
     );
   });
 
-  it('are of all operations or of none: the first decides', () => {
+  it('must be on all operations or none, as the first decides', () => {
     expect(texts.errorMessageOf(ednOf('0 invoke read nil @5', '0 ok read 1'))).toMatch(
       /^line 2: "time" is missing/,
     );
@@ -134,8 +134,8 @@ describe('times', () => {
   });
 });
 
-describe('a process that is nobody', () => {
-  it('invokes nothing', () => {
+describe('a missing process', () => {
+  it('is rejected on an invocation', () => {
     const { history, notes } = texts.read(
       ednOf('nil invoke write 1', 'nil invoke write 2', '0 invoke read nil'),
     );
@@ -143,7 +143,7 @@ describe('a process that is nobody', () => {
     expect(notes).toContain('invocations whose process is null are skipped, as in Jepsen: 2');
   });
 
-  it('ends nothing', () => {
+  it('is rejected on a completion', () => {
     expect(texts.errorMessageOf(ednOf('nil invoke write 1', 'nil ok write 1'))).toBe(
       'line 2: "process" is null; it must be an integer from 0 or "nemesis"',
     );
@@ -154,7 +154,7 @@ describe('a process that is nobody', () => {
 });
 
 describe('faults', () => {
-  it('begin and end with infos, or are ended by the next', () => {
+  it('start and end with info events, or are ended by the next one', () => {
     const { history, notes } = texts.read(
       ednOf(
         ':nemesis info start nil',

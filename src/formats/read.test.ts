@@ -1,4 +1,4 @@
-/** Every format: how it is recognized, what comes out of it, and that it does not matter how it is cut. */
+/** Every format: its detection, its parsed history, and its independence of chunking. */
 import { afterAll, describe, expect, it } from 'vitest';
 import { FORMAT_NAMES, FORMATS, formatNamed } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
@@ -11,7 +11,7 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   const text = SAMPLES[name];
   const { history, notes, realtime, durations } = texts.read(text);
 
-  it('is recognized by its content, whatever the ends of lines, blanks and a byte order mark', () => {
+  it('is detected from its content, regardless of line endings, whitespace and a byte order mark', () => {
     expect(texts.read(text).format).toBe(name);
     expect(texts.read(`\uFEFF\n  \n${text}`).format).toBe(name);
     expect(eventLines(texts.read(text.replaceAll('\n', '\r')).history)).toEqual(eventLines(history));
@@ -30,7 +30,7 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
     }
   });
 
-  it('is read as what the user says that it is', () => {
+  it('can be selected explicitly', () => {
     expect(texts.read(text, { format: name }).format).toBe(name);
     if (name === 'etcd' || name === 'porcupine-json') {
       expect(texts.errorMessageOf(text, { ignoreTimes: true })).toMatch(/ordered only by their times/);
@@ -42,10 +42,10 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
   });
 });
 
-describe('what comes out', () => {
+describe('the parsed history', () => {
   const historyOf = (name: keyof typeof SAMPLES) => texts.read(SAMPLES[name]);
 
-  it('of JSON Lines is what stands there', () => {
+  it('of JSON Lines is unchanged', () => {
     const { history, notes } = historyOf('jsonl');
     expect(notes).toEqual([]);
     expect(eventLines(history)).toEqual([
@@ -58,7 +58,7 @@ describe('what comes out', () => {
     ]);
   });
 
-  it("of Jepsen's EDN has names for keywords, and faults with a beginning and an end", () => {
+  it("of Jepsen's EDN has strings for keywords, and faults with a start and an end", () => {
     const { history, notes, realtime } = historyOf('edn');
     expect(eventLines(history)).toEqual([
       '0 invoke txn [["append","x",1],["r",2,null]]',
@@ -73,7 +73,7 @@ describe('what comes out', () => {
     expect(realtime).toBe(true);
   });
 
-  it("of elle-cli's JSON has names without colons, and transactions named so", () => {
+  it("of elle-cli's JSON has names without colons, and txn as the function of transactions", () => {
     const { history, notes } = historyOf('elle-json');
     expect(eventLines(history)).toEqual([
       '0 invoke txn [["append","k}",1],["r",2,null]]',
@@ -87,7 +87,7 @@ describe('what comes out', () => {
     ]);
   });
 
-  it("of Jepsen's log has only the lines of operations", () => {
+  it("of Jepsen's log includes only the operation lines", () => {
     const { history, notes } = historyOf('jepsen-log');
     expect(eventLines(history)).toEqual([
       '0 invoke write 4',
@@ -113,7 +113,7 @@ describe('what comes out', () => {
     ]);
   });
 
-  it("of Plume's text has a process a session, initial reads, and what was aborted", () => {
+  it("of Plume's text has one process per session, initial reads, and aborted transactions", () => {
     const { history, notes, realtime } = historyOf('plume');
     expect(eventLines(history)).toEqual([
       '0 invoke txn [["w",1,5],["r",2,null]]',
@@ -133,7 +133,7 @@ describe('what comes out', () => {
     ]);
   });
 
-  it("of AWDIT's text has a process a session", () => {
+  it("of AWDIT's text has one process per session", () => {
     const { history, realtime } = historyOf('awdit');
     expect(eventLines(history)).toEqual([
       '0 invoke txn [["r",1,null],["w",2,7]]',
@@ -148,14 +148,14 @@ describe('what comes out', () => {
 });
 
 describe('recognition', () => {
-  it('goes by the name where there is no operation in it', () => {
+  it('falls back to the file name if there are no operations', () => {
     expect(texts.read('', { name: 'empty.edn' })).toMatchObject({ format: 'edn', notes: [] });
     expect(texts.read(' \n\n', { name: 'empty' }).format).toBe('jsonl');
     expect(texts.read('[]', { name: 'empty.json' }).format).toBe('elle-json');
     expect(texts.read('; nothing yet\n()', { name: 'empty' }).history.length).toBe(0);
   });
 
-  it('tells objects of other tools by what they lack', () => {
+  it("reports the fields that other tools' objects lack", () => {
     const other =
       '{"type":"invoke","process":0,"f":"read"}\n{"type":"ok","process":0,"f":"read","value":1}\n';
     const { format, history } = texts.read(other);
@@ -165,7 +165,7 @@ describe('recognition', () => {
     });
   });
 
-  it('refuses what looks like nothing that is known', () => {
+  it('rejects an unrecognized format', () => {
     expect(texts.errorMessageOf('once upon a time')).toBe(
       `FILE looks like none of the formats that are read: ${FORMAT_NAMES.join(', ')}; --format says which it is`,
     );
@@ -175,7 +175,7 @@ describe('recognition', () => {
     );
   });
 
-  it('knows the formats by name, and the nearest', () => {
+  it('looks up formats by name, and suggests the nearest', () => {
     expect(formatNamed('edn')).toBe('edn');
     expect(() => formatNamed('end')).toThrow('unknown format "end"; did you mean "edn"?');
     for (const { about, title } of Object.values(FORMATS)) expect(about.length).toBeGreaterThan(title.length);

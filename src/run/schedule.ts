@@ -6,7 +6,7 @@
 import type { Generator, GeneratorLike } from '../core/generator.ts';
 import { afterFirstSuccess } from '../core/generators/after-first-success.ts';
 import { any } from '../core/generators/any.ts';
-import { asked } from '../core/generators/ask.ts';
+import { nextOp } from '../core/generators/ask.ts';
 import { between } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
 import type { Gap } from '../core/generators/paced.ts';
@@ -65,7 +65,7 @@ function paced({ rate, recoveryRate, timeLimitS }: Scenario, load: GeneratorLike
 
 /** Creates the generator only when its first operation is due. */
 function lazy(create: () => GeneratorLike): Generator {
-  const generator: Generator = { op: (context) => asked(create(), context), update: () => generator };
+  const generator: Generator = { op: (context) => nextOp(create(), context), update: () => generator };
   return generator;
 }
 

@@ -5,7 +5,7 @@
 import type { Context } from '../core/context.ts';
 import type { ScheduledFault } from '../core/fault-schedule.ts';
 import type { Asked, Generator, GeneratorLike, PlannedOp } from '../core/generator.ts';
-import { asked } from '../core/generators/ask.ts';
+import { nextOp } from '../core/generators/ask.ts';
 import type { FaultValue, Nemesis } from '../core/nemesis.ts';
 import type { Invocation } from '../core/op.ts';
 
@@ -33,7 +33,7 @@ class ScheduledFaults implements Generator {
     if (first === undefined) return null;
     if (first.timeNs > context.timeNs) return first.timeNs;
     const { next } = first;
-    if ('f' in next) return this.#with(asked(next, context), rest);
+    if ('f' in next) return this.#with(nextOp(next, context), rest);
     const nemesis = nemesisFor(next, this.#nemeses);
     const begin = beginFault(next, nemesis, context);
     if (typeof begin !== 'object' || begin === null) return begin;
@@ -76,7 +76,7 @@ function beginFault(request: FaultRequest, nemesis: Nemesis, context: Context): 
 function firstOf(names: readonly string[], generator: GeneratorLike, context: Context): Asked {
   let rest = generator;
   for (let i = 0; i < POLLS_MAX; i++) {
-    const step = asked(rest, context);
+    const step = nextOp(rest, context);
     if (typeof step !== 'object' || step === null) return step;
     const [op, next] = step;
     if (names.includes(op.f)) return [op, null];

@@ -5,7 +5,7 @@
 import type { Link } from '../core/cluster.ts';
 import type { Context } from '../core/context.ts';
 import type { Asked, Generator, GeneratorLike } from '../core/generator.ts';
-import { asked } from '../core/generators/ask.ts';
+import { nextOp } from '../core/generators/ask.ts';
 import type { History } from '../core/history.ts';
 import type { FaultValue, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
@@ -84,7 +84,7 @@ class TriggeredFaults implements Generator {
   }
 
   #then(op: Invocation, context: Context, changes: Partial<State>): Asked {
-    const step = asked(op, context);
+    const step = nextOp(op, context);
     if (typeof step !== 'object' || step === null) return step;
     return [step[0], new TriggeredFaults({ ...this.#state, ...changes })];
   }

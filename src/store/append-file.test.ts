@@ -1,4 +1,4 @@
-/** Appending, and what a disk that refuses leaves behind. */
+/** Buffered appends, and their behaviour on disk errors. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 const safe = () => '12 lines are safe';
 
 describe('AppendFile', () => {
-  it('writes in large pieces, in order, and the rest when it is closed', () => {
+  it('writes in large ordered chunks, and flushes the rest on close', () => {
     const path = join(dir, 'a');
     const file = new AppendFile(path, safe);
     file.append('first\n');
@@ -28,7 +28,7 @@ describe('AppendFile', () => {
     expect(readFileSync(path, 'utf8')).toBe(`first\n${'x'.repeat(70_000)}ä`);
   });
 
-  it.skipIf(!existsSync('/dev/full'))('says that the disk is full, and still closes', () => {
+  it.skipIf(!existsSync('/dev/full'))('reports a full disk, and still closes', () => {
     const file = new AppendFile('/dev/full', safe);
     file.append('lost');
     const full = expect.objectContaining({
@@ -36,12 +36,12 @@ describe('AppendFile', () => {
       message: expect.stringMatching(/^cannot write \/dev\/full: the disk is full.*; 12 lines are safe$/),
     });
     expect(() => file.flush()).toThrow(full);
-    expect(() => file.flush()).toThrow(full); // What was refused is kept, and tried again.
+    expect(() => file.flush()).toThrow(full); // The failed data is retained and retried.
     expect(() => file.close()).toThrow(full);
     expect(() => file.close()).not.toThrow();
   });
 
-  it('reports a file that cannot be made', () => {
+  it('reports a file that cannot be created', () => {
     expect(() => new AppendFile(join(dir, 'no', 'a'), safe)).toThrow(/cannot create .*no\/a/);
   });
 });
@@ -64,7 +64,7 @@ describe('fileError', () => {
     expect(String(error)).toMatch(/cannot write \/data\/x: [^.]+; y is safe$/);
   });
 
-  it('leaves our own mistakes alone', () => {
+  it('does not wrap programming errors', () => {
     const mistake = new TypeError('x is not a function');
     expect(fileError(mistake, { verb: 'write', path: '/data/x' })).toBe(mistake);
   });

@@ -1,11 +1,11 @@
-/** JSON without a loss: large numbers, names that stand twice, values without end. */
+/** Lossless JSON: large numbers, duplicate keys and unbounded nesting. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exactJson } from './exact-json.ts';
 import { LineError } from './line-error.ts';
 
 describe('exactJson', () => {
-  it('reads what the parser of the language reads', () => {
+  it('agrees with JSON.parse', () => {
     fc.assert(
       fc.property(fc.json({ maxDepth: 4 }), (text) => {
         fc.pre(!/\d{16}/.test(text));
@@ -15,7 +15,7 @@ describe('exactJson', () => {
     );
   });
 
-  it('reads whole numbers beyond 2^53 as the text of their digits, and no others', () => {
+  it('reads only integers beyond 2^53 as strings of digits', () => {
     const text =
       '{"a":[9007199254740993,-9007199254740993,9007199254740991],"b":1.5e300,"c":"9007199254740993"}';
     expect(exactJson(text)).toEqual({
@@ -30,11 +30,11 @@ describe('exactJson', () => {
   });
 
   it.each(['{"a":1,"a":1}', '{"a":{"b":1,"b":2}}', '[{"a":":","a":1}]', '{"__proto__":1,"__proto__":2}'])(
-    'refuses a name that stands twice: %s',
+    'rejects a duplicate key: %s',
     (text) => expect(() => exactJson(text)).toThrow('an object has the same name twice'),
   );
 
-  it('does not take text for names', () => {
+  it('does not mistake string values for keys', () => {
     expect(exactJson('{"a":":","b":"x\\":"}')).toEqual({ a: ':', b: 'x":' });
     expect(Object.keys(exactJson('{"__proto__":1}') as object)).toEqual(['__proto__']);
   });
@@ -44,12 +44,12 @@ describe('exactJson', () => {
     ['objects', '{"a":'.repeat(201) + 1 + '}'.repeat(201)],
     ['both', '[{"a":'.repeat(101) + 1 + '}]'.repeat(101)],
     ['lists that never end', '['.repeat(100_000)],
-  ])('refuses %s without end', (_, text) => {
+  ])('rejects unbounded nesting of %s', (_, text) => {
     expect(() => exactJson(text)).toThrow(LineError);
     expect(() => exactJson(text)).toThrow('nested deeper than 200');
   });
 
-  it('takes many brackets that are not nested, and brackets in strings', () => {
+  it('accepts many unnested brackets, and brackets in strings', () => {
     expect(exactJson(`[${'[],'.repeat(500)}[]]`)).toHaveLength(501);
     expect(exactJson(JSON.stringify('['.repeat(500)))).toHaveLength(500);
   });

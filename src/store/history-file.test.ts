@@ -1,4 +1,4 @@
-/** Strict reading of history files: each problem with its line and its reason. */
+/** Strict reading of history files: each error has a line number and a reason. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ function read(...lines: string[]) {
 }
 
 describe('readHistoryFile', () => {
-  it('reads what is there, whatever the line ends, and overlooks what it does not know', () => {
+  it('reads any line endings, and ignores unknown fields', () => {
     const history = readHistoryFile(fileOf(`${INVOKE}\r\n\n{"host":"n1",${OK.slice(1)}\r\n`));
     expect([...history]).toEqual([
       { index: 0, type: 'invoke', process: 0, f: 'read', value: null, timeNs: 5 },
@@ -35,7 +35,7 @@ describe('readHistoryFile', () => {
     expect(read().length).toBe(0);
   });
 
-  it('reads the nemesis, also of tools that record the beginning of a fault as info', () => {
+  it("reads nemesis operations, including those of tools that record a fault's start as info", () => {
     const kill = '{"type":"info","process":"nemesis","f":"kill","value":["n1"],"time":1}';
     const history = read(kill, kill, kill, kill);
     expect([...history].map((op) => op.type)).toEqual(['invoke', 'info', 'invoke', 'info']);
@@ -46,7 +46,7 @@ describe('readHistoryFile', () => {
     expect(read(`{"index":4,${INVOKE.slice(1)}`, `{"index":9,${OK.slice(1)}`).length).toBe(2);
   });
 
-  it('reads characters and lines that fall between two reads of the disk', () => {
+  it('reads characters and lines that span two disk reads', () => {
     const value = 'ä'.repeat(300_001);
     const long = `{"type":"ok","process":0,"f":"read","value":${JSON.stringify(value)},"time":6}`;
     expect(read(INVOKE, long).valueAt(1)).toBe(value);
@@ -95,7 +95,7 @@ describe('readHistoryFile', () => {
     );
   });
 
-  it('says so when there is no such file, or it is a directory', () => {
+  it('reports a missing file or a directory', () => {
     const missing = join(dir, 'nowhere.jsonl');
     expect(() => readHistoryFile(missing)).toThrow(
       expect.objectContaining({ code: 'no-such-file', message: `there is no history file ${missing}` }),

@@ -1,10 +1,10 @@
-/** The fast way to read a line says what the slow way says, or nothing. */
+/** The fast path either agrees with the general parser or gives up. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { OpLineReader } from './op-line-reader.ts';
 import { parseOpLine } from './op-parser.ts';
 
-/** What the slow way makes of a line; undefined where it refuses it. */
+/** The general parser's result; undefined if it rejects the line. */
 function slowly(line: string) {
   try {
     return parseOpLine(line);
@@ -19,7 +19,7 @@ const someValue = fc.oneof(
   fc.jsonValue({ maxDepth: 3 }),
 );
 
-/** Mostly the one, now and then the other. */
+/** Usually the first, occasionally the second. */
 function mostly<T, U>(usual: fc.Arbitrary<T>, odd: fc.Arbitrary<U>): fc.Arbitrary<T | U> {
   return fc.oneof({ weight: 9, arbitrary: usual }, { weight: 1, arbitrary: odd });
 }
@@ -46,7 +46,7 @@ const someFields = fc.oneof(
   fc.record({ ...fields, other: fc.nat() }),
 );
 
-/** A line, whole or with one character changed. */
+/** A line, intact or with one character changed. */
 const lineOf = fc
   .tuple(someFields, fc.boolean(), fc.nat(), fc.constantFrom(...'0123-",:[]{}eE. \\nt'))
   .map(([fields, isChanged, at, sign]) => {
@@ -71,7 +71,7 @@ describe('OpLineReader', () => {
     expect(fast).toBeGreaterThan(300);
   });
 
-  it('gives up at a name that stands twice', () => {
+  it('gives up on a duplicate key', () => {
     const line = '{"type":"ok","process":0,"f":"read","value":1,"value":2,"time":0}';
     expect(new OpLineReader().read(line, 0, line.length)).toBeUndefined();
     expect(() => parseOpLine(line)).toThrow('an object has the same name twice');

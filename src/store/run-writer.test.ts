@@ -1,4 +1,4 @@
-/** What is written can be read: whole runs, runs cut short by a crash, and disks that refuse. */
+/** Written runs read back: complete runs, runs interrupted by a crash, and disk errors. */
 import {
   appendFileSync,
   existsSync,
@@ -50,7 +50,7 @@ function begin(scenario: Scenario = SCENARIO): RunWriter {
 }
 
 describe('RunWriter', () => {
-  it('writes a run that reads back as it was', () => {
+  it('writes a run that reads back unchanged', () => {
     const writer = begin();
     for (const op of OPS) writer.op(op);
     writer.log({ node: 'n2', timeNs: 2_000_000_001, text: 'became leader' });
@@ -80,7 +80,7 @@ describe('RunWriter', () => {
     ]);
   });
 
-  it('gives each of several runs of one millisecond a folder of its own, and links the latest', () => {
+  it('gives runs of the same millisecond distinct directories, and links the latest', () => {
     const names = [begin(), begin(), begin()].map((writer) => {
       writer.close();
       return writer.dir.slice(runsDir.length + 1);
@@ -94,7 +94,7 @@ describe('RunWriter', () => {
     expect(readdirSync(runsDir).sort()).toEqual([...names, 'latest']);
   });
 
-  it('names the folder after the file of a target given by path, and keeps it a name', () => {
+  it('derives a safe directory name from a target given by path', () => {
     const writer = begin({ ...SCENARIO, target: '../my dir/…/my target.ts', workload: '../../etc' });
     writer.close();
     expect(writer.dir).toBe(join(runsDir, '20261123T011904.123Z-my-target-etc-seed7'));
@@ -115,7 +115,7 @@ describe('RunWriter', () => {
     writer.close();
   });
 
-  it('reads up to the last complete line wherever the last one was cut', () => {
+  it('reads up to the last complete line, wherever the file was truncated', () => {
     const writer = begin();
     for (const op of OPS) writer.op(op);
     writer.log({ node: 'n1', timeNs: 5, text: 'one' });
@@ -135,7 +135,7 @@ describe('RunWriter', () => {
     expect(readRun(writer.dir)).toMatchObject({ truncated: true, logs: [{ text: 'one' }] });
   });
 
-  it('refuses a value that JSON cannot hold, and names the operation', () => {
+  it('rejects a value that JSON cannot represent, and names the operation', () => {
     const writer = begin();
     const circle: unknown[] = [];
     circle.push(circle);
@@ -145,7 +145,7 @@ describe('RunWriter', () => {
     writer.close();
   });
 
-  it('writes files whole or not at all', () => {
+  it('writes files atomically', () => {
     const writer = begin();
     mkdirSync(join(writer.dir, 'report.html'));
     expect(() => writer.file('report.html', 'new')).toThrow(/cannot write .*report\.html/);
@@ -153,7 +153,7 @@ describe('RunWriter', () => {
     writer.close();
   });
 
-  it('reports a run folder that was removed in the middle, and does not make it again', () => {
+  it('reports a run directory that was removed mid-run, and does not recreate it', () => {
     const writer = RunWriter.create({ scenario: SCENARIO, runsDir, startedAt: AT });
     rmSync(runsDir, { recursive: true });
     expect(() => writer.file('plan.json', '{}')).toThrow(/plan\.json/);
@@ -161,7 +161,7 @@ describe('RunWriter', () => {
     expect(existsSync(runsDir)).toBe(false);
   });
 
-  it('reports a folder that cannot be made, with its path', () => {
+  it('reports a directory that cannot be created, with its path', () => {
     mkdirSync(runsDir, { recursive: true });
     writeFileSync(join(runsDir, 'file'), '');
     const inFile = join(runsDir, 'file', 'runs');
@@ -172,7 +172,7 @@ describe('RunWriter', () => {
 });
 
 describe('readRun and listRuns', () => {
-  it('finds a run by folder, by name and as the latest', () => {
+  it('finds a run by directory, by name and as latest', () => {
     const first = begin();
     first.result(RESULT);
     first.close();
@@ -190,7 +190,7 @@ describe('readRun and listRuns', () => {
     expect(listRuns(join(runsDir, 'elsewhere'))).toEqual([]);
   });
 
-  it('names the nearest runs when there is none of that name', () => {
+  it('suggests similar runs for an unknown name', () => {
     expect(() => readRun('latest', runsDir)).toThrow(/no run "latest" in .*no runs in .* yet/);
     for (const seed of [7, 8]) begin({ ...SCENARIO, seed }).close();
     expect(() => readRun('seed8', runsDir)).toThrow(
@@ -206,7 +206,7 @@ describe('readRun and listRuns', () => {
     expect(() => readRun(join(runsDir, '..'), runsDir)).toThrow(/is not a run: it has no scenario\.json/);
   });
 
-  it('refuses a damaged run and one of a newer version', () => {
+  it('rejects a corrupt run and one of a newer version', () => {
     const writer = begin();
     writer.close();
     writeFileSync(join(writer.dir, 'result.json'), '{"version":999}');

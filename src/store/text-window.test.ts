@@ -1,4 +1,4 @@
-/** A text seen through a window: the same lines and numbers however it is cut into chunks, and bounded. */
+/** `TextWindow` yields the same lines and line numbers for any chunking, in bounded memory. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TextWindow } from './text-window.ts';
@@ -13,7 +13,7 @@ function linesOf(chunks: Iterable<string>): { line: string; number: number }[] {
 }
 
 describe('TextWindow', () => {
-  it('gives the same lines however the text is cut', () => {
+  it('yields the same lines for any chunking', () => {
     const chunksOf = fc.array(fc.string({ unit: fc.constantFrom('a', 'b', '\n', '\r') }));
     fc.assert(
       fc.property(chunksOf, (chunks) => {
@@ -23,7 +23,7 @@ describe('TextWindow', () => {
     );
   });
 
-  it('gives up where a line is longer than it may be, and does not read on', () => {
+  it('stops reading at a line that exceeds the limit', () => {
     let given = 0;
     function* endless() {
       for (;;) yield 'x'.repeat(++given > 100 ? 0 : 10);
@@ -35,7 +35,7 @@ describe('TextWindow', () => {
     expect(given).toBeLessThan(20);
   });
 
-  it('closes where the chunks come from', () => {
+  it('closes its source', () => {
     let isClosed = false;
     function* chunks() {
       try {

@@ -105,7 +105,7 @@ export function bisectableOf({
 }
 
 /** An error that kept a seed or shard from running. It says nothing about the system. */
-export interface SuiteTrouble {
+export interface SuiteError {
   /** Cell, or `shard 2 of 4`. */
   readonly where: string;
   readonly sentence: string;
@@ -135,7 +135,7 @@ export interface SuiteOutcome {
   readonly cells: readonly CellOutcome[];
   /** New ones first. */
   readonly failures: readonly SuiteFailure[];
-  readonly troubles: readonly SuiteTrouble[];
+  readonly troubles: readonly SuiteError[];
   /** The baseline suite run, if any. */
   readonly previous: string | null;
   readonly gone: readonly GoneFailure[];
@@ -153,3 +153,6 @@ export interface SuiteTotals {
   /** Total length of all runs; virtual time in the simulator. */
   readonly ownMs: number;
 }
+
+/** @deprecated Use `SuiteError`. */
+export type SuiteTrouble = SuiteError;

@@ -3,7 +3,7 @@
  * context and the real rules for generators, without a cluster to do it to.
  */
 import type { NodeView } from '../../src/core/context.ts';
-import { asked, told } from '../../src/core/generators/ask.ts';
+import { afterEvent, nextOp } from '../../src/core/generators/ask.ts';
 import { RunState, ThreadView } from '../../src/core/interpreter/thread-view.ts';
 import {
   type Context,
@@ -46,23 +46,23 @@ export function draw(generator: GeneratorLike, { seed, count, view }: DrawOption
   const context = new ThreadView(state).only((thread) => thread === NEMESIS_THREAD);
   let rest = generator;
   while (ops.length < count) {
-    const answer = nextOp(rest, state, context);
+    const answer = pollGenerator(rest, state, context);
     if (answer === null) return { ops, rest: null };
     const [op, next] = answer;
     state.opCount++;
     rest = next;
     if (op.type === 'sleep') continue;
     ops.push(op);
-    for (const type of ['invoke', 'info'] as const) rest = told(rest, context, eventOf(op, type));
+    for (const type of ['invoke', 'info'] as const) rest = afterEvent(rest, context, eventOf(op, type));
   }
   return { ops, rest };
 }
 
 /** Asks as the interpreter does: what is for later is asked for again when its time has come. */
-function nextOp(generator: GeneratorLike, state: RunState, context: Context) {
+function pollGenerator(generator: GeneratorLike, state: RunState, context: Context) {
   for (let i = 0; i < ASKINGS_MAX; i++) {
     state.begin(state.timeNs);
-    const answer = asked(generator, context);
+    const answer = nextOp(generator, context);
     if (answer === null) return null;
     if (typeof answer === 'object' && answer[0].timeNs <= state.timeNs) return answer;
     if (answer === 'pending') state.timeNs += STEP_NS;

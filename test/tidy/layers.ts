@@ -104,7 +104,7 @@ function violationsIn(source: Source, each: Import, project: Project): Violation
   return [{ file: source.path, line: each.line, ...problem }];
 }
 
-type Problem = Pick<Violation, 'problem' | 'mend'>;
+type Problem = Pick<Violation, 'problem' | 'fix'>;
 
 function problemOf(source: Source, target: string, project: Project): Problem | undefined {
   const imported = project.sources.get(target);

@@ -10,13 +10,13 @@ const MESSAGE_LINE_LENGTH_MAX = 140;
 const MESSAGE = /(['"`]).{40,}\1/;
 const COMMENT = /^\s*(\/\/|\/?\*)/;
 
-export function lineLength(project: Project): Complaint[] {
+export function lineLength(project: Project): Violation[] {
   return project.code.flatMap((source) =>
     source.lines.flatMap((text, i) => {
       const max = lengthMax(text);
       if (text.length <= max) return [];
       const problem = `has ${text.length} characters; the limit is ${max}`;
-      return [{ file: source.path, line: i + 1, problem, mend: 'Break the line' }];
+      return [{ file: source.path, line: i + 1, problem, fix: 'Break the line' }];
     }),
   );
 }

@@ -58,7 +58,7 @@ function bannedGlobals(source: Source): Violation[] {
   });
 }
 
-type Found = Pick<Violation, 'problem' | 'mend'>;
+type Found = Pick<Violation, 'problem' | 'fix'>;
 
 function bannedGlobal({ name, node, parent }: Reference): Found | undefined {
   const fix = GLOBALS.get(name);

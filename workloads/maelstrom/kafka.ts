@@ -3,14 +3,14 @@
  */
 import {
   type Asked,
-  asked,
-  askedThen,
   type Context,
   eachProcess,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type History,
+  nextOp,
+  nextOpThen,
   timeLimit,
   type WorkloadOptions,
 } from '../../src/index.ts';
@@ -43,7 +43,7 @@ class LogOperations implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked(POLL, context);
+    const step = nextOp(POLL, context);
     if (!Array.isArray(step)) return step;
     const [op] = step;
     const { random } = context;
@@ -90,7 +90,7 @@ class Drain implements Generator {
   op(context: Context): Asked {
     const { keys, isAssigned, notBeforeNs } = this.#state;
     if (context.timeNs < notBeforeNs) return notBeforeNs;
-    return askedThen(isAssigned ? POLL : { f: 'assign', value: { keys, seek: 'beginning' } }, context, this);
+    return nextOpThen(isAssigned ? POLL : { f: 'assign', value: { keys, seek: 'beginning' } }, context, this);
   }
 
   update({ timeNs }: Context, { op }: GeneratorEvent): GeneratorLike {

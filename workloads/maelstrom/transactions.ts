@@ -1,5 +1,5 @@
 /** Transactions of random reads and writes on a pool of keys, with Maelstrom's defaults. */
-import { askedThen, type Generator, type WorkloadOptions } from '../../src/index.ts';
+import { type Generator, nextOpThen, type WorkloadOptions } from '../../src/index.ts';
 import { KeyPool } from '../shared/key-pool.ts';
 
 const WRITE_RATIO = 0.5;
@@ -19,7 +19,7 @@ export function transactions(write: 'append' | 'w', options: WorkloadOptions): G
           pool = pool.afterWrite(index, random);
           return [write, key, writes + 1];
         });
-        return askedThen({ f: 'txn', value }, context, from(pool));
+        return nextOpThen({ f: 'txn', value }, context, from(pool));
       },
       update: () => generator,
     };

@@ -4,12 +4,12 @@
  */
 import {
   type Asked,
-  askedThen,
   type Context,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type History,
+  nextOpThen,
   type WorkloadOptions,
 } from '../../src/index.ts';
 
@@ -50,7 +50,7 @@ class ReadAll implements Generator {
     const { txns, next, retries, inFlight, timeoutNs, progressNs = context.timeNs } = this.#state;
     if (context.timeNs > progressNs + timeoutNs) return null;
     const invoke = (value: Txn, changes: Partial<State>) =>
-      askedThen({ f: 'txn', value }, context, this.#with({ ...changes, progressNs }));
+      nextOpThen({ f: 'txn', value }, context, this.#with({ ...changes, progressNs }));
     if (next < txns.length) return invoke(txns[next]!, { next: next + 1 });
     const [retry] = retries;
     if (retry === undefined) return inFlight.size > 0 ? 'pending' : null;

@@ -6,8 +6,7 @@
 import { BROKEN, isSettled, observationOf, rollout } from '../../checkers/rollout/index.ts';
 import {
   type Asked,
-  asked,
-  askedThen,
+  afterEvent,
   type Context,
   delay,
   type Generator,
@@ -15,9 +14,10 @@ import {
   type GeneratorLike,
   type Invocation,
   limit,
+  nextOp,
+  nextOpThen,
   phases,
   type Random,
-  told,
   untilOk,
   type Workload,
   type WorkloadOptions,
@@ -73,15 +73,15 @@ class Declarations implements Generator {
   op(context: Context): Asked {
     const { random, timeNs } = context;
     if (timeNs < this.#dueNs) {
-      if (random.chance(OBSERVE_RATIO)) return askedThen(OBSERVE, context, this);
-      const step = asked(this.#inner, context);
+      if (random.chance(OBSERVE_RATIO)) return nextOpThen(OBSERVE, context, this);
+      const step = nextOp(this.#inner, context);
       return Array.isArray(step) ? [step[0], this.#after(step[1])] : step;
     }
     const spec = this.#next(random);
     const { size, minor, isBroken, secretRevision } = spec;
     const value = { size, version: `1.${minor}${isBroken ? BROKEN : ''}`, secretRevision };
     const next = new Declarations(this.#inner, this.#sizes, spec, timeNs + random.int(2 * GAP_NS));
-    return askedThen({ f: 'declare', value }, context, next);
+    return nextOpThen({ f: 'declare', value }, context, next);
   }
 
   #next(random: Random): Spec {
@@ -102,7 +102,7 @@ class Declarations implements Generator {
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
-    const inner = told(this.#inner, context, event);
+    const inner = afterEvent(this.#inner, context, event);
     const { type, f, value } = event.op;
     if (type === 'ok' && f === OBSERVE.f && observationOf(value)?.said.isReady)
       return new Declarations(inner, this.#sizes, { ...this.#spec, wasReady: true }, this.#dueNs);
@@ -121,14 +121,14 @@ class UntilSettled implements Generator {
   }
 
   op(context: Context): Asked {
-    const step = asked(this.#inner, context);
+    const step = nextOp(this.#inner, context);
     return Array.isArray(step) ? [step[0], new UntilSettled(step[1])] : step;
   }
 
   update(context: Context, event: GeneratorEvent): Generator | null {
     const { type, f, value } = event.op;
     if (type === 'ok' && f === OBSERVE.f && isSettled(value)) return null;
-    return new UntilSettled(told(this.#inner, context, event));
+    return new UntilSettled(afterEvent(this.#inner, context, event));
   }
 }
 

@@ -4,17 +4,26 @@ import type { Asked, GeneratorEvent, GeneratorLike } from '../generator.ts';
 import { lift } from './lift.ts';
 
 /** The next operation of anything that can be a generator. */
-export function asked(generator: GeneratorLike, context: Context): Asked {
+export function nextOp(generator: GeneratorLike, context: Context): Asked {
   return lift(generator)?.op(context) ?? null;
 }
 
 /** The same, with `next` applied to the rest of the generator once it has yielded an operation. */
-export function askedThen(generator: GeneratorLike, context: Context, next: GeneratorLike): Asked {
-  const answer = asked(generator, context);
-  return Array.isArray(answer) ? [answer[0], next] : answer;
+export function nextOpThen(generator: GeneratorLike, context: Context, next: GeneratorLike): Asked {
+  const result = nextOp(generator, context);
+  return Array.isArray(result) ? [result[0], next] : result;
 }
 
 /** The next state of anything that can be a generator, after an event. */
-export function told(generator: GeneratorLike, context: Context, event: GeneratorEvent): GeneratorLike {
+export function afterEvent(generator: GeneratorLike, context: Context, event: GeneratorEvent): GeneratorLike {
   return lift(generator)?.update(context, event) ?? null;
 }
+
+/** @deprecated Use `nextOp`. */
+export const asked = nextOp;
+
+/** @deprecated Use `nextOpThen`. */
+export const askedThen = nextOpThen;
+
+/** @deprecated Use `afterEvent`. */
+export const told = afterEvent;

@@ -1,8 +1,8 @@
-/** Who is asked, and what is let through: `any`, `mix`, `filter`, `map`, `fMap`. */
+/** Generators that choose and transform operations: `any`, `mix`, `filter`, `map`, `fMap`. */
 import { describe, expect, it } from 'vitest';
 import type { GeneratorLike } from '../generator.ts';
 import { any } from './any.ts';
-import { asked } from './ask.ts';
+import { nextOp } from './ask.ts';
 import { delay } from './delay.ts';
 import { fMap } from './f-map.ts';
 import { filter } from './filter.ts';
@@ -34,7 +34,7 @@ function numbers(n: number): GeneratorLike {
 }
 
 describe('any', () => {
-  it('takes the soonest', () => {
+  it('picks the earliest operation', () => {
     const zero = onThreads((thread) => thread === 0, delay(20, repeat(a)));
     const one = onThreads((thread) => thread === 1, delay(20, repeat(b)));
     const made = rows(play(limit(4, any(zero, one))), ['timeNs', 'f', 'thread']);
@@ -48,31 +48,31 @@ describe('any', () => {
     ]);
   });
 
-  it('draws between those that are due at the same time', () => {
+  it('breaks ties at random', () => {
     const all = fs(limit(600, any(repeat(a), repeat(b), repeat({ f: 'c' }))));
     for (const f of ['a', 'b', 'c']) expect(count(all, f)).toBeGreaterThan(150);
   });
 
-  it('goes on until all have ended', () => {
+  it('continues until all generators are exhausted', () => {
     expect(fs(any(limit(2, repeat(a)), null, [b, b, b])).sort()).toEqual(['a', 'a', 'b', 'b', 'b']);
     expect(any(null, null)).toBe(null);
     expect(any()).toBe(null);
   });
 
-  it('waits only as long as the soonest that waits', () => {
+  it('waits only until the earliest wake time', () => {
     const context = contextWithBusy([]);
     const waiting = { op: () => 50, update: () => waiting };
     const later = { op: () => 80, update: () => later };
     const pending = { op: () => 'pending' as const, update: () => pending };
-    expect(asked(any(later, pending, waiting), context)).toBe(50);
+    expect(nextOp(any(later, pending, waiting), context)).toBe(50);
     expect(
-      asked(
+      nextOp(
         any(pending, () => null),
         context,
       ),
     ).toBe('pending');
     expect(
-      asked(
+      nextOp(
         any(
           () => null,
           () => null,
@@ -82,15 +82,15 @@ describe('any', () => {
     ).toBe(null);
   });
 
-  it('takes no operation to come where another generator may have one before', () => {
+  it('does not commit to a future operation if another generator may yield an earlier one', () => {
     const early = { op: () => 50, update: () => early };
     const future = { type: 'invoke', thread: 0, timeNs: 70, f: 'late' } as const;
     const late = { op: () => [future, null] as const, update: () => late };
-    expect(asked(any(late, early), contextWithBusy([]))).toBe(50);
+    expect(nextOp(any(late, early), contextWithBusy([]))).toBe(50);
   });
 
-  it('tells all of them what happened', () => {
-    // The first ends with its own first success, though the second runs beside it.
+  it('sends every event to all generators', () => {
+    // The first generator ends on its own first success, although the second runs concurrently.
     const made = fs(any(untilOk(repeat(a)), limit(3, repeat(b))));
     expect(count(made, 'b')).toBe(3);
     expect(count(made, 'a')).toBeLessThan(4);
@@ -98,14 +98,14 @@ describe('any', () => {
 });
 
 describe('mix', () => {
-  it('mixes until all have ended', () => {
+  it('mixes until all generators are exhausted', () => {
     const made = fs(mix([limit(5, repeat(a)), null, limit(10, repeat(b))]));
     expect([count(made, 'a'), count(made, 'b')]).toEqual([5, 10]);
     expect(made.slice(0, 5)).not.toEqual(['a', 'a', 'a', 'a', 'a']);
     expect(mix([null, [0, a]])).toBe(null);
   });
 
-  it('goes by weight', () => {
+  it('respects weights', () => {
     const made = fs(
       limit(
         4000,
@@ -119,9 +119,9 @@ describe('mix', () => {
     expect(count(made, 'a')).toBeLessThan(3150);
   });
 
-  it('is not blocked by one that waits', () => {
+  it('is not blocked by a pending generator', () => {
     const end = ({ f }: { f: string }): Ending => ended('ok', f === 'slow' ? 1000 : 10);
-    // After the slow one, `b` waits for both threads; `a` goes on meanwhile.
+    // After the slow operation, `b` waits for both threads while `a` continues.
     const generator = [{ f: 'slow' }, mix([synchronize(b), limit(20, repeat(a))])];
     const made = rows(play(clients(generator), { end }), ['timeNs', 'f']);
     expect(made[1]).toEqual([0, 'a']);
@@ -133,15 +133,15 @@ describe('mix', () => {
     ).toHaveLength(21);
   });
 
-  it('says when it can go on', () => {
+  it('returns its next wake time', () => {
     const waiting = { op: () => 50, update: () => waiting };
     const pending = { op: () => 'pending' as const, update: () => pending };
-    expect(asked(mix([waiting, pending]), contextWithBusy([]))).toBe(50);
-    expect(asked(mix([pending, () => null]), contextWithBusy([]))).toBe('pending');
-    expect(asked(mix([() => null, () => null]), contextWithBusy([]))).toBe(null);
+    expect(nextOp(mix([waiting, pending]), contextWithBusy([]))).toBe(50);
+    expect(nextOp(mix([pending, () => null]), contextWithBusy([]))).toBe('pending');
+    expect(nextOp(mix([() => null, () => null]), contextWithBusy([]))).toBe(null);
   });
 
-  it('tells those that listen', () => {
+  it('forwards events to the generators that handle them', () => {
     expect(fs(mix([[1, untilOk(repeat(a))]])).length).toBeLessThanOrEqual(2);
     const made = fs(mix([untilOk(repeat(a)), limit(50, repeat(b))]));
     expect(count(made, 'a')).toBeLessThan(10);
@@ -149,7 +149,7 @@ describe('mix', () => {
 });
 
 describe('filter', () => {
-  it('lets through what is accepted, and every pause', () => {
+  it('passes accepted operations and all sleeps', () => {
     const even = filter(({ value }) => (value as number) % 2 === 0, limit(10, numbers(100)));
     expect(rows(play(clients(even)), ['value']).flat()).toEqual([0, 2, 4, 6, 8]);
     const paused = filter(({ f }) => f === 'a', [a, sleep(5), b, a]);
@@ -157,13 +157,13 @@ describe('filter', () => {
     expect(filter(() => true, null)).toBe(null);
   });
 
-  it('that accepts nothing is an error, not an endless loop', () => {
+  it('throws instead of looping forever if it accepts nothing', () => {
     expect(() => fs(filter(() => false, repeat(a)))).toThrow(/never got an operation/);
   });
 });
 
 describe('map and fMap', () => {
-  it('change operations', () => {
+  it('transform operations', () => {
     const doubled = map(
       (op, { timeNs }) => ({ f: 'x', value: [op.value, timeNs] }),
       [a, { f: 'b', value: 7 }],

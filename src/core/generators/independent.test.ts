@@ -1,4 +1,4 @@
-/** Independent keys: who works on what, when the next key begins, and when all is done. */
+/** Independent keys: the assignment of threads to keys, and when keys start and finish. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type PlanOp, planOf } from '../plan.ts';
@@ -22,7 +22,7 @@ function upTo(count: number) {
 }
 
 describe('concurrentKeys', () => {
-  it('does all of every key, each key by one group of threads', () => {
+  it('runs every key to completion on one group of threads', () => {
     const arbitrary = fc.record({
       threadsPerKey: fc.integer({ min: 1, max: 6 }),
       concurrency: fc.integer({ min: 1, max: 13 }),
@@ -46,7 +46,7 @@ describe('concurrentKeys', () => {
     );
   });
 
-  it('takes keys in their order', () => {
+  it('starts keys in order', () => {
     const keys = ['x', 'y', 'z', 'u', 'v'];
     const generator = () => limit(2, repeat({ f: 'r' }));
     const ops = opsOf({ threadsPerKey: 1, keys: (index) => keys[index], generator }, { concurrency: 2 });
@@ -54,7 +54,7 @@ describe('concurrentKeys', () => {
     expect(seen).toEqual(keys);
   });
 
-  it('gives the last group fewer threads where they do not come out even', () => {
+  it('gives the last group fewer threads if they do not divide evenly', () => {
     const generator = () => limit(50, repeat({ f: 'r' }));
     const ops = opsOf({ threadsPerKey: 3, keys: upTo(3), generator }, { concurrency: 7 });
     const crews = [0, 1, 2].map((key) => new Set(ops.filter((op) => op.key === key).map((op) => op.thread)));
@@ -62,7 +62,7 @@ describe('concurrentKeys', () => {
     expect(sizes).toEqual([1, 3, 3]);
   });
 
-  it('goes on for ever with endless keys, and leaves the nemesis alone', () => {
+  it('runs forever with infinite keys, and does not use the nemesis thread', () => {
     const keys = (index: number) => `key-${index}`;
     const endless = concurrentKeys({ threadsPerKey: 2, keys, generator: () => limit(3, repeat({ f: 'r' })) });
     const generator = timeLimit(1000, [nemesis({ f: 'start' }), endless]);
@@ -72,7 +72,7 @@ describe('concurrentKeys', () => {
     expect(history.keys.length).toBeGreaterThan(130);
   });
 
-  it('skips keys that have nothing to do, but not for ever', () => {
+  it('skips empty keys, up to a limit', () => {
     const generator = (key: unknown) => (key === 3 ? { f: 'only' } : null);
     const ops = opsOf({ threadsPerKey: 1, keys: upTo(5), generator }, { concurrency: 2 });
     expect(ops.map((op) => [op.f, op.key])).toEqual([['only', 3]]);
@@ -80,8 +80,8 @@ describe('concurrentKeys', () => {
     expect(() => opsOf(empty, {})).toThrow(/never got an operation/);
   });
 
-  it('keeps barriers and news within a key', () => {
-    // The writes of a key must succeed before its read; other keys neither hold it up nor help.
+  it('confines barriers and events to their key', () => {
+    // A key's writes must succeed before its read; other keys have no influence on that.
     const end = ({ f, key }: { f: string; key?: unknown }): Ending =>
       f === 'write' && key === 0 ? ended('fail', 7) : ended('ok', key === 1 ? 100 : 10);
     const generator = () => phases(limit(6, untilOk(repeat({ f: 'write' }))), { f: 'read' });
@@ -103,7 +103,7 @@ describe('concurrentKeys', () => {
     ]);
   });
 
-  it('does not tell a key what became of the key before', () => {
+  it('does not send a key the events of the previous key', () => {
     // The slow success of the first key must not end the second one's attempts.
     const end = ({ key }: { key?: unknown }): Ending => (key === 0 ? ended('ok', 25) : ended('fail', 10));
     const generator = (key: unknown) => (key === 0 ? { f: 'w' } : limit(6, untilOk(repeat({ f: 'w' }))));
@@ -111,7 +111,7 @@ describe('concurrentKeys', () => {
     expect(ops.filter((op) => op.key === 1)).toHaveLength(6);
   });
 
-  it('refuses no threads at all', () => {
+  it('rejects a thread count of zero', () => {
     const options = { threadsPerKey: 0, keys: upTo(1), generator: () => null };
     expect(() => concurrentKeys(options)).toThrow('needs a whole number of threads per key, at least 1');
   });

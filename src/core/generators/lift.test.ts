@@ -1,9 +1,9 @@
-/** Values, functions, lists and people's own objects as generators. */
+/** Values, functions, lists and user-defined objects as generators. */
 import { describe, expect, it } from 'vitest';
 import type { Context } from '../context.ts';
 import { FaultlineError } from '../errors.ts';
 import type { Generator, GeneratorLike } from '../generator.ts';
-import { asked, told } from './ask.ts';
+import { afterEvent, nextOp } from './ask.ts';
 import { limit } from './limit.ts';
 import { type Ending, play } from './play.ts';
 import { repeat } from './repeat.ts';
@@ -20,12 +20,12 @@ function values(generator: GeneratorLike): unknown[] {
 describe('null', () => {
   it('does nothing', () => {
     expect(play(null).length).toBe(0);
-    expect(asked(null, contextWithBusy([]))).toBe(null);
+    expect(nextOp(null, contextWithBusy([]))).toBe(null);
   });
 });
 
 describe('an invocation', () => {
-  it('is made once, at once', () => {
+  it('is emitted once, immediately', () => {
     expect(rows(play(clients(write)), ['timeNs', 'f', 'value'])).toEqual([[0, 'write', 2]]);
   });
 
@@ -35,19 +35,19 @@ describe('an invocation', () => {
     ]);
   });
 
-  it('runs on all threads at a time when repeated', () => {
+  it('runs on all threads concurrently when repeated', () => {
     const made = rows(play(clients(repeat(write, 6))), ['timeNs']).flat();
     expect(made).toEqual([0, 0, 10, 10, 20, 20]);
   });
 
   it('waits while every thread is busy', () => {
     const context = contextWithBusy([0, 1, -1]);
-    expect(asked(write, context)).toBe('pending');
+    expect(nextOp(write, context)).toBe('pending');
   });
 });
 
 describe('a list', () => {
-  it('gives its elements one after another, however deep', () => {
+  it('yields its elements in order, at any nesting depth', () => {
     const value = (n: number) => ({ f: 'v', value: n });
     expect(values([value(1), value(2), value(3)])).toEqual([1, 2, 3]);
     expect(values([[value(1), null, value(2)], [[value(3)], [], value(4)], value(5)])).toEqual([
@@ -56,7 +56,7 @@ describe('a list', () => {
     expect(values([])).toEqual([]);
   });
 
-  it('tells its first element what happened, and only that', () => {
+  it('sends events only to its first element', () => {
     const types = ['fail', 'fail', 'ok', 'ok', 'info'] as const;
     let completions = 0;
     const end = (): Ending => ended(types[completions++]!);
@@ -75,7 +75,7 @@ describe('a list', () => {
     ]);
   });
 
-  it('moves on through a hundred thousand exhausted elements without a deep stack', () => {
+  it('skips 100,000 exhausted elements without overflowing the stack', () => {
     const empty = () => null;
     const many = Array.from({ length: 100_000 }, () => empty);
     expect(values([...many, { f: 'v', value: 'last' }])).toEqual(['last']);
@@ -93,31 +93,31 @@ describe('a function', () => {
     expect(new Set(made).size).toBeGreaterThan(5);
   });
 
-  it('is called again only when what it gave is exhausted', () => {
+  it('is called again only when its last result is exhausted', () => {
     const three = ({ timeNs }: Context) => limit(3, repeat({ f: 'write', value: timeNs }));
     expect(values(limit(9, three))).toEqual([0, 0, 0, 10, 10, 10, 30, 30, 30]);
   });
 
-  it('that gives only empty generators is an error, not an endless loop', () => {
+  it('throws instead of looping forever if it returns only empty generators', () => {
     expect(() => play(() => [])).toThrow(FaultlineError);
     expect(() => play(() => [])).toThrow(/never got an operation/);
   });
 });
 
-describe("somebody's own generator", () => {
+describe('a user-defined generator', () => {
   /** Counts completions, and may be followed by anything: here by a plain invocation. */
   function counting(completions: number): Generator {
     return {
       op(context) {
-        if (completions === 2) return asked({ f: 'report', value: completions }, context);
-        const answer = asked({ f: 'tick' }, context);
+        if (completions === 2) return nextOp({ f: 'report', value: completions }, context);
+        const answer = nextOp({ f: 'tick' }, context);
         return Array.isArray(answer) ? [answer[0], counting(completions)] : answer;
       },
       update: (_, { op }) => counting(op.type === 'ok' ? completions + 1 : completions),
     };
   }
 
-  it('is asked, and told what happened', () => {
+  it('is polled and receives events', () => {
     const made = rows(play(clients(limit(5, counting(0)), null), { concurrency: 1 }), ['timeNs', 'f'], 1);
     expect(made).toEqual([
       [0, 'tick'],
@@ -126,18 +126,18 @@ describe("somebody's own generator", () => {
     ]);
   });
 
-  it('can be told through `told`', () => {
+  it('can be updated through `afterEvent`', () => {
     const op = { index: 0, type: 'ok', process: 0, f: 'tick', value: null, timeNs: 5 } as const;
-    const next = told(counting(1), contextWithBusy([]), { op, thread: 0 });
-    const answer = asked(next, contextWithBusy([]));
+    const next = afterEvent(counting(1), contextWithBusy([]), { op, thread: 0 });
+    const answer = nextOp(next, contextWithBusy([]));
     expect(Array.isArray(answer) && answer[0].f).toBe('report');
   });
 
-  it('that throws is named as the culprit', () => {
+  it('is named in the error if it throws', () => {
     const breaksAtOnce: Generator = { op: () => explode('boom'), update: () => breaksAtOnce };
     expect(() => play(breaksAtOnce)).toThrow('The generator threw when asked for an operation: boom');
     const breaksLater: Generator = {
-      op: (context) => asked([write, write], context),
+      op: (context) => nextOp([write, write], context),
       update: () => explode('bang'),
     };
     const repeated = repeat(breaksLater);

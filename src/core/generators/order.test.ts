@@ -1,4 +1,4 @@
-/** What comes after what: limits, repetition, phases and barriers, turns, attempts. */
+/** Sequencing: limits, repetition, phases and barriers, alternation, retries. */
 import { describe, expect, it } from 'vitest';
 import type { GeneratorLike } from '../generator.ts';
 import { concat } from './concat.ts';
@@ -27,7 +27,7 @@ function numbers(f: string): GeneratorLike {
 }
 
 describe('limit and once', () => {
-  it('cut a generator short', () => {
+  it('truncate a generator', () => {
     expect(made(limit(2, repeat(a)))).toEqual([
       [0, 'a'],
       [0, 'a'],
@@ -35,23 +35,23 @@ describe('limit and once', () => {
     expect(made(once([a, b]))).toEqual([[0, 'a']]);
   });
 
-  it('are nothing of nothing', () => {
+  it('are empty for an empty generator', () => {
     expect([limit(5, null), limit(0, a), once(null)]).toEqual([null, null, null]);
   });
 });
 
 describe('repeat', () => {
-  it('never lets the state of its generator move on', () => {
+  it('never advances the state of its generator', () => {
     expect(rows(play(clients(repeat(numbers('w'), 3))), ['value']).flat()).toEqual([0, 0, 0]);
   });
 
-  it('is nothing of nothing', () => {
+  it('is empty for an empty generator', () => {
     expect([repeat(null, 3), repeat(a, 0)]).toEqual([null, null]);
   });
 });
 
 describe('cycle', () => {
-  it('begins again when its generator is exhausted', () => {
+  it('restarts its generator when it is exhausted', () => {
     expect(made(cycle(phases(limit(3, repeat(a)), b), 2))).toEqual([
       [0, 'a'],
       [0, 'a'],
@@ -64,7 +64,7 @@ describe('cycle', () => {
     ]);
   });
 
-  it('goes on for ever', () => {
+  it('repeats forever', () => {
     expect(made(limit(5, cycle([a, b])), { concurrency: 1 }).map(([, f]) => f)).toEqual([
       'a',
       'b',
@@ -74,14 +74,14 @@ describe('cycle', () => {
     ]);
   });
 
-  it('ends where a whole round is empty', () => {
+  it('ends when a whole round is empty', () => {
     expect(made(cycle(() => null))).toEqual([]);
     expect([cycle(null), cycle(a, 0)]).toEqual([null, null]);
   });
 });
 
 describe('concat', () => {
-  it('runs one after the other without waiting', () => {
+  it('runs generators in sequence, without a barrier', () => {
     expect(made(concat([a, b], null, once(c), a))).toEqual([
       [0, 'a'],
       [0, 'b'],
@@ -93,7 +93,7 @@ describe('concat', () => {
 });
 
 describe('phases and andThen', () => {
-  it('wait for every thread in between', () => {
+  it('wait for all threads between phases', () => {
     expect(made(phases(repeat(a, 2), b, null, repeat(c, 3)))).toEqual([
       [0, 'a'],
       [0, 'a'],
@@ -105,7 +105,7 @@ describe('phases and andThen', () => {
     expect([phases(), phases(null, null)]).toEqual([null, null]);
   });
 
-  it('put a barrier between two', () => {
+  it('put a barrier between two generators', () => {
     expect(made(andThen(repeat(a, 3), b))).toEqual([
       [0, 'a'],
       [0, 'a'],
@@ -118,7 +118,7 @@ describe('phases and andThen', () => {
 });
 
 describe('synchronize', () => {
-  it('waits for the slowest', () => {
+  it('waits for the slowest thread', () => {
     const end = ({ value }: { value?: unknown }): Ending => ended('ok', value as number);
     const slow = [2, 30, 5].map((value) => ({ f: 'a', value }));
     const history = play(clients([slow, synchronize(repeat({ f: 'b', value: 1 }, 2))]), {
@@ -134,7 +134,7 @@ describe('synchronize', () => {
     ]);
   });
 
-  it('may stand before nothing', () => {
+  it('may precede an empty generator', () => {
     expect(made([repeat(a, 2), synchronize(null), b])).toEqual([
       [0, 'a'],
       [0, 'a'],
@@ -144,7 +144,7 @@ describe('synchronize', () => {
 });
 
 describe('flipFlop', () => {
-  it('takes turns, and ends with the first that ends', () => {
+  it('alternates, and ends when either generator is exhausted', () => {
     const turns = flipFlop(numbers('write'), [{ f: 'read' }, { f: 'finalize' }]);
     expect(rows(play(clients(limit(10, turns))), ['f', 'value'])).toEqual([
       ['write', 0],
@@ -156,7 +156,7 @@ describe('flipFlop', () => {
     expect(flipFlop()).toBe(null);
   });
 
-  it('tells both what happened', () => {
+  it('sends events to both generators', () => {
     const turns = flipFlop(untilOk(repeat(a)), repeat(b));
     expect(made(turns, { concurrency: 1 })).toEqual([
       [0, 'a'],
@@ -166,7 +166,7 @@ describe('flipFlop', () => {
 });
 
 describe('untilOk', () => {
-  it('goes on until one of its operations is ok', () => {
+  it('retries until one of its operations is ok', () => {
     // Each thread fails, crashes, succeeds, in turn.
     const calls = new Map<number, number>();
     const end = (_: unknown, { process }: { process: number }): Ending => {
@@ -193,7 +193,7 @@ describe('untilOk', () => {
     expect(untilOk(null)).toBe(null);
   });
 
-  it('does not mind the success of others', () => {
+  it('ignores the successes of other generators', () => {
     const end = ({ f }: { f: string }): Ending =>
       ended(f === 'other' ? 'ok' : 'fail', f === 'other' ? 3 : 10);
     const history = play(clients([{ f: 'other' }, limit(3, untilOk(repeat(a)))]), { end });

@@ -1,4 +1,4 @@
-/** `stagger`, `delay`, `timeLimit` and `sleep`: when operations begin. */
+/** `stagger`, `delay`, `timeLimit` and `sleep`: when operations are invoked. */
 import { describe, expect, it } from 'vitest';
 import { any } from './any.ts';
 import { delay } from './delay.ts';
@@ -19,30 +19,30 @@ function times(generator: Parameters<typeof clients>[0], options?: PlayOptions):
   return rows(play(clients(generator), options), ['timeNs']).flat() as number[];
 }
 
-/** Latencies one after another; the last goes on for ever. */
+/** Successive latencies; the last one repeats forever. */
 function latencies(...nanoseconds: readonly number[]): () => Ending {
   let calls = 0;
   return () => ({ type: 'ok', latencyNs: nanoseconds[Math.min(calls++, nanoseconds.length - 1)]! });
 }
 
 describe('delay', () => {
-  it('keeps equal gaps over all threads', () => {
+  it('spaces operations evenly across all threads', () => {
     expect(times(limit(4, delay(7, repeat(a))))).toEqual([0, 7, 14, 21]);
   });
 
-  it('starts as soon as a thread is free where all are busy', () => {
+  it('invokes as soon as a thread is free if all are busy', () => {
     // Three threads, ten nanoseconds each: slots 9, 12 and 15 find every thread busy.
     expect(times(limit(6, delay(3, repeat(a))), { concurrency: 3 })).toEqual([0, 3, 6, 10, 13, 16]);
   });
 
-  it('catches up afterwards, so that the rate is kept', () => {
+  it('catches up afterwards to maintain the rate', () => {
     const end = latencies(10, 1);
     expect(times(limit(8, delay(3, repeat(a))), { concurrency: 1, end })).toEqual([
       0, 10, 11, 12, 13, 15, 18, 21,
     ]);
   });
 
-  it('makes good no more than 100 ms of a long stall', () => {
+  it('catches up on at most 100 ms of a long stall', () => {
     const end = latencies(SECOND, 1);
     const begun = times(limit(200, delay(10_000_000, repeat(a))), { concurrency: 1, end });
     const burst = begun.filter((timeNs) => timeNs >= SECOND && timeNs < SECOND + 1_000_000);
@@ -51,7 +51,7 @@ describe('delay', () => {
 });
 
 describe('stagger', () => {
-  it('keeps the rate, whatever the concurrency', () => {
+  it('maintains the rate at any concurrency', () => {
     for (const concurrency of [2, 10]) {
       const begun = times(limit(2000, stagger(20, repeat(a))), { concurrency, seed: 3 });
       expect(begun.at(-1)! / 2000).toBeGreaterThan(18.5);
@@ -59,7 +59,7 @@ describe('stagger', () => {
     }
   });
 
-  it('draws gaps between nothing and twice the mean', () => {
+  it('samples gaps between zero and twice the mean', () => {
     const begun = times(limit(2000, stagger(1000, repeat(a))), { concurrency: 20 });
     const gaps = begun.slice(1).map((timeNs, i) => timeNs - begun[i]!);
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
@@ -69,7 +69,7 @@ describe('stagger', () => {
     expect(short / gaps.length).toBeLessThan(0.3);
   });
 
-  it('starves nobody beside another stagger', () => {
+  it('does not starve another stagger', () => {
     const both = any(stagger(3 * SECOND, repeat(a)), stagger(5 * SECOND, repeat(b)));
     const made = rows(play(clients(limit(1000, both))), ['f', 'timeNs']) as [string, number][];
     const meanGap = (f: string) => {
@@ -82,7 +82,7 @@ describe('stagger', () => {
     expect(meanGap('b')).toBeLessThan(5.5);
   });
 
-  it('is the same for the same seed, and another for another', () => {
+  it('is determined by the seed', () => {
     const generator = limit(50, stagger(1000, repeat(a)));
     expect(times(generator, { seed: 9 })).toEqual(times(generator, { seed: 9 }));
     expect(times(generator, { seed: 9 })).not.toEqual(times(generator, { seed: 8 }));
@@ -90,7 +90,7 @@ describe('stagger', () => {
 });
 
 describe('timeLimit', () => {
-  it('gives way at its end, each limit with its own clock', () => {
+  it('yields to the next generator at its deadline, each limit with its own clock', () => {
     const both = [timeLimit(20, repeat(a)), timeLimit(10, repeat(b))];
     expect(rows(play(clients(both), { concurrency: 3 }), ['timeNs', 'f'])).toEqual([
       [0, 'a'],
@@ -105,7 +105,7 @@ describe('timeLimit', () => {
     ]);
   });
 
-  it('lets nothing begin early that follows it', () => {
+  it('does not let the next generator start early', () => {
     const made = rows(play(clients([timeLimit(50, delay(30, repeat(a))), b])), ['timeNs', 'f']);
     expect(made).toEqual([
       [0, 'a'],
@@ -119,11 +119,11 @@ describe('timeLimit', () => {
     expect(times(late, { concurrency: 1 })).toEqual([100, 110]);
   });
 
-  it('ends at once when its generator does', () => {
+  it('ends as soon as its generator is exhausted', () => {
     expect(times([timeLimit(SECOND, a), b])).toEqual([0, 0]);
   });
 
-  it('ends though its generator waits for a thread', () => {
+  it('ends even if its generator is waiting for a thread', () => {
     const slow = (): Ending => ({ type: 'ok', latencyNs: 100 });
     const made = play(clients([timeLimit(50, repeat(a)), b]), { concurrency: 1, end: slow });
     expect(rows(made, ['timeNs', 'f'], 1)).toEqual([
@@ -134,14 +134,14 @@ describe('timeLimit', () => {
 });
 
 describe('sleep', () => {
-  it('keeps one thread busy, unrecorded, and leaves the others alone', () => {
+  it('occupies one thread without being recorded, and does not affect the others', () => {
     const history = play(clients([sleep(35), repeat(a, 4)]));
     expect(rows(history, ['timeNs']).flat()).toEqual([0, 10, 20, 30]);
     expect(history.fs).toEqual(['a']);
     expect(new Set(rows(history, ['thread']).flat()).size).toBe(1);
   });
 
-  it('holds up the end of the run', () => {
+  it('delays the end of the run', () => {
     const made = rows(play(clients([a, sleep(100), b]), { concurrency: 1 }), ['timeNs', 'f'], 1);
     expect(made).toEqual([
       [0, 'a'],

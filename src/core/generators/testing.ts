@@ -7,7 +7,7 @@ import type { CompletionType } from '../op.ts';
 import { type PlanOp, planOf } from '../plan.ts';
 import type { Ending } from './play.ts';
 
-/** Every operation ends like this after ten nanoseconds. */
+/** Completes every operation with this outcome after ten nanoseconds. */
 export function always(type: CompletionType): () => Ending {
   return () => ended(type);
 }
@@ -16,7 +16,7 @@ export function ended(type: CompletionType, latencyNs = 10): Ending {
   return type === 'fail' ? { type, error: 'unavailable', latencyNs } : { type, latencyNs };
 }
 
-/** A nemesis of these operations, which always takes effect. */
+/** A nemesis that handles these operations and always takes effect. */
 export function idleNemesis(...fs: readonly string[]): Nemesis {
   return {
     name: 'idle',
@@ -32,7 +32,7 @@ export function idleNemesis(...fs: readonly string[]): Nemesis {
 
 type Column = 'timeNs' | 'thread' | 'f' | 'key' | 'value';
 
-/** Invocations in order, some columns of each. */
+/** Selected fields of the invocations, in order. */
 export function rows(history: History, columns: readonly Column[], concurrency = 2): unknown[][] {
   return planOf(history, concurrency).ops.map((op: PlanOp) => columns.map((column) => op[column]));
 }

@@ -1,10 +1,12 @@
-/** Who does it: `onThreads`, `clients`, `nemesis`, `reserve`, `eachThread`, `eachProcess`, `processLimit`. */
+/**
+ * Thread routing: `onThreads`, `clients`, `nemesis`, `reserve`, `eachThread`, `eachProcess`, `processLimit`.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NEMESIS_THREAD } from '../context.ts';
 import type { GeneratorLike } from '../generator.ts';
 import { planOf } from '../plan.ts';
-import { asked } from './ask.ts';
+import { nextOp } from './ask.ts';
 import { delay } from './delay.ts';
 import { eachProcess } from './each-process.ts';
 import { eachThread } from './each-thread.ts';
@@ -26,7 +28,7 @@ function numbers(f: string): GeneratorLike {
   return Array.from({ length: 100 }, (_, value) => ({ f, value }));
 }
 
-/** Latencies that differ, but are the same at each run. */
+/** Varied but deterministic latencies. */
 function uneven(): () => Ending {
   let calls = 0;
   return () => ended('ok', 1 + ((calls++ * 7919) % 23));
@@ -63,7 +65,7 @@ describe('onThreads', () => {
     expect(onThreads(() => true, null)).toBe(null);
   });
 
-  it('tells nothing of other threads', () => {
+  it('does not forward the events of other threads', () => {
     const generator = onThreads((thread) => thread === 0, limit(3, untilOk(repeat(a))));
     const end = ({ f }: { f: string }): Ending => ended(f === 'b' ? 'ok' : 'fail', f === 'b' ? 1 : 10);
     const history = play([onThreads((thread) => thread === 1, b), generator], { end });
@@ -86,13 +88,13 @@ describe('clients and nemesis', () => {
     }
   });
 
-  it('are nothing of nothing', () => {
+  it('are empty for an empty generator', () => {
     expect([clients(null), nemesis(null), clients(null, null)]).toEqual([null, null, null]);
   });
 });
 
 describe('reserve', () => {
-  it('gives everything to the default where nothing is reserved', () => {
+  it('gives all threads to the default if none are reserved', () => {
     const made = rows(
       play(limit(3, clients(reserve([], numbers('a')))), { concurrency: 3 }),
       ['f', 'value'],
@@ -145,14 +147,14 @@ describe('reserve', () => {
     );
   });
 
-  it('tells a range only of its own threads', () => {
+  it('sends a range only the events of its own threads', () => {
     const end = ({ f }: { f: string }): Ending => ended(f === 'a' ? 'fail' : 'ok', 3);
     const ranges = reserve([[1, limit(4, untilOk(repeat(a)))]], limit(4, repeat(b)));
     const made = rows(play(clients(ranges), { end }), ['f']).flat();
     expect(made.filter((f) => f === 'a')).toHaveLength(4);
   });
 
-  it('moves on when all ranges are exhausted, and refuses too few threads', () => {
+  it('ends when all ranges are exhausted, and rejects too few threads', () => {
     const made = rows(play(clients([reserve([[1, a]], null), b])), ['f']).flat();
     expect(made).toEqual(['a', 'b']);
     expect(() => play(clients(reserve([[2, repeat(a)]], repeat(b))))).toThrow(
@@ -169,7 +171,7 @@ describe('eachThread', () => {
     expect(made.slice(3).sort()).toEqual([0, 1, 2].map((thread) => [10, 'b', thread]));
   });
 
-  it('goes at the pace of each thread, and of the soonest copy', () => {
+  it('runs each copy at the pace of its thread, earliest first', () => {
     const paced = eachThread(delay(30, [a, a, a]));
     const end = ({ f }: { f: string }, { process }: { process: number }): Ending =>
       ended('ok', f === 'a' && process === 0 ? 45 : 1);
@@ -178,15 +180,15 @@ describe('eachThread', () => {
     expect(made.filter(([thread]) => thread === 0).map(([, timeNs]) => timeNs)).toEqual([0, 45, 90]);
   });
 
-  it('ends when every copy has ended', () => {
+  it('ends when every copy is exhausted', () => {
     expect(
-      asked(
+      nextOp(
         eachThread(() => null),
         contextWithBusy([]),
       ),
     ).toBe(null);
     expect(
-      asked(
+      nextOp(
         eachThread(() => null),
         contextWithBusy([1]),
       ),
@@ -194,7 +196,7 @@ describe('eachThread', () => {
     expect(eachThread(null)).toBe(null);
   });
 
-  it('tells each copy only of its thread', () => {
+  it('sends each copy only the events of its thread', () => {
     const end = (_: unknown, { process }: { process: number }): Ending =>
       ended(process === 0 ? 'ok' : 'fail');
     const made = rows(play(clients(eachThread(limit(3, untilOk(repeat(a))))), { end }), ['thread']).flat();
@@ -204,7 +206,7 @@ describe('eachThread', () => {
 });
 
 describe('eachProcess', () => {
-  it('begins again with every new process', () => {
+  it('restarts for every new process', () => {
     const endings = (process: number) => (process < 4 ? 'info' : 'ok');
     const end = (_: unknown, { process }: { process: number }): Ending => ended(endings(process));
     const history = play(clients(eachProcess([a, b])), { end });
@@ -231,7 +233,7 @@ describe('processLimit', () => {
     return [...history].filter((op) => op.type === 'invoke').map((op) => [op.process, op.value]);
   }
 
-  it('ends when more processes could have run', () => {
+  it('ends when the process limit could be exceeded', () => {
     const made = invoked(5);
     expect(made.map(([, value]) => value)).toEqual([0, 1, 2, 3, 4]);
     expect(made.map(([process]) => process).sort()).toEqual([0, 1, 2, 3, 4]);
@@ -243,11 +245,11 @@ describe('processLimit', () => {
     expect(history.length).toBe(2 * 4);
   });
 
-  it('uses the first threads where there are too many', () => {
+  it('uses only the first threads if there are too many', () => {
     expect(invoked(1)).toEqual([[0, 0]]);
   });
 
-  it('has no end while nothing crashes', () => {
+  it('never ends if no process crashes', () => {
     const generator = limit(30, processLimit(2, repeat(a)));
     expect(play(clients(generator), { concurrency: 5 }).length).toBe(60);
     expect([processLimit(2, null), processLimit(0, a)]).toEqual([null, null]);

@@ -1,4 +1,4 @@
-/** What the interpreter makes of clients, good and bad. */
+/** How the interpreter handles correct and faulty clients. */
 import { describe, expect, it } from 'vitest';
 import { FaultlineError } from '../errors.ts';
 import { delay } from '../generators/delay.ts';
@@ -11,7 +11,7 @@ const read = { f: 'read', value: 'argument' };
 const oneThread = { concurrency: 1 };
 const TIMEOUT_NS = 1_000_000;
 
-/** Answers each call after ten nanoseconds, one completion after another. */
+/** Completes each call after ten nanoseconds, with the given completions in order. */
 function answering(...completions: readonly Completion[]): Stage {
   const stage: Stage = new Stage(({ done }: Call) => {
     const completion = completions[stage.calls.length - 1]!;
@@ -21,14 +21,14 @@ function answering(...completions: readonly Completion[]): Stage {
 }
 
 describe('a client', () => {
-  it('is opened when first needed, on the node of its thread, and closed at the end', async () => {
+  it('is opened lazily on the node of its thread, and closed at the end', async () => {
     const stage = new Stage();
     await stage.run(clients(repeat(read, 9)), { concurrency: 5 });
     expect(stage.opened.sort()).toEqual(['0@n1', '1@n2', '2@n3', '3@n1', '4@n2']);
     expect(stage.closed.sort()).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('may answer with a value, or else gives the argument again', async () => {
+  it("may complete with a value, which defaults to the invocation's", async () => {
     const stage = answering({ type: 'ok', value: 5 }, { type: 'ok' }, { type: 'fail', error: 'not-leader' });
     await stage.run(clients(repeat({ ...read, key: 'k' }, 3)), oneThread);
     const completions = [...stage.history].filter(({ type }) => type !== 'invoke');
@@ -39,7 +39,7 @@ describe('a client', () => {
     ]);
   });
 
-  it('may answer inside invoke', async () => {
+  it('may complete synchronously inside invoke', async () => {
     const stage = new Stage(({ done }) => done({ type: 'ok' }));
     await stage.run(clients(delay(7, repeat(read, 2))), oneThread);
     expect(stage.events).toEqual([
@@ -50,7 +50,7 @@ describe('a client', () => {
     ]);
   });
 
-  it('answers only once', async () => {
+  it('completes only once', async () => {
     const stage: Stage = new Stage(({ done }) => {
       stage.time.after(10, () => done({ type: 'ok' }));
       stage.time.after(12, () => done({ type: 'info', error: 'timeout' }));
@@ -66,7 +66,7 @@ describe('a client', () => {
 });
 
 describe('a process', () => {
-  it('goes on after ok and after a definite failure', async () => {
+  it('continues after ok and after a definite failure', async () => {
     const stage = answering({ type: 'fail', error: 'unavailable' }, { type: 'ok' });
     await stage.run(clients(repeat(read, 2)), oneThread);
     expect(stage.events.map(([, process, type]) => [process, type])).toEqual([
@@ -78,7 +78,7 @@ describe('a process', () => {
     expect(stage.opened).toEqual(['0@n1']);
   });
 
-  it('never invokes again after info: its thread goes on under a new number, with a new client', async () => {
+  it('is retired after info: its thread continues as a new process with a new client', async () => {
     const stage = answering({ type: 'info', error: 'crash' }, { type: 'ok' });
     await stage.run(clients(repeat(read, 2)), { concurrency: 1 });
     expect(stage.events).toEqual([
@@ -91,7 +91,7 @@ describe('a process', () => {
     expect(stage.closed).toEqual([0, 1]);
   });
 
-  it('keeps its thread, so the number says which', async () => {
+  it('keeps its thread, which its number identifies', async () => {
     const stage: Stage = new Stage(({ done }) => stage.time.after(10, () => done({ type: 'info' })));
     await stage.run(clients(repeat(read, 30)), { concurrency: 4 });
     const nodeOf = (process: number) => `n${((process % 4) % 3) + 1}`;
@@ -103,7 +103,7 @@ describe('a process', () => {
     expect(new Set(invoked).size).toBe(30);
   });
 
-  it('is retired by a failure that proves nothing', async () => {
+  it('is retired by an indefinite failure', async () => {
     const stage = answering(
       { type: 'fail', error: 'timeout' },
       { type: 'fail' },
@@ -118,8 +118,8 @@ describe('a process', () => {
   });
 });
 
-describe('an operation without an answer', () => {
-  it('is info at its deadline, and a late answer changes nothing', async () => {
+describe('an operation without a response', () => {
+  it('becomes info at its deadline, and a late response is ignored', async () => {
     const stage: Stage = new Stage(({ done, process }) => {
       if (process === 0) stage.time.after(TIMEOUT_NS + 5, () => done({ type: 'ok' }));
       else stage.time.after(10, () => done({ type: 'ok' }));
@@ -136,7 +136,7 @@ describe('an operation without an answer', () => {
     expect(stage.closed).toEqual([0, 1]);
   });
 
-  it('times out in its turn, however many there are', async () => {
+  it('times out in deadline order, however many are pending', async () => {
     const stage = new Stage(() => {});
     await stage.run(clients(delay(300, repeat(read, 3000))), { concurrency: 5000 });
     const timeouts = [...stage.history].filter(({ error }) => error === 'timeout');
@@ -145,7 +145,7 @@ describe('an operation without an answer', () => {
     );
   });
 
-  it('that is answered at its deadline was answered in time', async () => {
+  it('does not time out if the response arrives exactly at its deadline', async () => {
     const stage: Stage = new Stage(({ done }) => stage.time.after(TIMEOUT_NS, () => done({ type: 'ok' })));
     await stage.run(clients(read));
     expect(stage.events.at(-1)).toEqual([TIMEOUT_NS, expect.any(Number), 'ok']);
@@ -161,7 +161,7 @@ describe('a client that throws', () => {
     return stage;
   }
 
-  it('is info, for the operation may have begun', async () => {
+  it('yields info, because the operation may have taken effect', async () => {
     const stage = throwing(new Error('boom'));
     await stage.run(clients(repeat(read, 2)), oneThread);
     expect(stage.events).toEqual([
@@ -172,7 +172,7 @@ describe('a client that throws', () => {
     ]);
   });
 
-  it('after its answer has answered', async () => {
+  it('after completing keeps its completion', async () => {
     const stage = new Stage(({ done }) => {
       done({ type: 'ok' });
       throw new Error('too late');
@@ -184,7 +184,7 @@ describe('a client that throws', () => {
     ]);
   });
 
-  it('while it is opened or closed does no more harm', async () => {
+  it('on open or close does not end the run', async () => {
     const stage = new Stage(({ done }) => done({ type: 'info' }));
     const open = stage.client.bind(stage);
     let opened = 0;
@@ -201,16 +201,16 @@ describe('a client that throws', () => {
     ]);
   });
 
-  it('because the harness is in trouble ends the run', async () => {
+  it('a harness error ends the run', async () => {
     const trouble = new FaultlineError('nondeterminism', 'Date.now was called inside the simulator');
     await expect(throwing(trouble).run(clients(read), oneThread)).rejects.toBe(trouble);
   });
 });
 
-describe('a completion that is none', () => {
+describe('an invalid completion', () => {
   const message = /^The client completed .*"f":"read".* with .*; its type must be ok, fail or info\.$/;
 
-  it('is the fault of the client, and names the operation', async () => {
+  it('is reported as a client bug, with the operation', async () => {
     for (const nonsense of [{ type: 'invoke' }, {}, undefined, 'ok']) {
       const stage = answering(nonsense as Completion);
       const run = stage.run(clients(read), oneThread);
@@ -219,7 +219,7 @@ describe('a completion that is none', () => {
     }
   });
 
-  it('comes to light though the client swallows every error', async () => {
+  it('is reported even if the client swallows every error', async () => {
     const swallowing = (later: boolean): Stage => {
       const stage: Stage = new Stage(({ done }) => {
         const attempt = () => {

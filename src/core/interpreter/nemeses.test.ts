@@ -1,4 +1,4 @@
-/** What the interpreter makes of nemeses: routing, effects, promises, failures. */
+/** How the interpreter handles nemeses: routing, effects, promises and failures. */
 import { describe, expect, it } from 'vitest';
 import type { Effect } from '../cluster.ts';
 import { any } from '../generators/any.ts';
@@ -18,7 +18,7 @@ function nemesis(name: string, invoke: (op: Invocation) => ReturnType<Nemesis['i
 const start = { f: 'start-cut', value: { nodes: ['n1'], shape: 'one' } };
 
 describe('a nemesis', () => {
-  it('gets the operations of its faults, and its effect becomes the completion', async () => {
+  it('receives the operations of its faults, and its effect becomes the completion', async () => {
     const cut = nemesis('cut', (op) => ({ count: op.f === 'start-cut' ? 3 : 7, evidence: { f: op.f } }));
     const kill = nemesis('kill', () => ({ count: 1, evidence: {} }));
     const stage = new Stage();
@@ -42,7 +42,7 @@ describe('a nemesis', () => {
     ]);
   });
 
-  it('that throws, now or later, failed, and its fault never took effect', async () => {
+  it('that throws, synchronously or not, has failed without effect', async () => {
     const now = nemesis('cut', () => {
       throw new Error('no iptables');
     });
@@ -58,7 +58,7 @@ describe('a nemesis', () => {
     }
   });
 
-  it('may take its time: virtual time stands still until it is done', async () => {
+  it('may be asynchronous: virtual time stops until it is done', async () => {
     const slow = nemesis('cut', async () => {
       for (let i = 0; i < 5; i++) await Promise.resolve();
       return { count: 1, evidence: {} };
@@ -71,7 +71,7 @@ describe('a nemesis', () => {
     expect(nemesisTimes).toEqual([0, 0]);
   });
 
-  it('may call back: time goes on meanwhile, and clients too', async () => {
+  it('may use a callback: time and clients continue meanwhile', async () => {
     const stage: Stage = new Stage();
     const slow = nemesis('cut', () => (done) => stage.time.after(25, () => done({ count: 1, evidence: {} })));
     await stage.run(clients(repeat({ f: 'read' }, 4), start), { nemeses: [slow], concurrency: 1 });
@@ -90,7 +90,7 @@ describe('a nemesis', () => {
     const hours = new Promise<Effect>((resolve) => {
       stage.time.after(3_600_000_000_000, () => resolve({ count: 1, evidence: {} }));
     });
-    // Here time does not stand still, as it does not for real.
+    // Time keeps running here, as in a real deployment.
     stage.time.hold = () => {};
     const interpreter = stage.interpreter(onNemesis(start), { nemeses: [nemesis('cut', () => hours)] });
     interpreter.start();
@@ -113,7 +113,7 @@ describe('a nemesis', () => {
 });
 
 describe('an operation for the nemesis', () => {
-  it('that none knows is an error of the generator', async () => {
+  it('that no nemesis handles is a generator error', async () => {
     const run = new Stage().run(any({ f: 'read' }), { concurrency: 0, nemeses: [nemesis('cut', effective)] });
     await expect(run).rejects.toThrow(
       /the nemesis cannot do read \(the nemeses know start-cut, stop-cut\); wrap client operations in/,
@@ -121,7 +121,7 @@ describe('an operation for the nemesis', () => {
     await expect(new Stage().run(onNemesis(start))).rejects.toThrow(/\(there is no nemesis\)/);
   });
 
-  it('that two claim is an error of theirs', () => {
+  it('that two nemeses handle is an error', () => {
     const nemeses = [nemesis('cut', effective), { ...nemesis('cut', effective), name: 'slice' }];
     expect(() => new Stage().interpreter(null, { nemeses })).toThrow(
       "The nemeses 'cut' and 'slice' both claim start-cut; rename one of them.",

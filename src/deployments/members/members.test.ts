@@ -1,4 +1,4 @@
-/** The operator who lets nodes leave and join, in a simulated cluster whose system answers as a test says. */
+/** The membership operator, in a simulated cluster with scripted responses. */
 import { expect, it } from 'vitest';
 import type { Effect } from '../../core/cluster.ts';
 import type { Eventual } from '../../core/eventual.ts';
@@ -7,13 +7,13 @@ import type { Target } from '../../env/target.ts';
 import { valueCodec } from '../../env/wire/value-codec.ts';
 import { SimCluster } from '../sim/cluster.ts';
 
-/** What the system says to its nth request, some milliseconds later; null: nothing. */
+/** The system's response to its nth request, a few milliseconds later; null for none. */
 type Answers = (n: number, request: string) => Completion['type'] | null;
 
 const ANSWER_MS = 10;
 
 class Stage {
-  /** `LEAVE n3 via n1`, at which millisecond. */
+  /** Each request, such as `LEAVE n3 via n1`, with its time in milliseconds. */
   readonly requests: [atMs: number, request: string][] = [];
   readonly cluster: SimCluster;
 
@@ -59,7 +59,7 @@ class Stage {
     return Math.round(this.cluster.time.nowNs() / 1e6);
   }
 
-  /** The effect, and when it came. */
+  /** The effect and its time. */
   async effect(eventual: Eventual<Effect>): Promise<[atMs: number, effect: Effect]> {
     let found: [number, Effect] | undefined;
     eventual((effect) => {
@@ -76,7 +76,7 @@ class Stage {
   }
 }
 
-it('does one change after another, and says how long they took', async () => {
+it('applies changes one at a time, and reports their durations', async () => {
   const stage = new Stage(() => 'ok');
   expect(await stage.effect(stage.members.leave(['n3', 'n1'], 1000))).toEqual([
     20,
@@ -96,7 +96,7 @@ it('does one change after another, and says how long they took', async () => {
   ]);
 });
 
-it('asks again, and somebody else, until it is done', async () => {
+it('retries through other nodes until the change is done', async () => {
   const stage = new Stage((n) => (['fail', null, 'info', 'ok'] as const)[n]!);
   const [atMs, { count }] = await stage.effect(stage.members.leave(['n1'], 5000));
   expect({ atMs, count }).toEqual({ atMs: 2180, count: 1 });
@@ -108,7 +108,7 @@ it('asks again, and somebody else, until it is done', async () => {
   ]);
 });
 
-it('answers in time, goes on meanwhile, and tells later of what was done', async () => {
+it('returns in time, continues in the background, and reports the result later', async () => {
   const stage = new Stage((n) => (n < 2 ? 'fail' : 'ok'));
   expect(await stage.effect(stage.members.leave(['n1'], 30))).toEqual([
     30,
@@ -121,7 +121,7 @@ it('answers in time, goes on meanwhile, and tells later of what was done', async
   expect(effect).toEqual({ count: 1, evidence: { left: ['n1'], joined: ['n1'], tookMs: 130 } });
 });
 
-it('brings a change to its end before it asks for the opposite', async () => {
+it('finishes a change before requesting the opposite one', async () => {
   const stage = new Stage((n) => (n < 2 ? null : 'ok'));
   await stage.effect(stage.members.leave(['n1'], 30));
   expect(await stage.effect(stage.members.join(['n1'], 100))).toEqual([
@@ -138,7 +138,7 @@ it('brings a change to its end before it asks for the opposite', async () => {
   ]);
 });
 
-it('lives on where the client of the target throws', async () => {
+it("survives an exception in the target's client", async () => {
   let isBroken = true;
   const stage = new Stage(() => {
     if (!isBroken) return 'ok';

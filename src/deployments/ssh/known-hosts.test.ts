@@ -48,7 +48,7 @@ describe('the key of a host', () => {
     expect(check(`${names} ssh-ed25519 ${ED25519}`, place)).toEqual({ state: 'unknown' });
   });
 
-  it('has changed where another of its type is expected', () => {
+  it('has changed if a different key of its type is expected', () => {
     const line = `# hosts\nexample.org ssh-ed25519 ${OTHER}`;
     expect(check(line, 'example.org')).toEqual({ state: 'changed', where: 'hosts, line 2' });
   });
@@ -68,12 +68,12 @@ describe('the key of a host', () => {
     expect(check(lines, 'a', ECDSA)).toEqual({ state: 'known' });
   });
 
-  it('is not trusted once it was revoked, whoever else trusts it', () => {
+  it('is not trusted once revoked, whatever other entries exist', () => {
     const lines = `a ssh-ed25519 ${ED25519}\n@revoked * ssh-ed25519 ${ED25519}`;
     expect(check(lines, 'a')).toEqual({ state: 'revoked', where: 'hosts, line 2' });
   });
 
-  it('is not vouched for by an authority, whose certificates are not read', () => {
+  it('is not trusted through a certificate authority, since certificates are not read', () => {
     const line = `@cert-authority *.example.org ssh-ed25519 ${OTHER}`;
     expect(check(line, 'n1.example.org')).toEqual({ state: 'certified', where: 'hosts, line 1' });
   });
@@ -84,7 +84,7 @@ function policy(name: string, known: KnownHosts | null) {
   return { host, port, known, sshArgs: host };
 }
 
-it('a host is asked for a key of the type by which it is known', () => {
+it('a host is asked for the key type under which it is known', () => {
   const known = new KnownHosts({ hosts: `a ecdsa-sha2-nistp256 ${ECDSA}` });
   expect(hostKeyAlgorithms(policy('a', known))[0]).toBe('ecdsa-sha2-nistp256');
   expect(hostKeyAlgorithms(policy('b', known))[0]).toBe('ssh-ed25519');
@@ -93,7 +93,7 @@ it('a host is asked for a key of the type by which it is known', () => {
 it.each([
   ['a', /^the host key of a is not known \(ssh-ed25519 SHA256:.*"ssh a".*--no-strict-host-key-checking$/],
   ['b:2222', /^the host key of b has changed .*hosts, line 1.*"ssh-keygen -R '\[b\]:2222'"/],
-])('the refusal of %s says what to do', (place, message) => {
+])('the rejection of %s includes advice', (place, message) => {
   const known = new KnownHosts({ hosts: `[b]:2222 ssh-ed25519 ${OTHER}` });
   const key = Buffer.from(ED25519, 'base64');
   expect(hostKeyError(policy(place, known), key)?.message).toMatch(message);
@@ -104,7 +104,7 @@ it.each([
   ['a', { host: 'a' }],
   ['root@10.0.0.1:2222=192.168.0.1', { user: 'root', host: '10.0.0.1', port: 2222, address: '192.168.0.1' }],
   ['[fe80::1]:2222', { host: 'fe80::1', port: 2222 }],
-])('the host %s is understood', (text, name) => expect(parseHostName(text)).toEqual({ text, ...name }));
+])('the host %s is parsed', (text, name) => expect(parseHostName(text)).toEqual({ text, ...name }));
 
 it.each([
   '',
@@ -119,6 +119,6 @@ it.each([
   '$(id)@a',
   'a=b',
   'a\nb',
-])('the host %j is refused', (text) =>
+])('the host %j is rejected', (text) =>
   expect(() => parseHostName(text)).toThrow(/is not a valid host; write/),
 );

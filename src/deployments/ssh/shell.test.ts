@@ -1,10 +1,10 @@
-/** What a real shell makes of our words: exactly the words, and nothing more. */
+/** Shell quoting, checked against a real shell. */
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { shellCommand, shellScript, shellWord } from './shell.ts';
 
-/** The arguments of a program that a login shell has started for us. */
+/** The arguments that a program receives through a login shell. */
 function argumentsOf(argv: readonly string[]): string[] {
   const output = execFileSync('sh', ['-c', shellCommand(argv)], { encoding: 'utf8' });
   return output.split('\0').slice(0, -1);
@@ -31,7 +31,7 @@ const WORD = fc
   .array(fc.oneof(SIGNS, fc.string({ unit: 'binary', maxLength: 3 })), { maxLength: 8 })
   .map((parts) => parts.join('').replaceAll('\0', ''));
 
-it('every word arrives as it is, whatever is in it', () => {
+it('every argument arrives unchanged, whatever it contains', () => {
   fc.assert(
     fc.property(fc.array(WORD, { minLength: 1, maxLength: 5 }), (words) => {
       expect(argumentsOf(['printf', '%s\\0', ...words])).toEqual(words);
@@ -39,7 +39,7 @@ it('every word arrives as it is, whatever is in it', () => {
   );
 });
 
-it('so does every argument of a script, which a second shell reads', () => {
+it('every argument of a script survives a second shell', () => {
   fc.assert(
     fc.property(fc.array(WORD, { minLength: 1, maxLength: 5 }), (words) => {
       expect(argumentsOf(shellScript('printf "%s\\0" "$@"', words))).toEqual(words);
@@ -47,6 +47,6 @@ it('so does every argument of a script, which a second shell reads', () => {
   );
 });
 
-it('a zero byte, which no argument can hold, is refused', () => {
+it('a NUL byte, which no argument can contain, is rejected', () => {
   expect(() => shellWord('a\0b')).toThrow('zero byte');
 });

@@ -4,7 +4,7 @@ import { FaultlineError } from '../../core/errors.ts';
 import { REPRODUCTION_FORMAT } from '../../store/run-formats.ts';
 import { readStored } from '../../store/stored-json.ts';
 import { issueText } from '../../text/suite/markdown.ts';
-import type { SuiteOutcome, SuiteTrouble } from '../../views/suite.ts';
+import type { SuiteError, SuiteOutcome } from '../../views/suite.ts';
 import type { Context } from '../context.ts';
 import { outcomeOf } from './outcome.ts';
 import { SUITE_FILES, type SuiteStore } from './suite-store.ts';
@@ -13,7 +13,7 @@ export interface FinishRequest {
   readonly store: SuiteStore;
   readonly previous: SuiteOutcome | null;
   /** Errors that belong to no single seed. */
-  readonly errors: readonly SuiteTrouble[];
+  readonly errors: readonly SuiteError[];
   /** Work remains, and the suite can be resumed. */
   readonly interrupted: boolean;
 }

@@ -13,9 +13,9 @@ import {
   type GoneFailure,
   SUITE_VERSION,
   type SuiteCell,
+  type SuiteError,
   type SuiteFailure,
   type SuiteOutcome,
-  type SuiteTrouble,
 } from '../../views/suite.ts';
 import { type CheckedSeed, verdictOf } from '../verdict.ts';
 import { failureIdOf, isInvalid, kindsOf } from './failure-kind.ts';
@@ -30,7 +30,7 @@ export interface SuiteResults {
   /** What it is compared with. */
   readonly previous: SuiteOutcome | null;
   /** Errors that belong to no single seed. */
-  readonly errors: readonly SuiteTrouble[];
+  readonly errors: readonly SuiteError[];
   readonly interrupted: boolean;
 }
 
@@ -90,7 +90,7 @@ function greenCommitOf(
   return wasGreen && /^[0-9a-f]+$/.test(commit) && commit !== head.provenance.git ? commit : null;
 }
 
-function suiteVerdict(cells: readonly CellOutcome[], errors: readonly SuiteTrouble[]): Verdict {
+function suiteVerdict(cells: readonly CellOutcome[], errors: readonly SuiteError[]): Verdict {
   return mergeVerdicts([...cells.map(({ valid }) => valid), errors.length > 0 ? 'unknown' : true]);
 }
 
@@ -139,7 +139,7 @@ function cellOutcome(
   };
 }
 
-function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteTrouble {
+function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteError {
   return { where: `${cell}, seed number ${place + 1}`, sentence: trouble, reproduce };
 }
 

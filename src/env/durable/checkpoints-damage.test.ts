@@ -3,7 +3,7 @@ import { CorruptFileError } from './corrupt-file.ts';
 import { CheckpointProgram, ExpectedCheckpoint } from './testing/checkpoint-program.ts';
 import { Machine } from './testing/machine.ts';
 
-/** A full checkpoint and one that builds on it. */
+/** A full checkpoint and a delta. */
 function written(prefix = 'text'): {
   readonly files: ReadonlyMap<string, Uint8Array>;
   readonly kept: ExpectedCheckpoint;
@@ -31,29 +31,29 @@ function load(files: ReadonlyMap<string, Uint8Array>, { texts, possible }: Expec
   expect(program.isReady).toBe(true);
 }
 
-describe('damage to a checkpoint', () => {
+describe('checkpoint corruption', () => {
   const { files, kept } = written();
 
   function expectNoticed(file: string, content: Uint8Array): void {
     expect(() => load(new Map(files).set(file, content), kept)).toThrow(CorruptFileError);
   }
 
-  it('none: all is there', () => {
+  it('is not reported for intact files', () => {
     load(files, kept);
   });
 
-  it('of any byte is noticed', () => {
+  it('of any byte is detected', () => {
     for (const [file, content] of files)
       for (let at = 0; at < content.length; at++)
         expectNoticed(file, Object.assign(content.slice(), { [at]: content[at]! ^ (1 + (at % 255)) }));
   });
 
-  it('by a lost end is noticed, wherever the file is cut', () => {
+  it('by truncation is detected at any offset', () => {
     for (const [file, content] of files)
       for (let size = 0; size < content.length; size++) expectNoticed(file, content.subarray(0, size));
   });
 
-  it('by the loss of a file is noticed', () => {
+  it('by a missing file is detected', () => {
     const without = (lost: string) => new Map([...files].filter(([file]) => file !== lost));
     expect(() => load(without('state-000001'), kept)).toThrow(/state-000001 is missing/);
     expect(() => load(without('state-manifest'), kept)).toThrow(
@@ -61,7 +61,7 @@ describe('damage to a checkpoint', () => {
     );
   });
 
-  it('by a file of another time is noticed', () => {
+  it('by a stale file is detected', () => {
     const other = written('word').files.get('state-000001')!;
     expect(other.length).toBe(files.get('state-000001')!.length);
     expect(() => load(new Map(files).set('state-000001', other), kept)).toThrow(/is of another time/);

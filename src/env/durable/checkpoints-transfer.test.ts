@@ -26,7 +26,7 @@ class Side {
     this.program.save();
   }
 
-  /** Whether it counts now. */
+  /** Whether it was adopted. */
   adopt(incoming: IncomingCheckpoint): boolean | undefined {
     let answer: boolean | undefined;
     this.program.checkpoints.adopt(incoming, (isAdopted) => {
@@ -69,13 +69,13 @@ class Transfer {
 
 const sizes = fc.array(fc.nat(9000), { minLength: 1, maxLength: 9 });
 
-/** What happens to a range on its way, or to the two sides in between. */
+/** A fault that affects a range in transit, or either side between ranges. */
 const event = fc.record({
   length: fc.integer({ min: 1, max: 30_000 }),
   what: fc.constantFrom('arrives', 'arrives', 'arrives', 'comes again', 'sender saves', 'full disk', 'crash'),
 });
 
-it('brings a checkpoint to another node, whatever happens on the way', () => {
+it('transfers a checkpoint to another node despite faults', () => {
   const property = fc.property(sizes, fc.array(event), (first, events) => {
     const [from, to] = [new Side(1), new Side(2)];
     from.save(first);
@@ -102,7 +102,7 @@ it('brings a checkpoint to another node, whatever happens on the way', () => {
   fc.assert(property, { numRuns: 200 });
 });
 
-it('does not adopt what was damaged on the way', () => {
+it('does not adopt a checkpoint that was corrupted in transit', () => {
   const [from, to] = [new Side(1), new Side(2)];
   from.save([100, 100_000]);
   from.machine.settle();
@@ -115,7 +115,7 @@ it('does not adopt what was damaged on the way', () => {
   expect(to.machine.files().size).toBe(0);
 });
 
-it('lets a checkpoint that is being saved end before another is adopted', () => {
+it('finishes a save in progress before adopting another checkpoint', () => {
   const [from, to] = [new Side(1), new Side(2)];
   from.save([1, 2, 3]);
   from.machine.settle();

@@ -6,13 +6,13 @@ import { Machine } from './testing/machine.ts';
 
 interface Step {
   readonly texts: readonly string[];
-  /** So many callbacks come before the next step. */
+  /** The number of callbacks to run before the next step. */
   readonly callbacks: number;
   readonly saves: boolean;
   readonly isFull: boolean;
 }
 
-/** Some are so long that a checkpoint is written in several parts. */
+/** Some are long enough for a checkpoint to need several parts. */
 const text = fc
   .tuple(fc.string({ maxLength: 9 }), fc.constantFrom(1, 5000))
   .map(([word, n]) => word.repeat(n));
@@ -43,7 +43,7 @@ function live(machine: Machine, program: CheckpointProgram, steps: readonly Step
   expect(program.failures).toEqual([]);
 }
 
-it('leaves the old checkpoint or the new one, whenever the program dies or the power fails', () => {
+it('retains the old or the new checkpoint after a crash or power failure at any point', () => {
   const captures = { full: 0, partial: 0 };
   fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {

@@ -12,7 +12,7 @@ function slowCrc32(bytes: Uint8Array): number {
   return ~sum >>> 0;
 }
 
-it('gives the check value of the standard', () => {
+it('yields the standard check value', () => {
   expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
 });
 

@@ -18,12 +18,12 @@ const life = fc.record({
   callsUntilCrash: fc.nat(200),
 });
 
-/** All that was ever added, in order, and how many of that was answered for. */
+/** All additions in order, and how many of them were acknowledged. */
 class ExpectedJournal {
   added: { readonly name: string; readonly amount: number }[] = [];
   answered = 0;
 
-  /** The counters are as after one of the changes that were not answered for, or after the last that was. */
+  /** The counters must match the last acknowledged change, or a later unacknowledged one. */
   check(counters: Counters): void {
     const counts = new Map(NAMES.map((name) => [name, 0]));
     const isSame = () => NAMES.every((name) => counters.count(name) === counts.get(name));
@@ -57,7 +57,7 @@ function start(
   return started;
 }
 
-it('is where it was, whenever the program dies or the power fails', () => {
+it('recovers its state after a crash or power failure at any point', () => {
   const property = fc.property(fc.array(life, { minLength: 1, maxLength: 6 }), fc.nat(), (lives, seed) => {
     const machine = new Machine(seed);
     const truth = new ExpectedJournal();
@@ -82,7 +82,7 @@ it('is where it was, whenever the program dies or the power fails', () => {
   fc.assert(property, { numRuns: cases(300) });
 });
 
-it('keeps the journal short, and refuses to start without a part of it', () => {
+it('truncates the journal, and refuses to start if part of it is missing', () => {
   const machine = new Machine(1);
   const { counters } = start(machine, new ExpectedJournal());
   machine.settle();

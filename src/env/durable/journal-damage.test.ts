@@ -6,7 +6,7 @@ import { Machine } from './testing/machine.ts';
 interface Written {
   readonly files: ReadonlyMap<string, Uint8Array>;
   readonly truth: ExpectedJournal;
-  /** The last file, the end of its first frame and the beginning of its last one. */
+  /** The last file, the end of its first frame and the start of its last one. */
   readonly last: string;
   readonly firstFrameEnd: number;
   readonly lastFrameAt: number;
@@ -32,7 +32,7 @@ function written(prefix = 'text'): Written {
   return { files, truth, last, firstFrameEnd, lastFrameAt };
 }
 
-/** How many bytes of a torn end were cut off. */
+/** The number of bytes truncated from a torn tail. */
 function recover(files: ReadonlyMap<string, Uint8Array>, truth: ExpectedJournal, id = 'n1'): number {
   const machine = Machine.of(files);
   const program = new JournalProgram(machine, machine.boot('boot', id), truth);
@@ -45,13 +45,13 @@ function sameTruth({ texts, kept }: ExpectedJournal, durable: number): ExpectedJ
   return Object.assign(new ExpectedJournal(), { texts, kept, durable });
 }
 
-/** Cuts the last file behind its first frame: like this it was once, so that nobody can tell. */
+/** Truncates the last file after its first frame. That was once its real state, so it is undetectable. */
 function expectEarlier({ files, truth, last }: Written, size: number): void {
   const cut = new Map(files).set(last, files.get(last)!.subarray(0, size));
   recover(cut, sameTruth(truth, 0));
 }
 
-/** Nothing durable is missed in silence; only the last frame can be taken for a write that was cut short. */
+/** No durable record is lost silently; only the last frame can be mistaken for a torn write. */
 function expectNoticed(all: Written, file: string, change: (content: Uint8Array) => Uint8Array, at: number) {
   const { files, truth, last, lastFrameAt } = all;
   const damaged = new Map(files).set(file, change(files.get(file)!.slice()));
@@ -66,12 +66,12 @@ describe('damage', () => {
   const { files, truth } = all;
   const full = [...files].filter(([, content]) => content.length > 0);
 
-  it('none: all is there', () => {
+  it('is not reported for intact files', () => {
     expect(recover(files, truth)).toBe(0);
     expect(full.length).toBeGreaterThan(3);
   });
 
-  it('of any byte is noticed', () => {
+  it('of any byte is detected', () => {
     for (const [file, content] of full)
       for (let at = 0; at < content.length; at++)
         expectNoticed(
@@ -82,7 +82,7 @@ describe('damage', () => {
         );
   });
 
-  it('by a lost end is noticed, wherever the file is cut', () => {
+  it('by truncation is detected at any offset', () => {
     const { last, firstFrameEnd } = all;
     for (const [file, content] of full)
       for (let size = 0; size < content.length; size++)
@@ -90,7 +90,7 @@ describe('damage', () => {
         else expectNoticed(all, file, (bytes) => bytes.subarray(0, size), size);
   });
 
-  it('by the loss of any file is noticed, the last one included', () => {
+  it('by a missing file is detected, including the last one', () => {
     for (const file of files.keys()) {
       const rest = new Map(files);
       rest.delete(file);
@@ -98,7 +98,7 @@ describe('damage', () => {
     }
   });
 
-  it('by the files of another is noticed', () => {
+  it("by another node's files is detected", () => {
     expect(() => recover(files, truth, 'n2')).toThrow(/log-000002 belongs to n1\/log, and this is n2\/log/);
     const other = written('word').files;
     const mixed = new Map(files).set('log-000004', other.get('log-000004')!);

@@ -6,7 +6,7 @@ import { Machine } from './testing/machine.ts';
 
 interface Step {
   readonly texts: readonly string[];
-  /** So many callbacks come before the next step. */
+  /** The number of callbacks to run before the next step. */
   readonly callbacks: number;
   readonly drops: boolean;
   readonly isFull: boolean;
@@ -39,7 +39,7 @@ function live(machine: Machine, program: JournalProgram, steps: readonly Step[])
   expect(program.failures).toEqual([]);
 }
 
-it('keeps what it called durable, whenever the program dies or the power fails, also while it recovers', () => {
+it('retains durable records after a crash or power failure at any point, even during recovery', () => {
   fc.assert(
     fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {
       const machine = new Machine(seed);
@@ -57,14 +57,14 @@ it('keeps what it called durable, whenever the program dies or the power fails, 
   );
 });
 
-/** A scribe on a machine, ready to write. */
+/** A journal program on a machine, ready to write. */
 function scribeOn(machine: Machine, env = machine.boot()): JournalProgram {
   const program = new JournalProgram(machine, env, new ExpectedJournal());
   machine.settle();
   return program;
 }
 
-it('waits for space, and loses nothing by that', () => {
+it('waits for disk space without losing records', () => {
   const machine = new Machine(1);
   const program = scribeOn(machine);
   program.write('before');
@@ -82,7 +82,7 @@ it('waits for space, and loses nothing by that', () => {
   expect(program.journal.durable).toBe(101);
 });
 
-it('calls nothing durable any more once a sync has failed', () => {
+it('reports nothing as durable after a failed sync', () => {
   const machine = new Machine(1);
   const env = machine.boot();
   const program = scribeOn(machine, env);

@@ -7,7 +7,7 @@ import { Turn } from './turn.ts';
 
 const DEAF: ConnectionEvents = { onFrame() {}, onSign() {}, onMalformed() {}, onClose() {} };
 
-test('bytes of a message are a copy: whoever keeps them keeps nothing else', async () => {
+test('the bytes of a message are copied, so retaining them does not retain the chunk', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   const accepted = new Promise<Socket>((resolve) => server.once('connection', resolve));
   await new Promise((resolve) => server.once('listening', resolve));

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-test('asks with the first message, and again only after a quiet while', () => {
+test('pings with the first message, and again only after an interval', () => {
   watch.onSend();
   watch.onSend();
   expect(said).toEqual(['ask']);
@@ -24,7 +24,7 @@ test('asks with the first message, and again only after a quiet while', () => {
   expect(said).toEqual(['ask', 'ask']);
 });
 
-test('a line without a sign for a second is dead, one over which nothing is sent is not', () => {
+test('a connection is dead after a second without a reply, unless it is idle', () => {
   vi.advanceTimersByTime(60_000);
   watch.onSend();
   vi.advanceTimersByTime(999);
@@ -35,7 +35,7 @@ test('a line without a sign for a second is dead, one over which nothing is sent
   expect(said).toEqual(['ask', 'dead']);
 });
 
-test('a connection that is given up is not asked for any more', () => {
+test('an abandoned connection is no longer pinged', () => {
   watch.onSend();
   watch.stop();
   vi.advanceTimersByTime(60_000);

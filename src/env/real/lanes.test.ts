@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Lanes } from './lanes.ts';
 
-/** Lanes whose work ends when the test says so. */
+/** Lanes whose operations complete under the test's control. */
 class Bench {
   readonly begun: string[] = [];
   readonly #ends = new Map<string, () => void>();
@@ -20,7 +20,7 @@ class Bench {
 
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
-test('what comes together is one batch, and what comes while it runs the next', async () => {
+test('operations queued together form one batch, and later ones form the next', async () => {
   const { lanes, begun, end } = bound();
   for (const op of [1, 2]) lanes.addBatched('a', op);
   lanes.addBatched('b', 9);
@@ -31,7 +31,7 @@ test('what comes together is one batch, and what comes while it runs the next', 
   expect(begun).toEqual(['a:1+2', 'b:9', 'a:3+4']);
 });
 
-test('what runs alone waits for all before it in its lanes, and all after it wait', async () => {
+test('an exclusive operation waits for earlier ones in its lanes, and blocks later ones', async () => {
   const { bench, lanes, begun, end } = bound();
   lanes.addBatched('a', 1);
   lanes.addBatched('b', 2);
@@ -51,7 +51,7 @@ test('what runs alone waits for all before it in its lanes, and all after it wai
   expect(lanes.active()).toEqual([]);
 });
 
-test('a barrier waits for all lanes, and lanes that begin later wait for it', async () => {
+test('a barrier waits for all lanes, and blocks lanes created later', async () => {
   const { bench, lanes, begun, end } = bound();
   lanes.addBatched('a', 1);
   lanes.addBarrier('folder', () => bench.work('list'));
@@ -76,7 +76,7 @@ test('a barrier waits for all lanes, and lanes that begin later wait for it', as
   expect(begun.at(-1)).toBe('e:6');
 });
 
-test('a stop drops what has not begun and waits for what has', async () => {
+test('stop drops queued operations and waits for running ones', async () => {
   const { lanes, begun, end } = bound();
   lanes.addBatched('a', 1);
   await turn();

@@ -19,12 +19,12 @@ raft_term 7
 node_role{role="the \\"leader\\"",path="a\\\\b"} 1
 `;
 
-test('metrics are written as Prometheus reads them', () => {
+test('metrics use the Prometheus text format', () => {
   expect(exposition(METRICS)).toBe(TEXT);
   expect(snakeCase('commitIndex')).toBe('commit_index');
 });
 
-test('they are served with the health, which says 503 where something is wrong', async () => {
+test('metrics are served with a health check, which returns 503 if unhealthy', async () => {
   let isHealthy = true;
   const monitored = { metrics: () => METRICS, health: () => ({ isHealthy, details: { role: 'leader' } }) };
   const port = await serveMetrics({ host: '127.0.0.1', port: 0 }, monitored);

@@ -1,4 +1,4 @@
-/** What only a real file system can break; the rest is in the conformance suite. */
+/** Failures specific to a real file system; the conformance suite covers the rest. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ function contentOf(file: string): Promise<number[]> {
   );
 }
 
-test('a full disk is ENOSPC, and no sync calls what failed to be written durable', async () => {
+test('a full disk is ENOSPC, and no sync reports a failed write as durable', async () => {
   symlinkSync('/dev/full', join(directory, 'data', 'full'));
   const answers: (DiskError | null)[] = [];
   disk.append('full', bytes(1), (error) => answers.push(error));
@@ -47,20 +47,20 @@ test('a full disk is ENOSPC, and no sync calls what failed to be written durable
   expect(answers).toEqual(['ENOSPC', 'ENOSPC', 'ENOSPC']);
 });
 
-test('an unwritten byte is reported by the next sync even where nobody asked for the answer of the write', async () => {
+test('a failed write is reported by the next sync even if the write had no callback', async () => {
   symlinkSync('/dev/full', join(directory, 'data', 'full'));
   disk.append('full', bytes(1));
   await contentOf('full').catch(() => {});
   expect(await errorOf((done) => disk.sync('full', done))).toBe('ENOSPC');
 });
 
-test('anything else that the system refuses is EIO', async () => {
+test('any other system error is EIO', async () => {
   mkdirSync(join(directory, 'data', 'folder'));
   expect(await errorOf((done) => disk.append('folder', bytes(1), done))).toBe('EIO');
   expect(await errorOf((done) => disk.sync('folder', done))).toBe('EIO');
 });
 
-test('more files than may be open at once are all written and read', async () => {
+test('reads and writes more files than may be open at once', async () => {
   const before = openFiles();
   for (let round = 0; round < 3; round++)
     for (let i = 0; i < 400; i++) disk.append(`f${i}`, bytes(round, i % 256));
@@ -71,7 +71,7 @@ test('more files than may be open at once are all written and read', async () =>
   expect(openFiles() - before).toBeLessThan(300);
 });
 
-test('what is on disk before is found, and files are closed by stop', async () => {
+test('existing files are found, and stop closes all files', async () => {
   disk.append('f', bytes(1, 2));
   await errorOf((done) => disk.sync('f', done));
   await disk.stop();
@@ -80,7 +80,7 @@ test('what is on disk before is found, and files are closed by stop', async () =
   expect(await contentOf('f')).toEqual([1, 2, 3]);
 });
 
-test('a file that was never opened can replace one that is open', async () => {
+test('an unopened file can be renamed over an open one', async () => {
   writeFileSync(join(directory, 'data', 'old'), 'x');
   disk.append('new', bytes(1));
   disk.rename('old', 'new');
@@ -88,7 +88,7 @@ test('a file that was never opened can replace one that is open', async () => {
   expect(await contentOf('new')).toEqual([120, 2]);
 });
 
-test('appends that were queued become one write', async () => {
+test('queued appends are coalesced into one write', async () => {
   const write = vi.spyOn(DiskFile.prototype, 'write');
   for (let i = 0; i < 100; i++) disk.append('f', bytes(i));
   expect((await contentOf('f')).length).toBe(100);
@@ -96,7 +96,7 @@ test('appends that were queued become one write', async () => {
   write.mockRestore();
 });
 
-test('a folder that cannot be made is a sentence', () => {
+test('a directory that cannot be created gives a clear error', () => {
   writeFileSync(join(directory, 'file'), '');
   expect(() => new RealDisk(join(directory, 'file', 'data'), (fn) => fn())).toThrow(
     /cannot make the data directory/,
@@ -146,7 +146,7 @@ function perform([kind, file, at, data]: Step, done: (error: DiskError | null) =
   else disk.rename(file, 'a', done);
 }
 
-test('any mix of operations, batched as they come, does what they would do one by one', async () => {
+test('any batched mix of operations is equivalent to running them one by one', async () => {
   const step = fc.tuple(
     fc.constantFrom('append', 'append', 'write', 'truncate', 'remove', 'rename'),
     fc.constantFrom('a', 'b'),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { RealTime } from './real-time.ts';
 
-test('a wake comes at its time or after, and only the last one that was asked for', async () => {
+test('a wake is never early, and only the latest request counts', async () => {
   const time = new RealTime();
   const woken: number[] = [];
   const dueNs = time.nowNs() + 5e6;
@@ -12,7 +12,7 @@ test('a wake comes at its time or after, and only the last one that was asked fo
   expect(woken[0]).toBeGreaterThanOrEqual(dueNs);
 });
 
-test('a wake that is due comes soon but not at once; Infinity cancels', async () => {
+test('a due wake fires soon but asynchronously; Infinity cancels it', async () => {
   const time = new RealTime();
   let isWoken = false;
   time.wakeAt(0, () => {
@@ -27,7 +27,7 @@ test('a wake that is due comes soon but not at once; Infinity cancels', async ()
   expect(count).toBe(0);
 });
 
-test('what already holds is not waited for, what comes to hold unannounced is noticed', async () => {
+test('runUntil returns at once if the condition holds, and otherwise polls it', async () => {
   const time = new RealTime();
   await time.runUntil(() => true);
   let isDone = false;
@@ -37,7 +37,7 @@ test('what already holds is not waited for, what comes to hold unannounced is no
   await time.runUntil(() => isDone);
 });
 
-test('what is thrown in a wake, in the question, or by a held promise ends the waiting', async () => {
+test('an error in a wake, the condition or a held promise ends the wait', async () => {
   const throwing = () => {
     throw new Error('on purpose');
   };
@@ -50,7 +50,7 @@ test('what is thrown in a wake, in the question, or by a held promise ends the w
   await expect(held.runUntil(() => false)).rejects.toThrow('held');
 });
 
-test('a failure before the waiting is not lost', async () => {
+test('a failure before the wait is not lost', async () => {
   const time = new RealTime();
   time.fail(new Error('early'));
   await expect(time.runUntil(() => false)).rejects.toThrow('early');

@@ -6,7 +6,7 @@ import type { Process } from './process.ts';
 const one = { name: 'one' } as unknown as Process;
 const two = { name: 'two' } as unknown as Process;
 
-it('gives events by time, and in order of scheduling at one time', () => {
+it('orders events by time, and then by scheduling order', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(20)), (times) => {
       const queue = new EventQueue();

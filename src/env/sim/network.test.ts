@@ -1,4 +1,4 @@
-/** Shaped links of the simulator, seen from the node at their end: what comes, how often, and when. */
+/** Traffic shaping in the simulator, seen from the receiver: what arrives, how often, and when. */
 import { expect, it } from 'vitest';
 import type { LinkShape } from '../../core/cluster.ts';
 import type { ShapeCounts } from '../../core/shape-counts.ts';
@@ -39,14 +39,14 @@ function sendOver(shape: LinkShape): Seen {
   return { arrivals, counts: link.unshape() };
 }
 
-it('a delay holds every message back, and keeps their order', () => {
+it('a delay applies to every message, and preserves order', () => {
   const { arrivals, counts } = sendOver({ delayMs: 100, jitterMs: 50 });
   expect(arrivals.map(({ n }) => n)).toEqual(Array.from({ length: COUNT }, (_, n) => n));
   expect(arrivals[0]!.atMs).toBeGreaterThan(100);
   expect(counts).toEqual({ delayed: COUNT, lost: 0, doubled: 0 });
 });
 
-it('losses and doubles are as many as it says', () => {
+it('the reported losses and duplicates match what arrives', () => {
   const { arrivals, counts } = sendOver({ lossRatio: 0.3, duplicateRatio: 0.3 });
   expect(counts.lost).toBeGreaterThan(20);
   expect(counts.doubled).toBeGreaterThan(20);
@@ -54,7 +54,7 @@ it('losses and doubles are as many as it says', () => {
   expect(new Set(arrivals.map(({ n }) => n)).size).toBe(COUNT - counts.lost);
 });
 
-it('a narrow link lets one message after the other through, and loses what would wait too long', () => {
+it('a bandwidth limit serializes messages, and drops those that would queue too long', () => {
   const { arrivals, counts } = sendOver({ bytesPerSecond: 100 });
   expect(arrivals.length).toBe(COUNT - counts.lost);
   expect(counts.lost).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-/** A world does one thing otherwise when it is told to, and all else as it would have. */
+/** An override changes one event of a simulation and leaves the rest unchanged. */
 import { describe, expect, it } from 'vitest';
 import type { WhatIf } from '../../core/what-if.ts';
 import type { Env } from '../env.ts';
@@ -23,7 +23,7 @@ function start(world: SimWorld, id: string, make: (env: Env<Message>) => (m: Mes
   });
 }
 
-/** n1 sends one message every 200 ms; the second and third meet a cut link. */
+/** n1 sends one message every 200 ms; the second and third hit a partition. */
 function arrivals(whatIf: WhatIf): Arrival[] {
   const world = new SimWorld({ seed: 4, nodes: ['n1', 'n2'], whatIf });
   const seen: Arrival[] = [];
@@ -59,23 +59,23 @@ const numbers = (all: readonly Arrival[]) => all.map(({ n }) => n);
 describe('what if', () => {
   const asItIs = arrivals({});
 
-  it('a message is lost: no other one is touched', () => {
+  it('dropping a message affects no other', () => {
     expect(numbers(asItIs)).toEqual([0, 3, 4]);
     expect(arrivals({ lost: [3] })).toEqual(asItIs.filter(({ n }) => n !== 3));
   });
 
-  it('a message is late', () => {
+  it('a message is delayed', () => {
     const late = arrivals({ late: { numbers: [3], byMs: 40 } });
     expect(numbers(late)).toEqual([0, 3, 4]);
     expect(late[1]!.atMs - asItIs[1]!.atMs).toBeCloseTo(40);
     expect(late[2]).toEqual(asItIs[2]);
   });
 
-  it('a message passes a cut link', () => {
+  it('a message is delivered through a partition', () => {
     expect(numbers(arrivals({ delivered: [2] }))).toEqual([0, 2, 3, 4]);
   });
 
-  it('a crash takes nothing away from a disk, and only from that one', () => {
+  it('a crash retains unsynced writes on the given disk only', () => {
     const world = new SimWorld({ seed: 1, nodes: ['n1', 'n2'], whatIf: { durable: ['n1'] } });
     const sizes = ['n1', 'n2'].map((id) => {
       const machine = world.machine(id);
@@ -86,7 +86,7 @@ describe('what if', () => {
     expect(sizes[1]![1]).not.toBe(100);
   });
 
-  it('no clock is off, and no fault moves one', () => {
+  it('clocks have no skew, and clock faults have no effect', () => {
     const world = new SimWorld({ seed: 8, nodes: ['n1', 'n2', 'n3'], whatIf: { trueClocks: true } });
     const clocks = world.nodes.map((node) => world.machine(node).clock);
     clocks[0]!.bump(5000);

@@ -8,8 +8,8 @@ const text = (inode: Inode | undefined) => new TextDecoder().decode(inode?.conte
 const bytes = (value: string) => new TextEncoder().encode(value);
 const random = (seed: number) => new KeyedRandom(seed, 'crash').at(0);
 
-describe('a file at a crash', () => {
-  it('keeps what was synced, whatever happens', () => {
+describe('a file after a crash', () => {
+  it('always retains synced data', () => {
     fc.assert(
       fc.property(
         fc.array(fc.string({ minLength: 1 })),
@@ -31,7 +31,7 @@ describe('a file at a crash', () => {
     );
   });
 
-  it('may lose everything unsynced, keep a prefix, or tear the last write: all are seen', () => {
+  it('may lose all unsynced data, retain a prefix, or tear the last write', () => {
     const outcomes = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const inode = new Inode();
@@ -45,7 +45,7 @@ describe('a file at a crash', () => {
     expect([...outcomes].some((each) => each.length % 4 !== 0)).toBe(true);
   });
 
-  it('restores overwritten and cut bytes when they were not synced', () => {
+  it('restores overwritten and truncated bytes if the change was not synced', () => {
     const inode = new Inode();
     inode.write(0, bytes('0123456789'));
     inode.synced(1);
@@ -56,7 +56,7 @@ describe('a file at a crash', () => {
     expect(text(inode)).toBe('0123456789');
   });
 
-  it('is not damaged in its last whole write, though a full disk has taken a part of one behind it', () => {
+  it('is not corrupted in its last complete write, even if a short write follows it', () => {
     const inode = new Inode();
     for (const each of ['first', 'last']) inode.write(inode.size, bytes(each));
     inode.write(inode.size, bytes('par'), false);
@@ -64,7 +64,7 @@ describe('a file at a crash', () => {
     expect(inode.damageable('flip')).toBe('first'.length);
   });
 
-  it('fills a gap with zeros, also over bytes that were cut off before', () => {
+  it('fills a gap with zeros, including previously truncated bytes', () => {
     const inode = new Inode();
     inode.write(0, bytes('secret'));
     inode.resize(1);
@@ -73,8 +73,8 @@ describe('a file at a crash', () => {
   });
 });
 
-describe('a damaged file', () => {
-  /** Written aside, synced and renamed: nothing of it can be a write cut short. */
+describe('a corrupted file', () => {
+  /** Written to a temporary file, synced and renamed, so no part of it can be a torn write. */
   const sealed = (content: string): Inode => {
     const inode = new Inode();
     inode.write(0, bytes(content));
@@ -83,7 +83,7 @@ describe('a damaged file', () => {
     return inode;
   };
 
-  it('is put back, unless the program has changed it since', () => {
+  it('is repaired, unless the program has changed it since', () => {
     const [mended, cut, grown] = [sealed('0123456789'), sealed('0123456789'), sealed('0123456789')];
     for (const inode of [mended, cut, grown]) inode.damage('truncate', 6, random(1));
     cut.resize(4);
@@ -92,7 +92,7 @@ describe('a damaged file', () => {
     expect([mended, cut, grown].map(text)).toEqual(['0123456789', '0123', '012345new']);
   });
 
-  it('is hit only where it was whole when it got its name', () => {
+  it('is corrupted only in the range that was complete when it was renamed', () => {
     const inode = sealed('0123456789');
     inode.resize(3);
     inode.write(3, bytes('abcdef'));
@@ -100,8 +100,8 @@ describe('a damaged file', () => {
   });
 });
 
-describe('names at a crash', () => {
-  it('a new name needs the folder synced', () => {
+describe('directory entries after a crash', () => {
+  it('a new entry needs a directory sync', () => {
     const storage = new Storage();
     storage.fileOrNew('a').write(0, bytes('1'));
     storage.file('a')!.synced(1);
@@ -109,7 +109,7 @@ describe('names at a crash', () => {
     expect(storage.list()).toEqual([]);
   });
 
-  it('a file whose rename was lost is not taken for whole', () => {
+  it('a file whose rename was lost is not considered complete', () => {
     const storage = new Storage();
     storage.fileOrNew('a.open').write(0, bytes('123'));
     storage.keepAll();
@@ -119,7 +119,7 @@ describe('names at a crash', () => {
     expect(storage.damage('truncate', random(1))).toBeNull();
   });
 
-  it('none is left after the disk was wiped, whatever had been synced', () => {
+  it('none remain after the disk is wiped, even if synced', () => {
     const storage = new Storage();
     for (const name of ['a', 'b']) storage.fileOrNew(name).write(0, bytes(name));
     storage.namesSynced(1);

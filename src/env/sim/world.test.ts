@@ -42,7 +42,7 @@ describe('the simulated world', () => {
     });
   }
 
-  it('gives the same trace for the same seed, and another for another', () => {
+  it('has a trace that is determined by the seed', () => {
     const traces = [1, 1, 2].map((seed) => {
       const each = world(seed);
       pingPong(each);
@@ -69,7 +69,7 @@ describe('the simulated world', () => {
     expect(a.trace.describe(at)).not.toMatch(/^fault/);
   });
 
-  it('keeps messages of one link in order, however long each takes', () => {
+  it('delivers the messages of a link in order, whatever their latencies', () => {
     const each = new SimWorld({ seed: 3, nodes: ['n1', 'n2'] });
     const seen: number[] = [];
     start(each, 'n2', () => (_, m) => void seen.push(m.n));
@@ -81,7 +81,7 @@ describe('the simulated world', () => {
     expect(seen).toEqual(Array.from({ length: 200 }, (_, n) => n));
   });
 
-  it('either loses or delivers late what met a cut, and counts it', () => {
+  it('drops or delays messages that hit a partition, and counts them', () => {
     const received = new Set<number>();
     for (let seed = 0; seed < 20; seed++) {
       const each = new SimWorld({ seed, nodes: ['n1', 'n2'] });
@@ -103,7 +103,7 @@ describe('the simulated world', () => {
     expect(received).toEqual(new Set([0, 1]));
   });
 
-  it('kills in the middle of a handler: what comes after in it has no effect', () => {
+  it('can kill inside a handler, whose remaining code has no effect', () => {
     const each = world();
     let received = 0;
     start(each, 'n2', () => () => void received++);
@@ -120,7 +120,7 @@ describe('the simulated world', () => {
     expect(each.machine('n1').process).toBeNull();
   });
 
-  it('holds what comes for a paused process and hands it over when it goes on', () => {
+  it('queues events for a paused process, and delivers them on resume', () => {
     const each = world();
     const seen: number[] = [];
     start(each, 'n2', () => (_, m) => void seen.push(m.n));
@@ -137,7 +137,7 @@ describe('the simulated world', () => {
     expect(seen).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('records a node that throws, and goes on without it', () => {
+  it('records a node that throws, and continues without it', () => {
     const each = world();
     start(each, 'n1', (env) => {
       env.after(1, () => {
@@ -149,7 +149,7 @@ describe('the simulated world', () => {
     expect(each.exits).toMatchObject([{ node: 'n1', reason: 'broken on purpose' }]);
   });
 
-  it('tells of each turn, and which one led to it', () => {
+  it('reports each turn with its cause', () => {
     const turns: Turn[] = [];
     const onTurn = (turn: Turn | null) => turn !== null && turns.push(turn);
     const each = new SimWorld({ seed: 1, nodes: ['n1', 'n2'], onTurn });
@@ -197,7 +197,7 @@ it('faults move the wall clock, and never the monotonic one', () => {
   expect(clock.wallMs(4e6)).toBe(Clock.EPOCH_MS + 10 + 6);
 });
 
-it('the guard refuses the global clock, timers and randomness while armed, and only then', () => {
+it('the guard rejects the global clock, timers and randomness only while armed', () => {
   const guard = new Guard();
   const uses = [
     () => Date.now(),

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { floatOf } from './float.ts';
 
-it('every number is made of its bits again', () => {
+it('every number round-trips through its bits', () => {
   const view = new DataView(new ArrayBuffer(8));
   const edges = [0, -0, Number.MIN_VALUE, Number.MAX_VALUE, Number.NEGATIVE_INFINITY, Number.NaN];
   fc.assert(

@@ -32,7 +32,7 @@ test('every split of a stream gives the same frames in the same order', () => {
   );
 });
 
-test('a frame includes its header, so that it can be sent on as it is', () => {
+test('a frame includes its header, so that it can be forwarded unchanged', () => {
   const bytes = stream([Uint8Array.of(1, 2), Uint8Array.of(3)]);
   const frames: number[][] = [];
   const reader = new FrameReader();
@@ -42,7 +42,7 @@ test('a frame includes its header, so that it can be sent on as it is', () => {
   expect(frames.length).toBe(2);
 });
 
-test('a wild length is malformed, whole or split', () => {
+test('an invalid length is malformed, whether or not the header is split', () => {
   const header = new Writer().u32(FRAME_BYTES_MAX + 1).bytesCopy();
   expect(() => new FrameReader().push(header, () => {})).toThrow(MalformedError);
   const reader = new FrameReader();

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Slab } from './slab.ts';
 
-it('gives copies that stay as they were, whatever is copied after them and becomes of the original', () => {
+it('returns copies that are unaffected by later copies and by changes to the original', () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 2000 }), { maxLength: 60 }), (ranges) => {
       const slab = new Slab();

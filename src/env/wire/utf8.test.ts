@@ -1,10 +1,10 @@
-/** `utf8Of` says what the encoder says. */
+/** `utf8Of` agrees with `TextEncoder`. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { textOfUtf8, utf8Of } from './utf8.ts';
 import { Writer } from './writer.ts';
 
-it('encodes any text as the encoder does', () => {
+it('encodes any text like TextEncoder', () => {
   const text = fc.oneof(
     fc.string(),
     fc.string({ unit: 'binary' }),
@@ -17,7 +17,7 @@ it('encodes any text as the encoder does', () => {
   );
 });
 
-it('a text is read again from the middle of other bytes', () => {
+it('a text is decoded from the middle of a buffer', () => {
   const texts = fc.oneof(fc.string({ maxLength: 50, size: 'max' }), fc.string({ unit: 'grapheme' }));
   fc.assert(
     fc.property(texts, (text) => {

@@ -1,4 +1,4 @@
-/** For tests: files with a text, read back at once. */
+/** Test helper: writes a text to a file and reads it as a history. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -19,7 +19,7 @@ export class Texts {
     return readHistory(this.fileOf(text, options.name), options);
   }
 
-  /** The sentence with which the text is refused, without the file; undefined where it is not. */
+  /** The error message for the text, without the file name; undefined if it is accepted. */
   errorMessageOf(text: string | Uint8Array, options: ReadOptions & { readonly name?: string } = {}) {
     const file = this.fileOf(text, options.name);
     try {
@@ -36,7 +36,7 @@ export class Texts {
   }
 }
 
-/** Operations in words: `0 invoke write 1`, `0 ok write 1 key x`. */
+/** Formats operations as `0 invoke write 1` or `0 ok write 1 key x`. */
 export function eventLines(history: History): string[] {
   return [...history].map(({ process, type, f, value, key, error }) =>
     [

@@ -1,4 +1,4 @@
-/** Where files are damaged, and where never, and what a repair puts back. */
+/** Which parts of a file are corrupted, which never are, and what a repair restores. */
 import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { FileCorruption } from './file-corruption.ts';
 const CONTENT = Buffer.alloc(20_000, 'x');
 const SAFE_BYTES = 16 * 1024;
 
-describe('damage to files at rest', () => {
+describe('corruption of files at rest', () => {
   let directory: string;
   let file: string;
   let corruption: FileCorruption;
@@ -20,15 +20,15 @@ describe('damage to files at rest', () => {
   });
   afterEach(() => rmSync(directory, { recursive: true }));
 
-  /** As programs replace a file: the name comes when the content is whole. */
+  /** An atomic replace: the file is renamed once its content is complete. */
   async function writeAside(): Promise<void> {
     writeFileSync(`${file}.new`, CONTENT);
-    // The kernel's stamps on files are some milliseconds wide.
+    // Kernel file timestamps have a granularity of a few milliseconds.
     await new Promise((resolve) => setTimeout(resolve, 50));
     renameSync(`${file}.new`, file);
   }
 
-  it('keeps away from the end of a file that is written to', () => {
+  it('avoids the tail of a file that is being written', () => {
     writeFileSync(file, CONTENT);
     for (let i = 0; i < 100; i++) {
       const damage = corruption.damage('flip')!;
@@ -68,12 +68,12 @@ describe('damage to files at rest', () => {
     expect(readFileSync(file)).toEqual(CONTENT);
   });
 
-  it('finds nothing in a file that is too short', () => {
+  it('skips a file that is too short', () => {
     writeFileSync(file, CONTENT.subarray(0, SAFE_BYTES));
     expect(corruption.damage('flip')).toBe(null);
   });
 
-  it('cuts a file that got its name when it was whole, again and again', async () => {
+  it('repeatedly truncates a file that was renamed into place', async () => {
     await writeAside();
     for (let i = 0; i < 3; i++) {
       const { offset, bytes } = corruption.damage('truncate')!;
@@ -84,7 +84,7 @@ describe('damage to files at rest', () => {
     }
   });
 
-  it('leaves alone what the program has written since', async () => {
+  it('does not overwrite what the program has written since', async () => {
     await writeAside();
     corruption.damage('truncate');
     appendFileSync(file, 'new');

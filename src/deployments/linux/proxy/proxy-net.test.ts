@@ -1,4 +1,4 @@
-/** Fault proxies between raw sockets: frames are numbers, so that loss, doubling and order show. */
+/** Fault proxies between raw sockets. Frames are numbered, to expose loss, duplication and reordering. */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { FRAME_HEADER_BYTES, FrameReader, writeFrame } from '../../../env/wire/frames.ts';
@@ -12,9 +12,9 @@ const HELLO = 1_000_000;
 let net: ProxyNet;
 let server: Server;
 let isUp: boolean;
-/** What came, by connection. */
+/** The received frames, by connection. */
 let received: number[][];
-/** Connections at the receiver that are open, and all senders. */
+/** The receiver's open connections, and all senders. */
 let accepted: Set<Socket>;
 let senders: Sender[];
 
@@ -81,14 +81,14 @@ function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, i) => i);
 }
 
-test('without a fault all frames come through, in order, however they are cut into chunks', async () => {
+test('without a fault, all frames arrive in order for any chunking', async () => {
   const sender = new Sender();
   sender.send(...upTo(5000));
   await until(() => received[0]?.length === 5001);
   expect(received).toEqual([[HELLO, ...upTo(5000)]]);
 });
 
-test('between ends that are far apart frames take their time, in order, and that is no fault', async () => {
+test('frames between distant nodes are delayed in order, which does not count as a fault', async () => {
   net.place(LINK, 50);
   const startMs = performance.now();
   const sender = new Sender();
@@ -99,14 +99,14 @@ test('between ends that are far apart frames take their time, in order, and that
   expect(net.delayed).toBe(0);
 });
 
-test('where the receiver is down the sender is hung up on', async () => {
+test('the sender is disconnected if the receiver is down', async () => {
   isUp = false;
   const sender = new Sender();
   await until(() => sender.closed);
   expect(received).toEqual([]);
 });
 
-test('an end of the receiver ends the sender, and the other way round', async () => {
+test('closing either end closes the other', async () => {
   const first = new Sender();
   await until(() => received[0]?.length === 1);
   for (const socket of accepted) socket.destroy();
@@ -118,7 +118,7 @@ test('an end of the receiver ends the sender, and the other way round', async ()
 });
 
 describe('a cut', () => {
-  test('drops frames and counts them, and ends what has lost some at the mend', async () => {
+  test('drops and counts frames, and on heal closes the connections that lost any', async () => {
     const sender = new Sender();
     sender.send(1);
     await until(() => received[0]?.length === 2);
@@ -134,7 +134,7 @@ describe('a cut', () => {
     expect(net.mend().count).toBe(0);
   });
 
-  test('that met nothing leaves the connection whole', async () => {
+  test('that dropped nothing leaves the connection open', async () => {
     const sender = new Sender();
     await until(() => received.length === 1);
     net.cut([LINK]);
@@ -144,7 +144,7 @@ describe('a cut', () => {
     expect(sender.closed).toBe(false);
   });
 
-  test('hides the end of either side until the mend', async () => {
+  test('hides a close by either side until it is healed', async () => {
     const sender = new Sender();
     const other = new Sender();
     await until(() => received.length === 2 && received.every((got) => got.length === 1));
@@ -158,7 +158,7 @@ describe('a cut', () => {
     expect(other.closed).toBe(false);
   });
 
-  test('of the other direction is another link', async () => {
+  test('does not affect the opposite direction', async () => {
     net.cut([{ from: 'n2', to: 'n1' }]);
     const sender = new Sender();
     sender.send(1);
@@ -168,7 +168,7 @@ describe('a cut', () => {
 });
 
 describe('a shape', () => {
-  test('delays, jitter and all, keep the order', async () => {
+  test('with delay and jitter preserves order', async () => {
     net.shape([LINK], { delayMs: 30, jitterMs: 20 });
     const sender = new Sender();
     const startMs = performance.now();
@@ -180,7 +180,7 @@ describe('a shape', () => {
     expect(net.unshape().count).toBe(0);
   });
 
-  test('loses and doubles whole frames, and says how many, but never a greeting', async () => {
+  test('drops, duplicates and counts whole frames, but never a handshake', async () => {
     net.shape([LINK], { lossRatio: 0.3, duplicateRatio: 0.3 });
     const sender = new Sender();
     sender.send(...upTo(1000));
@@ -196,7 +196,7 @@ describe('a shape', () => {
     expect(doubled).toBeGreaterThan(100);
   });
 
-  test('of bandwidth holds frames back', async () => {
+  test('with a bandwidth limit delays frames', async () => {
     net.shape([LINK], { bytesPerSecond: 100_000 });
     const sender = new Sender();
     const startMs = performance.now();
@@ -209,7 +209,7 @@ describe('a shape', () => {
     await until(() => received[0]?.length === 1002);
   });
 
-  test('of bandwidth makes the sender wait instead of keeping all in memory', async () => {
+  test('with a bandwidth limit applies backpressure instead of buffering everything', async () => {
     net.shape([LINK], { bytesPerSecond: 100_000 });
     const sender = new Sender();
     const to = new Writer();
@@ -222,7 +222,7 @@ describe('a shape', () => {
     expect(net.delayed).toBeLessThan(10);
   });
 
-  test('that is taken away lets what is under way arrive first', async () => {
+  test('that is removed delivers the frames in flight first', async () => {
     net.shape([LINK], { delayMs: 40 });
     const sender = new Sender();
     sender.send(1, 2);
@@ -234,7 +234,7 @@ describe('a shape', () => {
   });
 });
 
-test('a cut drops what is under way on a slow link', async () => {
+test('a partition drops the frames in flight on a slow link', async () => {
   net.shape([LINK], { delayMs: 10_000 });
   const sender = new Sender();
   sender.send(1, 2);
@@ -252,7 +252,7 @@ test('a reset breaks every connection of the link, and is counted', async () => 
   await until(() => senders.every((sender) => sender.closed) && accepted.size === 0);
 });
 
-test('what is not framed is hung up on', async () => {
+test('unframed data closes the connection', async () => {
   const sender = new Sender();
   sender.socket.write('GET / HTTP/1.1\r\n\r\n');
   await until(() => sender.closed);

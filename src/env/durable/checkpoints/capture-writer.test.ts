@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { Machine } from '../testing/machine.ts';
 import { CaptureWriter } from './capture-writer.ts';
 
-/** The most parts that one turn makes, where each takes a millisecond, and all else in a turn so long. */
+/**
+ * The most parts written in one turn, if each takes a millisecond and the rest of the turn takes this long.
+ */
 function partsInATurn(elseMs: number): number {
   const machine = new Machine(1);
   const count = { nowMs: 0, left: 100, inTurn: 0, most: 0 };

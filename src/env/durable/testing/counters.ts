@@ -1,6 +1,6 @@
 /**
- * A small program that keeps its state with `DurableState`: counters, and callers that are answered when what
- * they asked for is durable. The page docs/reference/durable-state.md is about it.
+ * A small program that uses `DurableState`: counters whose callers get a reply once their change is durable.
+ * It is the example in docs/reference/durable-state.md.
  */
 import { type Capture, type DurableEnv, DurableState, type Reader, wholeCapture } from '../../../index.ts';
 

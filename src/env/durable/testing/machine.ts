@@ -42,7 +42,7 @@ export class Machine {
     return machine;
   }
 
-  /** What is on the disk by now. */
+  /** The current content of the disk. */
   files(): Map<string, Uint8Array> {
     return new Map(this.storage.list().map((name) => [name, this.storage.file(name)!.content()]));
   }
@@ -98,7 +98,7 @@ export class Machine {
     return this.callsLeft > 0;
   }
 
-  /** Runs the next callback; false: there is none, or no power. */
+  /** Runs the next callback; false if there is none or the power is off. */
   step(): boolean {
     const next = this.hasPower ? this.#due.shift() : undefined;
     if (next === undefined) return false;
@@ -108,7 +108,7 @@ export class Machine {
     return true;
   }
 
-  /** Runs all that is due. */
+  /** Runs all due callbacks. */
   settle(): void {
     while (this.step());
   }
