@@ -119,7 +119,7 @@ function row(what: string, requests: Uint32Array, entries: number): Row {
 }
 
 const bench: Bench = {
-  about: `Share of ${REQUESTS} requests that are hits; Zipf's law over ${KEYS} keys, s as told.`,
+  about: `Share of ${REQUESTS} requests that are hits; Zipf's law over ${KEYS} keys, s as given.`,
   async measure() {
     const popular = zipf({ keys: KEYS, exponent: 0.99, count: REQUESTS });
     const flat = zipf({ keys: KEYS, exponent: 0.7, count: REQUESTS });

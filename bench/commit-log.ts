@@ -57,7 +57,7 @@ async function measured({ batch, flush, nodes: count, what, window }: Case): Pro
   try {
     const pace = await paceOf({ issue: load.send, window, cpuMs: nodes.cpuMs });
     const batches = batch === 1 ? '' : ` in batches of ${batch}`;
-    const written = { what: `${what}: ${window}${batches} under way`, figures: inMessages(pace, batch) };
+    const written = { what: `${what}: ${window}${batches} in flight`, figures: inMessages(pace, batch) };
     return what === CASES[0]!.what ? [written, await consumed(load, nodes.cpuMs)] : [written];
   } finally {
     await nodes.close();
@@ -140,7 +140,7 @@ async function peer(version: string): Promise<Row[]> {
       const issue = (_number: number, done: () => void) => stream.publish(payload, done);
       const pace = await paceOf({ issue, window, cpuMs: stream.cpuMs });
       rows.push({
-        what: `NATS JetStream ${version}, page cache: ${window} under way`,
+        what: `NATS JetStream ${version}, page cache: ${window} in flight`,
         figures: inMessages(pace, 1),
       });
     }

@@ -1,4 +1,4 @@
-/** What does reading a history of each format cost? JSON.parse, line by line, is the peer in the same run. */
+/** The cost of reading a history in each format. The baseline is JSON.parse line by line, in the same run. */
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -33,7 +33,7 @@ interface Call {
 
 type Lines = (call: Call) => string;
 
-/** How each format writes the beginning of an operation, and its end; sessions have one text for both. */
+/** How each format writes an invocation and a completion; session formats have one text for both. */
 const TEXTS: Readonly<Partial<Record<FormatName, readonly [invoked: Lines, ended: Lines]>>> = {
   jsonl: [(call) => ourLine('invoke', call), (call) => ourLine('ok', call)],
   'elle-json': [(call) => elleLine('invoke', call), (call) => elleLine('ok', call)],

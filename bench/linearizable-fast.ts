@@ -181,7 +181,7 @@ function row(make: (operations: number) => Subject, operations: number): Row {
   for (let i = 0; i < REPEATS; i++) {
     procedureMs.push(
       timedMs(() => {
-        if (checkFast(semantics, calls)?.legal !== true) throw new Error(`${subject.model} is not judged`);
+        if (checkFast(semantics, calls)?.legal !== true) throw new Error(`${subject.model} was not decided`);
         addedMb = Math.max(addedMb, usedMb() - beforeMb);
       }),
     );

@@ -82,7 +82,7 @@ async function rows(of: readonly Store[], window: number): Promise<Row[]> {
 const bench: Bench = {
   about:
     'Writes of 16 + 100 bytes to three nodes, fdatasync on a majority before the acknowledgement; in batches: what ' +
-    `comes while two are under way; ${SECONDS} s each, medians of ${REPEATS}, client included.`,
+    `comes while two are in flight; ${SECONDS} s each, medians of ${REPEATS}, client included.`,
   async measure() {
     const version = etcdVersion();
     if (version === null)

@@ -61,7 +61,7 @@ async function browsed(file: string): Promise<Record<string, number>> {
   }
 }
 
-/** Runs in the page: notes how long each redraw takes. */
+/** Runs in the page, and records the duration of each redraw. */
 const STOPWATCH = `
   const { timeline } = window.faultline;
   const draw = timeline.draw;

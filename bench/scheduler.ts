@@ -60,7 +60,7 @@ class Cluster {
     const id = `b${number}`;
     this.#begun.set(id, done);
     this.#submitter.submit(jobOf(id), (refusal) => {
-      if (refusal !== '') throw new Error(refusal ?? 'nobody knows what became of a job');
+      if (refusal !== '') throw new Error(refusal ?? 'the outcome of a job is unknown');
     });
   };
 
@@ -94,7 +94,7 @@ async function clusterRows(): Promise<Row[]> {
     const away: number[] = [];
     for (let i = 0; i < KILLS; i++) away.push(await cluster.failoverMs(1e9 + i));
     return [
-      { what: `${PER_S} jobs due each second, until they begin`, figures },
+      { what: `${PER_S} jobs due each second, until they start`, figures },
       {
         what: `coordinator killed, ${KILLS} times`,
         figures: { medianMs: median(away), maxMs: Math.max(...away) },
@@ -107,7 +107,7 @@ async function clusterRows(): Promise<Row[]> {
 
 const bench: Bench = {
   about:
-    'Jobs of 1 ms on three nodes, on the disks of a majority before they begin, client included; then the CPU time ' +
+    'Jobs of 1 ms on three nodes, on the disks of a majority before they start, client included; then the CPU time ' +
     'of one node for one job, from its submission to its end, while others wait.',
   measure: async () => [...(await clusterRows()), ...queueCosts()],
 };

@@ -1,7 +1,4 @@
-/**
- * Somebody is woken up by a failed run, and finds in a browser what broke, how to see it again, and since
- * when.
- */
+/** Investigating a failed run in a browser: what broke, how to reproduce it, and since when. */
 import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -23,7 +20,7 @@ import { hasBrowser, keepPictures, openBrowser, WIDTHS } from './browser/chromiu
 
 const POISON = '"><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
 const DAY_MS = 86_400_000;
-/** For a machine on which much else goes on. */
+/** Generous, for a loaded machine. */
 const TIMEOUT_MS = 20_000;
 
 describe.runIf(hasBrowser())('in a browser', () => {
@@ -31,7 +28,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
   const runsDir = path.join(home, 'runs');
   const index = new RunIndex(runsDir);
   const nemeses = async () => [partition];
-  /** Whatever a page complained of, or tried to open. */
+  /** Console errors and attempts to open anything, from any page. */
   const complaints: string[] = [];
   let browser: Browser;
   let server: Server;
@@ -73,7 +70,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     return page;
   }
 
-  it('the latest failure comes first, with the command that makes it again, and its report is one click away', async () => {
+  it('the latest failure comes first, with its reproduce command and a link to its report', async () => {
     const page = await open(url, { permissions: ['clipboard-read', 'clipboard-write'] });
     const alarm = page.locator('header.hero');
     expect(await alarm.boundingBox()).toMatchObject({ y: expect.toSatisfy((y: number) => y < 100) });
@@ -84,11 +81,11 @@ describe.runIf(hasBrowser())('in a browser', () => {
     await alarm.getByRole('link', { name: 'Report', exact: true }).click();
     await page.waitForURL(/report\.html$/);
     expect(await page.locator('.badge').first().textContent()).toContain('INVALID');
-    // Its own script runs, though it can reach nothing.
+    // The report's own script runs, in a sandbox.
     await expect.poll(() => page.locator('canvas').first().getAttribute('width')).not.toBeNull();
   });
 
-  it('runs are searched, filtered and ordered, and the address keeps it', async () => {
+  it('runs can be searched, filtered and sorted, and the URL retains the selection', async () => {
     const page = await open(url);
     await page.getByRole('combobox', { name: 'verdict' }).selectOption('valid');
     await page.waitForURL(/verdict=valid/);
@@ -102,7 +99,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     expect(await page.locator('.runs tbody tr').count()).toBe(1);
   });
 
-  it('two runs are ticked and compared', async () => {
+  it('two runs can be selected and compared', async () => {
     const page = await open(url);
     await page.getByRole('checkbox').nth(0).check();
     await page.getByRole('checkbox').nth(2).check();
@@ -113,7 +110,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     await keepPictures(page, 'comparison');
   });
 
-  it('a scenario tells since when it fails', async () => {
+  it('a scenario shows since when it has been failing', async () => {
     const page = await open(`${url}scenarios.html`);
     await page.locator('.scenario a').first().click();
     await page.waitForURL(/scenarios\//);
@@ -123,7 +120,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     await page.waitForURL(/runs\/.*seed42/);
   });
 
-  it('a run that is under way is followed to its end', async () => {
+  it('a run in progress is followed to its end', async () => {
     const dir = await store(8, {
       valid: true,
       isUnderWay: true,
@@ -147,7 +144,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     rmSync(dir, { recursive: true });
   });
 
-  it('all can be read and selected without scripts', async () => {
+  it('everything can be read and selected without JavaScript', async () => {
     const page = await open(url, { javaScriptEnabled: false });
     await page.getByRole('searchbox').fill('seed3');
     await page.getByRole('button', { name: 'Show' }).click();
@@ -157,7 +154,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     expect(await page.locator('.badge').textContent()).toBe('✓ Valid');
   });
 
-  it('fits a phone, and every control has a name', async () => {
+  it('fits a phone, and every control has an accessible name', async () => {
     const page = await open(url, { viewport: { width: WIDTHS[1], height: 844 } });
     const run = await page.locator('.runs tbody a').first().getAttribute('href');
     for (const address of ['index.html', 'scenarios.html', run!]) {
@@ -170,7 +167,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     }
   });
 
-  it('the same works from disk', async () => {
+  it('the exported site works from disk', async () => {
     const directory = path.join(home, 'site');
     await exportSite({ site: new Site({ index, nemeses, isStatic: true }), directory, render: pages.render });
     const page = await open(pathToFileURL(path.join(directory, 'index.html')).href);
@@ -186,6 +183,5 @@ describe.runIf(hasBrowser())('in a browser', () => {
     expect(await page.locator('.sides .badge').allTextContents()).toEqual(['✓ Valid', '✗ INVALID']);
   });
 
-  it('nothing that a run holds was ever put to work, and no page complained', () =>
-    expect(complaints).toEqual([]));
+  it('no content of a run was executed, and no page logged an error', () => expect(complaints).toEqual([]));
 });

@@ -1,4 +1,4 @@
-/** What every checker promises, run over all that are found in `checkers/`. */
+/** The checker contract, applied to every checker in `checkers/`. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -71,7 +71,7 @@ const oddValue = fc.oneof(
   fc.jsonValue(),
 );
 
-/** Well-formed pairs of invocation and completion, in which neither names nor values need make sense. */
+/** Well-formed invocation and completion pairs with arbitrary functions and values. */
 const oddHistories = fc
   .array(
     fc.record({
@@ -98,7 +98,7 @@ const oddHistories = fc
     return ops;
   });
 
-/** The test files of a checker: beside its file, or in its folder. */
+/** A checker's test files: next to its file, or in its directory. */
 function testsOf(name: string): string[] {
   const files = readdirSync(DIRECTORY, { recursive: true }).map(String);
   const own = files.filter((file) => file.startsWith(`${name}.`) || file.startsWith(`${name}${path.sep}`));
@@ -118,7 +118,7 @@ describe('checkers', () => {
 describe.each(found)('checker %s', (name, file) => {
   const load = async (): Promise<CheckerPlugin> => (await import(pathToFileURL(file).href)).default;
 
-  it('is called like its file, and says what it finds', async () => {
+  it('is named after its file, and declares its anomalies', async () => {
     const plugin = await load();
     expect(plugin.name).toBe(name);
     expect(plugin.create({}).name).toBe(name);
@@ -129,13 +129,13 @@ describe.each(found)('checker %s', (name, file) => {
     }
   });
 
-  it('knows nothing of an empty history', async () => {
+  it('returns unknown for an empty history', async () => {
     const result = (await load()).create({}).check(new History(), { ...context, faults: [] });
     expect(result).toMatchObject({ checker: name, valid: 'unknown', anomalies: [] });
     expect(result.summary).not.toBe('');
   });
 
-  it('gives a result that survives JSON, and the same each time', async () => {
+  it('gives a deterministic result that round-trips through JSON', async () => {
     const checker = (await load()).create({});
     const result = checker.check(busyHistory(), context);
     expect(JSON.parse(JSON.stringify(result))).toEqual(result);
@@ -154,7 +154,7 @@ describe.each(found)('checker %s', (name, file) => {
     }
   });
 
-  it('leaves the history as it was', async () => {
+  it('does not modify the history', async () => {
     const history = busyHistory();
     const before = JSON.stringify([...history]);
     (await load()).create({}).check(history, context);
@@ -162,13 +162,13 @@ describe.each(found)('checker %s', (name, file) => {
     expect(JSON.stringify([...busyHistory()])).toBe(before);
   });
 
-  it('refuses options that make no sense', async () => {
+  it('rejects invalid options', async () => {
     const plugin = await load();
     expect(() => plugin.create({ 'no-such-option': 1 })).toThrow(BadInputError);
     expect(() => plugin.create({ 'no-such-option': 1 })).toThrow(name);
   });
 
-  it('answers for any history, however odd, and never calls one valid in which nothing succeeded', async () => {
+  it('handles any history, and never reports one without a successful operation as valid', async () => {
     const plugin = await load();
     const checker = plugin.create({});
     fc.assert(
@@ -186,7 +186,7 @@ describe.each(found)('checker %s', (name, file) => {
     );
   });
 
-  it('has said false in a test for each of its anomalies', async () => {
+  it('has a test for each of its anomalies', async () => {
     const tests = testsOf(name).map((test) => readFileSync(test, 'utf8'));
     const unnamed = Object.keys((await load()).anomalies).filter(
       (type) => !tests.some((text) => text.includes(`'${type}'`) || text.includes(`"${type}"`)),
@@ -194,7 +194,7 @@ describe.each(found)('checker %s', (name, file) => {
     expect(unnamed).toEqual([]);
   });
 
-  it('stays within its steps', async () => {
+  it('stays within its step limit', async () => {
     const result = (await load()).create({}).check(busyHistory(), { ...context, stepsMax: 0 });
     expect([true, false, 'unknown']).toContain(result.valid);
   });

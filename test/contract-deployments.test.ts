@@ -1,4 +1,4 @@
-/** What every deployment promises, run over all that the catalog finds. */
+/** The deployment contract, applied to every deployment in the catalog. */
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../src/catalog.ts';
 import { BadInputError, type Capability } from '../src/index.ts';
@@ -27,12 +27,12 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   membership: true,
 };
 
-it('there are deployments to hold to the contract', () => expect(deployments.length).toBeGreaterThan(1));
+it('the catalog has deployments', () => expect(deployments.length).toBeGreaterThan(1));
 
 describe.each(deployments.map((deployment) => [deployment.name, deployment] as const))(
   'deployment %s',
   (name, deployment) => {
-    it('says what it is and what can be done to it', () => {
+    it('declares its description and capabilities', () => {
       expect(deployment.summary).toMatch(/\w+ \w+/);
       for (const capability of deployment.capabilities) expect(CAPABILITIES).toHaveProperty([capability]);
       expect(new Set(deployment.capabilities).size).toBe(deployment.capabilities.length);
@@ -44,12 +44,12 @@ describe.each(deployments.map((deployment) => [deployment.name, deployment] as c
       expect(Number.isInteger(deployment.defaultThreadsPerNode)).toBe(true);
     });
 
-    it('gives a reason where it cannot run', async () => {
+    it('gives a reason if it is unavailable', async () => {
       const { available, reason } = await deployment.available();
       expect(available || /\w+ \w+/.test(reason ?? '')).toBe(true);
     });
 
-    it('is refused nemeses that it cannot do, in one sentence, before anything starts', async () => {
+    it('rejects unsupported nemeses with a one-line error, before anything starts', async () => {
       const { available } = await deployment.available();
       for (const nemesis of nemeses) {
         const known = capabilitiesOf({ target: plugin, deployment });

@@ -1,4 +1,4 @@
-/** What every nemesis promises, run over all that the catalog finds. */
+/** The nemesis contract, applied to every nemesis in the catalog. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../src/catalog.ts';
@@ -37,7 +37,7 @@ const OPTIONS = { intervalMs: 1000, targets: [] };
 const DRAWS = 40;
 const FINAL_OPS_MAX = 100;
 
-/** Clusters of the sizes that people run, in any state: nodes down or paused, no leader, several leaders. */
+/** Clusters of typical sizes in any state: nodes down or paused, no leader, several leaders. */
 const anyNodes = fc.constantFrom(1, 2, 3, 5, 7).chain((count) =>
   fc.tuple(
     ...nodeIds(count).map((id) =>
@@ -51,7 +51,7 @@ const anyNodes = fc.constantFrom(1, 2, 3, 5, 7).chain((count) =>
 );
 const anySeed = fc.integer({ min: 0, max: 2 ** 31 });
 
-/** Some operations of the generator, while the cluster is as it is. */
+/** Some operations of the generator for a fixed cluster state. */
 function drawn(generator: GeneratorLike, seed: number, nodes: readonly NodeView[]): readonly Invocation[] {
   return draw(generator, { seed, count: DRAWS, view: () => nodes }).ops;
 }
@@ -60,7 +60,7 @@ function faultOf(op: Invocation): FaultValue {
   return op.value as FaultValue;
 }
 
-it('there are nemeses to hold to the contract', () => expect(nemeses.length).toBeGreaterThan(1));
+it('the catalog has nemeses', () => expect(nemeses.length).toBeGreaterThan(1));
 
 it('no two nemeses claim the same operation', () => {
   const claimed = nemeses.flatMap((nemesis) => [
@@ -70,7 +70,7 @@ it('no two nemeses claim the same operation', () => {
 });
 
 describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemesis %s', (_, nemesis) => {
-  it('says what it is, what it needs, and what it strikes', () => {
+  it('declares its description, required capabilities and targets', () => {
     expect(nemesis.summary).toMatch(/\w+ \w+/);
     expect(nemesis.needs.length).toBeGreaterThan(0);
     for (const need of nemesis.needs)
@@ -84,7 +84,7 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     }
   });
 
-  it('never ends, whatever state the cluster is in', () => {
+  it('is never exhausted, in any cluster state', () => {
     fc.assert(
       fc.property(anySeed, anyNodes, (seed, nodes) => {
         expect(drawn(nemesis.generator(OPTIONS), seed, nodes)).toHaveLength(DRAWS);
@@ -92,7 +92,7 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     );
   });
 
-  it('asks only for what it declares, with concrete values that survive JSON', () => {
+  it('emits only declared operations, with concrete values that round-trip through JSON', () => {
     const declared = nemesis.faults.flatMap(({ begin, end }) => [begin, end]);
     fc.assert(
       fc.property(anySeed, anyNodes, (seed, nodes) => {
@@ -105,7 +105,7 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     );
   });
 
-  it('begins every fault that it declares, and hits somebody where all nodes are up', () => {
+  it('starts every declared fault, and targets some node if all are up', () => {
     const nodes: NodeView[] = nodeIds(5).map((id) => ({
       id,
       state: 'up',
@@ -126,14 +126,14 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     expect([...begins].sort()).toEqual(nemesis.faults.map(({ begin }) => begin).sort());
   });
 
-  it('draws the same again from the same seed, and something else from another', () => {
+  it('is determined by the seed', () => {
     const nodes: NodeView[] = nodeIds(5).map((id) => ({ id, state: 'up', role: 'follower' }));
     const once = drawn(nemesis.generator(OPTIONS), 1, nodes);
     expect(drawn(nemesis.generator(OPTIONS), 1, nodes)).toEqual(once);
     expect(drawn(nemesis.generator(OPTIONS), 2, nodes)).not.toEqual(once);
   });
 
-  it.each(Object.keys(nemesis.targets))('can be narrowed to "%s"', (word) => {
+  it.each(Object.keys(nemesis.targets))('can be restricted to "%s"', (word) => {
     fc.assert(
       fc.property(anySeed, anyNodes, (seed, nodes) => {
         const ops = drawn(
@@ -148,7 +148,7 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     );
   });
 
-  it('ends every fault with its final operations, which are finite', () => {
+  it('heals every fault with a finite sequence of final operations', () => {
     fc.assert(
       fc.property(anySeed, anyNodes, fc.nat(DRAWS), (seed, nodes, count) => {
         const faults = draw(nemesis.generator(OPTIONS), { seed, count, view: () => nodes });
@@ -166,7 +166,7 @@ function isBegin(nemesis: Nemesis, op: Invocation): boolean {
   return nemesis.faults.some(({ begin }) => begin === op.f);
 }
 
-/** The nodes that an operation names are nodes of the cluster, each once. */
+/** An operation must name distinct nodes of the cluster. */
 function checkNodes(op: Invocation, nodes: readonly NodeView[]): void {
   const ids: readonly string[] = nodes.map((node) => node.id);
   const hit = faultOf(op).nodes;

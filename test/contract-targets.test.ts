@@ -1,4 +1,4 @@
-/** What every target promises, run over all that the catalog finds; bugs are caught in contract-bugs. */
+/** The target contract, applied to every target in the catalog. contract-bugs covers the planted bugs. */
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
@@ -13,13 +13,13 @@ import { cases, EXHAUSTIVE, sample, scaled } from './tiers.ts';
 
 const BUGS_MIN = 6;
 const SEEDS_MAX = 5000;
-/** An incident is something that others can look up: an address, an issue, a paper, a report. */
+/** An incident must be a reference that can be looked up: a URL, an issue, a paper or a report. */
 const REFERENCE = /https?:\/\/|#\d+|§|[Ss]ection|[Ff]igure|Jepsen|CVE-|[A-Z]+-\d+|\d{4}/;
 
 const catalog = new compiled.Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
 const workloads = new Set(catalog.names('workload'));
-/** A node that ends by itself is seen by the run, without a checker. */
+/** The run itself detects a node that exits, without a checker. */
 const checkers = [...new Set(catalog.names('checker')), 'node-exits'];
 
 async function bugsOf(target: Found<Target>): Promise<Bug[]> {
@@ -35,10 +35,10 @@ const table = await Promise.all(
   }),
 );
 
-it('there are targets to hold to the contract', () => expect(targets.length).toBeGreaterThan(0));
+it('the catalog has targets', () => expect(targets.length).toBeGreaterThan(0));
 
 describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
-  it('says what it is, in a README too', () => {
+  it('has a description and a README', () => {
     expect(target.summary).toMatch(/\w+ \w+/);
     expect(target.nodeCount).toBeGreaterThanOrEqual(1);
     const readme = fileURLToPath(new URL(`../targets/${name}/README.md`, import.meta.url));
@@ -47,13 +47,13 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
     for (const bug of bugs) expect(text, 'the README names each bug').toContain(bug.name);
   });
 
-  it('serves workloads that exist', () => {
+  it('supports only workloads that exist', () => {
     const served = Object.keys(target.clients);
     expect(served.length).toBeGreaterThan(0);
     for (const workload of served) expect(workloads).toContain(workload);
   });
 
-  it('has settings that say what they are, with values that they allow', () => {
+  it('has settings with descriptions and allowed values', () => {
     for (const [setting, { doc, default: initial, simulated = [], choices, min = 0 }] of Object.entries(
       describeSettings(target.settings),
     )) {
@@ -83,20 +83,20 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
       samples = await recordMessages(name, catalog);
     });
 
-    it('survive the way through bytes', () => {
+    it('round-trip through the codec', () => {
       expect(samples.length).toBeGreaterThan(100);
       const again = (bytes: Uint8Array) => encoded(target.protocol, decoded(target.protocol, bytes));
       expect(samples.find((bytes) => Buffer.compare(again(bytes), bytes) !== 0)).toBeUndefined();
     });
 
-    it('that are random bytes are refused as malformed, or read as something that can be sent', () => {
+    it('that are random bytes are rejected as malformed, or decode to an encodable message', () => {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => checkBytes(target, bytes)),
         { numRuns: cases(2000) },
       );
     });
 
-    it('that were changed on their way do no worse', () => {
+    it('that were corrupted in transit are rejected as malformed, or decode to an encodable message', () => {
       const change = fc.record({
         at: fc.nat(),
         to: fc.nat(255),
@@ -135,7 +135,7 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
       nemeses: [nemesis],
       nemesisIntervalS: 1,
       timeLimitS: nemesis === 'none' ? scaled(6, 15) : 15,
-      // The full load where all faults come together; it is what a run costs.
+      // Full load only with all faults combined, because load determines the cost of a run.
       ...(nemesis === 'all' && EXHAUSTIVE ? {} : { rate: 50 }),
       seed: 1,
     };
@@ -143,7 +143,7 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
       scenario: await compiled.resolveScenario(input, catalog),
       catalog,
     });
-    // Under all other faults a program may never get as far as a failpoint; each has a run of its own.
+    // With all other faults a program may never reach a failpoint, so each gets a separate run.
     const excused = nemesis === 'all' ? (target.failpoints?.names ?? []) : [];
     const idle = idleNemeses.filter((each) => !excused.includes(each));
     expect({ validIgnoringIdle, idle }, reasons.join('; ')).toEqual({ validIgnoringIdle: true, idle: [] });
@@ -151,7 +151,7 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
   });
 });
 
-/** Bytes from outside: refused as malformed, or a message that can be sent on. */
+/** Untrusted bytes must be rejected as malformed, or decode to a message that can be encoded again. */
 function checkBytes({ protocol }: Target, bytes: Uint8Array): void {
   let message: unknown;
   try {

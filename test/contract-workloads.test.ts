@@ -1,4 +1,4 @@
-/** What every workload promises, run over all that the catalog finds. */
+/** The workload contract, applied to every workload in the catalog. */
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../src/catalog.ts';
 import { type Ending, play } from '../src/core/generators/play.ts';
@@ -32,13 +32,13 @@ const OPTIONS: readonly WorkloadOptions[] = [
 
 type Answers = Readonly<Record<string, unknown>>;
 
-/** By workload and `f`: answers without which some operations are never asked for. */
+/** By workload and `f`: the responses that some later operations depend on. */
 const ANSWERS: Readonly<Record<string, Answers>> = {
   sequence: { read: { value: [1, 2, 3] } },
   'test-commands': { setup: { commands: [{ service: 'n1', command: 'parallel_driver_a' }] } },
 };
 
-/** A run of the generator against clients of which some fail, some never answer; the same for one seed. */
+/** A seeded run of the generator against clients that sometimes fail or time out. */
 function played(
   generator: GeneratorLike,
   options: WorkloadOptions,
@@ -66,14 +66,14 @@ function invocations(history: History): Invocation[] {
   return [...history].filter((op) => op.type === 'invoke');
 }
 
-it('there are workloads to hold to the contract', () => expect(workloads.length).toBeGreaterThan(0));
+it('the catalog has workloads', () => expect(workloads.length).toBeGreaterThan(0));
 
 const table = workloads.map((workload) => [workload.name, workload] as const);
 
 describe.each(table)('workload %s', (_, workload) => {
   const sampled = sample(OPTIONS, 1, workloads.indexOf(workload));
 
-  it('says what it is and documents its operations', () => {
+  it('has a description and documents its operations', () => {
     expect(workload.summary).toMatch(/\w+ \w+/);
     expect(workload.operations.length).toBeGreaterThan(0);
     for (const { f, takes, gives, doc } of workload.operations) {

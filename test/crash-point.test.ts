@@ -1,4 +1,4 @@
-/** The nemesis `crash-point`: it strikes at the step that it names, and finds who is half done there. */
+/** The `crash-point` nemesis crashes a node at the named step, and exposes non-atomic updates. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,7 +19,7 @@ async function soaked(target: string, nemesisTargets: readonly string[]) {
   return (await soak({ input, ...seeds, recording }, quietContext())).results;
 }
 
-it('does no harm to who replaces a file whole', async () => {
+it('does not harm a program that replaces a file atomically', async () => {
   for (const { valid, reasons, faultCount } of await soaked(EXAMPLE, [
     'rename',
     'sync-folder',
@@ -30,7 +30,7 @@ it('does no harm to who replaces a file whole', async () => {
   }
 });
 
-it('finds who has removed the old file before the new one has its name', async () => {
+it('catches a program that removes the old file before renaming the new one', async () => {
   const code = readFileSync(EXAMPLE, 'utf8');
   const broken = path.join(folder, 'broken.ts');
   const rename = 'disk.rename(NEXT_FILE, FILE);';

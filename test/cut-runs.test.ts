@@ -1,14 +1,14 @@
 /**
- * Shrinking cuts operations out of a run. What is left must not fail without a bug, or a small run would
- * prove nothing: of a correct program every run with some of its operations cut out passes. An operation
- * that names what an earlier one had answered is such a trap.
+ * Shrinking removes operations from a run, so a correct program must pass with any subset of them; otherwise
+ * a shrunk run would prove nothing. The typical trap is an operation that refers to the result of an earlier
+ * one.
  */
 import { describe, expect, it } from 'vitest';
 import { KeyedRandom } from '../src/core/random.ts';
 import { Catalog, planOfRun, resolveScenario, run } from './contract/compiled.ts';
 import { sample } from './tiers.ts';
 
-/** How much of the load is kept, and from when on. */
+/** The fraction of the load to keep, and its start. */
 const CUTS = [
   { keptRatio: 0.8, fromRatio: 0 },
   { keptRatio: 0.5, fromRatio: 0 },

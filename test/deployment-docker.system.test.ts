@@ -1,4 +1,4 @@
-/** Containers keep the promises of all deployments. */
+/** The Docker deployment passes the deployment conformance suite. */
 import docker from '../src/deployments/docker.ts';
 import { conformance } from './deployments/conformance.ts';
 

@@ -1,4 +1,4 @@
-/** The local deployment keeps the promises of all deployments. */
+/** The local deployment passes the deployment conformance suite. */
 import local from '../src/deployments/local.ts';
 import { conformance } from './deployments/conformance.ts';
 

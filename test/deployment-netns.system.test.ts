@@ -1,4 +1,4 @@
-/** Network namespaces keep the promises of all deployments. */
+/** The network namespace deployment passes the deployment conformance suite. */
 import netns from '../src/deployments/netns.ts';
 import { conformance } from './deployments/conformance.ts';
 

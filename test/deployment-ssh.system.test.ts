@@ -1,4 +1,4 @@
-/** Hosts over SSH keep the promises of all deployments. */
+/** The SSH deployment passes the deployment conformance suite. */
 import { afterAll } from 'vitest';
 import { conformance } from './deployments/conformance.ts';
 import { NODES } from './deployments/echo-cluster.ts';

@@ -1,6 +1,6 @@
 /**
- * The promise that everything else stands on: the same scenario gives the same run, bit for bit, in this
- * process or another, by its seed or by its plan; and another seed gives another run.
+ * Deterministic simulation: a scenario gives the same run bit for bit, in any process, from its seed or its
+ * plan. A different seed gives a different run.
  */
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../src/index.ts';
@@ -41,7 +41,7 @@ describe.each(table)('runs of %s', (target, mixes) => {
   const seedsOfTarget = sample(SEEDS, 1, targets.indexOf(target));
 
   describe.each(scaled<readonly string[]>(['all'], mixes))('with the nemesis %s', (nemesis) => {
-    // All faults together with every seed; each alone with one of them, in turn.
+    // All faults combined with every seed, and each fault alone with one seed in rotation.
     const seeds = nemesis === 'all' ? seedsOfTarget : [SEEDS[mixes.indexOf(nemesis) % SEEDS.length]!];
     it.each(seeds)('are the same again, by seed and by plan: seed %i', async (seed) => {
       const scenario = await scenarioOf(target, nemesis, seed);
@@ -67,7 +67,7 @@ describe.each(table)('runs of %s', (target, mixes) => {
   });
 
   it.each(inAnotherProcess.includes(target) ? seedsOfTarget : [])(
-    'are the same in another process, by the command that a failure prints: seed %i',
+    'are the same in another process, through the printed reproduce command: seed %i',
     async (seed) => {
       const scenario = await scenarioOf(target, 'all', seed);
       const here = await run({ scenario, catalog });

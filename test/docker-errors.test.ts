@@ -1,4 +1,4 @@
-/** What can be wrong with a container engine: one sentence each, before anything is made or injected. */
+/** Container engine errors: each is reported in one line, before anything is created or injected. */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ afterEach(() => {
   else process.env.DOCKER_HOST = DOCKER_HOST;
 });
 
-/** Something that speaks as an engine does; returns the path of its socket. */
+/** Starts a mock engine, and returns the path of its socket. */
 async function engineThat(answers: RequestListener): Promise<string> {
   const socket = path.join(folder, 'docker.sock');
   server = createServer(answers);
@@ -43,14 +43,14 @@ test('no engine', async () => {
   expect(exitCode).toBe(254);
 });
 
-test('an engine that does not run', async () => {
+test('an engine that is not running', async () => {
   process.env.DOCKER_HOST = 'tcp://127.0.0.1:1';
   expect((await docker.available()).reason).toMatch(/engine at 127\.0\.0\.1:1 is not running: start it/);
 });
 
 test('no permission to use it', async () => {
   chmodSync(await engineThat((_, response) => response.end('OK')), 0);
-  // To root every door is open, so we go as somebody else.
+  // Root bypasses permissions, so the test switches to another user.
   if (process.getuid!() === 0) process.seteuid!(NOBODY);
   try {
     expect((await docker.available()).reason).toMatch(
@@ -61,7 +61,7 @@ test('no permission to use it', async () => {
   }
 });
 
-test('an image that is not there and cannot be built', async () => {
+test('an image that is missing and cannot be built', async () => {
   const asked: string[] = [];
   await engineThat((request, response) => {
     const [resource] = request.url!.slice(1).split(/[/?]/);

@@ -1,7 +1,6 @@
 /**
- * A run in containers leaves nothing behind but its folder, however it ends: a few runs one after the
- * other, of which some are killed by SIGKILL at any moment. More of them: LEFTOVERS_RUNS=20 npx vitest run
- * leftovers
+ * A Docker run leaves only its run directory behind, however it ends. Several runs are made in sequence, and
+ * some get SIGKILL at a random moment. For more: LEFTOVERS_RUNS=20 npx vitest run leftovers
  */
 import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
@@ -20,11 +19,11 @@ const RUNS = Number(process.env.LEFTOVERS_RUNS ?? 4);
 /** Every fourth: five of twenty. */
 const KILLED_EACH = 4;
 const RUN_MS_MAX = 120_000;
-/** From before there is anything to after the load has begun. */
+/** Covers the time from before setup until after the load has started. */
 const MOMENT_MS_MAX = 15_000;
 
 const user = new User();
-/** Whatever a run starts on this machine inherits it. */
+/** Every process that a run starts on this machine inherits it. */
 const mark = randomUUID();
 const temporary = path.join(user.dir, 'tmp');
 mkdirSync(temporary);
@@ -35,7 +34,7 @@ function starts(words: string): Started {
   return user.start(`test raft --on docker --nodes 3 --rate 500 --no-report ${words}`);
 }
 
-/** Names of containers and networks, numbers of processes, and files, that runs of this user have left. */
+/** The containers, networks, processes and files that this user's runs have left behind. */
 async function leftovers(): Promise<string[]> {
   const engine = new Dockerode();
   const filters = { label: ['faultline.run'] };
@@ -60,7 +59,7 @@ function isMarked(pid: string): boolean {
   }
 }
 
-/** Whether the only run so far has cut the network. */
+/** Whether the only run so far has started a partition. */
 function isCut(): boolean {
   if (!existsSync(path.join(user.dir, 'runs'))) return false;
   const [run] = user.runs();
@@ -85,7 +84,7 @@ describe.runIf(available)('a run in containers leaves nothing behind', () => {
         const run = starts('--nemesis partition,kill --nemesis-interval 0.5 --time-limit 2 --recovery 2');
         if (i % KILLED_EACH !== 0) {
           const { exitCode, stderr } = await run;
-          // Two seconds may be too short to prove a fault; what the harness itself could not do is 255.
+          // Two seconds may be too short to prove a fault; a harness error would be exit code 255.
           expect([0, 2], stderr).toContain(exitCode);
           expect(await leftovers()).toEqual([]);
           continue;

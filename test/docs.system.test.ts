@@ -17,20 +17,20 @@ describe('the worked example', () => {
     return { exitCode, stderr, json: JSON.parse(stdout || '{}') as Record<string, unknown> };
   };
 
-  it('survives kills, simulated', async () => {
+  it('survives kills in the simulator', async () => {
     const { exitCode, stderr, json } = await answer(`test ${EXAMPLE} --nemesis kill --seed 1`);
     expect(exitCode, stderr).toBe(0);
     expect((json.counts as { ok: number }).ok).toBeGreaterThan(500);
   });
 
-  it('survives kills for real', async () => {
+  it('survives kills of real processes', async () => {
     const words = `test ${EXAMPLE} --nemesis kill --nemesis-interval 1 --op-timeout 1 --on local --time-limit 5 --recovery 4 --seed 1`;
     const { exitCode, stderr, json } = await answer(words);
     expect(exitCode, stderr).toBe(0);
     expect((json.faults as unknown[]).length).toBeGreaterThan(0);
   });
 
-  it('is caught when it answers before it has saved, as the page shows', async () => {
+  it('is caught when it replies before saving, as the page shows', async () => {
     const page = readFileSync(path.join(ROOT, 'docs/guides/writing-a-simulated-target.md'), 'utf8');
     const diff = /```diff\n([\s\S]*?)```/.exec(page)![1]!.trimEnd().split('\n');
     const side = (sign: string) => diff.filter((line) => line.startsWith(sign)).map((line) => line.slice(1));

@@ -12,12 +12,12 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 const project = Project.read(ROOT);
 
-/** Commands in blocks of code of all pages, as words. */
+/** The commands in the code blocks of all pages, as argv. */
 const commands = project.all
   .filter((source) => source.path.endsWith('.md'))
   .flatMap(({ path: page, text }) =>
     [...text.matchAll(/^(?:.*&& )?npx faultline (.+)$/gm)].map(
-      // A page may let the reader copy files of ours into a folder.
+      // A page may tell the reader to copy project files into a directory.
       ([, words]) =>
         [
           page,

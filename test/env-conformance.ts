@@ -1,9 +1,9 @@
 /**
- * What every `Env` promises, as one suite that holds the simulated and the real one to the same. A helper:
- * `env-sim.test.ts` and `env-real.test.ts` call `conformance` with a world of their own.
+ * The `Env` conformance suite, shared by the simulated and the real environment. `env-sim.test.ts` and
+ * `env-real.test.ts` call `conformance` with their own world.
  *
- * To take part, implement `ConformanceWorld` (env-conformance/world.ts has its documentation): start, kill
- * and restart nodes whose programs run in the test's own process, cut links, let time pass.
+ * To add an environment, implement `ConformanceWorld` (see env-conformance/world.ts): start, kill and restart
+ * nodes whose programs run in the test's process, partition links, and advance time.
  */
 import { afterEach, describe } from 'vitest';
 import { diskTests } from './env-conformance/disk.ts';

@@ -1,4 +1,4 @@
-/** The real environment keeps the promises of every `Env`, and those that only sockets can break. */
+/** The real environment passes the `Env` conformance suite, and handles failures specific to sockets. */
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { LogEvent } from '../src/env/env.ts';
@@ -64,7 +64,7 @@ describe('real env', () => {
     return to.bytesCopy();
   }
 
-  test('a client is answered on its own connection, and has no disk', async () => {
+  test('a client gets replies on its own connection, and has no disk', async () => {
     const world = await makeWorld();
     await world.spawn('n1', (env) =>
       program({ onMessage: (from, message) => env.send(from, { echo: message }) }),
@@ -84,7 +84,7 @@ describe('real env', () => {
     expect(errors).toEqual(['EIO', 'EIO', 'EIO']);
   });
 
-  test('a node that was held up hears what has come in before its timers run', async () => {
+  test('a stalled node receives pending messages before its timers run', async () => {
     const world = await makeWorld();
     const heard: string[] = [];
     await world.spawn('n1', () => program({ onMessage: (_from, message) => heard.push(String(message)) }));
@@ -94,7 +94,7 @@ describe('real env', () => {
     writeFrame('hello', valueCodec().encode, to);
     socket.write(to.bytesCopy());
     await world.runUntil(() => heard.length === 1);
-    // Timers come next in the event loop, and only then what can be read.
+    // The event loop would run timers next, before polling for I/O.
     await new Promise((resolve) => setImmediate(resolve));
     world.env('n1').after(1, () => heard.push('timer'));
     socket.write(to.bytesCopy());
@@ -104,7 +104,7 @@ describe('real env', () => {
     expect(heard).toEqual(['hello', 'hello', 'timer']);
   });
 
-  test('what is no greeting, or one for another cluster, is refused', async () => {
+  test('an invalid handshake, or one for another cluster, is rejected', async () => {
     const world = await makeWorld();
     const inbox = new Inbox();
     await world.spawn('n1', inbox.factory);
@@ -119,7 +119,7 @@ describe('real env', () => {
     expect(inbox.senders).toEqual([]);
   });
 
-  test('a malformed message ends its connection, and the node lives on', async () => {
+  test('a malformed message closes its connection, and the node survives', async () => {
     const world = await makeWorld();
     const inbox = new Inbox();
     const logged: LogEvent[] = [];
@@ -153,7 +153,7 @@ describe('real env', () => {
     expect(second.closed()).toBe(false);
   });
 
-  /** A peer that accepts and reads nothing until it is told to, and a client that dials it. */
+  /** A peer that accepts connections but reads only on request, and a client that connects to it. */
   async function makeSleeper(world: RealWorld) {
     const sockets: Socket[] = [];
     const sleeper = createServer((socket) => sockets.push(socket.pause()));
@@ -173,7 +173,7 @@ describe('real env', () => {
     return { client, sockets };
   }
 
-  test('a peer that does not read costs bounded memory: what does not fit is dropped and counted', async () => {
+  test('a peer that does not read costs bounded memory: the excess is dropped and counted', async () => {
     const { client } = await makeSleeper(await makeWorld());
     const message = 'x'.repeat(1024 * 1024);
     for (let turn = 0; turn < 100; turn++) {
@@ -186,7 +186,7 @@ describe('real env', () => {
     expect(sent * message.length).toBeGreaterThanOrEqual(BACKLOG_BYTES_MAX);
   });
 
-  test('what waits for a slow peer is not overwritten by what is sent meanwhile', async () => {
+  test('data queued for a slow peer is not overwritten by later sends', async () => {
     const world = await makeWorld();
     const { client, sockets } = await makeSleeper(world);
     for (let i = 0; i < 60; i++) {
@@ -210,7 +210,7 @@ describe('real env', () => {
     });
   });
 
-  test('a node is found again at its new address', async () => {
+  test('a node is reached at its new address', async () => {
     const world = await makeWorld();
     const inbox = new Inbox();
     await world.spawn('n1', inbox.factory);
@@ -225,7 +225,7 @@ describe('real env', () => {
     await world.runUntil(() => inbox.count('c0') > seen);
   });
 
-  test('a port in use is a sentence', async () => {
+  test('a port in use gives a clear error', async () => {
     const world = await makeWorld();
     await world.spawn('n1', () => program({}));
     const address = world.addressOf('n1')!;

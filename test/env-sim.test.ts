@@ -1,4 +1,4 @@
-/** The simulated `Env` keeps the promises of `env-conformance.ts`. */
+/** The simulated `Env` passes the suite in `env-conformance.ts`. */
 import type { Link } from '../src/core/cluster.ts';
 import type { NodeId } from '../src/core/node.ts';
 import type { Link as SimLink } from '../src/env/sim/network.ts';
@@ -69,5 +69,5 @@ class World implements ConformanceWorld {
   close(): void {}
 }
 
-// Several seeds: fast, slow and ragged worlds must keep the same promises.
+// Several seeds, to cover fast, slow and jittery simulations.
 for (const seed of [1, 2, 3, 4]) conformance(`simulated, seed ${seed}`, (nodes) => new World(nodes, seed));

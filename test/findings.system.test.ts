@@ -51,13 +51,13 @@ function reasonAgainst({ programs = [], packages = [] }: Installation): string |
 describe.each(servers.map((server) => [server.name, server] as const))('server %s', (name, server) => {
   const files = filesOf(name);
 
-  it('says what it is, and serves workloads that exist', () => {
+  it('has a description, and supports only workloads that exist', () => {
     expect(server.summary).toMatch(/\w+ \w+/);
     expect(existsSync(path.join(ROOT, 'targets/external', name, 'README.md'))).toBe(true);
     for (const workload of Object.keys(server.clients)) expect(workloads).toContain(workload);
   });
 
-  it('has findings and controls, and the page of findings names each', () => {
+  it('has findings and controls, all listed on the findings page', () => {
     const page = readFileSync(path.join(ROOT, 'docs/findings.md'), 'utf8');
     expect(new Set(files.map(([, exitCode]) => exitCode))).toEqual(new Set([0, 1]));
     for (const [file] of files) expect(page).toContain(path.basename(file));

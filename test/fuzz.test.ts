@@ -16,7 +16,7 @@ function fuzz(words: string) {
 describe('the fuzz command', () => {
   // Each fuzzer also runs in its checker's own tests.
   if (EXHAUSTIVE) {
-    it('finds no disagreement between fast checkers and their twins in a quarter of a minute', async () => {
+    it('finds no disagreement between checkers and their reference implementations in 15 seconds', async () => {
       const { exitCode, stdout, stderr } = await fuzz('--minutes 0.25');
       expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
       expect(stdout).toMatch(/^\d+ fuzzers, 0\.25 minutes, \d+ workers, seed \d+$/m);
@@ -24,7 +24,7 @@ describe('the fuzz command', () => {
     });
   }
 
-  it('runs one fuzzer for so many cases', async () => {
+  it('runs one fuzzer for a given number of cases', async () => {
     const { exitCode, stdout } = await fuzz('--only linearizable-engine --seed 3 --runs 50');
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toMatch(/^50 histories, no disagreement$/m);
@@ -52,7 +52,7 @@ describe('a slice', () => {
     disagreement: (n) => (n > 1000 ? `wrong about ${n}` : undefined),
   });
 
-  it('shows the smallest disagreement, and the same again from its seed', () => {
+  it('prints the smallest disagreement, and reproduces it from its seed', () => {
     const report = sliceOf(broken, { seed: 5, numRuns: 200 });
     expect(report).toMatchObject({
       kind: 'disagreed',
@@ -62,7 +62,7 @@ describe('a slice', () => {
     expect(sliceOf(broken, { seed: 5, numRuns: 200 })).toEqual(report);
   });
 
-  it('has a seed of its own, the first one that of the command', () => {
+  it("has its own seed; the first uses the command's", () => {
     expect(seedOf(9, 0)).toBe(9);
     expect(new Set(Array.from({ length: 1000 }, (_, i) => seedOf(9, i))).size).toBe(1000);
   });

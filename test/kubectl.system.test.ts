@@ -1,7 +1,7 @@
 /**
- * A session with the operator as people have it: nodes are processes of this machine, and the gateway speaks
- * as Kubernetes does, with `kubectl` where that is installed, and with anybody who knows HTTP. The operator
- * is the one for a real Kubernetes: a process of its own, with a kubeconfig and the official client.
+ * An operator session end to end. Nodes are local processes, and the gateway serves the Kubernetes API to
+ * `kubectl`, if installed, and to plain HTTP clients. The operator is the one built for a real cluster: a
+ * separate process with a kubeconfig and the official client.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -29,7 +29,7 @@ let gateway: ChildProcess;
 let outsider: ChildProcess;
 let address: string;
 
-/** What the operator is started with, for the API server at this address. */
+/** The operator's configuration for the API server at this address. */
 async function wordsFor(server: string): Promise<string[]> {
   const [file, backups] = [
     path.join(nodes.folder, `kubeconfig-${new URL(server).port}`),
@@ -73,7 +73,7 @@ function databaseOf(name: string, spec: object) {
   return { apiVersion: GROUP, kind: 'DatabaseCluster', metadata: { name }, spec };
 }
 
-it('is spoken to over HTTP', { timeout: 60_000 }, async () => {
+it('serves HTTP requests', { timeout: 60_000 }, async () => {
   const created = await ask('POST', DATABASES, databaseOf('web', { size: 1, version: '1' }));
   expect(created).toMatchObject({ status: 201, body: { metadata: { name: 'web', generation: 1 } } });
   const again = await ask('POST', DATABASES, databaseOf('web', { size: 1, version: '1' }));
@@ -95,7 +95,7 @@ it('is spoken to over HTTP', { timeout: 60_000 }, async () => {
   await vi.waitUntil(async () => (await ask('GET', `${DATABASES}/web`)).status === 404, { timeout: 40_000 });
 });
 
-it('takes definitions of other kinds, and marks how far a quiet watch has come', async () => {
+it('accepts definitions of other kinds, and sends bookmarks on an idle watch', async () => {
   const spec = { type: 'object', properties: { legs: { type: 'integer', maximum: 8, default: 4 } } };
   const schema = { openAPIV3Schema: { type: 'object', properties: { spec } } };
   const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -129,7 +129,7 @@ it('takes definitions of other kinds, and marks how far a quiet watch has come',
   expect(await watch.text()).toContain('"type":"BOOKMARK"');
 });
 
-it('says so where a kubeconfig points nowhere, or is none', { timeout: 60_000 }, async () => {
+it('reports an unreachable or invalid kubeconfig', { timeout: 60_000 }, async () => {
   const words = await wordsFor(`http://127.0.0.1:${(await freePorts(1))[0]}`);
   const said = async (given: string[]) => (await execa(process.execPath, given, { reject: false })).stderr;
   expect(await said(words)).toMatch(
@@ -140,7 +140,7 @@ it('says so where a kubeconfig points nowhere, or is none', { timeout: 60_000 },
   );
 });
 
-/** Puts one thing after another into the database `db`, and tells how that went. */
+/** Writes to the database `db` continuously, and reports the outcomes. */
 class Load {
   readonly #client: RolloutClient;
   readonly #env: RealEnv<Message>;

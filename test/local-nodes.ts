@@ -1,4 +1,4 @@
-/** Nodes of a target as processes of this machine, for tests that speak with them from outside. */
+/** Runs a target's nodes as local processes, for tests that connect to them from outside. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,7 @@ const HOST = path.resolve('dist/src/host.js');
 
 export interface LocalNodes {
   readonly folder: string;
-  /** For whoever wants to speak with them: see `ClusterFile`. */
+  /** For external clients; see `ClusterFile`. */
   readonly clusterFile: string;
   readonly cluster: ClusterFile;
   stop(): Promise<void>;

@@ -1,4 +1,4 @@
-/** Members that lose their disks: where the nemesis is possible, and that it proves what it claims. */
+/** Disk loss: where the nemesis applies, and the evidence that it gives. */
 import { expect, it } from 'vitest';
 import { assemble, Catalog, resolveScenario, run } from './contract/compiled.ts';
 import { sample } from './tiers.ts';
@@ -15,12 +15,12 @@ it.each(sample([1, 2, 3], 1))('raft survives it, with one disk of three, seed %i
   expect(counts.ok).toBeGreaterThan(100);
 });
 
-it('is refused to a target that does not claim to survive it', async () => {
+it('is rejected for a target that does not claim to survive it', async () => {
   const scenario = await scenarioOf({ target: 'kv', nemeses: ['lost-disk'] });
   await expect(assemble(scenario, catalog)).rejects.toThrow('whose nodes may lose their disks');
 });
 
-it('goes with no change of members, and is left out of "all" where there can be one', async () => {
+it('is incompatible with membership changes, and is omitted from "all" if they are possible', async () => {
   await expect(scenarioOf({ nemeses: ['lost-disk', 'membership'] })).rejects.toThrow(
     'together are more than a system can survive',
   );

@@ -1,4 +1,4 @@
-/** The nemesis `membership`, over a target whose members can change and one whose cannot. */
+/** The `membership` nemesis, on targets with dynamic and with fixed membership. */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../src/catalog.ts';
@@ -21,7 +21,7 @@ function scenarioOf(input: Partial<ScenarioInput>) {
   return resolveScenario({ ...usual, ...input }, catalog);
 }
 
-/** Runs it, and gives what the nodes found on their disks when they started. */
+/** Runs the test, and returns what the nodes found on their disks at startup. */
 async function logged(input: Partial<ScenarioInput>, plan?: Plan) {
   const lines: LogLine[] = [];
   const recorder = { dir: '', op: () => {}, log: (line: LogLine) => void lines.push(line) };
@@ -37,7 +37,7 @@ function evidenceOf({ faults }: RunOutcome, f: string, field: string): unknown[]
 it.each(scaled(['sim'], ['sim', 'local']))(
   'lets nodes leave, lose their disks and join again, on %s',
   async (on) => {
-    // In real time the same seed draws other faults each time, and now and then wipes nothing.
+    // In real time, a seed does not determine the faults, and some runs wipe nothing.
     const input = { rate: 200, timeLimitS: 10 };
     const scenario = await scenarioOf(input);
     const plan = planOfRun(await run({ scenario, catalog }), scenario);
@@ -54,7 +54,7 @@ it.each(scaled(['sim'], ['sim', 'local']))(
   },
 );
 
-it('keeps the disks where that is asked for', async () => {
+it('keeps the disks on request', async () => {
   const { outcome, starts } = await logged({ nemesisTargets: ['kept'] });
   expect(outcome.valid).toBe(true);
   expect(starts).toHaveLength(5);
@@ -74,7 +74,7 @@ it.each(sample([1, 2, 3], 1))(
   },
 );
 
-it('is refused to a target whose members are fixed, and not among all of its faults', async () => {
+it('is rejected for a target with fixed membership, and omitted from "all"', async () => {
   await expect(assemble(await scenarioOf({ target: FIXED }), catalog)).rejects.toThrow(
     'needs a target whose nodes can leave and join (membership), and those of "my-target" cannot',
   );

@@ -1,4 +1,4 @@
-/** An operator's backups for real: nodes as processes on this machine, and what the README of raft says. */
+/** Backup and restore with real local processes, as described in the raft README. */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { execa } from 'execa';
@@ -35,7 +35,7 @@ async function operate(...words: readonly string[]) {
   };
 }
 
-/** Of a group in the simulator, with what is in it. */
+/** A backup of a simulated group, with its content. */
 async function simulatedBackup(): Promise<{ bytes: Buffer; all: Record<string, unknown> }> {
   const group = new SimGroup(2);
   for (let i = 0; i < 30; i++) await group.write({ f: 'put', key: `k${i}`, value: i });

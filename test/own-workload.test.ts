@@ -80,7 +80,7 @@ describe.concurrent("a user's workload", () => {
     expect(await user.runJson('check latest')).toMatchObject({ valid: false, exitCode: 1 });
   });
 
-  it('is asked for by name if the target has only its client', async () => {
+  it('is requested by name if the target has only its client', async () => {
     const { error, exitCode } = await new InProcessUser(FILES).runJson('test ./dispenser.mjs');
     expect(error?.message).toMatch(/unknown workload "tickets".*"workloads".*--workload/);
     expect(exitCode).toBe(254);

@@ -1,4 +1,4 @@
-/** The shapes of `partition` are what their names say, for clusters of every usual size. */
+/** The shapes of `partition` match their names, for all typical cluster sizes. */
 import { describe, expect, it } from 'vitest';
 import partition from '../nemeses/partition/index.ts';
 import type { NodeView } from '../src/core/context.ts';
@@ -18,7 +18,7 @@ function viewOf(count: number): NodeView[] {
   return nodeIds(count).map((id) => ({ id, state: 'up', role: id === LEADER ? 'leader' : 'follower' }));
 }
 
-/** Cuts of this shape, in a cluster of this size, one a seed. */
+/** Partitions of this shape in a cluster of this size, one per seed. */
 function cuts(shape: string, count: number): Cut[] {
   const generator = partition.generator({ intervalMs: 1000, targets: [shape] });
   return Array.from({ length: SEEDS }, (_, seed) => {
@@ -31,12 +31,12 @@ function isCut({ links }: Cut, from: NodeId, to: NodeId): boolean {
   return links.some(([a, b]) => a === from && b === to);
 }
 
-/** Nodes that can talk with this one both ways, itself included. */
+/** The nodes that can communicate with this one in both directions, including itself. */
 function seenBy(node: NodeId, cut: Cut, all: readonly NodeId[]): NodeId[] {
   return all.filter((other) => !isCut(cut, node, other) && !isCut(cut, other, node));
 }
 
-/** The cluster falls into exactly these two sides: whole within, nothing in between. */
+/** The cluster splits into exactly these two components, each fully connected. */
 function expectSplit(cut: Cut, side: readonly NodeId[], all: readonly NodeId[]): void {
   const rest = all.filter((node) => !side.includes(node));
   for (const node of all)
@@ -68,7 +68,7 @@ describe.each([2, 3, 4, 5, 7])('partitions of %i nodes', (count) => {
     }
   });
 
-  it('leader: the leader with fewer friends than it needs', () => {
+  it('leader: the leader is in a minority', () => {
     for (const cut of cuts('leader', count)) {
       expect(cut.nodes).toContain(LEADER);
       if (count > 2) expect(cut.nodes.length).toBeLessThanOrEqual((count - 1) / 2);
@@ -76,7 +76,7 @@ describe.each([2, 3, 4, 5, 7])('partitions of %i nodes', (count) => {
     }
   });
 
-  it('one-way: one direction is cut, and only one', () => {
+  it('one-way: exactly one direction is blocked', () => {
     for (const cut of cuts('one-way', count)) {
       expect(cut.links.length).toBeGreaterThan(0);
       for (const [from, to] of cut.links) expect(isCut(cut, to, from)).toBe(false);
@@ -90,7 +90,7 @@ describe.each([2, 3, 4, 5, 7])('partitions of %i nodes', (count) => {
 describe.each([3, 4, 5, 7])('partitions of %i nodes', (count) => {
   const all = nodeIds(count);
 
-  it('bridge: two sides that only one node reaches', () => {
+  it('bridge: two sides, with one node that reaches both', () => {
     for (const cut of cuts('bridge', count)) {
       const seen = all.map((node) => seenBy(node, cut, all));
       const [bridge, ...others] = all.filter((_, i) => seen[i]!.length === count);

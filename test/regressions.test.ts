@@ -1,4 +1,4 @@
-/** Each shrunk run of a bug that was mended stays mended, and does not wait for the night to say so. */
+/** Regression tests: the shrunk run of each fixed bug still passes, without waiting for the nightly suite. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../src/core/reproduction.ts';

@@ -70,7 +70,7 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     expect(arrow.y + arrow.height).toBeLessThan(last.y + last.height);
   });
 
-  it('shows the anomaly first, then whatever is chosen by mouse, keyboard and filters', async () => {
+  it('shows the anomaly first, then the selection made by mouse, keyboard and filters', async () => {
     const page = await open('report', '');
     const [from, until] = await viewOf(page);
     const canvas = page.locator('#timeline-canvas');
@@ -131,7 +131,7 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     expect(errors).toEqual([]);
   });
 
-  it('runs nothing that a system has written', async () => {
+  it('executes no text that came from a system', async () => {
     const page = await open('hostile', POISON);
     await page.click('#timeline > summary');
     await page.click('summary:has-text("Log lines in view")');

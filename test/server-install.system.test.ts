@@ -1,5 +1,5 @@
 /**
- * A server of somebody else's gets into containers and onto hosts: from a folder, an archive, packages, an
+ * Installs a third-party server in containers and on hosts, from a directory, an archive, packages or an
  * image.
  */
 import { execFileSync } from 'node:child_process';
@@ -17,7 +17,7 @@ import { SshHosts, whyNoHosts } from './deployments/ssh-hosts.ts';
 import { EXHAUSTIVE } from './tiers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('fixtures/http-kv', import.meta.url));
-/** Images are built on the way. */
+/** These tests build images. */
 const TIMEOUT = { timeout: 600_000 };
 
 const folder = mkdtempSync(path.join(tmpdir(), 'faultline-installed-'));
@@ -31,7 +31,7 @@ const noHosts = await whyNoHosts();
 for (const reason of [noEngine, noHosts])
   if (reason !== undefined) console.log(`servers elsewhere: NOT TESTED (${reason})`);
 
-/** The example of the guide, installed in another way. */
+/** The guide's example, with a different installation method. */
 function example(install: Installation): string {
   const file = path.join(folder, 'target.ts');
   writeFileSync(
@@ -79,7 +79,7 @@ describe.skipIf(noEngine !== undefined)('in containers', () => {
 });
 
 describe.skipIf(noHosts !== undefined)('on hosts', () => {
-  it('a folder is brought there once, etcd is partitioned, and nothing is left', TIMEOUT, async () => {
+  it('a directory is uploaded once, etcd is partitioned, and nothing is left behind', TIMEOUT, async () => {
     const there = await SshHosts.start(['n1', 'n2', 'n3']);
     try {
       const { names, privateKey, knownHosts } = there.hosts;

@@ -1,6 +1,6 @@
 /**
- * Servers of somebody else's: the example of docs/guides/testing-a-server.md works, with a client in another
- * language too, and one that misbehaves ends in `unknown`, with the reason and what it said last.
+ * Third-party servers. The example in docs/guides/testing-a-server.md works, also with a client in another
+ * language. A server that misbehaves gives `unknown`, with the reason and its last output.
  */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,13 +28,13 @@ async function tested(words: string, folder = DIRECTORY): Promise<Reported & { r
 }
 
 describe('the example', () => {
-  it('is valid as long as nothing happens to it', async () => {
+  it('is valid without faults', async () => {
     const { exitCode, reasons, counts } = await tested('my-server.ts --time-limit 4');
     expect(exitCode, reasons.join('\n')).toBe(0);
     expect(counts.ok).toBeGreaterThan(50);
   });
 
-  it('is caught forgetting everything when it is killed', async () => {
+  it('is caught losing its data when it is killed', async () => {
     const faults = '--nemesis kill --nemesis-interval 2 --time-limit 8 --recovery 3';
     const { exitCode, reasons } = await tested(`my-server.ts ${faults}`);
     expect(exitCode, reasons.join('\n')).toBe(1);
@@ -71,7 +71,7 @@ describe('a server that', () => {
     ['hangs', /last log lines of n1: about to have trouble: hangs/],
     ['hangs-later', /nothing has succeeded since/],
     ['wrong-port', /did not start within 30 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
-  ])('%s is not judged, and the reason is named', { timeout: 120_000 }, async (trouble, reason) => {
+  ])('%s gives an unknown verdict, with the reason', { timeout: 120_000 }, async (trouble, reason) => {
     // The run is shorter than the liveness bound, so it cannot prove an outage.
     const words = `troubled-server.ts --set trouble=${trouble} --time-limit 7 --recovery 20`;
     const { exitCode, reasons } = await tested(words);

@@ -1,11 +1,11 @@
-/** What a workload proposes as simpler comes to an end, and is no trap for a correct system. */
+/** A workload's simplifiers terminate, and never make a correct system fail. */
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../src/core/reproduction.ts';
 import { firstThreads, simplified } from '../src/rca/simplify-clients.ts';
 import { Catalog, planOfRun, run, swarm } from './contract/compiled.ts';
 import { sample } from './tiers.ts';
 
-/** The last ones: their keys and values are large already. */
+/** The last operations, whose keys and values have grown large. */
 const OPS = 25;
 const PROPOSALS_MAX = 200;
 

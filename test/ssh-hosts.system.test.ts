@@ -1,7 +1,4 @@
-/**
- * What can be wrong with a host is said in one sentence, before any fault; and whatever happens to a run, its
- * hosts are as they were.
- */
+/** Host problems are reported in one line before any fault, and hosts are restored however a run ends. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { healHosts } from '../src/deployments/ssh.ts';
 import type { Hosts } from '../src/index.ts';
@@ -58,7 +55,7 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     expect(here!.leftovers()).toEqual([]);
   });
 
-  it('are given what they lack, and keep it', async () => {
+  it('get the missing programs installed, and retain them', async () => {
     const echo = await EchoCluster.start(sshOn(hosts), []);
     await echo.hears('n3', 'n1');
     await echo.close();
@@ -67,21 +64,21 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     expect(here!.installed(hosts.names[2]!).sort()).toEqual([expect.stringMatching(/^node-v/), ...kept]);
   });
 
-  it('may show any key where nobody cares', async () => {
+  it('may present any key if host key checking is off', async () => {
     const trusting = { ...hosts, knownHosts: here!.known({ [n1]: n2 }), trustAnyone: true };
     const echo = await EchoCluster.start(sshOn(trusting), []);
     await echo.hears('n1', 'n2');
     await echo.close();
   });
 
-  it('are reached through another one, and their nodes through them', async () => {
+  it('are reached through a jump host, and their nodes through a tunnel', async () => {
     const echo = await EchoCluster.start(sshOn({ ...hosts, jumpHost: `root@${n1}` }), ['net.partition']);
     await echo.hears('n1', 'n2');
     await echo.close();
     expect(here!.leftovers()).toEqual([]);
   });
 
-  /** A run by the command, which is killed in the middle of a partition. */
+  /** A CLI run that is killed during a partition. */
   async function killedRun(before: () => void = () => {}): Promise<void> {
     const { names, privateKey, knownHosts } = hosts;
     const user = new User();
@@ -95,12 +92,12 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     await run;
   }
 
-  it('are as they were when the control process is killed in the middle of a partition', async () => {
+  it('are restored if the control process is killed during a partition', async () => {
     await killedRun();
     await until(() => here!.leftovers().length === 0);
   });
 
-  it('are cleaned up later where the agents were killed too', async () => {
+  it('are cleaned up later if the agents were killed too', async () => {
     await killedRun(() => here!.killAll());
     expect(here!.leftovers()).not.toEqual([]);
     expect(await healHosts(hosts)).toContainEqual(

@@ -1,6 +1,6 @@
 /**
- * Style is a test: the rules of the design, run over the whole project. Each rule lives in a file of
- * `test/tidy/` with its reasons, and is itself tested there with samples that it must complain about.
+ * Runs the project's design and style rules. Each rule has a file in `test/tidy/` with its rationale, and is
+ * itself tested there with samples that violate it.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

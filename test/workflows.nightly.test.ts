@@ -10,14 +10,14 @@ import { COMMAND, User } from './cli/user.ts';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const ACTION = '.github/actions/suite';
 const CORRECT = readFileSync(path.join(ROOT, 'test/fixtures/my-target.ts'), 'utf8');
-/** What a pull request might do to make a server faster: answer, then save. */
+/** A plausible optimization in a pull request: reply first, then save. */
 const HASTY = CORRECT.replace(
   'this.#save(() => reply(true, value));',
   'reply(true, value);\n      this.#save(() => {});',
 );
 const SUITE = `shrink: 30
 tests: [{ targets: ./server.ts, nemeses: kill, seeds: 40, time-limit: 10, nemesis-interval: 0.4 }]`;
-/** The machine may have other work. */
+/** The machine may be loaded. */
 const TIMEOUT = { timeout: 240_000 };
 
 function read(file: string): string {
@@ -25,7 +25,7 @@ function read(file: string): string {
 }
 
 describe.concurrent('the step of the action', TIMEOUT, () => {
-  /** Runs it as a job would, in a folder of the user. */
+  /** Runs it as a CI job would, in the user's directory. */
   async function step(user: User, settings: Readonly<Record<string, string>>) {
     const env = { COMMAND: `${process.execPath} ${COMMAND}`, NIGHT: 'one', ...settings };
     const files = { GITHUB_OUTPUT: 'output', GITHUB_STEP_SUMMARY: 'summary.md' };
@@ -39,7 +39,7 @@ describe.concurrent('the step of the action', TIMEOUT, () => {
     return { all, exitCode, output: user.read('output').trim().split('\n').slice(-2) };
   }
 
-  it('finds what a pull request has broken, and tells it in the summary with the smallest run', async () => {
+  it("finds a pull request's regression, and reports it in the summary with the shrunk run", async () => {
     const user = new User({ 'server.ts': HASTY, 'suite.yaml': SUITE });
     const { all, exitCode, output } = await step(user, { SUITE: 'suite.yaml' });
     expect({ exitCode, output }).toEqual({ exitCode: 0, output: ['code=1', 'verdict=invalid'] });
@@ -55,7 +55,7 @@ describe.concurrent('the step of the action', TIMEOUT, () => {
     );
   });
 
-  it('leaves the verdict to those who have all shards, but not a failure of our own', async () => {
+  it('leaves the verdict to the merge step, but fails on a harness error', async () => {
     const user = new User({ 'server.ts': HASTY, 'suite.yaml': `shrink: 0${SUITE.slice(10)}` });
     for (const shard of ['1/2', '2/2']) {
       const { output } = await step(user, { SUITE: 'suite.yaml', SHARD: shard });
@@ -82,7 +82,7 @@ describe('the pods of the Indexed Job', TIMEOUT, () => {
     };
   }
 
-  it('run all shards and put them together', async () => {
+  it('run all shards and merge them', async () => {
     const tests = 'tests: [{ targets: ./server.ts, nemeses: none, seeds: 4, time-limit: 1, recovery: 1 }]';
     const user = new User({ 'server.ts': CORRECT, 'suite.yaml': tests });
     mkdirSync(path.join(user.dir, 'bin'));

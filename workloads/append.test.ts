@@ -4,7 +4,7 @@ import append from './append.ts';
 import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, value: unknown];
-/** Lists that are never changed, so that a copy of the map is a snapshot. */
+/** The lists are immutable, so a copy of the map is a snapshot. */
 type Lists = Map<number, readonly number[]>;
 
 function carriedOut({ value }: Invocation, lists: Lists): Completion {
@@ -26,7 +26,7 @@ function honest(): Responder {
   return (op) => carriedOut(op, lists);
 }
 
-/** Transactions that only read see the lists as they were some transactions ago. */
+/** Read-only transactions see a stale snapshot. */
 function lagging(txns: number): Responder {
   const states: Lists[] = [new Map()];
   return (op) => {
@@ -37,7 +37,7 @@ function lagging(txns: number): Responder {
   };
 }
 
-/** A failover forgets the latest transaction occasionally, although it was acknowledged. */
+/** A failover occasionally loses the latest acknowledged transaction. */
 function forgetful(): Responder {
   let [before, now]: Lists[] = [new Map(), new Map()];
   let count = 0;
@@ -49,8 +49,8 @@ function forgetful(): Responder {
 }
 
 /**
- * Snapshot isolation: a transaction works on the state as it was some transactions ago, and is refused where
- * another transaction has appended to one of its keys since.
+ * Snapshot isolation: a transaction runs on an older snapshot, and aborts if another has since appended to
+ * one of its keys.
  */
 function snapshots(txns: number): Responder {
   const states: Lists[] = [new Map()];
@@ -79,7 +79,7 @@ describe('append', () => {
     expect(list.stats).toMatchObject({ transactions: expect.any(Number), ambiguousKeys: 0, components: 0 });
   });
 
-  it('finds reads of an old state, unless only serializability is promised', () => {
+  it('finds stale reads, unless only serializability is promised', () => {
     const { types, not } = checkRun(lagging(20));
     expect([...types]).toEqual(['G-single-item-process']);
     expect(not).toEqual(['strong-session-snapshot-isolation']);
@@ -87,7 +87,7 @@ describe('append', () => {
     expect(checkRun(lagging(20), weaker).valid).toBe(true);
   });
 
-  it('finds appends that are lost', () => {
+  it('finds lost appends', () => {
     expect(checkRun(forgetful()).valid).toBe(false);
   });
 

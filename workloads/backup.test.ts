@@ -12,7 +12,7 @@ function check(bug?: RevisionBug) {
 }
 
 describe('the workload backup', () => {
-  it('passes a store with honest backups, and restores some at the end', () => {
+  it('passes a store with correct backups, and restores some at the end', () => {
     const { valid, results } = check();
     expect(valid, results.backup!.summary).toBe(true);
     const { backups, restores } = results.backup!.stats as Record<string, number>;

@@ -32,7 +32,7 @@ class Accounts {
   }
 }
 
-/** Shows occasionally the first half of the accounts as they were before the last transfer. */
+/** Occasionally reads the first half of the accounts from before the last transfer. */
 class Skewed extends Accounts {
   #before: Record<string, number> = {};
 

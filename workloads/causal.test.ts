@@ -11,11 +11,11 @@ interface Update {
 }
 
 const NODES = 5;
-/** A node takes over what the others wrote every so many of its operations. */
+/** A node applies the others' writes once in this many of its operations. */
 const LAG = 5;
 
 /**
- * Each node has its own state, and takes over all writes late, in one order; the latest of that order wins.
+ * Each node has its own state, and applies all writes late but in one order, in which the last writer wins.
  */
 class Store {
   readonly log: Update[] = [];
@@ -67,7 +67,7 @@ class Leaky extends Store {
   }
 }
 
-/** What arrives last wins. */
+/** The last write to arrive wins. */
 class Arrival extends Store {
   override apply(node: number, update: Update): void {
     this.put(node, update);
@@ -82,14 +82,14 @@ function check(store: Store) {
 }
 
 describe('the workload causal', () => {
-  it('passes nodes that are behind, but in order', () => {
+  it('passes nodes that lag but apply writes in order', () => {
     const { valid, results } = check(new Store());
     expect(valid).toBe(true);
     expect(results.causal!.stats!.reads).toBeGreaterThan(1000);
     expect(results.sessions!.valid).toBe(true);
   });
 
-  it('finds sessions that lose what they have seen', () => {
+  it('finds sessions that lose what they have observed', () => {
     const { results } = check(new Roaming());
     expect(results.causal!.valid).toBe(false);
     const types = results.sessions!.anomalies.map(({ type }) => type);
@@ -97,7 +97,7 @@ describe('the workload causal', () => {
     expect(types).toContain('monotonic-reads-violation');
   });
 
-  it('finds writes that are seen without what came before them', () => {
+  it('finds writes that are visible without their causal dependencies', () => {
     const { results } = check(new Leaky());
     expect(results.causal!.anomalies[0]!.type).toBe('causal-violation');
     expect(results.sessions!.anomalies[0]!.type).toBe('writes-follow-reads-violation');

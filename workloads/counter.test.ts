@@ -15,7 +15,7 @@ function counters(keeps: (count: number) => boolean) {
   };
 }
 
-it('passes counters that keep all', () => {
+it('passes counters that retain every add', () => {
   expect(
     checkHistory(
       counter,
@@ -27,7 +27,7 @@ it('passes counters that keep all', () => {
   ).toBe(true);
 });
 
-it('finds counters that lose some', () => {
+it('finds counters that lose adds', () => {
   const { valid, results } = checkHistory(
     counter,
     runAgainst(

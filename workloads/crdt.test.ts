@@ -14,7 +14,7 @@ function verdictOf(bug?: GeoBug, options = OPTIONS) {
 }
 
 describe('crdt', () => {
-  it('passes a store whose replicas get everything sooner or later', () => {
+  it('passes a store whose replicas converge eventually', () => {
     const { valid, summary, stats } = verdictOf();
     expect(summary).toMatch(
       /^9\d\d updates and 1\d\d\d reads of 12 objects: all within their bounds, replicas agreed within \d+/,
@@ -44,7 +44,7 @@ describe('crdt', () => {
     expect(ofTypes).toEqual(expect.arrayContaining(of));
   });
 
-  it('reads every key through every node at the end, again and again', () => {
+  it('repeatedly reads every key through every node at the end', () => {
     const keys = finalReadKeys(crdt);
     expect([...keys.keys()].sort()).toEqual([0, 1, 2, 3, 4]);
     for (const own of keys.values()) {

@@ -5,7 +5,7 @@ import { Harness } from '../targets/lab/harness.ts';
 import experiments from './experiments.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-/** A lab on one machine, which may forget its reports. */
+/** A single-machine lab that may lose its reports. */
 function lab(forgets: boolean) {
   const reports: Report[] = [];
   return ({ f, value }: Invocation) => {
@@ -19,7 +19,7 @@ function lab(forgets: boolean) {
   };
 }
 
-it('passes a lab that is right, and finds one that forgets', () => {
+it('passes a correct lab, and finds one that loses reports', () => {
   const of = (forgets: boolean) => checkHistory(experiments, runAgainst(experiments, lab(forgets), OPTIONS));
   expect(of(false).valid).toBe(true);
   expect(of(true).results.testimony!.anomalies[0]!.type).toBe('record-lost');

@@ -3,7 +3,7 @@ import type { Completion, Invocation, Key } from '../src/index.ts';
 import hotReads from './hot-reads.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-/** A cache of one node; `isShared`: reads are answered from what was loaded before. */
+/** A one-node cache. With `isShared`, reads are served from an earlier load. */
 function cache(isShared: boolean) {
   const copies = new Map<Key, { readonly value: unknown; readonly load: number }>();
   let loads = 0;
@@ -15,10 +15,10 @@ function cache(isShared: boolean) {
   };
 }
 
-/** All threads ask at the same time. */
+/** All threads read concurrently. */
 const HIGH_RATE = { ...OPTIONS, gapNs: 20_000 };
 
-it('passes a cache whose readers share what is loaded', () => {
+it('passes a cache whose readers share a load', () => {
   expect(checkHistory(hotReads, runAgainst(hotReads, cache(true), HIGH_RATE)).valid).toBe(true);
 });
 

@@ -15,7 +15,7 @@ interface JobValue {
 
 const REFUSED: Completion = { type: 'fail', error: 'precondition-failed' };
 
-/** A scheduler that does each job at once, and may be set to run some twice. */
+/** A scheduler that runs each job immediately, and optionally runs some twice. */
 class Schedule {
   readonly #doubles: number;
   readonly #rows = new Map<string, { id: string; number: number; state: string }>();
@@ -53,13 +53,13 @@ class Schedule {
   }
 }
 
-it('passes a scheduler that does each job once', () => {
+it('passes a scheduler that runs each job once', () => {
   const { results } = checkHistory(jobs, runAgainst(jobs, new Schedule().respond));
   expect(results.jobs).toMatchObject({ valid: true });
   expect(results.jobs!.summary).toMatch(/^1\d\d\d jobs acknowledged/);
 });
 
-it('finds jobs that are done twice', () => {
+it('finds jobs that run twice', () => {
   const { results } = checkHistory(jobs, runAgainst(jobs, new Schedule(50).respond));
   expect(results.jobs!.valid).toBe(false);
   expect(results.jobs!.anomalies[0]!.type).toBe('double-effect');

@@ -47,7 +47,7 @@ class Locks {
   }
 }
 
-/** Loses who holds what occasionally, as a node that restarts with an empty memory. */
+/** Occasionally forgets the lock holders, like a node that restarts without its state. */
 class Forgetful extends Locks {
   override next(): number {
     if (this.count % 50 === 0) this.held.clear();
@@ -55,21 +55,21 @@ class Forgetful extends Locks {
   }
 }
 
-/** Gives leases that are over too soon, as with a clock that runs fast. */
+/** Expires leases too early, as a fast clock would. */
 class EarlyExpiry extends Locks {
   override acquire(key: Key, leaseMs: number, nowNs: number): Completion {
     return super.acquire(key, leaseMs / 4, nowNs);
   }
 }
 
-/** Takes a release for one of whoever holds the lock now. */
+/** Applies a release to the current holder, whichever client sent it. */
 class Unowned extends Locks {
   override release(key: Key): boolean {
     return this.held.delete(key);
   }
 }
 
-/** Counts from the beginning again after a while. */
+/** Eventually restarts its token sequence. */
 class Restarted extends Locks {
   override next(): number {
     if (this.last === 100) this.last = 0;
@@ -77,14 +77,14 @@ class Restarted extends Locks {
   }
 }
 
-/** Gives the next token to two. */
+/** Issues the same token twice. */
 class Repetitive extends Locks {
   override next(): number {
     return Math.ceil(super.next() / 2);
   }
 }
 
-/** A resource that does not look at tokens. */
+/** A resource that ignores fencing tokens. */
 class Unfenced extends Locks {
   override effect(): boolean {
     return true;
@@ -100,7 +100,7 @@ function verdictOf(locks: Locks) {
 }
 
 describe('lock', () => {
-  it('passes locks that are held by one at a time', () => {
+  it('passes locks with mutual exclusion', () => {
     const { valid, types, stats } = verdictOf(new Locks());
     expect(types).toEqual([]);
     expect(valid).toBe(true);

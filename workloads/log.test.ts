@@ -24,7 +24,7 @@ describe('workload log', () => {
     expect(results.log!.stats).toMatchObject({ unsure: 0, allowed: { 'poll-skip': expect.any(Number) } });
   });
 
-  it('has consumers that read all from the beginning, until they are given nothing more', () => {
+  it('has consumers that read from the beginning until their polls are empty', () => {
     const history = [...played(undefined, { ...OPTIONS, keyCount: 2 })].filter(({ type }) => type === 'ok');
     const seeks = history.filter(({ value }) => (value as { seek?: string }).seek === 'beginning');
     expect(seeks).toMatchObject([{ value: { keys: [0, 1] } }, { value: { keys: [0, 1] } }]);
@@ -47,7 +47,7 @@ describe('workload log', () => {
     expect(typesWith(bug)).toContain(type);
   });
 
-  it('finds what a log forgot that gives no offset twice', () => {
+  it('finds lost messages in a log that never reuses an offset', () => {
     const service = new LogService('loses');
     const blind = (value: unknown) =>
       (value as unknown[][]).map((micro) =>

@@ -17,7 +17,7 @@ function counters(isBehind: (count: number, process: number) => boolean) {
   };
 }
 
-it('passes counters that only grow', () => {
+it('passes monotonic counters', () => {
   expect(
     checkHistory(
       monotonic,
@@ -29,7 +29,7 @@ it('passes counters that only grow', () => {
   ).toBe(true);
 });
 
-it('finds a process that sees one shrink', () => {
+it('finds a process that sees a counter decrease', () => {
   const { valid, results } = checkHistory(
     monotonic,
     runAgainst(

@@ -26,7 +26,7 @@ interface TakeValue {
   readonly windowMs?: number;
 }
 
-/** Remembers every grant, and decides by the definition; subclasses add bugs. */
+/** Records every grant and decides by the definition; subclasses add bugs. */
 class Buckets {
   readonly grants = new Map<Key, { permits: number; atNs: number }[]>();
 
@@ -54,7 +54,7 @@ class Buckets {
   }
 }
 
-/** Forgets at times what it has granted, as a node that restarts with an empty memory. */
+/** Occasionally forgets its grants, like a node that restarts without its state. */
 class Forgetful extends Buckets {
   #count = 0;
 
@@ -97,7 +97,7 @@ function verdict(buckets: Buckets) {
 }
 
 describe('permits', () => {
-  it('passes token buckets, lost answers or not', () => {
+  it('passes token buckets, with or without lost responses', () => {
     const { valid, rate } = verdict(new Buckets());
     expect(rate.summary).toMatch(/^3000 requests to 4 limiters: never more granted/);
     expect(valid).toBe(true);
@@ -121,7 +121,7 @@ describe('permits', () => {
     expect(new Set(rate.anomalies.map(({ type }) => type))).toEqual(new Set(['over-granted']));
   });
 
-  it('finds one that denies without need, where denials are checked', () => {
+  it('finds needless denials, if denials are checked', () => {
     const told = history(new DeniesLargeRequests(), 'all-answered');
     expect(rateBound().check(told, FAULTLESS).valid).toBe(true);
     expect(rateBound({ exact: true }).check(told, FAULTLESS).valid).toBe(false);

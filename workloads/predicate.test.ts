@@ -4,7 +4,7 @@ import predicate from './predicate.ts';
 import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, row: number];
-/** Lists that are never changed, so that a copy of the map is a snapshot. */
+/** The lists are immutable, so a copy of the map is a snapshot. */
 type Rows = Map<number, readonly number[]>;
 
 const NOT_THERE: Completion = { type: 'fail', error: 'precondition-failed' };
@@ -13,7 +13,7 @@ function microsOf({ value }: Invocation): readonly Micro[] {
   return value as readonly Micro[];
 }
 
-/** Changes the rows; where one to be deleted is not there, some are changed and the transaction fails. */
+/** Updates the rows. If a row to delete is missing, the transaction fails after some updates. */
 function carriedOut(op: Invocation, rows: Rows): Completion {
   const gave: unknown[] = [];
   for (const [f, key, row] of microsOf(op)) {
@@ -34,7 +34,7 @@ function isRead(op: Invocation): boolean {
   return microsOf(op).every(([f]) => f === 'rp');
 }
 
-/** Transactions that only read see the rows as they were some transactions ago; 1 is honest. */
+/** Read-only transactions see the rows as of this many transactions ago; 1 is current. */
 function lagging(txns: number): Responder {
   const states: Rows[] = [new Map()];
   return (op) => {
@@ -46,7 +46,7 @@ function lagging(txns: number): Responder {
   };
 }
 
-/** A failover forgets the latest transaction occasionally, although it was acknowledged. */
+/** A failover occasionally loses the latest acknowledged transaction. */
 function forgetful(): Responder {
   const states: Rows[] = [new Map()];
   let count = 0;
@@ -59,7 +59,7 @@ function forgetful(): Responder {
   };
 }
 
-/** What a transaction changed before it failed stays. */
+/** The writes of a failed transaction are not rolled back. */
 function notAtomic(): Responder {
   const rows: Rows = new Map();
   let count = 0;
@@ -70,8 +70,8 @@ function notAtomic(): Responder {
 }
 
 /**
- * Snapshot isolation: a transaction works on the state as it was some transactions ago, and is refused where
- * a row that it deletes is gone since. Inserts never collide.
+ * Snapshot isolation: a transaction runs on an older snapshot, and aborts if a row that it deletes has since
+ * been deleted. Inserts never conflict.
  */
 function snapshots(txns: number): Responder {
   const states: Rows[] = [new Map()];
@@ -118,7 +118,7 @@ describe('workload predicate', () => {
     expect(result.stats).toMatchObject({ ambiguousKeys: 0, components: 0 });
   });
 
-  it('finds reads of an old state, unless only serializability is promised', () => {
+  it('finds stale reads, unless only serializability is promised', () => {
     const { valid, types } = checkRun(lagging(20));
     expect(valid).toBe(false);
     for (const type of types) expect(type).toMatch(/-(process|realtime)$/);
@@ -126,7 +126,7 @@ describe('workload predicate', () => {
     expect(promised(lagging(20), 'serializable').valid).toBe(true);
   });
 
-  it('finds transactions that are lost', () => {
+  it('finds lost transactions', () => {
     const { valid, types } = checkRun(forgetful());
     expect(valid).toBe(false);
     expect([...types].filter((type) => type.startsWith('G-single'))).not.toEqual([]);

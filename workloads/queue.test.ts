@@ -34,14 +34,14 @@ class Forgetful extends Queue {
   }
 }
 
-/** Gives a value and keeps it, occasionally. */
+/** Occasionally returns a value without removing it. */
 class Repeating extends Queue {
   override take(): unknown {
     return this.count % 50 === 0 ? this.inside[0] : super.take();
   }
 }
 
-/** Gives what was never put in, once. */
+/** Once returns a value that was never enqueued. */
 class InventsElements extends Queue {
   #hasInvented = false;
 
@@ -60,17 +60,17 @@ function check(object: Queue) {
 }
 
 describe('the workload queue', () => {
-  it('passes a queue that keeps what it was given, and has emptied it', () => {
+  it('passes a correct queue, and drains it', () => {
     const object = new Queue();
     const { valid, results } = check(object);
     expect(object.inside).toEqual([]);
     expect(valid).toBe(true);
     expect(results['total-queue']!.stats!.acknowledged).toBeGreaterThan(800);
-    // Some dequeues took a value and could not tell.
+    // Some indeterminate dequeues removed a value.
     expect(results['total-queue']!.stats!.excused).toBeGreaterThan(0);
   });
 
-  it('finds values that are lost', () => {
+  it('finds lost values', () => {
     const { results } = check(new Forgetful());
     expect(results['total-queue']).toMatchObject({ valid: false });
     expect(results['total-queue']!.anomalies[0]!.type).toBe('lost');

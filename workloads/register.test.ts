@@ -44,7 +44,7 @@ class Registers {
   }
 }
 
-/** Gives the value before the last one, occasionally. */
+/** Occasionally returns the previous value. */
 class Stale extends Registers {
   readonly #before = new Map<Key, unknown>();
 
@@ -58,7 +58,7 @@ class Stale extends Registers {
   }
 }
 
-/** Forgets all that it knew of a key, once, long after the key was retired. */
+/** Loses a key once, long after the key was retired. */
 class Forgetful extends Registers {
   override read(key: Key): unknown {
     return key === 0 && this.count > 500 ? null : super.read(key);
@@ -66,7 +66,7 @@ class Forgetful extends Registers {
 }
 
 function run(registers: Registers, options: WorkloadOptions = OPTIONS, count = 1500): History {
-  // Latencies that differ, so that operations overlap in many ways; one in sixty never completes.
+  // Varied latencies, so that operations overlap in many ways; one in sixty never completes.
   const end = (op: Invocation, { process }: ClientSeat): Ending => {
     const completion = registers.invoke(op);
     if (registers.count % 60 === 59) return { type: 'info', error: 'timeout', latencyNs: 5e6 };
@@ -110,7 +110,7 @@ describe('the workload register', () => {
     expect(result.anomalies[0]!.message).toMatch(/^key 0: process \d+ read null/);
   });
 
-  it('works on one key after another, and takes it no further than asked', () => {
+  it('uses keys in sequence, each up to its operation limit', () => {
     const history = run(new Registers());
     const counts = new Map<Key | undefined, number>();
     for (const op of invocations(history)) {
@@ -121,7 +121,7 @@ describe('the workload register', () => {
     expect(Math.max(...counts.values())).toBeLessThanOrEqual(OPTIONS.opsPerKey);
   });
 
-  it('writes new values mostly, and expects what was seen', () => {
+  it('mostly writes new values, and compares against observed ones', () => {
     const history = run(new Registers());
     const writes = invocations(history).filter((op) => op.f === 'write' && op.key === 0);
     const values = new Set(writes.map((op) => op.value));
@@ -149,7 +149,7 @@ describe('the workload register', () => {
     }
   });
 
-  it('gives a key up when too many of its processes have crashed', () => {
+  it('retires a key when too many of its processes have crashed', () => {
     const hung = play(clients(limit(300, register.generator(OPTIONS))), {
       concurrency: 10,
       end: () => ({ type: 'info', error: 'timeout', latencyNs: 1e6 }),

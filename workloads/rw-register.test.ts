@@ -27,7 +27,7 @@ function honest(): Responder {
   return (op) => completed(carriedOut(microsOf(op), values));
 }
 
-/** Transactions that only read see the state as it was some transactions ago. */
+/** Read-only transactions see a stale snapshot. */
 function lagging(txns: number): Responder {
   const states: Values[] = [new Map()];
   return (op) => {
@@ -52,7 +52,7 @@ function losing(): Responder {
   };
 }
 
-/** Reads of the second key of a transaction come from before the transaction that was carried out last. */
+/** A transaction reads its second key from before the last executed transaction. */
 function torn(): Responder {
   let before: Values = new Map();
   const now: Values = new Map();
@@ -74,7 +74,7 @@ describe('workload rw-register', () => {
     expect(checkHistory(workload, runAgainst(workload, honest())).valid).toBe(true);
   });
 
-  it('asks for writes that follow reads, of values that are new', () => {
+  it('generates writes that follow reads, with unique values', () => {
     const written = new Set<string>();
     for (const { type, value } of runAgainst(workload, honest())) {
       if (type !== 'invoke') continue;

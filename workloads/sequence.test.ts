@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../src/index.ts';
 import sequence, { insertionIndexOf } from './sequence.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-/** One list for all replicas; where it lies, every second reader sees it the other way round. */
+/** One list for all replicas. In the faulty variant, every second reader sees it reversed. */
 function lists(isTurned = false) {
   const byKey = new Map<unknown, unknown[]>();
   let reads = 0;
@@ -19,13 +19,13 @@ function lists(isTurned = false) {
   };
 }
 
-it('passes lists that all see in the same order', () => {
+it('passes lists that all replicas see in the same order', () => {
   const { valid, results } = checkHistory(sequence, runAgainst(sequence, lists()));
   expect(valid).toBe(true);
   expect(results['list-order']!.summary).toMatch(/one order agrees with all$/);
 });
 
-it('finds replicas that show an order of their own', () => {
+it('finds replicas that disagree on the order', () => {
   const { valid, results } = checkHistory(sequence, runAgainst(sequence, lists(true)));
   expect(valid).toBe(false);
   expect(results['list-order']!.anomalies[0]!.type).toBe('order-cycle');

@@ -26,7 +26,7 @@ class Elements {
   }
 }
 
-/** Forgets what was added last, as after a failover. */
+/** Loses the latest add, as after a failover. */
 class Forgetful extends Elements {
   override add(value: unknown): Completion {
     const completion = super.add(value);
@@ -35,7 +35,7 @@ class Forgetful extends Elements {
   }
 }
 
-/** Shows occasionally what there was before the last add. */
+/** Occasionally returns the state from before the last add. */
 class Stale extends Elements {
   override read(): unknown[] {
     return this.count % 5 === 0 ? super.read().slice(0, -1) : super.read();
@@ -50,7 +50,7 @@ class Duplicating extends Elements {
   }
 }
 
-/** Refuses occasionally, and adds all the same. */
+/** Occasionally reports a failure although it added the element. */
 class HidesElements extends Elements {
   override add(value: unknown): Completion {
     const isNew = !this.known.has(value);

@@ -8,7 +8,7 @@ interface WriteValue {
   readonly over: readonly number[];
 }
 
-/** One replica, which keeps side by side what nobody has replaced. */
+/** One replica, which retains concurrent values as siblings. */
 class Store {
   readonly #values = new Map<Key, readonly number[]>();
   /** By process and key. */
@@ -28,7 +28,7 @@ class Store {
   }
 }
 
-/** The last writer wins: what was written at the same time is gone. */
+/** Last writer wins, so concurrent writes are lost. */
 class LastWriter extends Store {
   override changed(_values: readonly number[], { value }: WriteValue): readonly number[] {
     return value === undefined ? [] : [value];
@@ -65,7 +65,7 @@ describe('the workload siblings', () => {
     expect(results.siblings!.anomalies.map((anomaly) => anomaly.type)).toContain(type);
   });
 
-  it('reads every key through every node at the end, again and again', () => {
+  it('repeatedly reads every key through every node at the end', () => {
     const keys = finalReadKeys(siblings);
     expect([...keys.keys()].sort()).toEqual([0, 1, 2, 3, 4]);
     for (const own of keys.values())

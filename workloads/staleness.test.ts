@@ -6,7 +6,7 @@ import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-
 const NS_PER_MS = 1e6;
 const GAP_NS = 5 * NS_PER_MS;
 
-/** Registers that show what was there some time ago. */
+/** Registers that return values from some time ago. */
 function registers(behindMs: number) {
   const writes = new Map<Key, { readonly atNs: number; readonly value: unknown }[]>();
   return ({ f, key = 0, value }: Invocation, _process: number, timeNs: number): Completion => {
@@ -17,12 +17,12 @@ function registers(behindMs: number) {
   };
 }
 
-it.each([0, 900])('passes registers that are behind by %i ms', (behindMs) => {
+it.each([0, 900])('passes registers that lag by %i ms', (behindMs) => {
   const history = runAgainst(staleness, registers(behindMs), { ...OPTIONS, gapNs: GAP_NS });
   expect(checkHistory(staleness, history).valid).toBe(true);
 });
 
-it('finds registers that are further behind than a read allows', () => {
+it('finds registers that lag by more than a read allows', () => {
   const history = runAgainst(staleness, registers(1500), { ...OPTIONS, gapNs: GAP_NS });
   const { valid, results } = checkHistory(staleness, history);
   expect(valid).toBe(false);

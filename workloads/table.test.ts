@@ -24,18 +24,18 @@ class Changes {
   }
 }
 
-/** What it removes is removed before the values that it replaces. */
+/** Removes tombstones before the values that they replace. */
 class Resurrecting extends Changes {
   override clear(): void {
     this.list = this.list.filter(([, value]) => value !== null);
   }
 }
 
-/** Takes a change for outdated that is the last one. */
+/** Treats the latest change of a key as obsolete. */
 class Forgetful extends Changes {
   override clear(): void {
     super.clear();
-    // Not the oldest one: that is mostly a removal, or of a key that nobody reads any more.
+    // Not the oldest change, which is usually a removal or belongs to a key that is no longer read.
     this.list.pop();
   }
 }

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { checkHistory, runAgainst } from './testing/run-workload.ts';
 import uniqueIds from './unique-ids.ts';
 
-/** Ids of a node and a number; the node loses its number occasionally. */
+/** Ids made of a node name and a counter; the node occasionally loses its counter. */
 function ids(forgets: boolean) {
   let count = 0;
   let next = 0;
@@ -12,7 +12,7 @@ function ids(forgets: boolean) {
   };
 }
 
-it('passes ids that are given once', () => {
+it('passes unique ids', () => {
   expect(checkHistory(uniqueIds, runAgainst(uniqueIds, ids(false))).valid).toBe(true);
 });
 

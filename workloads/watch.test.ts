@@ -12,7 +12,7 @@ function check(bug?: RevisionBug) {
 }
 
 describe('the workload watch', () => {
-  it('passes a store with an honest feed, and sees most of it several times', () => {
+  it('passes a store with a correct feed, and observes most events several times', () => {
     const { valid, results } = check();
     expect(valid, results.watch!.summary).toBe(true);
     const { changes, events, compacted } = results.watch!.stats as Record<string, number>;

@@ -13,7 +13,7 @@ export async function connected(port: number): Promise<Socket> {
       socket.once('error', () => resolve(false));
     });
     if (isOpen) return socket;
-    if (performance.now() > endMs) throw new Error(`nobody answers on port ${port}`);
+    if (performance.now() > endMs) throw new Error(`nothing is listening on port ${port}`);
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }

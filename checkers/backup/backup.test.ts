@@ -36,7 +36,7 @@ describe('backup', () => {
       state('backup', 2, ...ITEMS),
       write(3, [0, 13]),
       state('restore', 2, ...ITEMS.toReversed()),
-      // Another history begins.
+      // A new history starts.
       write(3, [0, 14]),
       state('restore', 2, ...ITEMS),
     ];

@@ -31,7 +31,7 @@ describe('the witness', () => {
       const specs = [...shapes].filter(([shape]) => shape !== 'contradiction');
       const witnesses = [...shapes.values()].reduce((sum, count) => sum + count, 0);
       expect(witnesses).toBeGreaterThan(cases(30));
-      // Only effects tell what an argument by "needs" and "sets" rests on.
+      // An argument by "needs" and "sets" rests only on the effects.
       if (!COVERED_BY_EFFECTS.includes(model.name)) return;
       expect(specs.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(cases(30));
     });

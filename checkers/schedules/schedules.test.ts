@@ -5,7 +5,7 @@ import { schedules } from './index.ts';
 
 const AT_S = 1_000_000;
 
-/** Planned when the history begins, with the first run five seconds later. */
+/** Scheduled at the start of the history, with the first run five seconds later. */
 function plan(everyS: number | null, more: Partial<OpSpec> = {}): OpSpec {
   const output = { atS: AT_S, firstS: AT_S + 5 };
   return { process: 0, f: 'plan', value: { id: 's', everyS }, output, fromMs: 0, toMs: 9, ...more };

@@ -1,7 +1,4 @@
-/**
- * Charts as files: whole by themselves, for programs that know no variables, and safe whatever a system is
- * called.
- */
+/** Charts as standalone files: no CSS variables, and safe for any name that a system uses. */
 import { expect, it } from 'vitest';
 import { History } from '../../src/index.ts';
 import { sampleRun } from '../testing/sample-run.ts';

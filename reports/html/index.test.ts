@@ -1,4 +1,4 @@
-/** The page as a reader gets it: parsed like a browser does, for runs of every verdict, hostile and large. */
+/** The page as a browser parses it, for runs of every verdict, including hostile and large ones. */
 import { createHash } from 'node:crypto';
 import { D3Node, type Element } from 'd3-node';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -30,7 +30,7 @@ async function openPage(run: ReportInput): Promise<Page> {
 
 const VOID = new Set(['meta', 'wbr', 'br', 'img', 'input', 'link', 'hr']);
 
-/** The first place where tags do not nest, or null. Parsers of browsers mend such things in silence. */
+/** The first position at which tags do not nest, or null. Browsers repair such errors silently. */
 function misnested(text: string): string | null {
   const open: string[] = [];
   const markup = text.replaceAll(/<(script|style)\b([^>]*)>[\s\S]*?<\/\1>/g, '');

@@ -1,6 +1,6 @@
 /**
- * One small failing history of each kind of anomaly, judged by the real checkers: what a report must be able
- * to explain. Times are milliseconds.
+ * One small failing history for each kind of anomaly, checked by the real checkers. A report must be able to
+ * explain each. Times are in milliseconds.
  */
 import backup from '../../checkers/backup/index.ts';
 import bank from '../../checkers/bank/index.ts';
@@ -29,7 +29,7 @@ interface Exhibit {
 
 type ResponseValue = readonly [f: string, value: unknown, output?: unknown, outcome?: OpSpec['outcome']];
 
-/** One after another, 10 ms apart, each by the next of three processes. */
+/** Sequential operations, 10 ms apart, rotating over three processes. */
 function inTurn(answers: readonly ResponseValue[], key?: string | number): OpSpec[] {
   return answers.map(([f, value, output = value, outcome = 'ok'], i) => ({
     process: i % 3,

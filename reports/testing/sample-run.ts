@@ -1,17 +1,17 @@
 /**
- * Runs to render, made up but lifelike: clients on a register for each key, partitions and kills that make
- * operations slow, fail and crash, and, if asked for, one stale read. The same options give the same run.
+ * Synthetic but realistic runs to render: clients on one register per key, partitions and kills that make
+ * operations slow, fail and time out, and optionally one stale read. Deterministic for the same options.
  */
 import type { Anomaly, LogLine, ReportInput, RunResult, Scenario, Verdict } from '../../src/index.ts';
 import { faultsOf, History, KeyedRandom, type NewOp, RESULT_VERSION } from '../../src/index.ts';
 
 export interface SampleOptions {
   readonly valid: Verdict;
-  /** Client operations, about. */
+  /** The approximate number of client operations. */
   readonly opCount?: number;
   readonly seconds?: number;
   readonly concurrency?: number;
-  /** Put into values, keys, errors, names and messages: what a hostile system might answer. */
+  /** Hostile text to insert into values, keys, errors, names and messages. */
   readonly poison?: string;
 }
 
@@ -35,7 +35,7 @@ export function sampleRun(options: SampleOptions): ReportInput {
   return { result, history, logs: logsOf(all) };
 }
 
-/** An operation to come. */
+/** A scheduled operation. */
 interface Planned {
   readonly process: number;
   readonly f: string;
@@ -99,7 +99,7 @@ class Sampler {
     };
   }
 
-  /** Whether a fault is on at this share of the run. */
+  /** Whether a fault is active at this fraction of the run. */
   #isDegraded(share: number): boolean {
     return SCHEDULE.some(({ from, until }) => share >= from && share < until);
   }
@@ -143,7 +143,7 @@ interface Scheduled {
   readonly end: string;
   readonly nodes: readonly string[];
   readonly detail: Readonly<Record<string, unknown>>;
-  /** Shares of the run. */
+  /** Fractions of the run. */
   readonly from: number;
   readonly until: number;
   readonly begun: object;
@@ -178,7 +178,7 @@ const SCHEDULE: readonly Scheduled[] = [
   { ...KILL, nodes: ['n5'], from: 0.66, until: 0.75, begun: { count: 1, evidence: { signal: 'SIGKILL' } } },
 ];
 
-/** Gives reads the value that their register holds when they end. */
+/** Gives each read the value of its register at its completion. */
 function withReads(events: readonly NewOp[]): NewOp[] {
   const registers = new Map<unknown, unknown>();
   return events.map((event) => {
@@ -190,14 +190,14 @@ function withReads(events: readonly NewOp[]): NewOp[] {
   });
 }
 
-/** The same history, but a read of the second partition returns what a later write had overwritten. */
+/** The same history, with a stale read during the second partition. */
 function withStaleRead(history: History, { older, read }: ReturnType<typeof staleTriple>): History {
   const at = history.pairOf(read);
   const value = history.valueAt(older);
   return History.of([...history].map((op) => (op.index === at ? { ...op, value } : op)));
 }
 
-/** Two writes and a read of one key after `fromNs`, each begun after the one before had ended. */
+/** Two writes and a read of one key after `fromNs`, with no overlap between them. */
 function staleTriple(history: History, fromNs: number) {
   const lastWrites = new Map<unknown, number[]>();
   for (let i = 0; i < history.length; i++) {

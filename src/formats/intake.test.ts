@@ -135,7 +135,7 @@ describe('times', () => {
 });
 
 describe('a missing process', () => {
-  it('is rejected on an invocation', () => {
+  it('is skipped on an invocation', () => {
     const { history, notes } = texts.read(
       ednOf('nil invoke write 1', 'nil invoke write 2', '0 invoke read nil'),
     );

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 
-/** Lists are good that hold one of these groups whole. */
+/** A list passes the predicate if it contains one of these groups entirely. */
 function holding(groups: readonly (readonly number[])[], onTry = () => {}): FirstFailing<number> {
   return async (lists) => {
     let index = 0;

@@ -1,4 +1,4 @@
-/** The index is what is on disk, at any moment, and reads each run once. */
+/** The index always reflects the disk, and reads each run once. */
 import {
   appendFileSync,
   existsSync,

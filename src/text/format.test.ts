@@ -9,7 +9,7 @@ it('groups digits by thousands', () => {
   expect([plural(1, 'seed'), plural(2, 'seed')]).toEqual(['1 seed', '2 seeds']);
 });
 
-it('says times as people do', () => {
+it('formats durations in readable units', () => {
   expect([120, 59_940, 119_900, 125_000].map(duration)).toEqual([
     '0.12 s',
     '59.9 s',
@@ -25,7 +25,7 @@ it('shows paths as one would type them', () => {
   expect([quoted('a-b/c.ts'), quoted("it's")]).toEqual(['a-b/c.ts', `'it'\\''s'`]);
 });
 
-it('sums faults up by nemesis, and says which had no effect', () => {
+it('summarizes faults by nemesis, and marks those without effect', () => {
   const fault = (effectCount: number, evidence: Record<string, unknown>): FaultRecord => ({
     nemesis: 'kill',
     f: 'kill',

@@ -1,6 +1,6 @@
 /**
- * A real browser for tests that read pages as a user would: the Chromium or Chrome of this system, never
- * one that is downloaded. Pictures of what was read are kept in `.cache/pages`, for people to look at.
+ * A real browser for page tests: the system's Chromium or Chrome, never a downloaded one. Screenshots are
+ * saved in `.cache/pages`.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -12,14 +12,14 @@ const PATHS = ['/usr/bin/chromium', '/usr/bin/google-chrome', '/usr/bin/chromium
 const PICTURES = fileURLToPath(new URL('../../.cache/pages', import.meta.url));
 const HOW = 'install it, for example with "apt-get install chromium"';
 
-/** Widths of a desk and of a phone. */
+/** Desktop and phone widths. */
 export const WIDTHS = [1400, 390] as const;
 
 const browserPath = PATHS.find((each) => existsSync(each));
 
 /**
- * Whether pages can be tested. Says so where they cannot; on GitHub, whose machines have Chrome, that is a
- * failure.
+ * Whether pages can be tested. A missing browser is reported, and is a failure on GitHub, whose runners have
+ * Chrome.
  */
 export function hasBrowser(): boolean {
   if (browserPath !== undefined) return true;
@@ -32,12 +32,12 @@ export function hasBrowser(): boolean {
 }
 
 export async function openBrowser(): Promise<Browser> {
-  // Root has no sandbox; what these tests open they have written themselves.
+  // The sandbox is unavailable to root; these tests open only pages that they generated.
   const args = ['--no-sandbox', '--disable-background-networking'];
   return chromium.launch({ executablePath: browserPath!, args });
 }
 
-/** Pictures of the page as it is, at the desk and on the phone, by day and by night. */
+/** Takes screenshots at desktop and phone widths, in light and dark mode. */
 export async function keepPictures(page: Page, name: string): Promise<void> {
   const before = page.viewportSize();
   for (const width of WIDTHS) {

@@ -1,6 +1,6 @@
 /**
- * Histories that are wrong in every way, through the command line: one sentence with the line and exit code
- * 254, or `unknown` with the reason and exit code 2. Nothing crashes, and nothing of it is called valid.
+ * Malformed histories through the CLI. Each gives a one-line error with the line number and exit code 254, or
+ * `unknown` with a reason and exit code 2. None crashes or is reported as valid.
  */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
@@ -8,7 +8,7 @@ import { EDN, INVOKE, LOG, lines, OK, op, pair, READ } from './op-lines.ts';
 
 interface Wrong {
   readonly text: string | Uint8Array;
-  /** Its name; `a.jsonl` where it is left out. */
+  /** The file name; defaults to `a.jsonl`. */
   readonly file?: string;
   /** Options of `check`. */
   readonly words?: string;
@@ -175,7 +175,7 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   },
 };
 
-describe.concurrent('a history is refused', () => {
+describe.concurrent('a history is rejected', () => {
   it.each(Object.entries(REFUSED))('%s', async (_, { text, file = 'a.jsonl', words = '', says }) => {
     const user = new InProcessUser({ [file]: text });
     const { exitCode, stdout, stderr } = await user.run(`check ${file} ${words}`);

@@ -1,4 +1,4 @@
-/** Whatever is typed wrong: one clear sentence with the nearest name, exit code 254, and no stack trace. */
+/** Bad command lines give a one-line error with a suggestion, exit code 254, and no stack trace. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { ROT } from './modules.ts';
@@ -98,7 +98,7 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['list target', /unknown kind "target"; did you mean "targets"\?/],
 ];
 
-describe.concurrent('one sentence, and exit code 254', () => {
+describe.concurrent('a one-line error and exit code 254', () => {
   it.each(WRONG)('faultline %s', async (words, sentence) => {
     const { exitCode, stdout, stderr } = await user.run(words);
     expect(stderr).toMatch(sentence);
@@ -107,7 +107,7 @@ describe.concurrent('one sentence, and exit code 254', () => {
   });
 });
 
-it('nothing is left behind by a command that was refused', () => {
+it('a rejected command leaves no files behind', () => {
   expect(() => user.runs()).toThrow();
 });
 
@@ -119,7 +119,7 @@ describe.concurrent('on request', () => {
     expect(exitCode).toBe(254);
   });
 
-  it('--json says it in an object', async () => {
+  it('--json reports the error as an object', async () => {
     const { version, error, exitCode } = await user.runJson('test raftt');
     expect({ version, exitCode, code: error?.code }).toEqual({
       version: 1,

@@ -71,7 +71,7 @@ describe('a regression', () => {
     rmSync(path.join(project.dir, 'broken'));
     project.commit('Fix the build');
     project.edit("name: 'my-target'", "name: 'renamed'");
-    // The test is younger than all commits, and is not tracked.
+    // The test is newer than all commits, and is untracked.
     mkdirSync(path.join(project.dir, 'chaos'));
     project.write('chaos/target.ts', "export { default } from './real.ts';\n");
     project.write('chaos/real.ts', "export { default } from '../server.ts';\n");

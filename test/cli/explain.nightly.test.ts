@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
-/** Time for every step, so that the results do not depend on the machine. */
+/** Enough time for every step, so that the results do not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
 interface Explained {
@@ -37,7 +37,7 @@ describe('the counterfactuals of a stale read', () => {
     const { counterfactuals, curve, decided } = explained;
     expect(counterfactuals.length).toBeGreaterThan(0);
     for (const { without } of counterfactuals) expect(without.futures).toBe(30);
-    // With all of its past, the run is the one that failed.
+    // With its whole prefix, the run is identical to the failing one.
     expect(curve.at(-1)).toMatchObject({ failing: 30, futures: 30 });
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);
   });

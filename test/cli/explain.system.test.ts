@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { User } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
-/** Time for every step, so that the suspects do not depend on the machine. */
+/** Enough time for every step, so that the suspects do not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
 it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {

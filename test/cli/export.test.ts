@@ -1,4 +1,4 @@
-/** `faultline export`: runs and files for other tools, on standard output or in a file, and back again. */
+/** `faultline export`: converts runs and files for other tools, to standard output or a file, and back. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { INVOKE, LOG, lines, OK, op } from './op-lines.ts';
@@ -35,7 +35,7 @@ describe.concurrent('a file is exported', () => {
     ]);
   });
 
-  it('as OpenTelemetry spans, a line for each service', async () => {
+  it('as OpenTelemetry spans, one line per service', async () => {
     const user = new InProcessUser({ 'a.jsonl': KEYED });
     expect(await user.runJson('export a.jsonl --format otlp --out spans.jsonl')).toMatchObject({
       format: 'otlp',
@@ -50,7 +50,7 @@ describe.concurrent('a file is exported', () => {
     ]);
   });
 
-  it('to a file, which says the same when it is exported back', async () => {
+  it('to a file that round-trips', async () => {
     const user = new InProcessUser({ 'a.jsonl': KEYED });
     const there = await user.run('export a.jsonl --out a.edn');
     expect(there).toMatchObject({ exitCode: 0, stdout: 'exported      4 lines to a.edn' });
@@ -61,7 +61,7 @@ describe.concurrent('a file is exported', () => {
     expect(user.read('b.jsonl')).toBe(user.read('c.jsonl'));
   });
 
-  it('of sessions with a warning that no format can say so', async () => {
+  it('of sessions, with a warning that no format can express them', async () => {
     const user = new InProcessUser({ 'a.txt': 'w 1 1\n=====\nr 1 1\n' });
     const { stdout, stderr } = await user.run('export a.txt --from awdit');
     expect(stdout.split('\n')[0]).toBe(
@@ -70,7 +70,7 @@ describe.concurrent('a file is exported', () => {
     expect(stderr).toMatch(/\nthe file does not say that the order between processes means nothing$/);
   });
 
-  it('of nothing as nothing', async () => {
+  it('as empty output if it is empty', async () => {
     const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': '' }).run('export a.jsonl');
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
   });
@@ -82,7 +82,7 @@ describe('a run is exported', () => {
     await user.run('test raft --nemesis kill -t 2 --recovery 1 --nemesis-interval 0.5 -s 3 --no-report');
   });
 
-  it('and judged alike by what reads the export', async () => {
+  it('and the export gets the same verdict', async () => {
     const answer = await user.runJson('export latest --out history.edn');
     expect(answer.run).toMatch(/-raft-register-seed3$/);
     const [first] = user.read('history.edn').split('\n');
@@ -91,7 +91,7 @@ describe('a run is exported', () => {
     expect(judged).toMatchObject({ valid: true, format: 'edn', lines: answer.lines, exitCode: 0 });
   });
 
-  it('and so is its history as a file, recognized by what stands in it', async () => {
+  it('and so is its history file, whose format is detected from its content', async () => {
     const answer = await user.runJson('check history.edn --no-report');
     expect(answer).toMatchObject({ valid: true, checker: 'linearizable' });
     expect(answer.notes).toContainEqual(
@@ -100,7 +100,7 @@ describe('a run is exported', () => {
   });
 });
 
-describe.concurrent('an export is refused', () => {
+describe.concurrent('an export is rejected', () => {
   const WRONG: Readonly<Record<string, RegExp>> = {
     export: /name a history file or a stored run, as in "faultline export latest"/,
     'export gone.jsonl': /there is no history file gone\.jsonl/,

@@ -8,7 +8,7 @@ import { COMMAND, type User } from './user.ts';
 export const LIBRARY = new URL('../../dist/src/api/testing.js', import.meta.url).href;
 const ENV = { FAULTLINE_HANG_TIMEOUT: '2' };
 
-/** A correct one-node register, which does `mistake` at its 20th request. */
+/** A correct one-node register, which executes `mistake` on its 20th request. */
 export const register = (mistake = '') => `
 import { writeFileSync } from 'node:fs';
 import { valueCodec } from 'faultline';

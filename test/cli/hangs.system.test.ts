@@ -57,7 +57,7 @@ describe.concurrent('the watchdog', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('does not take a suspended process for a hang', async () => {
+  it('does not mistake a suspended process for a hang', async () => {
     const user = new User({ 't.mjs': register("process.kill(process.pid, 'SIGSTOP');") });
     const running = faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
     await started(user).then(() => sleep(3500));

@@ -1,4 +1,4 @@
-/** Help, version, and what there is to choose from. */
+/** Help, the version, and the list of plug-ins. */
 import { describe, expect, it } from 'vitest';
 import { optionsOf } from '../../src/cli/command.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
@@ -7,21 +7,21 @@ import { InProcessUser } from './in-process.ts';
 const user = new InProcessUser();
 
 describe.concurrent('help', () => {
-  it('shows every command, and is no error when asked for', async () => {
+  it('shows every command, and is not an error when requested', async () => {
     const { exitCode, stdout, stderr } = await user.run('--help');
     for (const { name, summary } of COMMANDS)
       expect(stdout).toMatch(new RegExp(`  ${name}\\b.*${summary.slice(0, 20)}`));
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
   });
 
-  it('is what faultline alone answers, as an error', async () => {
+  it('is printed as an error if there are no arguments', async () => {
     const { exitCode, stdout, stderr } = await user.run('');
     expect(stderr).toMatch(/Commands:\n {2}test TARGET/);
     expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
   });
 
   it.each(COMMANDS.map((spec) => [spec.name, spec] as const))(
-    'of %s names every option, and teaches',
+    'of %s lists every option, with examples',
     async (name, spec) => {
       const { exitCode, stdout } = await user.run(`${name} --help`);
       for (const [option, { short }] of Object.entries(optionsOf(spec))) {
@@ -32,7 +32,7 @@ describe.concurrent('help', () => {
     },
   );
 
-  it('knows its version', async () => {
+  it('prints the version', async () => {
     const { exitCode, stdout } = await user.run('--version');
     expect(stdout).toMatch(/^\d+\.\d+\.\d+$/);
     expect(exitCode).toBe(0);
@@ -65,7 +65,7 @@ describe.concurrent('list', () => {
     expect(all.exitCode).toBe(0);
   });
 
-  it('narrows to one kind, for people', async () => {
+  it('can be limited to one kind, as text', async () => {
     const { exitCode, stdout } = await user.run('list nemeses');
     expect(stdout).toMatch(/^nemeses\n {2}api .*\n {2}clock /s);
     expect(stdout).not.toMatch(/targets|deployments/);

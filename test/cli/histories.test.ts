@@ -1,4 +1,4 @@
-/** Histories of any tool, as a user judges them: what is read, what is said of it, and what is no file. */
+/** `faultline check` on histories of other tools: parsing, reporting, and paths that are not files. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ describe.concurrent('a history is read', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('with numbers that JSON rounds to one, and they are told apart', async () => {
+  it('with distinct numbers that JSON would round to the same value', async () => {
     const written = lines(INVOKE, OK).replace(/"value":1/g, '"value":9007199254740993');
     const read = op({ type: 'ok', process: 1, f: 'read', time: 4 });
     const text = written + lines(READ, read.replace('"value":1', '"value":9007199254740992'));
@@ -32,7 +32,7 @@ describe.concurrent('a history is read', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('with its times, or with the order of its lines', async () => {
+  it('with its timestamps, or in line order', async () => {
     const text = lines(op({ type: 'invoke', time: 9 }), OK);
     const user = new InProcessUser({ 'a.jsonl': text });
     const answer = await user.runJson('check a.jsonl --ignore-times --no-report');
@@ -43,21 +43,21 @@ describe.concurrent('a history is read', () => {
   });
 });
 
-describe.concurrent('a name that is no history file', () => {
-  it('of nothing says so', async () => {
+describe.concurrent('a path that is not a history file', () => {
+  it('is reported if it does not exist', async () => {
     const { exitCode, stderr } = await new InProcessUser().run('check gone');
     expect(stderr).toMatch(/there is no file gone, and there is no run "gone" in runs/);
     expect(exitCode).toBe(254);
   });
 
-  it("of a folder of Jepsen's is read", async () => {
+  it('is read if it is a Jepsen store directory', async () => {
     const user = new InProcessUser();
     mkdirSync(path.join(user.dir, 'store'));
     user.write('store/history.edn', EDN);
     expect(await user.runJson('check store --no-report')).toMatchObject({ format: 'edn', run: null });
   });
 
-  it('of a folder of anything else is refused', async () => {
+  it('is rejected if it is any other directory', async () => {
     const { exitCode, stderr } = await new InProcessUser().run('check .');
     expect(stderr).toMatch(/\. is not a run: it has no scenario\.json/);
     expect(exitCode).toBe(254);
@@ -93,8 +93,8 @@ describe('several histories', () => {
   });
 });
 
-describe('what was taken for granted', () => {
-  it('is said to people, to scripts, and in the report', async () => {
+describe('an assumption about the input', () => {
+  it('is reported on the console, in JSON and in the report', async () => {
     const user = new InProcessUser({ 'a.log': LOG });
     const said = [
       "read as Jepsen's log (jepsen-log)",

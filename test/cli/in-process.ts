@@ -16,7 +16,7 @@ const { Interrupt } = load('./cli/interrupt.js') as typeof interrupt;
 const { Invocation } = load('./cli/invocation.js') as typeof invocation;
 const { Terminal } = load('./cli/terminal.js') as typeof terminal;
 
-/** Commands take turns, because the working directory belongs to the whole process. */
+/** Commands are serialized, because the working directory belongs to the whole process. */
 let queue: Promise<unknown> = Promise.resolve();
 
 export class InProcessUser extends User {

@@ -1,4 +1,4 @@
-/** What can go wrong around a run: Ctrl-C, disks that refuse, readers that go away. Nothing is lost. */
+/** Ctrl-C, disk errors and closed pipes during a run lose no results. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { COMMAND, User } from './user.ts';
 
 const LONG = 'test raft --nemesis kill -t 5000 -s 1 --no-report';
 
-/** Waits until the run has recorded something, and gives the path of its history. */
+/** Waits until the run has recorded something, and returns the path of its history. */
 async function recorded(user: User): Promise<string> {
   const runs = path.join(user.dir, 'runs');
   for (;;) {
@@ -20,7 +20,7 @@ async function recorded(user: User): Promise<string> {
 }
 
 describe.concurrent('Ctrl-C', () => {
-  it('ends the run, judges what is there and stores it', async () => {
+  it('stops the run, then checks and stores the partial history', async () => {
     const user = new User();
     const running = user.start(LONG);
     await recorded(user);
@@ -34,7 +34,7 @@ describe.concurrent('Ctrl-C', () => {
     expect(exitCode).toBe(2);
   });
 
-  it('twice leaves at once, and what was recorded stays', async () => {
+  it('twice exits immediately, and retains what was recorded', async () => {
     const user = new User();
     const running = user.start(LONG);
     const history = await recorded(user);
@@ -46,7 +46,7 @@ describe.concurrent('Ctrl-C', () => {
     expect(exitCode).toBe(255);
   });
 
-  it('ends a soak with what it has', async () => {
+  it('stops a soak with its results so far', async () => {
     const user = new User();
     const running = user.start('soak raft --seeds 1000 -t 1 --json');
     await new Promise((resolve) => running.stderr.once('data', resolve));
@@ -74,7 +74,7 @@ describe.concurrent('Ctrl-C', () => {
   });
 });
 
-/** Processes that work in the folder of the user. */
+/** Processes whose working directory is the user's. */
 function processesOf(user: User): string[] {
   return readdirSync('/proc')
     .filter((pid) => /^\d+$/.test(pid))
@@ -89,8 +89,8 @@ function commandLine(pid: string): string[] {
   }
 }
 
-describe.concurrent('a disk that refuses', () => {
-  it('is one sentence where there can be no folder of runs', async () => {
+describe.concurrent('a disk error', () => {
+  it('gives a one-line error if the runs directory cannot be created', async () => {
     const user = new User({ runs: 'a file' });
     const { exitCode, stdout, stderr } = await user.run('test raft -t 1');
     expect(stderr).toMatch(
@@ -120,8 +120,8 @@ describe.concurrent('a disk that refuses', () => {
   });
 });
 
-describe.concurrent('a reader that goes away', () => {
-  it('is no trouble', async () => {
+describe.concurrent('a closed pipe', () => {
+  it('is not an error', async () => {
     const user = new User();
     const script = `{ "${process.execPath}" "${COMMAND}" list; echo "exit $?" >&2; } | head -n 1`;
     const { stdout, stderr } = await execa('bash', ['-c', script], { cwd: user.dir });
@@ -129,7 +129,7 @@ describe.concurrent('a reader that goes away', () => {
     expect(stderr).toBe('exit 0');
   });
 
-  it.skipIf(!existsSync('/dev/full'))('is told from an outcome that is lost', async () => {
+  it.skipIf(!existsSync('/dev/full'))('is distinguished from output that could not be written', async () => {
     const user = new User();
     const script = `"${process.execPath}" "${COMMAND}" list > /dev/full`;
     const { exitCode, stderr } = await execa('bash', ['-c', script], { cwd: user.dir, reject: false });

@@ -1,7 +1,4 @@
-/**
- * docs/reference/json.md is the schema of what the commands print: each field that is there is described, and
- * the other way round.
- */
+/** docs/reference/json.md documents exactly the fields that the commands print. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -19,11 +16,11 @@ const user = new InProcessUser({ 'stale.jsonl': STALE });
 
 interface Fields {
   readonly all: readonly string[];
-  /** Those that are always there. */
+  /** The required fields. */
   readonly sure: readonly string[];
 }
 
-/** The fields in the first table after these words. */
+/** The fields in the first table after this text. */
 function fieldsAfter(words: string): Fields {
   const from = PAGE.indexOf(words);
   expect(from, words).toBeGreaterThan(0);
@@ -44,7 +41,7 @@ function expectSchema(object: object, { all, sure }: Fields): void {
 describe('the schema of --json', () => {
   const ofTest = fieldsAfter('## `test`');
 
-  it('is that of a run, of its faults, and of its file', async () => {
+  it('matches a run, its faults and its result file', async () => {
     const answer = await user.runJson('test raft --nemesis kill --nemesis-interval 1 -t 5 -s 1 --no-report');
     expectSchema(answer, ofTest);
     const [fault] = answer.faults as object[];
@@ -53,20 +50,20 @@ describe('the schema of --json', () => {
     expectSchema(file, fieldsAfter('## The file `result.json`'));
   });
 
-  it('is that of a soak', async () => {
+  it('matches a soak', async () => {
     const answer = await user.runJson('soak raft --nemesis kill -t 5 --seeds 1');
     const own = fieldsAfter('## `soak`');
     const ofFailure = ofTest.all.filter((name) => name in answer);
     expectSchema(answer, { all: [...own.all, ...ofFailure], sure: own.sure });
   });
 
-  it('is that of a suite', async () => {
+  it('matches a suite', async () => {
     const tests = 'tests: [{ targets: raft, workloads: register, nemeses: none, seeds: 1, time-limit: 1 }]';
     const answer = await new InProcessUser({ 'suite.yaml': tests }).runJson('suite suite.yaml');
     expectSchema(answer, fieldsAfter('## `suite`'));
   });
 
-  it('is that of a check, and of its anomalies', async () => {
+  it('matches a check and its anomalies', async () => {
     const answer = await user.runJson(
       'check stale.jsonl --results out/run.json,out/junit.xml,out/summary.md,github',
     );
@@ -79,7 +76,7 @@ describe('the schema of --json', () => {
     expect(stderr).toMatch(/^::error title=/m);
   });
 
-  it('refuses results that it does not know before anything runs', async () => {
+  it('rejects an unknown results format before anything runs', async () => {
     const other = new InProcessUser();
     const { exitCode, stderr } = await other.run('test raft --results out.txt');
     expect({ exitCode, stderr }).toEqual({

@@ -1,6 +1,6 @@
-/** Modules as a user might write them: systems that are wrong on purpose, each in its own way. */
+/** User modules for CLI tests: systems with deliberate defects. */
 
-/** A register that forgets every write, and says `ok` to everything. Invalid whatever the seed. */
+/** A register that acknowledges every write and loses it. Invalid for every seed. */
 export const FORGETFUL = `
 import { valueCodec } from 'faultline';
 
@@ -21,7 +21,7 @@ export default {
 };
 `;
 
-/** Refuses everything, so that nothing is ever tested; and prints where it should not. */
+/** Fails every operation, so that nothing is tested, and prints to standard output. */
 export const REFUSING = FORGETFUL.replace('forgetful', 'refusing')
   .replace(
     "done({ type: 'ok', value: f === 'read' ? null : value })",
@@ -29,13 +29,13 @@ export const REFUSING = FORGETFUL.replace('forgetful', 'refusing')
   )
   .concat("\nconsole.log('a module may print');\nprocess.stdout.write('and write');\n");
 
-/** Takes the process that runs it down. */
+/** Kills the process that runs it. */
 export const DEADLY = FORGETFUL.replace('forgetful', 'deadly').replace(
   'program: () => (',
   "program: () => process.kill(process.pid, 'SIGKILL') && (",
 );
 
-/** Can be tuned, and logs how it is. */
+/** Has settings, and logs their values. */
 export const TUNED = FORGETFUL.replace('forgetful', 'tuned')
   .replace(
     'nodeCount: 1,',
@@ -49,7 +49,7 @@ export const TUNED = FORGETFUL.replace('forgetful', 'tuned')
   .replace('program: ()', 'program: (env)')
   .replace('register: (env) => ({', "register: (env) => env.log({ name: 'tuned', ...env.settings }) ?? ({");
 
-/** Remembers something from one run to the next, which no simulated system may. */
+/** Keeps state across runs, which a simulated system must not do. */
 export const UNREPEATABLE = `
 import { valueCodec } from 'faultline';
 
@@ -71,7 +71,7 @@ export default {
 };
 `;
 
-/** A fault that no deployment can do. */
+/** A nemesis that no deployment supports. */
 export const ROT = `
 export default {
   name: 'rot',

@@ -1,6 +1,6 @@
-/** Lines of small histories, for tests that put a file together. */
+/** Builds the lines of small history files. */
 
-/** One line of JSON Lines, without its end: process 0 writes 1 at 1 ns, unless the fields say otherwise. */
+/** One JSON Lines record without its newline. By default, process 0 writes 1 at 1 ns. */
 export function op(fields: object): string {
   return JSON.stringify({ process: 0, f: 'write', value: 1, time: 1, ...fields });
 }
@@ -11,10 +11,10 @@ export function lines(...each: readonly string[]): string {
 
 export const INVOKE = op({ type: 'invoke' });
 export const OK = op({ type: 'ok', time: 2 });
-/** Of another process, and without an end. */
+/** An operation of another process that never completes. */
 export const READ = op({ type: 'invoke', process: 1, f: 'read', value: null, time: 3 });
 
-/** The same fields at both ends. */
+/** An invocation and a completion with the same fields. */
 export function pair(fields: object): string {
   return lines(op({ type: 'invoke', ...fields }), op({ type: 'ok', ...fields }));
 }

@@ -1,4 +1,4 @@
-/** `faultline test`: outcome, exit code, what is stored, and what can be done with it afterwards. */
+/** `faultline test`: the verdict, the exit code, the stored run, and the commands that use it. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ const FIELDS = [
 ].flatMap((line) => line.split(' '));
 
 describe.concurrent('a run under faults', () => {
-  it('is valid, says what was done, and is stored', async () => {
+  it('is valid, prints a summary, and is stored', async () => {
     const user = new User();
     const { exitCode, stdout, stderr } = await user.run(
       'test raft --nemesis kill -t 6 --recovery 2 --nemesis-interval 1 -s 7',
@@ -31,7 +31,7 @@ describe.concurrent('a run under faults', () => {
     }
   });
 
-  it('gives scripts one object, and the same run for the same seed', async () => {
+  it('prints one JSON object, and repeats the run for the same seed', async () => {
     const user = new InProcessUser();
     const words = 'test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 11 --no-report';
     const [first, second] = [await user.runJson(words), await user.runJson(words)];
@@ -57,14 +57,14 @@ describe.concurrent('a run under faults', () => {
     expect(second.run).not.toBe(first.run);
   });
 
-  it('draws a seed and prints it where none is given', async () => {
+  it('picks and prints a seed if none is given', async () => {
     const { stdout, stderr } = await new InProcessUser().run('test raft -t 1 --no-report');
     const seed = /seed (\d+)$/m.exec(stderr)?.[1];
     expect(stdout).toContain(`, seed ${seed}\n`);
     expect(stdout).toContain(`--seed ${seed}`);
   });
 
-  it('takes its options from a file, and the command line first', async () => {
+  it('reads options from a file, and the command line takes precedence', async () => {
     const user = new InProcessUser({
       'ci.yaml':
         'target: raft\nnodes: 3\nseed: 5\ntime-limit: 1\nnemesis: [kill, partition]\nno-report: true\n',
@@ -80,8 +80,8 @@ describe.concurrent('a run under faults', () => {
   });
 });
 
-describe.concurrent('a system that is wrong', () => {
-  it('is invalid: exit code 1, a witness, and a replay that shows it again', async () => {
+describe.concurrent('a faulty system', () => {
+  it('is invalid: exit code 1, a witness, and a replay that reproduces it', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
     const { exitCode, stdout } = await user.run('test ./forgetful.ts -t 2 -s 1');
     expect(stdout).toMatch(/^INVALID {2}\.\/forgetful\.ts register on sim, seed 1\n/);
@@ -102,14 +102,14 @@ describe.concurrent('a system that is wrong', () => {
     expect(user.runs()).toHaveLength(1);
   });
 
-  it('is unknown where nothing could be tested; what it prints is kept out of the way', async () => {
+  it('is unknown if nothing could be tested, and its prints stay out of the result', async () => {
     const user = new User({ 'refusing.ts': REFUSING });
     const answer = await user.runJson('test ./refusing.ts -t 1 --no-report');
     expect(answer).toMatchObject({ valid: 'unknown', exitCode: 2 });
     expect(answer.reasons).toContain('no operation succeeded, so nothing was tested');
   });
 
-  it('is unknown where it does not replay, and the first difference is named', async () => {
+  it('is unknown if it is nondeterministic, and the first difference is named', async () => {
     const user = new User({ 'unrepeatable.ts': UNREPEATABLE });
     const { exitCode, stdout } = await user.run('test ./unrepeatable.ts -t 1 -s 1 --verify --no-report');
     expect(stdout).toMatch(/^UNKNOWN/);
@@ -119,7 +119,7 @@ describe.concurrent('a system that is wrong', () => {
 });
 
 describe.concurrent('a series of valid runs', () => {
-  it('counts the seed up', async () => {
+  it('increments the seed', async () => {
     const user = new InProcessUser();
     const { tests } = await user.runJson('test raft -t 1 -s 40 --test-count 3 --no-report');
     expect(tests).toMatchObject([

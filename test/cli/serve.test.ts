@@ -1,4 +1,4 @@
-/** `faultline serve` as a user has it: it answers until it is asked to stop, or leaves a folder to open. */
+/** `faultline serve`: serves until it is stopped, or exports a static site. */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 
 describe('serve', () => {
-  it('answers until Ctrl-C, which is no error', async () => {
+  it('serves until Ctrl-C, which is not an error', async () => {
     const serving = user.start('serve --listen 0 --json');
     const [said] = (await once(serving.stderr, 'data')) as [Buffer];
     const url = /http:\S+\//.exec(said.toString())![0];
@@ -29,7 +29,7 @@ describe('serve', () => {
     });
   });
 
-  it('--export leaves a site with all files of the runs', async () => {
+  it('--export writes a site with all files of the runs', async () => {
     const { site, runs, exitCode } = await user.runJson('serve --export site');
     expect({ site, runs, exitCode }).toEqual({
       site: path.join(user.dir, 'site', 'index.html'),
@@ -42,7 +42,7 @@ describe('serve', () => {
     }
   });
 
-  it('says what cannot be meant', async () => {
+  it('rejects invalid options', async () => {
     expect((await user.run('serve --listen here')).stderr).toMatch(/--listen takes a port such as/);
     expect((await user.run('serve --export site --runs nowhere')).stderr).toMatch(
       /there are no runs in nowhere/,

@@ -1,4 +1,4 @@
-/** Settings of a target: drawn in the simulator, usual elsewhere, and whatever the user says. */
+/** Target settings: randomized in the simulator, defaults elsewhere, and overridable by the user. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ const user = new InProcessUser({
 });
 const BRIEF = '-t 0.3 --recovery 0.1 --no-report';
 
-/** What nodes and clients have found in their `Env`, each once. */
+/** The distinct settings that nodes and clients saw in their `Env`. */
 function found({ run }: JsonOutput): unknown[] {
   const folder = path.join(run, 'logs');
   const lines = readdirSync(folder).flatMap((name) =>
@@ -26,7 +26,7 @@ function found({ run }: JsonOutput): unknown[] {
 }
 
 describe.concurrent('settings', () => {
-  it('are drawn by the seed in the simulator, the same for all nodes and clients', async () => {
+  it('are sampled from the seed in the simulator, identically for all nodes and clients', async () => {
     const drawn = new Set<unknown>();
     for (let seed = 0; seed < 8; seed++) {
       const answer = await user.runJson(`test ./tuned.ts -s ${seed} ${BRIEF}`);
@@ -42,11 +42,11 @@ describe.concurrent('settings', () => {
     expect(drawn.size).toBeGreaterThan(1);
   });
 
-  it('have their usual values for real', async () => {
+  it('have their default values in a real deployment', async () => {
     expect(found(await user.runJson(`test ./tuned.ts --on local ${BRIEF}`))).toEqual(['65536 index']);
   });
 
-  it('are what the user says, there and here, and in the command that shows the run again', async () => {
+  it('can be overridden in any deployment, and appear in the reproduce command', async () => {
     for (const on of ['sim', 'local']) {
       const words = `test ./tuned.ts -s 1 --on ${on} --set segmentBytes=99 --set reads=lease ${BRIEF}`;
       const answer = await user.runJson(words);
@@ -57,7 +57,7 @@ describe.concurrent('settings', () => {
     }
   });
 
-  it('may stand in a file, and are for a soak as well', async () => {
+  it('can come from a file, and apply to a soak too', async () => {
     expect(found(await user.runJson(`test ./tuned.ts --config ci.yaml ${BRIEF}`))).toEqual(['128 lease']);
     const { seeds } = await user.runJson(`soak ./tuned.ts --seeds 2 --set reads=lease -k ${BRIEF}`);
     for (const { reproduce } of seeds as { reproduce: string }[])
@@ -71,7 +71,7 @@ describe.concurrent('settings', () => {
     ['segmentBytes=15', /--set segmentBytes must be a number of at least 16, not "15"/],
     ['segmentBytes=', /--set segmentBytes must be a number of at least 16, not ""/],
     ['reads=quorum', /--set reads must be one of index, lease, not "quorum"/],
-  ])('are refused in a sentence: %s', async (words, sentence) => {
+  ])('are rejected with a one-line error: %s', async (words, sentence) => {
     const { exitCode, stderr } = await user.run(`test ./tuned.ts --set ${words}`);
     expect(stderr).toMatch(sentence);
     expect(exitCode).toBe(254);

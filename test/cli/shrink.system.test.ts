@@ -1,6 +1,6 @@
 /**
- * Shrinking, as a user does it: a planted bug is found, and what is left of the run is small, replays in any
- * process, and has nothing in it that is not needed.
+ * Shrinking through the CLI: the run that finds a planted bug is reduced to a minimal one that replays in any
+ * process.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
@@ -21,7 +21,7 @@ interface Shrunk extends JsonOutput {
 
 const isLoad = ({ thread }: PlanOp) => thread >= 0;
 
-describe('a run that fails', () => {
+describe('a failing run', () => {
   const user = new User();
   let run: string;
   let shrunk: Shrunk;
@@ -39,20 +39,20 @@ describe('a run that fails', () => {
     expect(shrunk.originalSize.operations).toBeGreaterThan(100);
   });
 
-  it('is the same run each time, in a process of its own', { timeout: TIMEOUT_MS }, async () => {
+  it('replays identically in separate processes', { timeout: TIMEOUT_MS }, async () => {
     for (let i = 0; i < 2; i++) {
       const again = await user.runJson(`test ${run}/shrunk.json --no-report`);
       expect(again).toMatchObject({ exitCode: 1, traceHash: shrunk.traceHash });
     }
   });
 
-  it('has the first keys and values', () => {
+  it('uses the smallest keys and values', () => {
     const { ops } = (JSON.parse(user.read(run, 'shrunk.json')) as Reproduction).plan;
     const numbers = ops.filter(isLoad).flatMap(({ key, value }) => [key, value].flat());
     expect(Math.max(...numbers.map(Number))).toBeLessThanOrEqual(shrunk.size.operations);
   });
 
-  it('passes without any single operation or fault', { timeout: TIMEOUT_MS }, async () => {
+  it('passes if any single operation or fault is removed', { timeout: TIMEOUT_MS }, async () => {
     const small = JSON.parse(user.read(run, 'shrunk.json')) as Reproduction;
     const { plan, failure } = small;
     const { pairs } = await pluginsOf(small, new Catalog());
@@ -69,7 +69,7 @@ describe('a run that fails', () => {
     }
   });
 
-  it('shrinks to the same run again from what is remembered', { timeout: TIMEOUT_MS }, async () => {
+  it('shrinks to the same run again from the cached trials', { timeout: TIMEOUT_MS }, async () => {
     const again = await user.runJson(`shrink ${run} --no-report --jobs 1`);
     expect(again).toMatchObject({ traceHash: shrunk.traceHash, size: shrunk.size, replays: 1 });
   });

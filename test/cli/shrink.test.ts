@@ -13,7 +13,7 @@ describe('there is nothing to shrink in', () => {
     expect(error!.message).toMatch(/is not invalid: there is no failure to investigate$/);
   });
 
-  it('a run that does not fail any more', { timeout: TIMEOUT_MS }, async () => {
+  it('a run that no longer fails', { timeout: TIMEOUT_MS }, async () => {
     const result = JSON.parse(user.read('runs/latest/result.json')) as { results: object[] };
     const bad = {
       checker: 'linearizable',
@@ -26,19 +26,19 @@ describe('there is nothing to shrink in', () => {
     expect(error!.message).toContain('does not fail any more, though its trace is the same');
   });
 
-  it('a file with options that it has settled already', async () => {
+  it('a file, given with options that it already fixes', async () => {
     user.write('small.json', '{"version":1,"scenario":{},"plan":{"ops":[]},"failure":{}}');
     const { error } = await user.runJson('test small.json --seed 5');
     expect(error!.message).toBe('small.json describes the whole run; omit --seed, or edit the file');
   });
 
-  it('a file that is not there', async () => {
+  it('a missing file', async () => {
     const { error, exitCode } = await user.runJson('test gone.json');
     expect(error).toEqual({ code: 'no-such-file', message: 'there is no file gone.json' });
     expect(exitCode).toBe(254);
   });
 
-  it('a file that is something else', async () => {
+  it('an unrelated file', async () => {
     const { error } = await user.runJson('test other.json');
     expect(error!.message).toContain('is not a reproduction; "faultline shrink RUN" makes one');
   });

@@ -1,4 +1,4 @@
-/** `faultline soak`: many seeds in several processes, with an outcome that does not depend on how many. */
+/** `faultline soak`: many seeds across processes, with an outcome that is independent of their number. */
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
@@ -6,7 +6,7 @@ import { DEADLY, FORGETFUL } from './modules.ts';
 import { User } from './user.ts';
 
 describe.concurrent('soak', () => {
-  it('gives the same seeds the same verdicts, however many at a time', async () => {
+  it('gives each seed the same verdict for any number of jobs', async () => {
     const user = new InProcessUser();
     const words = 'soak raft --seeds 4 --first-seed 3 -t 2 --recovery 1 --nemesis-interval 0.3';
     const [one, three] = [await user.runJson(`${words} --jobs 1`), await user.runJson(`${words} --jobs 3`)];
@@ -17,7 +17,7 @@ describe.concurrent('soak', () => {
     expect(existsSync(`${user.dir}/runs`)).toBe(false);
   });
 
-  it('draws a workload for each seed where it shall take all', async () => {
+  it('samples a workload per seed with --workload all', async () => {
     const { seeds } = await new InProcessUser().runJson(
       'soak raft --workload all --seeds 8 -t 1 --nemesis none --jobs 2',
     );
@@ -25,7 +25,7 @@ describe.concurrent('soak', () => {
     expect(new Set(commands.map((each) => /--workload (\S+)/.exec(each)?.[1])).size).toBeGreaterThan(1);
   });
 
-  it('ends at the first invalid seed, stores it, and shows how to see it again', async () => {
+  it('stops at the first invalid seed, stores it, and prints how to reproduce it', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
     const { exitCode, stdout } = await user.run(
       'soak ./forgetful.ts --seeds 50 -t 1 --nemesis none --jobs 2',
@@ -42,7 +42,7 @@ describe.concurrent('soak', () => {
     });
   });
 
-  it('goes on when asked to', async () => {
+  it('continues after a failure on request', async () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
     const answer = await user.runJson(
       'soak ./forgetful.ts --seeds 4 -t 1 --nemesis none --keep-going --no-report',

@@ -1,4 +1,4 @@
-/** What can be done with a stored run, whole or as a killed harness left it, and with bare histories. */
+/** Commands on stored runs, complete or left by a killed harness, and on bare history files. */
 import { appendFileSync, existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,7 +26,7 @@ describe.concurrent('a history file', () => {
     'stale.jsonl': LINES.stale.join('\n'),
   });
 
-  it('is judged as a register', async () => {
+  it('is checked as a register', async () => {
     const answer = await user.runJson('check good.jsonl --checker linearizable --model cas-register');
     expect(answer).toMatchObject({
       valid: true,
@@ -53,7 +53,7 @@ describe('a run whose harness was killed', () => {
 
   beforeAll(async () => {
     const running = user.start('test raft --nemesis kill -t 2000 -s 1');
-    // The folder of all runs is there a moment before that of this one.
+    // The runs directory is created shortly before this run's directory.
     while (!existsSync(path.join(user.dir, 'runs')) || user.runs().length === 0) await sleep(20);
     [name = ''] = user.runs();
     const history = path.join(user.dir, 'runs', name, 'history.jsonl');
@@ -63,7 +63,7 @@ describe('a run whose harness was killed', () => {
     appendFileSync(history, '{"type":"invoke","proc');
   });
 
-  it('is judged up to its last whole line', async () => {
+  it('is checked up to its last complete line', async () => {
     const { exitCode, stdout, stderr } = await user.run('check latest');
     expect(stderr).toMatch(/did not finish; read [\d,]+ lines .* truncated last line/);
     expect(stdout).toMatch(/^UNKNOWN/);
@@ -78,12 +78,12 @@ describe('a run whose harness was killed', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('is replayed as far as it went, with nothing to compare it to', async () => {
+  it('is replayed as far as it got, without a comparison', async () => {
     const answer = await user.runJson(`replay runs/${name}`);
     expect(answer).toMatchObject({ seed: 1, comparison: { sameTrace: null } });
   });
 
-  it('is listed as such, and heals to nothing', async () => {
+  it('is listed as unfinished, and heal has nothing to do', async () => {
     expect((await user.run('list runs')).stdout).toMatch(/unfinished/);
     expect(await user.run('heal latest')).toMatchObject({
       exitCode: 0,
@@ -99,19 +99,19 @@ describe('a whole run', () => {
       void (await user.run('test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 2')),
   );
 
-  it('is judged again with the same verdict', async () => {
+  it('is rechecked with the same verdict', async () => {
     const answer = await user.runJson('check latest');
     expect(answer).toMatchObject({ valid: true, complete: true, exitCode: 0 });
     expect(answer.checker).toMatch(/linearizable/);
   });
 
-  it('replays bit for bit, and says so', async () => {
+  it('replays bit for bit, and reports that', async () => {
     const answer = await user.runJson('replay latest');
     expect(answer).toMatchObject({ valid: true, comparison: { sameTrace: true }, exitCode: 0 });
     expect(answer.run).toBe(answer.replayOf);
   });
 
-  it('tells of a stored run that is another by now', async () => {
+  it('reports a replay that diverges from the stored run', async () => {
     const result = path.join('runs', user.runs()[0]!, 'result.json');
     const stored = JSON.parse(user.read(result));
     user.write(result, JSON.stringify({ ...stored, traceHash: '0123456789abcdef' }));
@@ -120,7 +120,7 @@ describe('a whole run', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('is replayed from its history where its plan is gone', async () => {
+  it('is replayed from its history if its plan is missing', async () => {
     rmSync(path.join(user.dir, 'runs', user.runs()[0]!, 'plan.json'));
     const answer = await user.runJson('replay latest --save');
     expect(answer).toMatchObject({ valid: true });

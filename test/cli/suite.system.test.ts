@@ -1,6 +1,6 @@
 /**
- * `faultline suite` and `merge`: one outcome, whether in one piece, interrupted, or made by several
- * machines.
+ * `faultline suite` and `merge`: the outcome is the same whether the suite ran at once, was resumed, or was
+ * sharded.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +10,7 @@ import type { SuiteOutcome } from '../../src/views/suite.ts';
 import { DEADLY, FORGETFUL } from './modules.ts';
 import { User } from './user.ts';
 
-/** A server that keeps what it says. */
+/** A correct server. */
 const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
 const LOAD = 'time-limit: 1, recovery: 1, rate: 50';
 const FAST = 'nemesis-interval: 0.3';
@@ -22,7 +22,7 @@ tests:
   - { targets: raft, workloads: register, nemeses: [none, [kill, partition]], seeds: 3, ${FAST}, ${LOAD} }
 `;
 const FORGETFUL_ONLY = `shrink: 0\ntests: [{ targets: ./forgetful.ts, nemeses: none, seeds: 2, ${LOAD} }]`;
-/** Much happens in each of these tests, and the machine may have other work. */
+/** These tests are long, and the machine may be loaded. */
 const TIMEOUT = { timeout: 240_000 };
 
 async function outcomeOf(user: User, words: string) {
@@ -30,7 +30,7 @@ async function outcomeOf(user: User, words: string) {
   return answer as unknown as SuiteOutcome & { exitCode: number; dir: string; page: string };
 }
 
-/** All that must not depend on how a suite was run. */
+/** The parts of the outcome that must not depend on how the suite was run. */
 function essence({ valid, cells, failures, totals }: SuiteOutcome) {
   return {
     valid,
@@ -46,7 +46,7 @@ async function hasResults(user: User, dir: string): Promise<void> {
 }
 
 describe.concurrent('a suite', TIMEOUT, () => {
-  it('ends with one page: new failures with what shows them again, then the matrix', async () => {
+  it('ends with one page: new failures with their reproduce commands, then the matrix', async () => {
     const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': MATRIX });
     const { exitCode, stdout } = await user.run(
       'suite matrix.yaml --night one --results summary.md,junit.xml',
@@ -63,7 +63,7 @@ describe.concurrent('a suite', TIMEOUT, () => {
     expect(await user.run(`${smallest} --no-report`)).toMatchObject({ exitCode: 1 });
   });
 
-  it('compares each night with the one before', async () => {
+  it('compares each suite run with the previous one', async () => {
     const user = new User({ 'forgetful.ts': FORGETFUL, 'nights.yaml': FORGETFUL_ONLY });
     const first = await outcomeOf(user, 'suite nights.yaml --night one');
     expect(first).toMatchObject({ previous: null, failures: [{ isNew: true, shrunk: null }] });
@@ -74,7 +74,7 @@ describe.concurrent('a suite', TIMEOUT, () => {
     expect(mended).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
   });
 
-  it('comes to the same when it was interrupted, or shared by several machines', async () => {
+  it('has the same outcome when resumed or sharded', async () => {
     const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': `shrink: 0${MATRIX}` });
     const words = 'suite matrix.yaml --night one --jobs 2 --out';
     const whole = await outcomeOf(user, `${words} whole`);
@@ -86,7 +86,7 @@ describe.concurrent('a suite', TIMEOUT, () => {
       stderr: expect.stringMatching(/finished seeds are saved, and --resume/),
     });
     expect(existsSync(path.join(user.dir, 'cut', 'outcome.json'))).toBe(false);
-    // As a full disk leaves it.
+    // Truncated, as by a full disk.
     appendFileSync(path.join(user.dir, 'cut', 'results.jsonl'), '{"cell":');
     expect(essence(await outcomeOf(user, `${words} cut --resume`))).toEqual(essence(whole));
     const lines = user.read('cut', 'results.jsonl').trim().split('\n');
@@ -105,7 +105,7 @@ describe.concurrent('a suite', TIMEOUT, () => {
     expect(await user.run('merge whole part1')).toMatchObject({ exitCode: 254 });
   });
 
-  it('tells what could not be run from what is wrong, and goes on', async () => {
+  it('distinguishes errors from failures, and continues', async () => {
     const tests = `tests: [{ targets: [./deadly.ts, ./honest.ts], nemeses: none, seeds: 2, ${LOAD} }]`;
     const files = { 'deadly.ts': DEADLY, 'honest.ts': CORRECT };
     const user = new User({ ...files, 'trouble.yaml': tests });

@@ -39,7 +39,7 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
   ],
 ];
 
-describe.concurrent('one sentence with the line, before anything runs, for', () => {
+describe.concurrent('a one-line error with the line number, before anything runs, for', () => {
   it.each(WRONG)('%s', async (_, text, sentence) => {
     const user = new InProcessUser({ 'wrong.yaml': text });
     const { exitCode, stdout, stderr } = await user.run('suite wrong.yaml');
@@ -49,7 +49,7 @@ describe.concurrent('one sentence with the line, before anything runs, for', () 
     expect(() => user.runs()).toThrow();
   });
 
-  it('a shard that there is not, and a folder of another version', async () => {
+  it('a nonexistent shard, and a directory of another version', async () => {
     const user = new InProcessUser({
       'fine.yaml': 'tests: [{ targets: raft }]',
       'suite.json': '{ "version": 99 }',

@@ -1,6 +1,6 @@
 /**
- * A user at the command line: a folder of their own with their modules in it, and the built command started
- * there in a process of its own. Whatever a test says about `faultline` is what such a user would see.
+ * A user at the command line: a temporary directory with their modules, in which the built CLI runs as a
+ * separate process.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,7 +16,7 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** What is looked at in an object of `--json`; docs/reference/json.md has the rest. */
+/** The fields of `--json` output that tests read; docs/reference/json.md has the rest. */
 export interface JsonOutput {
   readonly version: number;
   readonly valid: boolean | 'unknown';
@@ -31,7 +31,7 @@ export type Started = ReturnType<typeof start>;
 
 function start(words: string, cwd: string) {
   const args = words.split(' ').filter((word) => word !== '');
-  // Never killed by execa: tests look at how the command itself answers a signal, however busy we are.
+  // execa must never force-kill it: tests observe how the command handles a signal, even under load.
   const options = { reject: false, cwd, stdin: 'ignore', forceKillAfterDelay: false } as const;
   return execa(process.execPath, [COMMAND, ...args], options);
 }
@@ -51,7 +51,7 @@ export class User {
     return readFileSync(path.join(this.dir, ...parts), 'utf8');
   }
 
-  /** Names of the stored runs, in order of time. */
+  /** The names of the stored runs, oldest first. */
   runs(): string[] {
     return readdirSync(path.join(this.dir, 'runs')).filter((name) => name !== 'latest');
   }
@@ -66,7 +66,7 @@ export class User {
     return { exitCode, stdout, stderr };
   }
 
-  /** The one object that `--json` prints, and nothing else may. */
+  /** Runs with `--json`. Standard output must be exactly one object. */
   async runJson(words: string): Promise<JsonOutput & { readonly exitCode: number | undefined }> {
     const { exitCode, stdout } = await this.run(`${words} --json`);
     return { ...(JSON.parse(stdout) as JsonOutput), exitCode };

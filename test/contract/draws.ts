@@ -1,6 +1,6 @@
 /**
- * What a nemesis generator asks for over time, under views of the cluster that the test chooses: the real
- * context and the real rules for generators, without a cluster to do it to.
+ * Runs a nemesis generator against cluster views that the test chooses, with the real context and generator
+ * rules but no cluster.
  */
 import type { NodeView } from '../../src/core/context.ts';
 import { afterEvent, nextOp } from '../../src/core/generators/ask.ts';
@@ -19,22 +19,22 @@ import {
 export interface DrawOptions {
   readonly seed: number;
   readonly count: number;
-  /** The nodes as they are at the n-th operation. */
+  /** The state of the nodes at the nth operation. */
   readonly view: (n: number) => readonly NodeView[];
 }
 
 export interface Draws {
-  /** In order; fewer than `count` where the generator ended. */
+  /** In order; fewer than `count` if the generator was exhausted. */
   readonly ops: readonly Invocation[];
   /** The generator that follows the last operation. */
   readonly rest: GeneratorLike;
 }
 
-/** Askings in a row that may bring nothing before the generator counts as stuck. */
+/** The number of consecutive empty polls after which the generator counts as stuck. */
 const ASKINGS_MAX = 1000;
 const STEP_NS = 1e9;
 
-/** Up to `count` operations of a nemesis' generator, each done before the next is asked for. */
+/** Up to `count` operations of a nemesis generator, each completed before the next is requested. */
 export function draw(generator: GeneratorLike, { seed, count, view }: DrawOptions): Draws {
   const ops: Invocation[] = [];
   const cluster = {
@@ -58,7 +58,7 @@ export function draw(generator: GeneratorLike, { seed, count, view }: DrawOption
   return { ops, rest };
 }
 
-/** Asks as the interpreter does: what is for later is asked for again when its time has come. */
+/** Polls as the interpreter does: a future operation is requested again at its time. */
 function pollGenerator(generator: GeneratorLike, state: RunState, context: Context) {
   for (let i = 0; i < ASKINGS_MAX; i++) {
     state.begin(state.timeNs);
@@ -75,7 +75,7 @@ function eventOf({ f, value, timeNs }: PlannedOp, type: 'invoke' | 'info'): Gene
   return { op: { index: 0, type, process: 'nemesis', f, value, timeNs }, thread: NEMESIS_THREAD };
 }
 
-/** The history in which a nemesis did these operations, with proof that each took effect. */
+/** A history of these nemesis operations, each with evidence that it took effect. */
 export function historyOf(ops: readonly Invocation[]): History {
   const events = ops.flatMap(({ f, value }, i): NewOp[] => {
     const op = { process: 'nemesis' as const, f, timeNs: i };

@@ -1,4 +1,4 @@
-/** The command, as a user starts it: the built program, in a process of its own, with its runs put aside. */
+/** Runs the built CLI in a separate process, with a temporary runs directory. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ export interface CliResult {
   readonly stderr: string;
 }
 
-/** Runs `faultline ARGS`, and adds `--runs` with a folder that is gone afterwards. */
+/** Runs `faultline ARGS` with a temporary `--runs` directory. */
 export async function faultline(args: readonly string[]): Promise<CliResult> {
   if (!existsSync(COMMAND)) throw new Error('the command is not built; run "npm run build" first');
   const runs = mkdtempSync(path.join(tmpdir(), 'faultline-runs-'));

@@ -1,4 +1,4 @@
-/** Real messages of a target: what its nodes and clients said in a short simulated run, as bytes. */
+/** Collects the encoded messages of a target's nodes and clients from a short simulated run. */
 import type { Catalog as AnyCatalog, Found } from '../../src/catalog.ts';
 import type { Codec, Target } from '../../src/index.ts';
 import { scaled } from '../tiers.ts';
@@ -7,7 +7,7 @@ import { Catalog, Reader, resolveScenario, run, Writer } from './compiled.ts';
 const SAMPLES_MAX = 5000;
 const LOAD = scaled<object>({ timeLimitS: 2, recoveryS: 1, rate: 50 }, { timeLimitS: 10 });
 
-/** Messages of a run with faults, in which all kinds of them should appear. */
+/** The messages of a run with faults, which should include every kind. */
 export async function recordMessages(target: string, catalog: AnyCatalog): Promise<Uint8Array[]> {
   const found = await catalog.find('target', target);
   const samples: Uint8Array[] = [];
@@ -19,7 +19,7 @@ export async function recordMessages(target: string, catalog: AnyCatalog): Promi
   return samples;
 }
 
-/** The catalog, but with this one in place of its target. */
+/** The catalog, with its target replaced by this one. */
 class OneTargetCatalog extends Catalog {
   readonly #target: Found<Target>;
 
@@ -44,14 +44,14 @@ function recording(codec: Codec<unknown>, samples: Uint8Array[]): Codec<unknown>
   };
 }
 
-/** The message as bytes of its own. */
+/** Encodes the message into a new buffer. */
 export function encoded(codec: Codec<unknown>, message: unknown): Uint8Array {
   const writer = new Writer();
   codec.encode(message, writer);
   return writer.bytesCopy();
 }
 
-/** The message that these bytes are. */
+/** Decodes a message. */
 export function decoded(codec: Codec<unknown>, bytes: Uint8Array): unknown {
   return codec.decode(new Reader(bytes));
 }

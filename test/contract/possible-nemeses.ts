@@ -1,4 +1,4 @@
-/** Which faults a target can have in the simulator: those of its members only where they can change. */
+/** The nemeses that a target supports in the simulator; membership faults need dynamic membership. */
 import type { Catalog } from '../../src/catalog.ts';
 import { capabilitiesOf } from '../../src/run/capabilities.ts';
 

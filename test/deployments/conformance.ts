@@ -1,14 +1,13 @@
 /**
- * What every deployment of real processes promises of its faults: each does what it says and nothing else,
- * gives its proof, and heals. One suite for all of them, so that a scenario means the same wherever it
- * runs.
+ * The conformance suite for deployments of real processes: each fault has exactly its stated effect, gives
+ * evidence, and heals. All deployments share it, so that a scenario means the same everywhere.
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import { type Capability, FaultlineError } from '../../src/index.ts';
 import { EchoCluster, NODES, until } from './echo-cluster.ts';
 
-/** Faults that a machine may lack something for, by the code of the refusal. */
+/** Faults whose prerequisites a machine may lack, by error code. */
 const BEYOND_MACHINES: Readonly<Record<string, readonly Capability[]>> = {
   'no-disk-image': ['disk.full', 'disk.slow', 'disk.power-failure'],
   'no-faketime': ['clock.skew'],
@@ -19,7 +18,7 @@ interface Started {
   readonly needs: readonly Capability[];
 }
 
-/** A cluster prepared for every fault that is possible here; says loudly which are not. */
+/** A cluster prepared for every fault that is possible here; the others are reported. */
 async function start(deployment: Deployment, needs = deployment.capabilities): Promise<Started> {
   try {
     return { echo: await EchoCluster.start(deployment, needs), needs };
@@ -33,7 +32,7 @@ async function start(deployment: Deployment, needs = deployment.capabilities): P
   }
 }
 
-/** Defines the tests; where the deployment cannot run, says so loudly. */
+/** Defines the tests, and reports if the deployment is unavailable. */
 export async function conformance(deployment: Deployment): Promise<void> {
   const { available, reason } = await deployment.available();
   if (!available) {
@@ -46,7 +45,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
   afterAll(() => echo.close());
 
   describe(`deployment ${deployment.name}`, () => {
-    test('nodes answer, and hear each other', async () => {
+    test('nodes respond, and reach each other', async () => {
       for (const [to, from] of [
         ['n1', 'n2'],
         ['n2', 'n3'],
@@ -55,7 +54,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         await echo.hears(to, from);
     });
 
-    test('a cut pair cannot talk, others can, and after the mend all can', async () => {
+    test('a partition blocks only its pair of nodes, until it is healed', async () => {
       const net = echo.cluster.faults.net!;
       await net.cut([
         { from: 'n1', to: 'n2' },
@@ -68,7 +67,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await echo.hears('n1', 'n2');
     });
 
-    test('a cut in one direction lets the other through', async () => {
+    test('a one-way partition does not block the other direction', async () => {
       const net = echo.cluster.faults.net!;
       await net.cut([{ from: 'n1', to: 'n2' }]);
       expect(await echo.isDeaf('n2', 'n1')).toBe(true);
@@ -90,7 +89,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await echo.travelMs('n2', 'n1')) < delayMs);
     });
 
-    test.runIf(has('net.shape'))('a lossy link loses, others do not', async () => {
+    test.runIf(has('net.shape'))('a lossy link drops messages, others do not', async () => {
       const net = echo.cluster.faults.net!;
       await net.shape!([{ from: 'n1', to: 'n2' }], { lossRatio: 1 });
       expect(await echo.isDeaf('n2', 'n1')).toBe(true);
@@ -100,7 +99,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await net.unshape!()).count).toBe(0);
     });
 
-    test.runIf(has('net.shape'))('on a doubling link messages come twice, on others once', async () => {
+    test.runIf(has('net.shape'))('a duplicating link delivers messages twice, others once', async () => {
       const net = echo.cluster.faults.net!;
       await net.shape!([{ from: 'n1', to: 'n2' }], { duplicateRatio: 1 });
       const [before, other] = [await echo.told('n2', 'n1'), await echo.told('n3', 'n1')];
@@ -114,7 +113,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
     });
 
-    test('a killed node is gone, and comes back with what it had synced', async () => {
+    test('a killed node is down, and restarts with its synced data', async () => {
       const { faults, view } = echo.cluster;
       const { count } = await echo.ask('n1', 'add');
       const effect = await faults.process!.kill(['n1']);
@@ -125,7 +124,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect(view.nodes[0]!.state).toBe('up');
     });
 
-    test('a wiped node has nothing left; one that is up is not touched', async () => {
+    test('a wiped node has an empty disk; a running node is not wiped', async () => {
       const { process } = echo.cluster.faults;
       const { count } = await echo.ask('n2', 'add');
       await echo.ask('n1', 'add');
@@ -137,7 +136,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await echo.ask('n2')).count).toBe(count);
     });
 
-    test.runIf(has('process.pause'))('a paused node answers nothing, and then goes on', async () => {
+    test.runIf(has('process.pause'))('a paused node does not respond until it is resumed', async () => {
       const { faults } = echo.cluster;
       expect((await faults.process!.pause!(['n1'])).count).toBe(1);
       let isAnswered = false;
@@ -150,25 +149,28 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await answer;
     });
 
-    test.runIf(has('clock.skew'))('a clock that was moved shows it; monotonic time goes on', async () => {
-      const clock = echo.cluster.faults.clock!;
-      const hourMs = 3_600_000;
-      const before = await echo.ask('n1');
-      const effect = await clock.bump(['n1'], hourMs);
-      expect(effect).toMatchObject({ count: 1, evidence: { offsetsMs: { n1: hourMs } } });
-      const after = await echo.ask('n1');
-      const passedMs = after.monotonicMs - before.monotonicMs;
-      expect(passedMs).toBeLessThan(hourMs / 2);
-      expect(after.nowMs - before.nowMs - passedMs).toBeCloseTo(hourMs, -2);
-      expect((await echo.ask('n2')).nowMs - Date.now()).toBeLessThan(hourMs / 2);
-      await echo.cluster.faults.process!.kill(['n1']);
-      await echo.cluster.faults.process!.start(['n1']);
-      expect((await echo.ask('n1')).nowMs - Date.now()).toBeGreaterThan(hourMs / 2);
-      await clock.reset();
-      expect(Math.abs((await echo.ask('n1')).nowMs - Date.now())).toBeLessThan(hourMs / 2);
-    });
+    test.runIf(has('clock.skew'))(
+      'a clock bump changes the wall clock, but not the monotonic clock',
+      async () => {
+        const clock = echo.cluster.faults.clock!;
+        const hourMs = 3_600_000;
+        const before = await echo.ask('n1');
+        const effect = await clock.bump(['n1'], hourMs);
+        expect(effect).toMatchObject({ count: 1, evidence: { offsetsMs: { n1: hourMs } } });
+        const after = await echo.ask('n1');
+        const passedMs = after.monotonicMs - before.monotonicMs;
+        expect(passedMs).toBeLessThan(hourMs / 2);
+        expect(after.nowMs - before.nowMs - passedMs).toBeCloseTo(hourMs, -2);
+        expect((await echo.ask('n2')).nowMs - Date.now()).toBeLessThan(hourMs / 2);
+        await echo.cluster.faults.process!.kill(['n1']);
+        await echo.cluster.faults.process!.start(['n1']);
+        expect((await echo.ask('n1')).nowMs - Date.now()).toBeGreaterThan(hourMs / 2);
+        await clock.reset();
+        expect(Math.abs((await echo.ask('n1')).nowMs - Date.now())).toBeLessThan(hourMs / 2);
+      },
+    );
 
-    test.runIf(has('clock.skew'))('a clock drifts, and jumps to and fro', async () => {
+    test.runIf(has('clock.skew'))('a clock drifts, and strobes', async () => {
       const clock = echo.cluster.faults.clock!;
       await clock.drift(['n2'], 9);
       const start = await echo.ask('n2');
@@ -187,22 +189,19 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect(await isBehind()).toBe(false);
     });
 
-    test.runIf(has('disk.power-failure'))(
-      'a power failure takes what was not synced, and no more',
-      async () => {
-        const { faults, view } = echo.cluster;
-        const synced = await Promise.all(NODES.map((node) => echo.ask(node, 'add')));
-        await echo.ask('n1', 'scribble');
-        await echo.ask('n2', 'scribble');
-        const effect = await faults.disk!.cutPower!(['n1', 'n2']);
-        expect(effect).toMatchObject({ count: 2, evidence: { cut: ['n1', 'n2'], unsyncedBytesLost: 2 } });
-        expect(view.nodes.map(({ state }) => state)).toEqual(['down', 'down', 'up']);
-        await faults.process!.start(NODES);
-        for (const [i, node] of NODES.entries()) expect((await echo.ask(node)).count).toBe(synced[i]!.count);
-      },
-    );
+    test.runIf(has('disk.power-failure'))('a power failure loses only unsynced data', async () => {
+      const { faults, view } = echo.cluster;
+      const synced = await Promise.all(NODES.map((node) => echo.ask(node, 'add')));
+      await echo.ask('n1', 'scribble');
+      await echo.ask('n2', 'scribble');
+      const effect = await faults.disk!.cutPower!(['n1', 'n2']);
+      expect(effect).toMatchObject({ count: 2, evidence: { cut: ['n1', 'n2'], unsyncedBytesLost: 2 } });
+      expect(view.nodes.map(({ state }) => state)).toEqual(['down', 'down', 'up']);
+      await faults.process!.start(NODES);
+      for (const [i, node] of NODES.entries()) expect((await echo.ask(node)).count).toBe(synced[i]!.count);
+    });
 
-    test.runIf(has('disk.full'))('a full disk refuses, and then takes again', async () => {
+    test.runIf(has('disk.full'))('a full disk rejects writes until it is healed', async () => {
       const disk = echo.cluster.faults.disk!;
       expect((await disk.fill!(['n1'])).count).toBe(1);
       expect((await echo.ask('n1', 'save')).error).toBe('ENOSPC');
@@ -211,7 +210,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await echo.ask('n1', 'save')).error).toBe(null);
     });
 
-    test.runIf(has('disk.slow'))('a slow disk lets syncs wait, and then is as before', async () => {
+    test.runIf(has('disk.slow'))('a slow disk delays syncs until it is healed', async () => {
       const disk = echo.cluster.faults.disk!;
       const stallMs = 1000;
       const addMs = async () => {
@@ -226,7 +225,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await addMs()) < stallMs / 2);
     });
 
-    test.runIf(has('disk.corrupt'))('damaged files of a node that is down can be repaired', async () => {
+    test.runIf(has('disk.corrupt'))('corrupted files of a stopped node can be repaired', async () => {
       const { faults } = echo.cluster;
       await echo.ask('n1', 'save');
       const { count } = await echo.ask('n1');
@@ -241,7 +240,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await echo.ask('n1')).count).toBe(count);
     });
 
-    test('heal takes every fault away, whoever injected it', async () => {
+    test('heal removes every fault, whichever nemesis injected it', async () => {
       const { faults, view } = echo.cluster;
       await faults.net!.cut([{ from: 'n3', to: 'n1' }]);
       await faults.net!.shape?.([{ from: 'n1', to: 'n3' }], { lossRatio: 1 });

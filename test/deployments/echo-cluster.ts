@@ -1,4 +1,4 @@
-/** A cluster of the echo target on any deployment, and questions to its nodes. */
+/** A cluster of the echo target on any deployment, with helpers that query its nodes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,9 +15,9 @@ export const NODES = ['n1', 'n2', 'n3'];
 
 export interface Answer {
   readonly count: number;
-  /** How many tellings the node has had from each peer. */
+  /** The number of gossip messages received from each peer. */
   readonly told: Readonly<Record<NodeId, number>>;
-  /** Why the disk refused to save. */
+  /** The disk error of a failed save. */
   readonly error: string | null;
   readonly nowMs: number;
   readonly monotonicMs: number;
@@ -58,7 +58,7 @@ export class EchoCluster {
     }
   }
 
-  /** Asks a node on a new connection. */
+  /** Sends a request to a node on a new connection. */
   async ask(node: NodeId, f: 'get' | 'add' | 'scribble' | 'save' = 'get'): Promise<Answer> {
     const client: Client = this.cluster.client(this.#processes++, node);
     try {
@@ -68,7 +68,7 @@ export class EchoCluster {
     }
   }
 
-  /** Resolves when something new that `from` tells has reached `to`. */
+  /** Resolves when a new gossip message from `from` has reached `to`. */
   async hears(to: NodeId, from: NodeId): Promise<void> {
     const before = await this.told(to, from);
     await until(async () => {
@@ -77,14 +77,16 @@ export class EchoCluster {
     });
   }
 
-  /** Whether what `from` tells does not reach `to`, while it reaches the third node. */
+  /** Whether gossip from `from` reaches the third node but not `to`. */
   async isDeaf(to: NodeId, from: NodeId): Promise<boolean> {
     const before = await this.told(to, from);
     await this.hears(NODES.find((node) => node !== to && node !== from)!, from);
     return (await this.told(to, from)) === before;
   }
 
-  /** Until what `from` tells next has reached `to`, milliseconds; nothing older is under way by then. */
+  /**
+   * The latency of the next gossip message from `from` to `to`, in milliseconds, with no older one in flight.
+   */
   async travelMs(to: NodeId, from: NodeId): Promise<number> {
     let before = -1;
     await until(async () => {
@@ -97,7 +99,7 @@ export class EchoCluster {
     return performance.now() - startMs;
   }
 
-  /** How many tellings of `from` have reached the node. */
+  /** The number of gossip messages that the node has received from `from`. */
   async told(node: NodeId, from: NodeId): Promise<number> {
     return (await this.ask(node)).told[from] ?? 0;
   }

@@ -1,7 +1,6 @@
 /**
- * Hosts to log in to: a network namespace for each, with an sshd of its own that has its own host key and
- * knows two users, root and one who may not do much. They share this machine's programs, but not the place
- * where faultline installs itself.
+ * SSH hosts for tests. Each is a network namespace with its own sshd and host key, and two users: root and an
+ * unprivileged one. They share this machine's programs, but not faultline's installation directory.
  */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -31,14 +30,14 @@ const SSHD = '/usr/sbin/sshd';
 export const GUEST = 'guest';
 const GUEST_ID = 23_456;
 
-/** Why there can be no such hosts on this machine; undefined where there can. */
+/** Why this machine cannot provide such hosts; undefined if it can. */
 export async function whyNoHosts(): Promise<string | undefined> {
   const { available, reason } = await netns.available();
   if (!available) return `the hosts for it cannot be made: ${reason}`;
   return existsSync(SSHD) ? undefined : `there is no ${SSHD}; install openssh-server`;
 }
 
-/** The deployment with hosts given, as a scenario gives them. */
+/** The deployment with these hosts, as a scenario would configure it. */
 export function sshOn(hosts: Hosts | undefined, reason?: string): Deployment {
   if (hosts === undefined)
     return { ...ssh, available: () => ({ available: false, ...(reason === undefined ? {} : { reason }) }) };
@@ -66,10 +65,10 @@ export class SshHosts {
     this.hosts = { names: running.map(({ address }) => address), privateKey, knownHosts: this.known({}) };
   }
 
-  /** The host of the node `bare` has no Node of its own. */
+  /** The host of the node `bare` has no Node installed. */
   static async start(nodes: readonly NodeId[], { bare }: { bare?: NodeId } = {}): Promise<SshHosts> {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-sshd-'));
-    // Whoever logs in reads the list of keys as himself.
+    // sshd reads the authorized keys as the user who logs in.
     chmodSync(folder, 0o755);
     mkdirSync('/run/sshd', { recursive: true });
     keyPair(join(folder, 'user'));
@@ -88,12 +87,12 @@ export class SshHosts {
     return new SshHosts(folder, machines, running);
   }
 
-  /** A key that opens no door here. */
+  /** An unauthorized key. */
   get strangersKey(): string {
     return join(this.#folder, 'stranger');
   }
 
-  /** A file of known hosts; a host given here is known by the key of the other one, or not at all. */
+  /** A known_hosts file. A host named here is listed with another host's key, or not at all. */
   known(wrong: Readonly<Record<string, string | null>>): string {
     const lines = this.#running.flatMap(({ address }) => {
       const as = wrong[address] === undefined ? address : wrong[address];
@@ -107,13 +106,13 @@ export class SshHosts {
     return file;
   }
 
-  /** What faultline has installed there for the next run. */
+  /** What faultline has installed on the host for later runs. */
   installed(host: string): string[] {
     const { folder } = this.#running.find(({ address }) => address === host)!;
     return readdirSync(join(folder, 'cache', 'faultline'));
   }
 
-  /** Whatever is there that a run could have left: rules, processes, folders of nodes. */
+  /** Anything that a run may have left behind: firewall rules, processes and node directories. */
   leftovers(): string[] {
     return this.#running.flatMap(({ namespace, folder }) => {
       const rules = inside(namespace, 'iptables', '-S').filter((line) => !line.startsWith('-P'));
@@ -122,11 +121,11 @@ export class SshHosts {
     });
   }
 
-  /** Kills what runs of ours on the hosts, so that nobody is left there to clean up. */
+  /** Kills faultline's processes on the hosts, so that no agent can clean up. */
   killAll(): void {
     const lines = this.#running.flatMap(({ folder }) => processesOf(folder));
     const pids = lines.map((line) => line.split(' ')[0]!);
-    // Some end with others, before it is their turn.
+    // Some exit with others, before they are killed.
     spawnSync('kill', ['-9', ...pids], { stdio: 'ignore' });
   }
 
@@ -142,7 +141,7 @@ function inside(namespace: string, ...argv: readonly string[]): string[] {
   return output.split('\n').filter((line) => line !== '');
 }
 
-/** Number and command line of each process that was started from the place of faultline there. */
+/** The pid and command line of each process started from faultline's directory on the host. */
 function processesOf(folder: string): string[] {
   const lines = execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' }).split('\n');
   return lines.filter((line) => line.includes(join(folder, 'cache'))).map((line) => line.trim());
@@ -152,7 +151,7 @@ function keyPair(file: string): void {
   execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', '', '-f', file]);
 }
 
-/** This machine's users and one more, for the hosts alone. */
+/** This machine's users plus one, visible only on the hosts. */
 function writeAccounts(folder: string): void {
   const home = join(folder, 'home');
   mkdirSync(home);
@@ -180,7 +179,7 @@ function configOf(folder: string, own: string, isBare: boolean): string {
   ].join('\n');
 }
 
-/** What is mounted here is seen in the namespace of this one command only. */
+/** These mounts are visible only in this command's mount namespace. */
 function startSshd(folder: string, own: string, namespace: string): ChildProcess {
   const script = `
     mount --bind "$1/passwd" /etc/passwd && mount --bind "$1/shadow" /etc/shadow || exit 1

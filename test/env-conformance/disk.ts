@@ -1,9 +1,9 @@
-/** The disk: what is read, what is there, in which order answers come, what survives. */
+/** The disk: reads, listings, callback order and durability. */
 import { expect, test } from 'vitest';
 import type { Disk, DiskError } from '../../src/env/disk.ts';
 import { bytes, program, type Stage, type TestFactory } from './world.ts';
 
-/** Reads a file, and gives its content or its error. */
+/** Reads a file, and returns its content or the error. */
 function readInto(disk: Disk, file: string, into: unknown[]): void {
   disk.read(file, (error, content) => void into.push(error ?? [...content]));
 }
@@ -45,7 +45,7 @@ function contentTests({ onNode }: Stage): void {
     ]);
   });
 
-  test('a part is read as far as the file goes, and the size is that of the moment', async () => {
+  test('a range read stops at the end of the file, and the size is that at the time of the call', async () => {
     const seen: unknown[] = [];
     const note = (error: DiskError | null, found: Uint8Array | number): void => {
       seen.push(error ?? (typeof found === 'number' ? found : [...found]));
@@ -70,7 +70,7 @@ function contentTests({ onNode }: Stage): void {
     expect(seen).toEqual([[1, 2, 3], [3, 4], [], [], [], 5, [1], 2, [1, 9]]);
   });
 
-  test('a place that is none is refused at once', async () => {
+  test('an invalid offset is rejected immediately', async () => {
     const refused: unknown[] = [];
     await onNode(
       ({ disk }) => {
@@ -95,7 +95,7 @@ function contentTests({ onNode }: Stage): void {
     );
   });
 
-  test('bytes are copied on their way in and out', async () => {
+  test('bytes are copied on write and on read', async () => {
     const seen: unknown[] = [];
     await onNode(
       ({ disk }) => {
@@ -112,7 +112,7 @@ function contentTests({ onNode }: Stage): void {
     expect(seen).toEqual([[1, 2, 99, 2]]);
   });
 
-  test('large and many writes end up where they belong', async () => {
+  test('large and numerous writes land at the right offsets', async () => {
     const seen: Uint8Array[] = [];
     await onNode(
       ({ disk }) => {
@@ -131,7 +131,7 @@ function contentTests({ onNode }: Stage): void {
 }
 
 function nameTests({ onNode }: Stage): void {
-  test('what is not there is ENOENT', async () => {
+  test('a missing file is ENOENT', async () => {
     const seen: [string, DiskError | null][] = [];
     await onNode(
       ({ disk }) => {
@@ -163,7 +163,7 @@ function nameTests({ onNode }: Stage): void {
     });
   });
 
-  test('the list is sorted, and follows at once what was done', async () => {
+  test('the listing is sorted, and reflects changes immediately', async () => {
     const seen: string[][] = [];
     await onNode(
       ({ disk }) => {
@@ -182,7 +182,7 @@ function nameTests({ onNode }: Stage): void {
     expect(seen).toEqual([[], ['B', 'a', 'a-1', 'b', 'c'], ['B', 'a', 'a-1', 'z'], ['B', 'a', 'a-1']]);
   });
 
-  test('rename replaces, and leaves the old name free', async () => {
+  test('rename replaces the destination, and frees the old name', async () => {
     const target: unknown[] = [];
     const old: unknown[] = [];
     await onNode(
@@ -206,7 +206,7 @@ function nameTests({ onNode }: Stage): void {
     expect(old).toEqual(['ENOENT', [4]]);
   });
 
-  test('names that could lead out of the folder are refused', async () => {
+  test('names that could escape the directory are rejected', async () => {
     const refused: string[] = [];
     const names = ['', '.', '..', 'a/b', '../a'];
     await onNode(
@@ -227,7 +227,7 @@ function nameTests({ onNode }: Stage): void {
 }
 
 function orderTests({ onNode }: Stage): void {
-  test('answers of one file come in call order, and never before the call returns', async () => {
+  test('the callbacks of one file run in call order, and never synchronously', async () => {
     const order: string[] = [];
     await onNode(
       ({ disk }) => {
@@ -249,7 +249,7 @@ function orderTests({ onNode }: Stage): void {
     );
   });
 
-  test('many syncs at once are all answered in order, and so is one that is asked for in an answer', async () => {
+  test('concurrent syncs complete in order, including one requested in a callback', async () => {
     const order: string[] = [];
     await onNode(
       ({ disk }) => {
@@ -266,7 +266,7 @@ function orderTests({ onNode }: Stage): void {
     expect(order).toEqual([...Array.from({ length: 50 }, (_, i) => `${i}`), 'last']);
   });
 
-  test('syncs of the folder are all answered in order', async () => {
+  test('directory syncs complete in order', async () => {
     const order: number[] = [];
     await onNode(
       ({ disk }) => {
@@ -282,7 +282,7 @@ function orderTests({ onNode }: Stage): void {
 }
 
 function crashTests({ start }: Stage): void {
-  test('what was synced, data and names, survives a kill', async () => {
+  test('synced data and names survive a kill', async () => {
     const found: unknown[] = [];
     let synced = false;
     let starts = 0;

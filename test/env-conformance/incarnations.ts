@@ -1,10 +1,10 @@
-/** A crash ends all that an incarnation had pending; the next one begins anew. */
+/** A crash cancels everything that an incarnation had pending; the next one starts afresh. */
 import { expect, test } from 'vitest';
 import type { Env } from '../../src/env/env.ts';
 import { bytes, counting, Inbox, program, repeating, type Stage, type TestFactory } from './world.ts';
 
 export function incarnationTests({ start }: Stage): void {
-  test('nothing of a dead incarnation ever runs, and its env has no more effect', async () => {
+  test('no callback of a dead incarnation runs, and its env has no effect', async () => {
     const ranDead: string[] = [];
     const inbox = new Inbox();
     const envs: Env<unknown>[] = [];
@@ -27,7 +27,7 @@ export function incarnationTests({ start }: Stage): void {
     const world = await start({ n1: doomed, n2: counting('n1'), n3: inbox.factory });
     await world.runFor(30);
     living = 0;
-    // Something of each kind is pending at the moment of death.
+    // One callback of each kind is pending at the crash.
     envs[0]!.send('n1', 'to myself');
     envs[0]!.after(0, () => ranDead.push('timer set before death'));
     envs[0]!.disk.append('file', bytes(1), () => ranDead.push('append begun before death'));
@@ -50,7 +50,7 @@ export function incarnationTests({ start }: Stage): void {
     expect(inbox.senders).toEqual([]);
   });
 
-  test('a restarted node begins anew, is heard and reached again', async () => {
+  test('a restarted node starts afresh, and can send and receive again', async () => {
     const envs: Env<unknown>[] = [];
     const startMs: number[] = [];
     const inbox = new Inbox();

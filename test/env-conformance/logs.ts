@@ -1,10 +1,10 @@
-/** An event of the log says what has led to it, in the same words in every world. */
+/** A log event records its cause, identically in every environment. */
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../src/env/env.ts';
 import { bytes, program, repeating, type Stage } from './world.ts';
 
 export function logTests({ start }: Stage): void {
-  test('name the message, the timer or the disk, and keep a cause of their own', async () => {
+  test('name the message, timer or disk operation that caused them, unless they have an explicit cause', async () => {
     const logged = new Map<string, LogEvent>();
     const world = await start({
       n2: repeating('n1', { kind: 'wrapped', message: { kind: 'vote', term: 3 } }),

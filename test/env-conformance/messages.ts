@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { counting, expectRising, Inbox, program, repeating, type Stage, type TestFactory } from './world.ts';
 
 export function messageTests({ start }: Stage): void {
-  test('arrive in order, once, with their sender', async () => {
+  test('arrive in order, exactly once, with their sender', async () => {
     const inbox = new Inbox();
     const world = await start({ n1: counting('n3'), n2: counting('n3'), n3: inbox.factory });
     await world.runUntil(() => inbox.count('n1') > 200 && inbox.count('n2') > 200);
@@ -12,7 +12,7 @@ export function messageTests({ start }: Stage): void {
     expect(inbox.senders).toEqual(['n1', 'n2']);
   });
 
-  test('are values: no two nodes share an object, and later changes change nothing', async () => {
+  test('are values: nodes share no objects, and later mutations have no effect', async () => {
     const got: number[][] = [];
     const receiver: TestFactory = () =>
       program({
@@ -37,7 +37,7 @@ export function messageTests({ start }: Stage): void {
     expect(got.filter((list) => list.join() !== '1,2')).toEqual([]);
   });
 
-  test('to oneself come later, in order, and never inside another handler', async () => {
+  test('to self are delivered asynchronously, in order, and never inside another handler', async () => {
     const events: unknown[] = [];
     const self: TestFactory = (env) =>
       program({
@@ -79,7 +79,7 @@ export function messageTests({ start }: Stage): void {
     expect(turns.flat().sort()).toEqual(['disk', 'message', 'start', 'timer']);
   });
 
-  test('carry whatever JSON can say, small and large', async () => {
+  test('carry any JSON value, small or large', async () => {
     const sent = {
       text: 'grüße 漢字',
       list: [null, true, -1.5, 2 ** 53 - 1, ''],
@@ -92,7 +92,7 @@ export function messageTests({ start }: Stage): void {
     expect(inbox.from('n1')[2]).toEqual(sent);
   });
 
-  test('to somebody whom nobody knows are lost, and harm nothing', async () => {
+  test('to an unknown node are dropped harmlessly', async () => {
     const inbox = new Inbox();
     const sender: TestFactory = (env) => {
       const again = (): void => {

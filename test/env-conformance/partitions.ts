@@ -1,4 +1,4 @@
-/** A cut link lets nothing through, and no other link notices. */
+/** A partitioned link delivers nothing, and other links are unaffected. */
 import { expect, test } from 'vitest';
 import type { NodeId } from '../../src/core/node.ts';
 import { counting, expectRising, Inbox, type Stage, type TestFactory } from './world.ts';
@@ -8,7 +8,7 @@ function countingAndCollecting(to: NodeId, inbox: Inbox): TestFactory {
 }
 
 export function partitionTests({ start }: Stage): void {
-  test('a cut stops one direction only, and a mend restores it in order', async () => {
+  test('a partition blocks one direction only, and healing restores it in order', async () => {
     const atN1 = new Inbox();
     const atN2 = new Inbox();
     const world = await start({
@@ -29,7 +29,7 @@ export function partitionTests({ start }: Stage): void {
     for (const numbers of [atN1.from('n2'), atN2.from('n1'), atN2.from('n3')]) expectRising(numbers);
   });
 
-  test('a node that is restarted while it is cut off comes back with the mend', async () => {
+  test('a node that restarts while partitioned is reachable after the heal', async () => {
     const inbox = new Inbox();
     const world = await start({ n1: counting('n2'), n2: inbox.factory });
     await world.runUntil(() => inbox.count('n1') > 0);

@@ -1,9 +1,9 @@
-/** Timers run in order, never early, and not once cancelled. Nothing here depends on the machine's speed. */
+/** Timers run in order, never early, and never after cancellation, whatever the machine's speed. */
 import { expect, test } from 'vitest';
 import type { Env } from '../../src/env/env.ts';
 import type { Stage } from './world.ts';
 
-/** A timer that was set, and between which times it must have been due. */
+/** A timer, with bounds on its due time. */
 interface SetTimer {
   readonly ms: number;
   readonly dueMinMs: number;
@@ -11,7 +11,7 @@ interface SetTimer {
   ranAtMs: number;
 }
 
-/** Sets a timer that notes itself in `ran`. */
+/** Sets a timer that records itself in `ran`. */
 function note(env: Env<unknown>, ms: number, ran: SetTimer[]): { cancel(): void } {
   const beforeMs = env.monotonic();
   const timer = env.after(ms, () => {
@@ -32,7 +32,7 @@ function expectDueOrder(ran: readonly SetTimer[]): void {
 }
 
 export function timerTests({ onNode }: Stage): void {
-  test('run in the order in which they are due, never early, never at once', async () => {
+  test('run in order of due time, never early and never synchronously', async () => {
     const ran: SetTimer[] = [];
     let ranAtOnce = -1;
     await onNode(
@@ -47,7 +47,7 @@ export function timerTests({ onNode }: Stage): void {
     for (const set of ran) expect(set.ranAtMs).toBeGreaterThanOrEqual(set.dueMinMs);
   });
 
-  test('of one delay run in the order of their making', async () => {
+  test('with the same delay run in creation order', async () => {
     const ran: number[] = [];
     await onNode(
       (env) => {
@@ -58,7 +58,7 @@ export function timerTests({ onNode }: Stage): void {
     expect(ran).toEqual(Array.from({ length: 100 }, (_, i) => i));
   });
 
-  test('do not run once cancelled, not even by a timer of the same moment', async () => {
+  test('do not run once cancelled, even by a timer that is due at the same time', async () => {
     const ran: string[] = [];
     await onNode(
       (env) => {
@@ -81,7 +81,7 @@ export function timerTests({ onNode }: Stage): void {
     expect(ran).toEqual(['cancelled while it ran', 'last']);
   });
 
-  test('many, most of them cancelled, still run in order', async () => {
+  test('still run in order when most of them are cancelled', async () => {
     const ran: SetTimer[] = [];
     await onNode(
       (env) => {
@@ -96,7 +96,7 @@ export function timerTests({ onNode }: Stage): void {
     expectDueOrder(ran);
   });
 
-  test('may be set by timers, again and again', async () => {
+  test('may be set by other timers, repeatedly', async () => {
     let count = 0;
     await onNode(
       (env) => {
@@ -110,7 +110,7 @@ export function timerTests({ onNode }: Stage): void {
     );
   });
 
-  test('go with clocks that do not go back, and with randomness within its bounds', async () => {
+  test('come with clocks that never go backwards, and random numbers within bounds', async () => {
     const times: number[] = [];
     const walls: number[] = [];
     const draws: number[] = [];

@@ -11,48 +11,48 @@ export const NODES: readonly NodeId[] = ['n1', 'n2', 'n3'];
 export type TestFactory = (env: Env<unknown>) => NodeProgram<unknown>;
 
 /**
- * Programs run in the test's own process, as closures over the test. The world may be slow, lose messages
- * while a connection is being made, and keep to a clock of its own; what it may not do is the suite. A
- * program that throws ends its incarnation, and the world goes on.
+ * Programs run in the test's process, as closures. The world may be slow, drop messages while connecting, and
+ * use its own clock; the suite defines what it may not do. A program that throws ends only its own
+ * incarnation.
  */
 export interface ConformanceWorld {
-  /** Is told what any node logs. */
+  /** Receives every node's log events. */
   onLog: (event: LogEvent) => void;
-  /** Starts a node with an empty disk; its program begins before, or soon after, this is done. */
+  /** Starts a node with an empty disk; its program starts before or shortly after this resolves. */
   spawn(node: NodeId, factory: TestFactory): MaybePromise<void>;
-  /** Kills it like SIGKILL or a power failure: what was not synced may be lost. */
+  /** Kills the node like SIGKILL or a power failure: unsynced data may be lost. */
   kill(node: NodeId): MaybePromise<void>;
-  /** A new incarnation of a node that is down, with the same factory and what is on its disk. */
+  /** Restarts a stopped node with the same factory and its existing disk. */
   restart(node: NodeId): MaybePromise<void>;
-  /** Cuts these directions, in addition to those that are cut. */
+  /** Blocks these directions, in addition to those already blocked. */
   cut(links: readonly Link[]): MaybePromise<void>;
-  /** Mends every cut. */
+  /** Heals all partitions. */
   mend(): MaybePromise<void>;
-  /** Lets time pass until it holds; rejects after some seconds of the world's time. */
+  /** Advances time until the condition holds; rejects after a few seconds of the world's time. */
   runUntil(holds: () => boolean): Promise<void>;
-  /** Lets so much of the world's time pass. */
+  /** Advances the world's time by this duration. */
   runFor(ms: number): Promise<void>;
   /** Stops everything; called once, after each test. */
   close(): MaybePromise<void>;
 }
 
-/** Makes a world in which `env.nodes` is `nodes`; none of them runs yet. */
+/** Creates a world in which `env.nodes` is `nodes`; none of them is running yet. */
 export type MakeWorld = (nodes: readonly NodeId[]) => MaybePromise<ConformanceWorld>;
 
-/** What a group of tests is given. */
+/** The context of a group of tests. */
 export interface Stage {
   /** A world with these programs running. */
   start(programs: Partial<Record<NodeId, TestFactory>>): Promise<ConformanceWorld>;
-  /** Runs `use` as the start of a node, and lets time pass until it holds. */
+  /** Runs `use` as a node's startup code, and advances time until the condition holds. */
   onNode(use: (env: Env<unknown>) => void, holds: () => boolean): Promise<void>;
 }
 
-/** A program of which a test needs only some methods. */
+/** A program that implements only some methods. */
 export function program(parts: Partial<NodeProgram<unknown>>): NodeProgram<unknown> {
   return { onStart: () => {}, onMessage: () => {}, ...parts };
 }
 
-/** Sends 0, 1, 2, … to `to`, some at a time, for as long as the incarnation lives. */
+/** Sends 0, 1, 2, … to `to` in batches, for as long as the incarnation lives. */
 export function counting(to: NodeId): TestFactory {
   return (env) => {
     let next = 0;
@@ -64,7 +64,7 @@ export function counting(to: NodeId): TestFactory {
   };
 }
 
-/** Sends the same to `to` again and again, until one must have got through. */
+/** Resends the same message to `to` until one copy must have arrived. */
 export function repeating(to: NodeId, message: unknown): TestFactory {
   return (env) => {
     const again = (): void => {
@@ -75,7 +75,7 @@ export function repeating(to: NodeId, message: unknown): TestFactory {
   };
 }
 
-/** What came, by sender. */
+/** The received messages, by sender. */
 export class Inbox {
   readonly #bySender = new Map<NodeId, unknown[]>();
 

@@ -1,7 +1,7 @@
 /**
- * `npm run fuzz -- --minutes N`: every fast checker against its dumb twin, on as many small random histories
- * as the time allows, on all cores. Each slice of cases has a seed of its own, so that a disagreement is
- * shown again by one command. `fuzz.mjs` bundles this file with all fuzzers that it finds.
+ * `npm run fuzz -- --minutes N`: differential fuzzing of every checker against its reference implementation,
+ * on small random histories, on all cores. Each slice of cases has its own seed, so one command reproduces a
+ * disagreement. `fuzz.mjs` bundles this file with all fuzzers.
  */
 import { availableParallelism } from 'node:os';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
@@ -67,7 +67,7 @@ function workerDone(share: Share, onReport: (report: Report) => void): Promise<v
   });
 }
 
-/** Takes the fuzzers in turn, a slice of each; ends when the time is over or after a disagreement. */
+/** Runs one slice of each fuzzer in rotation, until the time limit or the first disagreement. */
 function work(fuzzers: readonly Fuzzer[], { options, worker, workers }: Share): void {
   const chosen = fuzzers.filter(({ name }) => options.only === undefined || name === options.only);
   const endMs = performance.now() + options.minutes * 60_000;

@@ -1,4 +1,4 @@
-/** The words of the fuzz command; what makes no sense is refused with a sentence. */
+/** Parses and validates the arguments of the fuzz command. */
 import { unknownName } from '../../src/core/nearest.ts';
 
 export interface FuzzOptions {
@@ -6,7 +6,7 @@ export interface FuzzOptions {
   /** Name of the only fuzzer to run. */
   readonly only?: string;
   readonly seed: number;
-  /** Cases of each fuzzer, in place of minutes. */
+  /** The number of cases per fuzzer, instead of a time limit. */
   readonly runs?: number;
 }
 

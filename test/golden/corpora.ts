@@ -1,14 +1,13 @@
 /**
- * Recorded histories of other projects with known verdicts. They are not part of this repository: they lie
- * beside the checkout, or where `FAULTLINE_CORPORA` points, and where they are absent a test says so in one
- * line.
+ * Recorded histories of other projects with known verdicts. They are not in this repository: they are next to
+ * the checkout, or at `FAULTLINE_CORPORA`. If they are absent, the tests report that.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
 const BESIDE = path.resolve(import.meta.dirname, '../../../shared/corpora');
 
-/** Folder of a corpus; undefined, and said so, where it is absent. */
+/** The directory of a corpus; undefined, with a notice, if it is absent. */
 export function corpusDirectory(name: string): string | undefined {
   const folder = path.join(process.env.FAULTLINE_CORPORA ?? BESIDE, name);
   if (existsSync(folder)) return folder;
@@ -16,7 +15,7 @@ export function corpusDirectory(name: string): string | undefined {
   return undefined;
 }
 
-/** What `expected.json` in the folder says, by file; nothing of a folder that is absent. */
+/** The content of the directory's `expected.json`, by file; empty if the directory is absent. */
 export function expectedIn<T>(folder: string): Readonly<Record<string, T>> {
   if (folder === '') return {};
   return JSON.parse(readFileSync(path.join(folder, 'expected.json'), 'utf8'));

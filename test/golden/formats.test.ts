@@ -1,4 +1,4 @@
-/** Every recorded history of other projects is read, in the format that it has. */
+/** Every recorded history of another project is read in its native format. */
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 /**
- * Histories of Porcupine and Knossos with their verdicts, read as any user's file would be. In the etcd
- * logs a failed cas found another value than it expected; in Knossos' histories a failure and a read of nil
- * tell nothing.
+ * Histories of Porcupine and Knossos with their verdicts, read like any user's file. In the etcd logs, a
+ * failed cas observed a different value. In Knossos' histories, failures and reads of nil carry no
+ * information.
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,13 +10,13 @@ import { readHistory } from '../../src/formats/read.ts';
 import type { Verdict } from '../../src/index.ts';
 import { corpusDirectory, expectedIn } from './corpora.ts';
 
-/** Knossos lets its multi-register begin with zeros. */
+/** Knossos initializes its multi-register with zeros. */
 const ZEROS = { x: 0, y: 0 };
 
 function verdictOf(file: string, options: LinearizableOptions): Verdict {
   const { history } = readHistory(file);
   const { valid } = linearizable(options).check(history, { faults: [], stepsMax: 10_000_000 });
-  // Nothing succeeded: such a history is legal in Knossos' eyes, and proves nothing in ours.
+  // Nothing succeeded: Knossos calls such a history valid, and faultline calls it unknown.
   const isEmpty = valid === 'unknown' && ![...history].some(({ type }) => type === 'ok');
   return isEmpty ? true : valid;
 }
@@ -26,7 +26,7 @@ const porcupine = corpusDirectory('porcupine');
 describe.skipIf(porcupine === undefined)("Porcupine's histories", () => {
   const expected = expectedIn<boolean>(porcupine ?? '');
 
-  it('are all there', () => expect(Object.keys(expected).length).toBe(66));
+  it('are all present', () => expect(Object.keys(expected).length).toBe(66));
 
   it.each(Object.entries(expected))('%s: %s', (file, valid) => {
     const isEtcd = file.startsWith('etcd');
@@ -40,7 +40,7 @@ const knossos = corpusDirectory('knossos');
 describe.skipIf(knossos === undefined)("Knossos' histories", () => {
   const expected = expectedIn<{ model: string; valid: boolean }>(knossos ?? '');
 
-  it('are all there', () => expect(Object.keys(expected).length).toBe(61));
+  it('are all present', () => expect(Object.keys(expected).length).toBe(61));
 
   it.each(Object.entries(expected))('%s: %j', (file, { model, valid }) => {
     const init = model === 'multi-register' ? { init: ZEROS } : {};

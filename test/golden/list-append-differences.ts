@@ -1,20 +1,20 @@
 /**
- * Where list-append and Elle 0.2.8 differ on the histories of the corpus, and why ours is right. The reasons
- * at length, with the histories by hand, are in `docs/reference/elle-differences.md`.
+ * Where list-append differs from Elle 0.2.8 on the corpus, and why. `docs/reference/elle-differences.md`
+ * works through the histories.
  */
 
 export interface Difference {
-  /** Anomalies that only Elle names; ours names others that imply them. */
+  /** Anomalies that only Elle reports; faultline reports others that imply them. */
   readonly elleOnly?: readonly string[];
   readonly oursOnly?: readonly string[];
-  /** The weakest models that ours rules out, where Elle names others. */
+  /** The weakest models that faultline rules out, if Elle names others. */
   readonly not?: readonly string[];
 }
 
 /**
- * Asked for strict serializability, Elle orders transactions by real time only, and does not look whether the
- * order within processes is enough for a cycle. Ours does, and rules out weaker models. Asked for those, Elle
- * rules them out as well, where it has been asked.
+ * For strict serializability, Elle uses only real-time order and does not check whether process order
+ * suffices for a cycle. faultline does, and so rules out weaker models. Where Elle was run with those models,
+ * it rules them out too.
  */
 export const PROCESS_ORDER: Readonly<Record<string, Difference>> = {
   'elle--16': {
@@ -161,9 +161,9 @@ export const PROCESS_ORDER: Readonly<Record<string, Difference>> = {
   },
 };
 
-/** A component has several cycles: ours shows others of them, or those that imply what Elle shows. */
+/** A component has several cycles: faultline reports different ones, or ones that imply Elle's. */
 export const OTHER_CYCLES: Readonly<Record<string, Difference>> = {
-  // The G1c of the same two transactions says more.
+  // The G1c between the same two transactions is stronger.
   'elle--22': { elleOnly: ['G-single-item'] },
   'elle--24': { elleOnly: ['G2-item-realtime'], oursOnly: ['G-single-item'] },
   'elle--3': { oursOnly: ['G-single-item-process'] },
@@ -205,15 +205,15 @@ export const OTHER_CYCLES: Readonly<Record<string, Difference>> = {
   },
 };
 
-/** Elle counts a read that came after an own append as one of what other transactions had written. */
+/** Elle treats a read after the transaction's own append as an external read. */
 export const READ_AFTER_OWN_APPEND: Readonly<Record<string, Difference>> = {
   'fuzz-brat-21': { elleOnly: ['lost-update'] },
   'fuzz-half-70': { elleOnly: ['lost-update'] },
 };
 
 /**
- * No transaction has read or overwritten what another one wrote. Elle says so too, unless real time counts:
- * then its graph has edges, and is called right. Nothing was tested all the same.
+ * No transaction read or overwrote another's write, so nothing was tested. Elle agrees unless real-time order
+ * is included, in which case its graph has edges and it reports valid.
  */
 export const NOTHING_TESTED: readonly string[] = [
   'fuzz-lossy-0',
@@ -221,7 +221,7 @@ export const NOTHING_TESTED: readonly string[] = [
   'hand-nil-key-only-reads',
 ];
 
-/** Elle ends in an exception: on elements that nobody appended, and on those that two appended. */
+/** Elle throws on elements that were never appended, and on those appended twice. */
 export const THROWS: Readonly<Record<string, readonly string[]>> = {
   'elle-g1a-cases-test-valid-and-invalid-reads': ['G1a', 'dirty-update', 'garbage-read'],
   'elle-g1b-cases-test-valid-and-invalid-reads': ['G-single-item', 'G1b', 'garbage-read'],

@@ -1,7 +1,6 @@
 /**
- * Histories of transactions over lists with Elle's verdicts. The verdict under every consistency model is the
- * same; so is what is ruled out, or follows from it. Where the anomalies have other names, the difference is
- * on the list.
+ * List-append histories with Elle's verdicts. The verdict must match under every consistency model, and the
+ * models ruled out must match or follow. Differences in anomaly names must be listed.
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -35,9 +34,9 @@ interface Stats {
 }
 
 const STEPS_MAX = 10_000_000;
-/** What Elle says where its search gave up. */
+/** Elle's result when its search gave up. */
 const GAVE_UP = /cycle-exists$|timeout$|^empty/;
-/** Of models that speak of real time. */
+/** The models that involve real-time order. */
 const OF_REAL_TIME = /^strict|^strong-(?!session)/;
 
 const folder = corpusDirectory('elle');
@@ -58,7 +57,7 @@ function judge(history: History, model?: string) {
   return { valid, not, out: new Set([...not, ...alsoNot]), types: Object.keys(anomalyCounts).sort() };
 }
 
-/** Names as we write them, sorted. */
+/** The names in faultline's spelling, sorted. */
 function models(names: readonly string[]): string[] {
   return names.map((name) => modelName(name) ?? name).sort();
 }
@@ -82,7 +81,7 @@ function differenceIn(ours: ReturnType<typeof judge>, elle: Expected): Differenc
 describe.skipIf(folder === undefined)("Elle's verdicts on list-append", () => {
   const answered = expected.filter(([, { valid }]) => valid !== 'throws');
 
-  it('are all there', () => expect([expected.length, answered.length]).toEqual([171, 163]));
+  it('are all present', () => expect([expected.length, answered.length]).toEqual([171, 163]));
 
   it.each(answered)('%s: the verdict under each model', (name, { byModel }) => {
     const history = historyOf(name);
@@ -108,7 +107,7 @@ describe.skipIf(folder === undefined)("Elle's verdicts on list-append", () => {
     expect(differenceIn(judge(historyOf(name)), elle)).toEqual(known);
   });
 
-  it.each(Object.entries(THROWS))('%s: an answer where Elle has none', (name, types) => {
+  it.each(Object.entries(THROWS))('%s: a verdict where Elle has none', (name, types) => {
     const ours = judge(historyOf(name));
     expect(ours).toMatchObject({ valid: types.length > 0 ? false : 'unknown', types });
   });

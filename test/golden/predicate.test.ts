@@ -1,6 +1,6 @@
 /**
- * Histories of the literature on predicates, written as Jepsen's EDN, and the models that each is known to
- * allow or to rule out. No other checker judges predicates, so the verdicts are those of the texts.
+ * Histories with predicate reads from the literature, as Jepsen's EDN, with the models that allow or rule out
+ * each. No other checker handles predicates, so the verdicts come from the papers.
  */
 import { afterAll, describe, expect, it } from 'vitest';
 import plugin from '../../checkers/predicate/index.ts';
@@ -18,7 +18,7 @@ interface Golden {
   readonly ruledOutBy: readonly string[];
 }
 
-/** Transactions that all overlap, each a line of micro-operations as they came back. */
+/** Concurrent transactions, each a line of completed micro-operations. */
 function overlapping(...txns: readonly string[]): string {
   const blank = (txn: string) => txn.replaceAll(/(\[:rp :\w+) \[.*?\]\]/g, '$1 nil]');
   const line = (type: string, value: string, process: number) =>
@@ -77,8 +77,8 @@ const GOLDENS: readonly Golden[] = [
     ruledOutBy: ['serializable'],
   },
   {
-    // Whether it was deleted, or the second predicate went back before the insert, the reads do not say; only
-    // the former is an anomaly of items.
+    // The reads do not show whether the row was deleted or the second predicate read preceded the insert;
+    // only the former is an item anomaly.
     name: 'the same, A2: a row that was read is gone when it is read again',
     edn: overlapping(BEFORE, '[:rp :sales [1 2]] [:rp :sales [2]]', '[:d :sales 1]'),
     types: ['phantom', 'G-single'],

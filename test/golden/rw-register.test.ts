@@ -1,6 +1,6 @@
 /**
- * Histories of registers with Elle's verdicts: under each consistency model, and under each assumption on
- * keys. What differs is named here, with the reason.
+ * Register histories with Elle's verdicts, under each consistency model and each assumption on keys. Every
+ * difference is listed here with its reason.
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ interface Expected extends Verdict {
   readonly byKeyOption: Readonly<Record<string, Verdict>>;
 }
 
-/** What Elle takes for granted where it is told nothing. */
+/** Elle's default assumptions. */
 const ELLES: RwRegisterOptions = { wfrKeys: false, orderedKeys: false };
 const KEY_OPTIONS: Readonly<Record<string, RwRegisterOptions>> = {
   none: {},
@@ -32,9 +32,9 @@ const KEY_OPTIONS: Readonly<Record<string, RwRegisterOptions>> = {
   all: { wfrKeys: true, sequentialKeys: true, linearizableKeys: true },
 };
 
-/** Elle reads values that nobody wrote without a word; they are wrong in every model. */
+/** Elle silently accepts reads of unwritten values; they are invalid in every model. */
 const GARBAGE = 'reads values that nobody wrote';
-/** Nothing was read that another one wrote, and Elle says `true` as there is an order of real time. */
+/** No transaction read another's write, but Elle reports `true` because there are real-time edges. */
 const UNTESTED = 'no transaction reads what another one wrote';
 
 const DIFFERENCES: Readonly<Record<string, string>> = {
@@ -51,11 +51,11 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
   'rw-register--elle--15.jsonl': GARBAGE,
   'rw-register--fuzz-leaky-3.jsonl': UNTESTED,
   'rw-register--fuzz-stale-ro-84.jsonl': UNTESTED,
-  // Elle takes nothing from writes of unknown outcome, also where they were read and so happened.
+  // Elle infers nothing from indeterminate writes, even if they were read and so took effect.
   'rw-register--hand-info-write-observed.jsonl': 'a write of unknown outcome was read, and then overwritten',
 };
 
-/** The same of single assumptions on keys. */
+/** The same for individual assumptions on keys. */
 const KEY_DIFFERENCES: Readonly<Record<string, string>> = {
   'rw-register--fuzz-stale-ro-108.jsonl linearizable': 'a write of unknown outcome was read',
 };
@@ -69,7 +69,7 @@ function check(file: string, options: RwRegisterOptions): CheckResult {
   return rwRegister(options).check(history, { faults: [], stepsMax: 10_000_000 });
 }
 
-/** Elle is not asked for the order of processes; here what that shows is named for it. */
+/** Elle was not run with process order, so its name for a -process anomaly ends in -realtime. */
 function typesOf({ stats }: CheckResult): string[] {
   const { anomalyCounts } = stats as { anomalyCounts: Record<string, number> };
   return [...new Set(Object.keys(anomalyCounts).map((type) => type.replace('-process', '-realtime')))];
@@ -80,7 +80,7 @@ function nameOf(model: string): string {
 }
 
 describe.skipIf(folder === undefined)("Elle's histories of registers", () => {
-  it('are all there', () => expect(histories.length).toBe(104));
+  it('are all present', () => expect(histories.length).toBe(104));
 
   const alike = histories.filter(([file]) => DIFFERENCES[file] === undefined);
 
@@ -91,7 +91,7 @@ describe.skipIf(folder === undefined)("Elle's histories of registers", () => {
   });
 
   it.each(alike)('%s: verdict under each model', (file, { byModel }) => {
-    // Where Elle does not know, it saw too little, or met an anomaly that it did not search for.
+    // If Elle's verdict is unknown, it saw too little or found an anomaly that it was not searching for.
     const known = Object.entries(byModel).filter(([, valid]) => valid !== 'unknown');
     const found = known.map(([model]) => [
       model,
@@ -114,7 +114,7 @@ describe.skipIf(folder === undefined)("Elle's histories of registers", () => {
     else expect(anomalies.map(({ type }) => type)).toEqual(['G-single-item-realtime']);
   });
 
-  it('by default, whatever is wrong for Elle is wrong, and stale reads are besides', () => {
+  it('by default, everything that Elle rejects is invalid, and so are stale reads', () => {
     const wrong = histories.filter(([file, { valid }]) => valid !== false && check(file, {}).valid === false);
     const stale = wrong.filter(([file]) => DIFFERENCES[file] === undefined);
     for (const [file] of histories.filter(([, { valid }]) => valid === false)) {

@@ -1,6 +1,6 @@
 /**
- * Histories of AWDIT and IsoVista with known verdicts. A folder of AWDIT's is named by the strongest level
- * that its files keep, so each file is a verdict on all three levels.
+ * Histories of AWDIT and IsoVista with known verdicts. Each AWDIT directory is named after the strongest
+ * level that its files satisfy, so each file has a verdict for all three levels.
  */
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +20,7 @@ function verdicts(file: string) {
   return Object.values(LEVELS).map((checker) => checker.check(history, context).valid);
 }
 
-/** By folder: which of the levels hold, weakest first. */
+/** By directory: which levels hold, weakest first. */
 const AWDIT: Readonly<Record<string, readonly boolean[]>> = {
   none: [false, false, false],
   'read-committed': [true, false, false],
@@ -36,7 +36,7 @@ const ISOVISTA: Readonly<Record<string, readonly boolean[]>> = {
 
 const awdit = corpusDirectory('awdit');
 describe.skipIf(awdit === undefined)("AWDIT's histories", () => {
-  it.each(Object.entries(AWDIT))('keep %s and no more', (folder, expected) => {
+  it.each(Object.entries(AWDIT))('satisfy %s and nothing stronger', (folder, expected) => {
     const all = readdirSync(path.join(awdit!, folder), { recursive: true }).map(String);
     const files = all.filter((file) => file.endsWith('.txt')).sort();
     expect(files.length).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-/** The page docs/reference/catalog.md, made from what the plug-ins declare; `npm run docs` renews it. */
+/** Generates docs/reference/catalog.md from the plug-ins' declarations; run `npm run docs`. */
 
 import { Catalog } from '../../src/catalog.ts';
 import type { CheckerPlugin } from '../../src/core/checker.ts';
@@ -88,7 +88,7 @@ function sentence(text: string): string {
   return /[.!?]$/.test(upper) ? upper : `${upper}.`;
 }
 
-/** Set off by a blank line; nothing where there are no rows. */
+/** Preceded by a blank line; empty if there are no rows. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   const line = (cells: readonly string[]) =>

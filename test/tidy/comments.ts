@@ -1,7 +1,6 @@
 /**
- * Every file says at its top what it is for, and what the SDK exports says what it is: functions, classes
- * and interfaces have a doc comment of their own, unless they are the one noun that the file is named after
- * and that its opening comment speaks of.
+ * Every file opens with a comment on its purpose. Functions, classes and interfaces that the SDK exports have
+ * a doc comment, unless the file is named after them, in which case its opening comment serves.
  */
 import path from 'node:path';
 import { reExportedBy } from './imports.ts';
@@ -30,7 +29,7 @@ function silent(source: Source): Violation {
   return { file: source.path, line: 1, problem, fix: 'Open it with a comment: its purpose, and the idea' };
 }
 
-/** Tests are told by what they describe. */
+/** Test files are exempt: their titles describe them. */
 function hasOpening(source: Source): boolean {
   if (/\.test\.ts$/.test(source.path)) return true;
   const first = source.comments.find(({ start }) => !source.text.startsWith('#!', start));

@@ -1,7 +1,6 @@
 /**
- * No cycles of imports between files: two files that need each other are one file, or three. Type imports
- * count as well. One exception: within one folder two halves of one thing may name each other's types, as
- * long as the values do not go in a circle.
+ * Forbids import cycles between files, including type imports. The exception is a cycle within one directory
+ * that does not consist of value imports alone.
  */
 import path from 'node:path';
 import { type Edge, edgesOf } from './imports.ts';
@@ -35,7 +34,7 @@ function graphOf(edges: readonly Edge[]): Graph {
   return graph;
 }
 
-/** Sets of files that reach each other, sorted; a file that imports itself is one. */
+/** The sorted strongly connected components; a file that imports itself counts as one. */
 function components(edges: readonly Edge[]): string[][] {
   const graph = graphOf(edges);
   const reach = new Map([...graph.keys()].map((file) => [file, reachable(graph, file)]));
@@ -47,7 +46,7 @@ function components(edges: readonly Edge[]): string[][] {
   return [...found.values()];
 }
 
-/** All that can be reached from the file by one import or more. */
+/** The files that this one imports, directly or transitively. */
 function reachable(graph: Graph, file: string): Set<string> {
   const seen = new Set(graph.get(file) ?? []);
   for (const each of seen) for (const next of graph.get(each) ?? []) seen.add(next);

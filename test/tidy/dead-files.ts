@@ -1,8 +1,8 @@
 /**
- * Every file has a reader: it is reached by imports from an entry point, or a text of the project names it.
- * Entry points are what somebody starts (the command, a node, an operator's request, the SDK, tests,
- * fuzzers, benches, examples) and what the catalog finds by folder. Workers and other processes are reached
- * by `new URL('./x.ts', import.meta.url)`.
+ * Finds dead files. Every file must be reachable by imports from an entry point, or be named in another file.
+ * Entry points are the CLI, the node host, operator commands, the SDK, tests, fuzzers, benchmarks, examples,
+ * and the plug-ins that the catalog discovers. Workers and subprocesses are reached through `new
+ * URL('./x.ts', import.meta.url)`.
  */
 import { edgesFrom } from './imports.ts';
 import type { Project, Source, Violation } from './project.ts';
@@ -23,7 +23,7 @@ const ENTRIES = [
   /^vitest\.config\.ts$/,
   /^test\/setup\/[^/]+\.ts$/,
 ];
-/** Code that is read by its name: scripts, also those of pages, and modules that a test hands on. */
+/** Code that is loaded by name: scripts, page scripts, and modules that a test passes to the CLI. */
 const BY_TEXT = /\.mjs$|\/fixtures\/|^reports\/.*\.js$/;
 /** Files that tools look for by name. */
 const BY_NAME = [
@@ -31,7 +31,7 @@ const BY_NAME = [
   /^(\.[^/]+|\.github\/.*|suites\/regressions\/.*|\.ci\/run)$/,
 ];
 
-/** What only tests need is in a folder named `testing`, or in `test`; the product is all the rest. */
+/** Test-only code belongs in `test` or in a `testing` directory; everything else is the product. */
 export function testOnlyFiles(project: Project): Violation[] {
   const used = reachedFrom(project, (source) => !source.isTest);
   return [...reachedFrom(project, (source) => source.isTest)]
@@ -69,14 +69,14 @@ function reachedFrom(project: Project, isStart: (source: Source) => boolean): Re
   return reached;
 }
 
-/** Declarations for a module that is written in JavaScript, or comes without any. */
+/** Type declarations for a JavaScript module or an untyped package. */
 function isDeclaration(source: Source, project: Project): boolean {
   const match = /^(.*)\.d\.(m?)ts$/.exec(source.path);
   if (match === null) return false;
   return project.has(`${match[1]}.${match[2]}js`) || source.text.includes('declare module');
 }
 
-/** Templates, fixtures, scripts and pages: some other text names them, or the folder that it reads. */
+/** Templates, fixtures, scripts and pages must be named by another file, directly or by their directory. */
 function isNamed(source: Source, project: Project): boolean {
   if (BY_NAME.some((pattern) => pattern.test(source.path))) return true;
   const [folder, file] = source.path.split('/').slice(-2);
@@ -86,7 +86,7 @@ function isNamed(source: Source, project: Project): boolean {
   );
 }
 
-/** Code that lies above the folder and names it. */
+/** Code in an ancestor directory that names this directory. */
 function readsDirectoryOf(source: Source, reader: Source): boolean {
   const folders = source.path.split('/').slice(0, -1);
   const folder = folders.pop();

@@ -1,4 +1,4 @@
-/** The rules that keep programs deterministic, with samples that they must and must not complain about. */
+/** The determinism rules, with samples that they must reject and samples that they must accept. */
 import { describe, expect, it } from 'vitest';
 import { moduleState } from './module-state.ts';
 import { nondeterminism } from './nondeterminism.ts';
@@ -56,7 +56,7 @@ describe('nondeterminism', () => {
     'const r = Math.floor(x) * y;',
   ])('is not found in: %s', (text) => expect(said(nondeterminism, text)).toEqual([]));
 
-  it('holds for pure code and programs, not for code that touches the machine', () => {
+  it('is checked in pure code and programs, but not in code that does I/O', () => {
     const text = 'const t = Date.now();';
     for (const file of [
       'checkers/a.ts',
@@ -75,7 +75,7 @@ describe('nondeterminism', () => {
       expect(said(nondeterminism, text, file), file).toEqual([]);
   });
 
-  it('of targets includes everything asynchronous', () => {
+  it('includes all asynchronous code in targets', () => {
     for (const text of ['async function f() {}', 'const f = async () => {};', 'Promise.resolve(1);'])
       expect(said(nondeterminism, text, 'targets/raft/a.ts'), text).toHaveLength(1);
   });

@@ -12,7 +12,7 @@ export interface Import {
   readonly line: number;
 }
 
-/** Several rules ask, and no source ever changes. */
+/** Cached: several rules need it, and sources never change. */
 const known = new WeakMap<Source, readonly Import[]>();
 
 export function importsOf(source: Source): readonly Import[] {
@@ -71,7 +71,7 @@ function literal(node: Node): string | undefined {
   return first!.value.cooked.startsWith('.') ? `${first!.value.cooked}.ts` : undefined;
 }
 
-/** Path of the file that a relative specifier means, in the project's terms. */
+/** The project-relative path that a relative specifier resolves to. */
 export function resolved(source: Source, specifier: string): string | undefined {
   if (!specifier.startsWith('.')) return undefined;
   return path.posix.join(path.posix.dirname(source.path), specifier);

@@ -1,8 +1,9 @@
 /**
- * Who may import whom. The table is the architecture: a file belongs to the first layer whose pattern fits,
- * and imports only its own layer and those that it names. Type imports count too: a type is a dependency.
- * Plug-ins see the SDK (`src/index.ts`) and, along targets → workloads → checkers, each other's public file
- * (`NAME.ts` or `NAME/index.ts`). A folder without an index is shared by its own kind.
+ * The layering rules. A file belongs to the first layer whose pattern matches, and may import only its own
+ * layer and the layers listed for it. Type imports count too.
+ *
+ * Plug-ins may import the SDK (`src/index.ts`) and, along targets → workloads → checkers, each other's public
+ * file (`NAME.ts` or `NAME/index.ts`). A directory without an index is shared by all plug-ins of its kind.
  */
 import { type Import, importsOf, resolved } from './imports.ts';
 import type { Project, Source, Violation } from './project.ts';
@@ -10,7 +11,7 @@ import type { Project, Source, Violation } from './project.ts';
 interface Layer {
   readonly name: string;
   readonly files: RegExp;
-  /** Layers that it may import beside itself. */
+  /** The other layers that it may import. */
   readonly imports: readonly string[];
 }
 
@@ -64,7 +65,7 @@ const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const SDK = 'src/index.ts';
-/** Hosts of a target's own, for a real Kubernetes: they give programs their world, as `src/host` does. */
+/** A target's own entry points for a real Kubernetes cluster. Like `src/host`, they construct an `Env`. */
 export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
 
 export function layering(project: Project): Violation[] {
@@ -77,7 +78,7 @@ export function layering(project: Project): Violation[] {
     });
 }
 
-/** Tests see everything; so do benches, and scripts that are not part of the product. */
+/** Tests, benchmarks and scripts outside the product may import anything. */
 function isFree(source: Source): boolean {
   return source.isTest || !/^(src|targets|workloads|checkers|nemeses|reports)\//.test(source.path);
 }
@@ -151,7 +152,7 @@ function plugInProblem(file: string, target: string, project: Project): Problem 
   return { problem: `imports ${target}, which is the inside of another plug-in`, fix };
 }
 
-/** The same plug-in, a public file, or a folder that its whole kind shares. */
+/** The same plug-in, a public file, or a directory shared by its kind. */
 function isWithinReach(file: string, target: string, project: Project): boolean {
   const [kind, unit, ...rest] = target.split('/');
   const isPublic = rest.length === 0 || (rest.length === 1 && rest[0] === 'index.ts');

@@ -1,7 +1,7 @@
 /**
- * One library in one place: what comes from outside is wrapped once, where its job is done, so that it can
- * be replaced, and so that a simulated run, which needs none of them, starts fast. Node's own modules are for
- * the layers that touch the machine; programs and pure code get the world through `Env`.
+ * Each library is imported in one place, so that it can be replaced and so that a simulated run, which needs
+ * none, starts fast. Node's built-in modules are restricted to the layers that do I/O; programs and pure code
+ * use `Env`.
  */
 import { edgesOf, type Import, importsOf } from './imports.ts';
 import { IN_PODS } from './layers.ts';

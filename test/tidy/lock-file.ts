@@ -1,7 +1,6 @@
 /**
- * The lock file is whole: every package that one of its packages depends on is in it, also those for other
- * platforms. Where one is missing (its version could not be had when the lock was written), `npm ci` refuses
- * the lock on every machine.
+ * The lock file must contain every transitive dependency, including those for other platforms. If one is
+ * missing, because it was unavailable when the lock was written, `npm ci` fails on every machine.
  */
 import type { Project, Violation } from './project.ts';
 
@@ -28,7 +27,7 @@ export function lockFile(project: Project): Violation[] {
   );
 }
 
-/** Where Node would find it: in the folder's own modules, or in those of a folder above. */
+/** Resolves as Node does: in the package's own node_modules, then in those of its ancestors. */
 function isLocked(packages: Readonly<Record<string, Locked>>, folder: string, name: string): boolean {
   const parts = folder === '' ? [] : folder.split(/(?:^|\/)node_modules\//).slice(1);
   const prefixes = parts.map((_, i) => `node_modules/${parts.slice(0, i + 1).join('/node_modules/')}/`);

@@ -1,7 +1,7 @@
 /**
- * No state outlives a run: a variable, a collection or a static field at the top of a module would be
- * shared by all nodes of a simulated cluster and by all runs of a process, and the second run would not be
- * like the first. Constants are welcome; a table says that it is one by its type, or by being frozen.
+ * Forbids mutable module state. A top-level variable, collection or static field would be shared by all
+ * simulated nodes and by all runs in a process, which breaks determinism. Constants are allowed; a table must
+ * have a readonly type or be frozen.
  */
 import { isPure } from './nondeterminism.ts';
 import type { Project, Source, Violation } from './project.ts';
@@ -10,7 +10,7 @@ import { isNode, type Node, nameOf, propertyOf, statementsOf, walk } from './syn
 const FIX =
   'Put it into an object that a run makes, or make it a constant: readonly type, `as const`, Object.freeze';
 
-/** Objects that nothing can be stored in. */
+/** Immutable objects. */
 const STATELESS: ReadonlySet<string> = new Set(['TextEncoder', 'TextDecoder', 'RegExp', 'Error']);
 const MUTABLE_TYPE =
   /^(Map|Set|WeakMap|WeakSet|Array|Record|Uint\w+Array|Int\w+Array|Float\w+Array)\b|\[\]$|^\{/;
@@ -53,7 +53,7 @@ function typeText(annotation: unknown, source: Source): string | undefined {
   return source.text.slice(type.start, type.end);
 }
 
-/** An array of no length holds nothing, and never will. */
+/** A zero-length array is immutable. */
 function isStateless(init: Node): boolean {
   const [size, ...rest] = init.arguments as Node[];
   const name = nameOf(init.callee) ?? '';

@@ -1,7 +1,6 @@
 /**
- * Programs and pure code get time, randomness and the world through `Env`, or not at all: whatever else
- * answers differently the second time makes a failure that no seed shows again. The simulator traps the
- * same names at run time; this rule finds them before anything runs.
+ * Programs and pure code must get time, randomness and I/O through `Env`; any other source makes failures
+ * irreproducible. The simulator traps the same names at run time, and this rule finds them statically.
  */
 
 import { IN_PODS } from './layers.ts';
@@ -11,9 +10,9 @@ import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 
 const PURE =
   /^(src\/core|src\/env\/(sim|wire|durable)|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
-/** Targets and their clients; real servers of others are spoken to with promises. */
+/** Targets and their clients. Clients of external servers may use promises. */
 const PROGRAM = /^targets\/(?!external\/)/;
-/** Sets the traps, so it names what it traps. */
+/** Installs the traps, so it must name the trapped globals. */
 const TRAPPER = 'src/env/sim/guard.ts';
 
 export function isPure(source: Source): boolean {
@@ -76,7 +75,7 @@ function promise({ name }: Reference): Found | undefined {
   return name === 'Promise' ? { problem: 'uses Promise', fix: SYNCHRONOUS } : undefined;
 }
 
-/** `new Date(ms)` asks nobody. */
+/** `new Date(ms)` does not read the clock. */
 function isDateOfGivenTime(node: Node, parent: Node): boolean {
   if (parent.type !== 'NewExpression') return false;
   return parent.callee === node && (parent.arguments as Node[]).length > 0;

@@ -1,6 +1,6 @@
 /**
- * Only the command prints and ends the process; everything below it returns a value or throws. Entry points
- * of other processes speak to whoever started them, so they may too.
+ * Only the CLI may print or exit the process; lower layers return values or throw. The entry points of
+ * subprocesses are exempt, because they report to their parent.
  */
 import type { Project, Violation } from './project.ts';
 import { globalReferences, type Reference } from './scopes.ts';

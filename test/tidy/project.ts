@@ -1,16 +1,16 @@
 /**
- * The project as the tidy rules see it: source files by path, each parsed once and only when a rule asks.
- * A rule is a function from a project to complaints, so its own test can hand it a project of two lines.
+ * The project as the tidy rules see it: source files by path, parsed lazily and once. A rule is a function
+ * from a project to violations, so its test can use a tiny in-memory project.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type ParseResult, parseSync } from 'vite';
 import type { Node } from './syntax.ts';
 
-/** What is wrong, where, and how to mend it. */
+/** A rule violation, with its location and a suggested fix. */
 export interface Violation {
   readonly file: string;
-  /** From 1; 0 where the whole file is meant. */
+  /** 1-based; 0 for the whole file. */
   readonly line: number;
   readonly problem: string;
   readonly fix: string;
@@ -18,7 +18,7 @@ export interface Violation {
 
 export type Rule = (project: Project) => Violation[];
 
-/** One line for a person, clickable in most terminals. */
+/** One line, with a location that most terminals make clickable. */
 export function formatViolation({ file, line, problem, fix }: Violation): string {
   return `${file}${line > 0 ? `:${line}` : ''} ${problem}. ${fix}.`;
 }
@@ -66,7 +66,7 @@ export class Source {
 
 export class Project {
   readonly sources: ReadonlyMap<string, Source>;
-  /** Files that are no text, such as pictures: known to be there, never read. */
+  /** Binary files, such as images, are listed but never read. */
   readonly binaries: readonly string[];
 
   constructor(sources: Iterable<Source>, binaries: readonly string[] = []) {
@@ -74,12 +74,12 @@ export class Project {
     this.binaries = binaries;
   }
 
-  /** A project made up for a test: file contents by path. */
+  /** An in-memory project for tests: file contents by path. */
   static of(files: Readonly<Record<string, string>>): Project {
     return new Project(Object.entries(files).map(([file, text]) => new Source(file, text)));
   }
 
-  /** Everything in the folder that a person wrote. */
+  /** All source files in the directory, excluding generated ones. */
   static read(root: string): Project {
     const files = filesBelow(root, '');
     const texts = files.filter((file) => !BINARY.test(file));
@@ -93,7 +93,7 @@ export class Project {
     return [...this.sources.values()];
   }
 
-  /** All that is written in TypeScript or JavaScript. */
+  /** The TypeScript and JavaScript files. */
   get code(): readonly Source[] {
     return this.all.filter((source) => source.isCode);
   }

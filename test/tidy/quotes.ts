@@ -1,6 +1,6 @@
 /**
- * Pages quote code as it stands: a block after `<!-- from FILE -->` is a part of that file, to the letter, so
- * that what a reader copies is what a test runs.
+ * A code block after `<!-- from FILE -->` must be a verbatim excerpt of that file, so that readers copy
+ * tested code.
  */
 import type { Project, Violation } from './project.ts';
 

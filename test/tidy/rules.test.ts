@@ -1,6 +1,5 @@
 /**
- * A rule that cannot fail is worthless: each is fed samples that it must complain about, with the line, and
- * samples that look similar and are fine.
+ * Tests each rule with samples that it must reject, at the right line, and similar ones that it must accept.
  */
 import { describe, expect, it } from 'vitest';
 import { comments } from './comments.ts';
@@ -17,12 +16,12 @@ import { brokenLinks, machineTexts } from './texts.ts';
 
 type Files = Readonly<Record<string, string>>;
 
-/** What the rule says of a project of these files. */
+/** The rule's violations in a project of these files. */
 function said(rule: Rule, files: Files): string[] {
   return rule(Project.of(files)).map(formatViolation);
 }
 
-/** The rule must complain exactly once, in these words. */
+/** The rule must report exactly one violation, with this text. */
 function complains(rule: Rule, files: Files, words: string): void {
   const found = said(rule, files);
   expect(found, words).toHaveLength(1);
@@ -53,14 +52,14 @@ describe('layers', () => {
     complains(layering, from(file, specifier, { [target]: EMPTY }), words);
   });
 
-  it('names the line and the mend', () => {
+  it('names the line and the fix', () => {
     expect(said(layering, from('src/core/op.ts', '../env/env.ts', { 'src/env/env.ts': EMPTY }))).toEqual([
       'src/core/op.ts:2 imports src/env/env.ts: core may not import env. The layer core may import ' +
         'nothing but itself; pass the thing in as an argument, or move the code.',
     ]);
   });
 
-  it('counts types, re-exports and imports made later', () => {
+  it('counts type imports, re-exports and dynamic imports', () => {
     const env = { 'src/env/env.ts': EMPTY };
     for (const text of [
       "import type { X } from '../env/env.ts';",
@@ -73,7 +72,7 @@ describe('layers', () => {
     }
   });
 
-  it('keeps the inside of a plug-in to itself, and shares folders without an index', () => {
+  it("keeps a plug-in's internals private, and shares directories without an index", () => {
     const inside = { 'checkers/set/index.ts': EMPTY, 'checkers/set/parts.ts': EMPTY };
     const reach = (file: string, specifier: string) => said(layering, from(file, specifier, inside));
     expect(reach('workloads/set.ts', '../checkers/set/parts.ts')[0]).toContain('the inside of another');
@@ -85,7 +84,7 @@ describe('layers', () => {
     complains(layering, from('workloads/queue.ts', '../checkers/shared/words.ts', shared), 'the inside');
   });
 
-  it('knows every file of src, and that what is imported exists', () => {
+  it('requires a layer for every file in src, and that imported files exist', () => {
     complains(layering, { 'src/misc/x.ts': EMPTY }, 'belongs to no layer');
     complains(layering, from('src/core/op.ts', './gone.ts'), 'which is not there');
     complains(
@@ -95,7 +94,7 @@ describe('layers', () => {
     );
   });
 
-  it('lets tests see everything', () => {
+  it('lets tests import anything', () => {
     expect(said(layering, from('src/core/op.test.ts', '../cli/x.ts', { 'src/cli/x.ts': EMPTY }))).toEqual([]);
   });
 });
@@ -106,7 +105,7 @@ describe('cycles', () => {
     [b]: `import type { y } from './${a.split('/').at(-1)}';`,
   });
 
-  it('are found, however long', () => {
+  it('are found at any length', () => {
     const three = {
       'src/a.ts': "import './b.ts';",
       'src/b.ts': "import './c.ts';",
@@ -117,7 +116,7 @@ describe('cycles', () => {
     complains(cycles, { 'src/a.ts': "import './a.ts';" }, 'in a cycle');
   });
 
-  it('of types are forgiven within one folder only', () => {
+  it('of types are allowed only within one directory', () => {
     expect(said(cycles, circle('src/a.ts', 'src/b.ts'))).toEqual([]);
     const across = {
       'src/a.ts': "import { x } from './x/b.ts';",
@@ -142,12 +141,12 @@ describe('libraries', () => {
     ['nemeses/kill.ts', "import fc from 'fast-check';", 'Only tests may'],
   ])('in %s: %s', (file, text, words) => complains(libraries, { [file]: text }, words));
 
-  it('are fine at home', () => {
+  it('are allowed in their designated place', () => {
     const files = { 'src/cli/x.ts': "import yargs from 'yargs/yargs'; import 'node:fs';" };
     expect(said(libraries, files)).toEqual([]);
   });
 
-  it('that are heavy load only when used', () => {
+  it('that are heavy must be loaded lazily', () => {
     const start = { 'src/run.ts': "import './catalog.ts';" };
     const at = (text: string) => said(libraries, { ...start, 'src/catalog.ts': text });
     expect(at("import { build } from 'esbuild';")[0]).toContain('loads esbuild in every run');
@@ -156,7 +155,7 @@ describe('libraries', () => {
 });
 
 describe('printing', () => {
-  it('is for the command only', () => {
+  it('is allowed only in the CLI', () => {
     complains(printing, { 'src/run.ts': 'console.log(1);' }, 'console.log');
     complains(printing, { 'src/store/x.ts': 'process.stdout.write("x");' }, 'process.stdout');
     complains(printing, { 'nemeses/x.ts': 'process.exit(1);' }, 'process.exit');
@@ -166,7 +165,7 @@ describe('printing', () => {
 });
 
 describe('line length', () => {
-  it('is limited, less so for a message', () => {
+  it('is limited, with a higher limit for messages', () => {
     complains(lineLength, { 'src/a.ts': `\n// ${'x'.repeat(108)}` }, 'src/a.ts:2 has 111 characters');
     expect(said(lineLength, { 'src/a.ts': `// ${'x'.repeat(107)}` })).toEqual([]);
     expect(said(lineLength, { 'src/a.ts': `const sentence = '${'x'.repeat(120)}';` })).toEqual([]);
@@ -202,7 +201,7 @@ describe('dead files', () => {
     complains(deadFiles, files, 'src/cli/b.ts is used by nothing');
   });
 
-  it('are not plug-ins, bugs, tests, benches and workers', () => {
+  it('exclude plug-ins, bugs, tests, benchmarks and workers', () => {
     const alive = {
       'src/cli.ts': "new Worker(new URL('./cli/worker.js', import.meta.url)); import('./cli/later.ts');",
       'src/cli/later.ts': 'new URL(`../host${' + 'EXTENSION}`, import.meta.url);',
@@ -216,7 +215,7 @@ describe('dead files', () => {
     expect(said(deadFiles, alive)).toEqual([]);
   });
 
-  it('that only tests use are set apart', () => {
+  it('that only tests use must be in a test directory', () => {
     const files = {
       'src/cli.ts': "import './core/a.ts';",
       'src/core/a.ts': '',
@@ -227,7 +226,7 @@ describe('dead files', () => {
     complains(testOnlyFiles, files, 'src/core/b.ts is used by tests only');
   });
 
-  it('that are no code are named by some text', () => {
+  it('that are not code must be named by another file', () => {
     const files = { 'reports/page.ts': "read('page.hbs')", 'reports/page.hbs': '', 'reports/old.hbs': '' };
     complains(deadFiles, files, 'reports/old.hbs');
     const folder = { 'targets/raft/index.ts': "readdir('./scripts')", 'targets/raft/scripts/a.txt': '' };
@@ -247,7 +246,7 @@ describe('texts', () => {
     expect(said(machineTexts, { a: `the network${folder}, $${ofVariable}, ${ofDot}` })).toEqual([]);
   });
 
-  it('link to what is there', () => {
+  it('have no broken links', () => {
     const files = { 'docs/a.md': '[b](b.md#part)\n[c](../src/c.ts)\n[d](../src)', 'docs/b.md': '' };
     complains(brokenLinks, { ...files, 'src/d.ts': '' }, 'docs/a.md:2 links to src/c.ts');
     expect(said(brokenLinks, { 'a.md': '[x](https://example.org) [y](#z)' })).toEqual([]);
@@ -260,7 +259,7 @@ describe('quotes', () => {
     'src/a.ts': 'f();\ng();\nh();\n',
   });
 
-  it('are a part of the file, to the letter', () => {
+  it('are verbatim excerpts of the file', () => {
     expect(said(quotes, page('g();\nh();\n'))).toEqual([]);
     complains(quotes, page('g();\n  h();\n'), 'docs/a.md:2 quotes what src/a.ts does not say');
     complains(quotes, { 'docs/a.md': page('g();\n')['docs/a.md'] }, 'quotes what src/a.ts does not say');

@@ -1,7 +1,6 @@
 /**
- * Which names of a file mean something of the world and not of the file: references that no parameter,
- * variable, function, class or import around them declares. A parameter called `process` is no reference
- * to the global of that name.
+ * Scope analysis: finds the free variables of a file, which no enclosing parameter, variable, function, class
+ * or import declares. A parameter called `process` does not refer to the global.
  */
 import { childrenOf, isFunction, isNode, type Node, nameOf, statementsOf } from './syntax.ts';
 
@@ -39,7 +38,7 @@ function visit({ node, parent, scopes, found }: Step): void {
   }
 }
 
-/** Keys, labels and the like: identifiers that refer to nothing. */
+/** Identifiers that are not references, such as keys and labels. */
 function isOnlyAName(child: Node, parent: Node): boolean {
   switch (parent.type) {
     case 'MemberExpression':
@@ -61,7 +60,7 @@ function isOnlyAName(child: Node, parent: Node): boolean {
   }
 }
 
-/** Names that are known inside the node because of the node. */
+/** The names that this node declares for its children. */
 function declaredBy(node: Node): string[] {
   if (isFunction(node)) return [...namesIn(node.id), ...(node.params as Node[]).flatMap(namesIn)];
   switch (node.type) {

@@ -1,6 +1,5 @@
 /**
- * Walking a syntax tree without knowing every kind of node: what runs is visited, what is only a type is
- * not. The parser is the one that the test runner brings along.
+ * A generic syntax tree walker that visits runtime code and skips types. It uses the test runner's parser.
  */
 
 export interface Node {
@@ -40,7 +39,7 @@ function allChildrenOf(node: Node): Node[] {
   return children;
 }
 
-/** Calls `visit` for the node and all below it, parents first. */
+/** Calls `visit` for the node and its descendants, in pre-order. */
 export function walk(
   node: Node,
   visit: (node: Node, parent: Node | null) => void,
@@ -74,7 +73,7 @@ export function propertyOf(node: Node | null): string | undefined {
   return node?.type === 'MemberExpression' && node.computed === false ? nameOf(node.property) : undefined;
 }
 
-/** The statements of a program, with what is exported taken out of its `export`. */
+/** The statements of a program, with `export` wrappers removed. */
 export function statementsOf(program: Node): Node[] {
   return (program.body as Node[]).map((statement) =>
     isNode(statement.declaration) ? statement.declaration : statement,

@@ -1,11 +1,11 @@
 /**
- * Texts that must not be in the project: folders of one machine, hosts of package registries (the lock file
- * names none, so that anyone's registry serves), and links between pages that lead nowhere.
+ * Forbidden text: machine-specific paths, package registry hosts (the lock file names none, so that any
+ * registry works), and broken links between pages.
  */
 import path from 'node:path';
 import type { Project, Source, Violation } from './project.ts';
 
-/** One letter of each word stands in brackets, so that this file does not complain of itself. */
+/** One letter of each word is in brackets, so that this file does not match itself. */
 const HOME = /(?<![\w.$}-])\/(wor[k]|hom[e]|roo[t]|User[s])\//;
 const REGISTRY = /npm[j]s\.(org|com)|yarn[p]kg|npm[m]irror|py[p]i\.org|crates[.]io|proxy[.]golang/;
 
@@ -27,7 +27,7 @@ function lines(source: Source, banned: RegExp, problem: string, fix: string): Vi
 
 const LINK = /\]\((?!https?:|#|mailto:)([^)#\s]+)[^)]*\)/g;
 
-/** Links of Markdown pages to files and folders of the project. */
+/** Links from Markdown pages to files and directories of the project. */
 export function brokenLinks(project: Project): Violation[] {
   const files = [...project.sources.keys(), ...project.binaries];
   const exists = (target: string) => files.some((file) => file === target || file.startsWith(`${target}/`));

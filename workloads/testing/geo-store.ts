@@ -18,7 +18,7 @@ export type GeoBug =
 
 /** The replication delay per hop between replicas. */
 const LAG_NS = 5e6;
-/** The bug strikes once in this many operations. */
+/** The bug triggers once in this many operations. */
 const LIE_EVERY = 25;
 
 interface Replica {

@@ -18,7 +18,7 @@ type Pair = readonly [offset: number, value: number];
 type Micro = readonly [f: string, key?: number, value?: number];
 
 const POLLED_MAX = 100;
-/** The bug strikes once in this many sends or polls. */
+/** The bug triggers once in this many sends or polls. */
 const LIE_EVERY = 12;
 
 export class LogService {

@@ -20,7 +20,7 @@ interface State {
   readonly items: Items;
 }
 
-/** The bug strikes once in this many watches or backups. */
+/** The bug triggers once in this many watches or backups. */
 const LIE_EVERY = 7;
 /** The most events in one response. */
 const EVENTS_MAX = 40;

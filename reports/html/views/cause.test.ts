@@ -1,4 +1,4 @@
-/** Suspects in the report: what they are called, where they are, and what speaks against them. */
+/** Suspects in the report: their names, locations and evidence. */
 import { expect, it } from 'vitest';
 import type { Cause } from '../../../src/index.ts';
 import { sampleRun } from '../../testing/sample-run.ts';

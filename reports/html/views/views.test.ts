@@ -1,4 +1,4 @@
-/** What the views make of a run, held against the plain way to compute it. */
+/** Compares the views of a run with naive computations. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { History, type RunResult } from '../../../src/index.ts';
