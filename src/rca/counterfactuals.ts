@@ -3,7 +3,7 @@
  * clocks. A change that leaves the trace hash as it is has no effect, and is not reported.
  */
 import type { FaultPair } from '../core/nemesis.ts';
-import type { PlanOp } from '../core/plan.ts';
+import type { Plan, PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import { type Change, changed } from './change.ts';
@@ -38,7 +38,7 @@ export function lostChanges(messages: readonly SentMessage[]): Change[] {
 
 /** The counterfactuals to try once the decisive messages are known. */
 export function otherChanges(
-  { reproduction, pairs }: CounterfactualInput,
+  { reproduction, pairs }: Omit<CounterfactualInput, 'trials'>,
   messages: readonly SentMessage[],
   decisive: readonly SentMessage[],
 ): Change[] {
@@ -48,16 +48,23 @@ export function otherChanges(
   return [
     ...decisive.map((message): Change => ({ kind: 'late', message })),
     ...stopped.map((message): Change => ({ kind: 'delivered', message })),
-    ...faults.flatMap((fault) => movesOf(fault, reproduction.plan.endNs ?? 0)),
+    ...faults.flatMap((fault) => movesOf(fault, reproduction.plan)),
     ...faults.map((fault): Change => ({ kind: 'without', fault })),
     ...[...victims.values()].map((nodes): Change => ({ kind: 'durable', nodes })),
     { kind: 'true-clocks' },
   ];
 }
 
-function movesOf(fault: PlanOp, endNs: number): Change[] {
+/**
+ * A fault that moved past its heal would be another fault, so it stays between the nemesis operations around
+ * it.
+ */
+function movesOf(fault: PlanOp, { ops, endNs = 0 }: Plan): Change[] {
+  const own = ops.filter(({ thread }) => thread === fault.thread);
+  const index = own.indexOf(fault);
+  const [fromNs, untilNs] = [own[index - 1]?.timeNs ?? 0, own[index + 1]?.timeNs ?? endNs];
   return MOVES_MS.flatMap((ms) => [-ms, ms])
-    .filter((byMs) => fault.timeNs + byMs * 1e6 >= 0 && fault.timeNs + byMs * 1e6 <= endNs)
+    .filter((byMs) => fault.timeNs + byMs * 1e6 >= fromNs && fault.timeNs + byMs * 1e6 < untilNs)
     .map((byMs) => ({ kind: 'moved', fault, byMs }));
 }
 

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { History } from '../core/history.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { findingsOf } from '../text/explain/explanation.ts';
+import { otherChanges } from './counterfactuals.ts';
 import { explain } from './explain.ts';
 import type { RecordedReplay } from './recorded-replay.ts';
 
@@ -54,7 +55,19 @@ it('finds the necessary fault, and the millisecond that decides the failure', as
 
 it.each([0, 45, 75, 200])('concludes nothing from what %i replays could not measure', async (replays) => {
   const text = (await findings(replays)).join('\n');
-  expect(text).not.toMatch(/\/0\b|becomes likely|decisive|timing/);
+  expect(text).not.toMatch(/\/0\b|becomes likely|decisive|shifted/);
   expect(text.includes('is necessary')).toBe(replays >= 90);
   expect(text).toContain('The budget ran out');
+});
+
+it('does not shift a fault past its heal', () => {
+  const ops = [...RUN.plan.ops, { thread: -1, timeNs: 4.2e8, f: 'start' }];
+  const input = {
+    reproduction: { ...RUN, plan: { ...RUN.plan, ops } },
+    pairs: [{ begin: 'kill', end: 'start' }],
+  };
+  const shifts = otherChanges(input, [], []).flatMap((change) =>
+    change.kind === 'moved' ? change.byMs : [],
+  );
+  expect([Math.min(...shifts), Math.max(...shifts)]).toEqual([-300, 10]);
 });

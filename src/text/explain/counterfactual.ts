@@ -88,7 +88,8 @@ export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]
   const later = limitOf(moves.filter(({ byMs }) => byMs > 0));
   const limits = [earlier, later].filter((limit) => limit !== null);
   if (moves.length === 0) return undefined;
-  if (limits.length === 0) return 'Its exact timing does not matter.';
+  if (limits.length === 0)
+    return `This run still fails if it is shifted by up to ${Math.max(...moves.map(({ byMs }) => Math.abs(byMs)))} ms.`;
   const named = limits.map((byMs) => `${Math.abs(byMs)} ms ${directionOf(byMs)}`).join(' or ');
   return `This run passes if it comes ${named}.`;
 }

@@ -38,7 +38,7 @@ export function suspectsOf({ suspects, seeds }: Blame): Suspect[] {
 function evidenceOf({ site, kind, responses }: ConfirmedPatch, seeds: Blame['seeds']): string {
   const change = `With \`${site.text.replaceAll('`', "'")}\` in line ${site.line} ${EFFECTS[kind]}`;
   const rates = `0/${seeds.runs} new seeds fail instead of ${seeds.failing}/${seeds.runs}`;
-  return `${change}, the shrunk run passes, and ${rates}; ${grouped(responses[0])} operations get a response instead of ${grouped(responses[1])}.`;
+  return `${change}, the shrunk run passes, and ${rates}. They get ${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch.`;
 }
 
 /** What was tried, and why there is no suspect if there is none. */
