@@ -7,15 +7,15 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 
 const SCRIPT = fileURLToPath(new URL('../.ci/tally.mjs', import.meta.url));
-const folder = mkdtempSync(path.join(tmpdir(), 'faultline-tally-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(path.join(tmpdir(), 'faultline-tally-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 type Tier = readonly [report: object | undefined, exitCode: number];
 
 /** The tally's output and exit code, given the report and exit code of each tier. */
 function tallyOf(...tiers: Tier[]) {
   const args = tiers.flatMap(([report, exitCode], i) => {
-    const file = path.join(folder, report === undefined ? 'none.json' : `report-${i}.json`);
+    const file = path.join(directory, report === undefined ? 'none.json' : `report-${i}.json`);
     if (report !== undefined) writeFileSync(file, JSON.stringify(report));
     return [file, String(exitCode)];
   });

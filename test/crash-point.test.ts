@@ -9,12 +9,12 @@ import { quietContext } from '../src/engine/context.ts';
 import { soak } from '../src/engine/soak.ts';
 
 const EXAMPLE = fileURLToPath(new URL('fixtures/my-target.ts', import.meta.url));
-const folder = mkdtempSync(path.join(tmpdir(), 'faultline-crash-point-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(path.join(tmpdir(), 'faultline-crash-point-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 async function soaked(target: string, nemesisTargets: readonly string[]) {
   const input = { target, nemeses: ['crash-point'], nemesisTargets, timeLimitS: 5, nemesisIntervalS: 0.3 };
-  const recording = { runsDir: folder, report: false };
+  const recording = { runsDir: directory, report: false };
   const seeds = { open: 'sampled', firstSeed: 0, seeds: 10, workers: 0, keepGoing: true } as const;
   return (await soak({ input, ...seeds, recording }, quietContext())).results;
 }
@@ -32,7 +32,7 @@ it('does not harm a program that replaces a file atomically', async () => {
 
 it('catches a program that removes the old file before renaming the new one', async () => {
   const code = readFileSync(EXAMPLE, 'utf8');
-  const broken = path.join(folder, 'broken.ts');
+  const broken = path.join(directory, 'broken.ts');
   const rename = 'disk.rename(NEXT_FILE, FILE);';
   expect(code).toContain(rename);
   writeFileSync(broken, code.replace(rename, `disk.remove(FILE);\n      ${rename}`));

@@ -11,24 +11,24 @@ const NOBODY = 65_534;
 
 const user = new User();
 const { DOCKER_HOST } = process.env;
-let folder: string;
+let directory: string;
 let server: Server | undefined;
 
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'faultline-engine-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'faultline-engine-'));
 });
 
 afterEach(() => {
   server?.close();
   server = undefined;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   if (DOCKER_HOST === undefined) delete process.env.DOCKER_HOST;
   else process.env.DOCKER_HOST = DOCKER_HOST;
 });
 
 /** Starts a mock engine, and returns the path of its socket. */
 async function engineThat(answers: RequestListener): Promise<string> {
-  const socket = path.join(folder, 'docker.sock');
+  const socket = path.join(directory, 'docker.sock');
   server = createServer(answers);
   await new Promise<void>((resolve) => server!.listen(socket, resolve));
   process.env.DOCKER_HOST = `unix://${socket}`;
@@ -36,7 +36,7 @@ async function engineThat(answers: RequestListener): Promise<string> {
 }
 
 test('no engine', async () => {
-  process.env.DOCKER_HOST = `unix://${folder}/none.sock`;
+  process.env.DOCKER_HOST = `unix://${directory}/none.sock`;
   const { exitCode, stderr } = await user.run('test raft --on docker');
   expect(stderr).toMatch(/there is no container engine at .*none\.sock: install Docker and start it/);
   expect(stderr.trim().split('\n').length).toBe(1);

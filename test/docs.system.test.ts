@@ -10,8 +10,8 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const EXAMPLE = 'test/fixtures/my-target.ts';
 
 describe('the worked example', () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'faultline-example-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(path.join(tmpdir(), 'faultline-example-'));
+  afterAll(() => rmSync(directory, { recursive: true }));
   const answer = async (words: string) => {
     const { stdout, stderr, exitCode } = await faultline([...words.split(' '), '--no-report', '--json']);
     return { exitCode, stderr, json: JSON.parse(stdout || '{}') as Record<string, unknown> };
@@ -37,7 +37,7 @@ describe('the worked example', () => {
     const [before, after] = [side('-').join('\n'), side('+').join('\n')];
     const code = readFileSync(path.join(ROOT, EXAMPLE), 'utf8');
     expect(code).toContain(before);
-    const broken = path.join(folder, 'broken-target.ts');
+    const broken = path.join(directory, 'broken-target.ts');
     writeFileSync(broken, code.replace(before, after));
     const { exitCode, stderr, json } = await answer(`soak ${broken} --nemesis kill`);
     expect(exitCode, stderr).toBe(1);

@@ -26,9 +26,9 @@ const inNamespaces = await netns.available();
 
 /** A server's option files, each with its expected exit code. */
 function filesOf(server: string): (readonly [file: string, exitCode: number])[] {
-  const folders = { findings: 1, controls: 0 };
-  return Object.entries(folders).flatMap(([folder, exitCode]) => {
-    const own = path.join('targets/external', server, folder);
+  const directories = { findings: 1, controls: 0 };
+  return Object.entries(directories).flatMap(([directory, exitCode]) => {
+    const own = path.join('targets/external', server, directory);
     const names = existsSync(path.join(ROOT, own)) ? readdirSync(path.join(ROOT, own)) : [];
     return names.map((name) => [path.join(own, name), exitCode] as const);
   });

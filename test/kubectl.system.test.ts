@@ -32,8 +32,8 @@ let address: string;
 /** The operator's configuration for the API server at this address. */
 async function wordsFor(server: string): Promise<string[]> {
   const [file, backups] = [
-    path.join(nodes.folder, `kubeconfig-${new URL(server).port}`),
-    path.join(nodes.folder, 'backups'),
+    path.join(nodes.directory, `kubeconfig-${new URL(server).port}`),
+    path.join(nodes.directory, 'backups'),
   ];
   const clusters = [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }];
   const contexts = [{ name: 'c', context: { cluster: 'c' } }];
@@ -131,11 +131,12 @@ it('accepts definitions of other kinds, and sends bookmarks on an idle watch', a
 
 it('reports an unreachable or invalid kubeconfig', { timeout: 60_000 }, async () => {
   const words = await wordsFor(`http://127.0.0.1:${(await freePorts(1))[0]}`);
-  const said = async (given: string[]) => (await execa(process.execPath, given, { reject: false })).stderr;
-  expect(await said(words)).toMatch(
+  const stderrOf = async (given: string[]) =>
+    (await execa(process.execPath, given, { reject: false })).stderr;
+  expect(await stderrOf(words)).toMatch(
     /^the API server at http:..127.0.0.1:\d+ lists no databases .*a running cluster$/,
   );
-  expect(await said(words.with(-1, 'none.yaml'))).toMatch(
+  expect(await stderrOf(words.with(-1, 'none.yaml'))).toMatch(
     /^the kubeconfig none.yaml cannot be used .*ENOENT.*$/,
   );
 });

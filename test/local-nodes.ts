@@ -10,7 +10,7 @@ import type { Settings } from '../src/index.ts';
 const HOST = path.resolve('dist/src/host.js');
 
 export interface LocalNodes {
-  readonly folder: string;
+  readonly directory: string;
   /** For external clients; see `ClusterFile`. */
   readonly clusterFile: string;
   readonly cluster: ClusterFile;
@@ -23,25 +23,25 @@ export async function startNodes(options: {
   readonly settings: Settings;
 }): Promise<LocalNodes> {
   const { target, nodes, settings } = options;
-  const folder = await mkdtemp(path.join(tmpdir(), 'faultline-nodes-'));
+  const directory = await mkdtemp(path.join(tmpdir(), 'faultline-nodes-'));
   const ports = await freePorts(nodes.length);
   const addresses = Object.fromEntries(
     nodes.map((node, i) => [node, { host: '127.0.0.1', port: ports[i]! }]),
   );
   const targetPath = `dist/targets/${target}/index.js`;
   const cluster = { nodes, cluster: 'test', targetPath, settings, addresses };
-  const clusterFile = path.join(folder, 'cluster.json');
+  const clusterFile = path.join(directory, 'cluster.json');
   await writeFile(clusterFile, JSON.stringify(cluster));
   const running: ChildProcess[] = [];
   for (const id of nodes) {
-    const dataDirectory = path.join(folder, id);
+    const dataDirectory = path.join(directory, id);
     await mkdir(dataDirectory);
     const spec = JSON.stringify({ ...cluster, id, dataDirectory, listen: addresses[id] });
     running.push(spawn(process.execPath, [HOST, spec], { stdio: ['pipe', 'ignore', 'inherit'] }));
   }
   const stop = async () => {
     for (const node of running) node.kill('SIGKILL');
-    await rm(folder, { recursive: true, maxRetries: 3 });
+    await rm(directory, { recursive: true, maxRetries: 3 });
   };
-  return { folder, clusterFile, cluster, stop };
+  return { directory, clusterFile, cluster, stop };
 }

@@ -4,9 +4,9 @@ import { assemble, Catalog, resolveScenario, run } from './contract/compiled.ts'
 import { sample } from './tiers.ts';
 
 const catalog = new Catalog();
-const USUAL = { target: 'raft', workload: 'register', nodes: 3, nemesisIntervalS: 0.5, timeLimitS: 15 };
+const DEFAULTS = { target: 'raft', workload: 'register', nodes: 3, nemesisIntervalS: 0.5, timeLimitS: 15 };
 
-const scenarioOf = (input: object) => resolveScenario({ ...USUAL, ...input }, catalog);
+const scenarioOf = (input: object) => resolveScenario({ ...DEFAULTS, ...input }, catalog);
 
 it.each(sample([1, 2, 3], 1))('raft survives it, with one disk of three, seed %i', async (seed) => {
   const scenario = await scenarioOf({ nemeses: ['lost-disk', 'kill', 'partition'], seed });

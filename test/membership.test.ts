@@ -17,8 +17,8 @@ const FIXED = fileURLToPath(new URL('fixtures/my-target.ts', import.meta.url));
 const catalog = new Catalog();
 
 function scenarioOf(input: Partial<ScenarioInput>) {
-  const usual = { target: ROSTER, nemeses: ['membership'], nemesisIntervalS: 0.5, timeLimitS: 15 };
-  return resolveScenario({ ...usual, ...input }, catalog);
+  const defaults = { target: ROSTER, nemeses: ['membership'], nemesisIntervalS: 0.5, timeLimitS: 15 };
+  return resolveScenario({ ...defaults, ...input }, catalog);
 }
 
 /** Runs the test, and returns what the nodes found on their disks at startup. */

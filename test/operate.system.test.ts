@@ -47,7 +47,7 @@ async function simulatedBackup(): Promise<{ bytes: Buffer; all: Record<string, u
 
 it('restores a backup into a running cluster, and takes one of it', { timeout: 60_000 }, async () => {
   const { bytes, all } = await simulatedBackup();
-  const file = path.join(group.folder, 'monday');
+  const file = path.join(group.directory, 'monday');
   await writeFile(file, bytes);
   const restored = await operate('restore', `@${file}`);
   expect(restored.trouble).toBe('');

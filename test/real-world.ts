@@ -23,7 +23,7 @@ interface Running {
 
 export class RealWorld implements ConformanceWorld {
   readonly cluster: string = randomUUID();
-  readonly folder = mkdtempSync(join(tmpdir(), 'faultline-conformance-'));
+  readonly directory = mkdtempSync(join(tmpdir(), 'faultline-conformance-'));
   readonly net: ProxyNet;
   onLog: (event: LogEvent) => void = () => {};
   readonly #nodes: readonly NodeId[];
@@ -67,7 +67,7 @@ export class RealWorld implements ConformanceWorld {
       protocol: valueCodec(),
       cluster: this.cluster,
       addressOf: (peer) => addresses[peer],
-      dataDirectory: join(this.folder, node),
+      dataDirectory: join(this.directory, node),
       onLog: (event) => this.onLog(event),
       onCrash: () => void this.#running.delete(node),
     });
@@ -109,6 +109,6 @@ export class RealWorld implements ConformanceWorld {
   async close(): Promise<void> {
     await Promise.all([...this.#running.keys()].map((node) => this.kill(node)));
     await this.net.close();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 }

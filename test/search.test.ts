@@ -91,7 +91,7 @@ describe('a trigger', () => {
       reasons: ['the trigger "log:became-laeder" injected no fault'],
     });
     const words = 'soak raft --nemesis kill --trigger log:typo,send --nodes 3 --rate 20 -t 3 --seeds 2 -j 1';
-    expect(await new InProcessUser().asks(words)).toMatchObject({
+    expect(await new InProcessUser().runJson(words)).toMatchObject({
       valid: 'unknown',
       reasons: ['the trigger "log:typo" injected no fault in any seed'],
     });
@@ -147,12 +147,12 @@ it('a guided soak branches, does not depend on --jobs, and prints commands that 
   const user = new InProcessUser();
   const target = fileURLToPath(new URL('./fixtures/my-target.ts', import.meta.url));
   const words = `soak ${target} --seeds 30 --rate 10 -t 4 --nemesis kill`;
-  const seeds = (await user.asks(`${words} --jobs 1`)).seeds as Seed[];
-  expect((await user.asks(`${words} --jobs 2`)).seeds).toEqual(seeds);
+  const seeds = (await user.runJson(`${words} --jobs 1`)).seeds as Seed[];
+  expect((await user.runJson(`${words} --jobs 2`)).seeds).toEqual(seeds);
   expect(seeds.map(({ seed }) => seed)).toEqual(Array.from({ length: 30 }, (_, i) => i));
   for (const option of ['--branch', '--trigger any']) {
     const { reproduce, traceHash } = seeds.find((each) => each.reproduce.includes(option))!;
-    expect(await user.asks(`${reproduce.replace('npx faultline ', '')} --no-report`)).toMatchObject({
+    expect(await user.runJson(`${reproduce.replace('npx faultline ', '')} --no-report`)).toMatchObject({
       traceHash,
     });
   }
@@ -160,7 +160,7 @@ it('a guided soak branches, does not depend on --jobs, and prints commands that 
 
 it('a soak says how it searched, and which workloads it left out', async () => {
   const words = 'soak raft --nemesis kill --trigger any --nodes 3 --rate 20 -t 2 --seeds 1 -j 1';
-  const { stdout } = await new InProcessUser().types(words);
+  const { stdout } = await new InProcessUser().run(words);
   expect(stdout).toMatch(/\n {2}not run: \d+ other workloads of this target; add --workload all\n/);
   expect(stdout).toMatch(/\nsearch +1 seed with triggers, 0 branched from rare states\n/);
 });
@@ -176,6 +176,6 @@ it.each([
   ['soak raft --search smart', /search "smart".*guided/s],
   ['soak raft --search guided --on local', /--search guided works only in the simulator/],
 ])('rejects %s', async (words, message) => {
-  const { exitCode, stderr } = await new InProcessUser().types(words);
+  const { exitCode, stderr } = await new InProcessUser().run(words);
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
 });

@@ -20,11 +20,11 @@ const EXAMPLE = fileURLToPath(new URL('fixtures/http-kv', import.meta.url));
 /** These tests build images. */
 const TIMEOUT = { timeout: 600_000 };
 
-const folder = mkdtempSync(path.join(tmpdir(), 'faultline-installed-'));
-const archive = path.join(folder, 'server.tar.gz');
+const scratch = mkdtempSync(path.join(tmpdir(), 'faultline-installed-'));
+const archive = path.join(scratch, 'server.tar.gz');
 execFileSync('tar', ['-czf', archive, '-C', EXAMPLE, 'server.mjs']);
-cpSync(path.join(EXAMPLE, 'my-server.ts'), path.join(folder, 'my-server.ts'));
-afterAll(() => rmSync(folder, { recursive: true }));
+cpSync(path.join(EXAMPLE, 'my-server.ts'), path.join(scratch, 'my-server.ts'));
+afterAll(() => rmSync(scratch, { recursive: true }));
 
 const noEngine = (await docker.available()).reason;
 const noHosts = await whyNoHosts();
@@ -33,7 +33,7 @@ for (const reason of [noEngine, noHosts])
 
 /** The guide's example, with a different installation method. */
 function example(install: Installation): string {
-  const file = path.join(folder, 'target.ts');
+  const file = path.join(scratch, 'target.ts');
   writeFileSync(
     file,
     `import own from './my-server.ts';\nexport default { ...own, install: ${JSON.stringify(install)} };`,
@@ -41,7 +41,7 @@ function example(install: Installation): string {
   return file;
 }
 
-async function said(target: string, words: string): Promise<string> {
+async function outputOf(target: string, words: string): Promise<string> {
   const { stdout, stderr } = await faultline([
     'test',
     target,
@@ -54,18 +54,18 @@ describe('on this machine', () => {
   it.each([
     [{ from: archive }, /^VALID/],
     [
-      { from: path.join(folder, 'my-server.ts') },
+      { from: path.join(scratch, 'my-server.ts') },
       /install.from of my-server must name a directory or a tar archive/,
     ],
     [{ programs: ['no-such-server'] }, /no-such-server must be installed on this machine/],
   ])('installation %#', async (install, outcome) => {
-    expect(await said(example(install), '--on local')).toMatch(outcome);
+    expect(await outputOf(example(install), '--on local')).toMatch(outcome);
   });
 });
 
 describe.skipIf(noEngine !== undefined)('in containers', () => {
   it('a server runs from an archive, in the image that it names', TIMEOUT, async () => {
-    expect(await said(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker')).toMatch(
+    expect(await outputOf(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker')).toMatch(
       /^VALID/,
     );
   });
@@ -73,7 +73,7 @@ describe.skipIf(noEngine !== undefined)('in containers', () => {
   // Builds an image with apt.
   if (EXHAUSTIVE) {
     it('Redis comes from its package, and can write to the files that it was given', TIMEOUT, async () => {
-      expect(await said('redis-sentinel', '--on docker')).toMatch(/^VALID/);
+      expect(await outputOf('redis-sentinel', '--on docker')).toMatch(/^VALID/);
     });
   }
 });
@@ -85,12 +85,12 @@ describe.skipIf(noHosts !== undefined)('on hosts', () => {
       const { names, privateKey, knownHosts } = there.hosts;
       const on = `--on ssh --ssh-private-key ${privateKey} --known-hosts ${knownHosts} --nodes`;
       for (let i = 0; i < 2; i++)
-        expect(await said(example({ from: EXAMPLE }), `${on} ${names[0]}`)).toMatch(/^VALID/);
+        expect(await outputOf(example({ from: EXAMPLE }), `${on} ${names[0]}`)).toMatch(/^VALID/);
       expect(there.installed(names[0]!).filter((name) => name.startsWith('server-'))).toHaveLength(1);
       const config = '--nemesis partition --nemesis-interval 1';
       // The hosts share this machine's programs, and reach nothing beyond it.
       await installHere({ target: etcd });
-      expect(await said('etcd', `${on} ${names.join(',')} ${config}`)).toMatch(/^VALID/);
+      expect(await outputOf('etcd', `${on} ${names.join(',')} ${config}`)).toMatch(/^VALID/);
       expect(there.leftovers()).toEqual([]);
     } finally {
       await there.close();

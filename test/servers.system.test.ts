@@ -20,9 +20,15 @@ interface Reported {
   readonly counts: { readonly ok: number };
 }
 
-async function tested(words: string, folder = DIRECTORY): Promise<Reported & { readonly exitCode: number }> {
-  const usual = '--rate 200 --op-timeout 2 --seed 1 --no-report --json';
-  const { exitCode, stdout, stderr } = await faultline(['test', ...`${folder}/${words} ${usual}`.split(' ')]);
+async function tested(
+  words: string,
+  directory = DIRECTORY,
+): Promise<Reported & { readonly exitCode: number }> {
+  const defaults = '--rate 200 --op-timeout 2 --seed 1 --no-report --json';
+  const { exitCode, stdout, stderr } = await faultline([
+    'test',
+    ...`${directory}/${words} ${defaults}`.split(' '),
+  ]);
   expect(stdout, stderr).not.toBe('');
   return { exitCode, ...(JSON.parse(stdout) as Reported) };
 }
@@ -42,15 +48,15 @@ describe('the example', () => {
   });
 
   it('survives kills with the fix that the page shows', async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'faultline-mended-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'faultline-mended-'));
     try {
-      cpSync(path.join(ROOT, DIRECTORY), folder, { recursive: true });
-      writeFileSync(path.join(folder, 'server.mjs'), tutorial.unsynced());
+      cpSync(path.join(ROOT, DIRECTORY), directory, { recursive: true });
+      writeFileSync(path.join(directory, 'server.mjs'), tutorial.unsynced());
       const faults = '--nemesis kill --nemesis-interval 2 --time-limit 8 --recovery 5';
-      const { exitCode, reasons } = await tested(`my-server.ts ${faults}`, folder);
+      const { exitCode, reasons } = await tested(`my-server.ts ${faults}`, directory);
       expect(exitCode, reasons.join('\n')).toBe(0);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 

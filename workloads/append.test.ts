@@ -21,7 +21,7 @@ function isRead({ value }: Invocation): boolean {
   return (value as readonly Micro[]).every(([f]) => f === 'r');
 }
 
-function honest(): Responder {
+function correct(): Responder {
   const lists: Lists = new Map();
   return (op) => carriedOut(op, lists);
 }
@@ -74,7 +74,7 @@ function checkRun(respond: Responder, options = OPTIONS) {
 
 describe('append', () => {
   it('passes a store that executes transactions serially', () => {
-    const { valid, list } = checkRun(honest());
+    const { valid, list } = checkRun(correct());
     expect(valid).toBe(true);
     expect(list.stats).toMatchObject({ transactions: expect.any(Number), ambiguousKeys: 0, components: 0 });
   });
@@ -100,7 +100,7 @@ describe('append', () => {
   });
 
   it('appends each element once, and rereads retired keys', () => {
-    const history = runAgainst(append, honest());
+    const history = runAgainst(append, correct());
     const seen = new Set<string>();
     const lastAppend = new Map<number, number>();
     const lastRead = new Map<number, number>();

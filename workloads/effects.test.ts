@@ -42,10 +42,10 @@ it('finds retries that take effect again', () => {
 });
 
 it('finds a failed operation that took effect', () => {
-  const honest = ledger();
+  const correct = ledger();
   let count = 0;
   const faulty = (op: Invocation): Completion => {
-    const completion = honest(op);
+    const completion = correct(op);
     return op.f === 'submit' && ++count % 40 === 0 ? { type: 'fail', error: 'unavailable' } : completion;
   };
   const { valid, results } = checkHistory(effects, runAgainst(effects, faulty));

@@ -122,8 +122,8 @@ describe('permits', () => {
   });
 
   it('finds needless denials, if denials are checked', () => {
-    const told = history(new DeniesLargeRequests(), 'all-answered');
-    expect(rateBound().check(told, FAULTLESS).valid).toBe(true);
-    expect(rateBound({ exact: true }).check(told, FAULTLESS).valid).toBe(false);
+    const denials = history(new DeniesLargeRequests(), 'all-answered');
+    expect(rateBound().check(denials, FAULTLESS).valid).toBe(true);
+    expect(rateBound({ exact: true }).check(denials, FAULTLESS).valid).toBe(false);
   });
 });

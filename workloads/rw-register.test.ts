@@ -22,7 +22,7 @@ function completed(value: readonly Micro[]): Completion {
   return { type: 'ok', value };
 }
 
-function honest(): Responder {
+function correct(): Responder {
   const values: Values = new Map();
   return (op) => completed(carriedOut(microsOf(op), values));
 }
@@ -71,12 +71,12 @@ function torn(): Responder {
 
 describe('workload rw-register', () => {
   it('passes a store that executes transactions serially', () => {
-    expect(checkHistory(workload, runAgainst(workload, honest())).valid).toBe(true);
+    expect(checkHistory(workload, runAgainst(workload, correct())).valid).toBe(true);
   });
 
   it('generates writes that follow reads, with unique values', () => {
     const written = new Set<string>();
-    for (const { type, value } of runAgainst(workload, honest())) {
+    for (const { type, value } of runAgainst(workload, correct())) {
       if (type !== 'invoke') continue;
       const micros = value as readonly Micro[];
       for (const [i, [f, key, each]] of micros.entries()) {

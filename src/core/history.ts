@@ -88,7 +88,7 @@ export class History {
     this.#pair[index] = NONE;
     if (op.type === 'invoke') {
       if (open !== NONE)
-        assert(false, `process ${op.process} invoked ${op.f} while an operation was under way`);
+        assert(false, `process ${op.process} invoked ${op.f} while an operation was in flight`);
       this.#open.set(process, index);
       return;
     }

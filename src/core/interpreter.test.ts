@@ -170,7 +170,7 @@ describe('a generator', () => {
 
   it('that can never make progress is an error', async () => {
     const stage = new Stage();
-    await expect(stage.run(waiting)).rejects.toThrow(/pending for 60 s with no operation under way/);
+    await expect(stage.run(waiting)).rejects.toThrow(/pending for 60 s with no operation in flight/);
     expect(stage.time.nowNs()).toBe(60 * SECOND);
   });
 

@@ -222,7 +222,7 @@ export class Interpreter {
     try {
       this.#generator = this.#generator.update(this.#context, { op, thread });
     } catch (error) {
-      throw generatorThrew(error, `told of an event`);
+      throw generatorThrew(error, `updated with an event`);
     }
   }
 

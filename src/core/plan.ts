@@ -154,7 +154,7 @@ function checkPlanOp({ thread, timeNs }: PlanOp, index: number): void {
   throw new FaultlineError(
     'bad-plan',
     `Operation ${index} of the plan has thread ${thread} and time ${timeNs}; ` +
-      'a thread is a whole number from -1 (the nemesis), and a time is in nanoseconds.',
+      'a thread must be an integer from -1 (the nemesis), and a time must be in nanoseconds.',
   );
 }
 

@@ -341,11 +341,11 @@ describe('when the control process is killed', () => {
       env: { ...process.env, ...env },
       stdio: ['ignore', 'pipe', 'inherit'],
     });
-    let said = '';
+    let output = '';
     child.stdout.on('data', (text) => {
-      said += text;
+      output += text;
     });
-    await until(() => said.includes('paused'));
+    await until(() => output.includes('paused'));
     return { ref: refOf(child.pid!)!, kill: () => child.kill('SIGKILL') };
   }
 

@@ -171,6 +171,8 @@ describe('faults', () => {
       'nemesis invoke start null',
     ]);
     expect(notes).toContain('nemesis infos that are taken as invocations, as in Jepsen: 3');
-    expect(notes).toContain('nemesis operations without an end, taken to end where the next begins: 1');
+    expect(notes).toContain(
+      'nemesis operations without a completion, assumed to end when the next one starts: 1',
+    );
   });
 });

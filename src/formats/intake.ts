@@ -139,7 +139,9 @@ export class Intake {
     if (faults > 0) assumed.push(`nemesis infos that are taken as invocations, as in Jepsen: ${faults}`);
     const unended = this.#unendedFaults;
     if (unended > 0)
-      assumed.push(`nemesis operations without an end, taken to end where the next begins: ${unended}`);
+      assumed.push(
+        `nemesis operations without a completion, assumed to end when the next one starts: ${unended}`,
+      );
     return { history, notes: [...assumed, ...notes] };
   }
 }

@@ -145,7 +145,8 @@ function columnsOf(text: string, names: NameTable): { f: unknown; value: unknown
   const f = reader.next();
   const valueStart = window.at;
   const value = reader.next();
-  if (value === NOTHING) throw new LineError('the operation has no value: where there is none, it is nil');
+  if (value === NOTHING)
+    throw new LineError('the operation has no value; an absent value must be written as nil');
   if (typeof value !== 'string' && ELIDED_VALUE.test(window.text.slice(valueStart, window.at)))
     throw new LineError('the value was abbreviated with "..."; use history.edn');
   const rest = window.text.slice(window.at).trim();

@@ -74,7 +74,8 @@ class Reading {
       initialReads++;
       return ['r', micro[1], null];
     });
-    if (initialReads > 0) sink.note('a read of 0 where nobody wrote 0 has read the initial state: null');
+    if (initialReads > 0)
+      sink.note('a read of 0 is taken as the initial state, null, if 0 was never written');
     if (this.#aborted > 0) {
       const how = 'each taken as a transaction of its own that failed';
       sink.note(`aborted operations (transaction -1), ${how}: ${this.#aborted}`);

@@ -128,7 +128,7 @@ describe('the parsed history', () => {
     expect(realtime).toBe(false);
     expect(notes).toEqual([
       'sessions, each taken as a process: 2; between them the order means nothing',
-      'a read of 0 where nobody wrote 0 has read the initial state: null',
+      'a read of 0 is taken as the initial state, null, if 0 was never written',
       'aborted operations (transaction -1), each taken as a transaction of its own that failed: 1',
     ]);
   });

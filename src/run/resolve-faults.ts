@@ -167,7 +167,7 @@ function checkOverlaps(schedule: FaultSchedule, all: readonly Nemesis[]): void {
     const nemesis = nemesisFor(fault, all);
     const later = byTime.slice(i + 1).find((other) => nemesisFor(other, all) === nemesis);
     if (nemesis.endsTogether !== true || later === undefined || later.atS >= fault.atS + fault.forS) continue;
-    const problem = `faults of ${nemesis.name} end together, so that one may not begin before the other is over`;
+    const problem = `faults of ${nemesis.name} are healed together, so they must not overlap`;
     throw malformed(schedule, later, problem);
   }
 }

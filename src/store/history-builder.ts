@@ -52,7 +52,7 @@ export class HistoryBuilder {
   #checkInvocation(op: ParsedOp, at: number): void {
     if (at >= 0) {
       const busy = this.history.fAt(at);
-      throw new LineError(`process ${op.process} invokes ${op.f} while its ${busy} is under way`);
+      throw new LineError(`process ${op.process} invokes ${op.f} while its ${busy} is in flight`);
     }
     if (at === CRASHED) {
       const why = 'a process whose operation ended in info may never invoke again';

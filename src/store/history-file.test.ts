@@ -78,7 +78,7 @@ describe('readHistoryFile', () => {
     ],
     ['an end without a beginning', [OK], 1, /process 0 ends read \(ok\), which it never invoked/],
     ['two ends', [INVOKE, OK, OK], 3, /never invoked/],
-    ['a busy process', [INVOKE, INVOKE], 2, /process 0 invokes read while its read is under way/],
+    ['a busy process', [INVOKE, INVOKE], 2, /process 0 invokes read while its read is in flight/],
     ['a process after its crash', [INVOKE, INFO, INVOKE.replace(':5', ':7')], 3, /after a crash; .*info/],
     ['another f at the end', [INVOKE, OK.replace('read', 'write')], 2, /ends write, but .* is read/],
     ['another key at the end', [INVOKE, `{"key":4,${OK.slice(1)}`], 2, /with key 4, not none/],

@@ -23,10 +23,10 @@ const browserPath = PATHS.find((each) => existsSync(each));
  */
 export function hasBrowser(): boolean {
   if (browserPath !== undefined) return true;
-  const said = `there is no Chromium: pages are NOT TESTED in a browser; ${HOW}`;
-  console.log(said);
-  test.skipIf(process.env.GITHUB_ACTIONS === undefined)(said, () => {
-    throw new Error(said);
+  const notice = `there is no Chromium: pages are NOT TESTED in a browser; ${HOW}`;
+  console.log(notice);
+  test.skipIf(process.env.GITHUB_ACTIONS === undefined)(notice, () => {
+    throw new Error(notice);
   });
   return false;
 }

@@ -171,7 +171,7 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   'of a log whose operation has no value': {
     text: 'INFO  jepsen.util - 0\t:invoke\t:read\t;nothing\n',
     file: 'a.log',
-    says: /line 1: the operation has no value: where there is none, it is nil/,
+    says: /line 1: the operation has no value; an absent value must be written as nil/,
   },
 };
 

@@ -28,9 +28,9 @@ describe('the counterfactuals of a stale read', () => {
   let explained: Explained;
 
   beforeAll(async () => {
-    await user.asks('soak raft --bug stale-read --search random --no-report');
+    await user.runJson('soak raft --bug stale-read --search random --no-report');
     run = `runs/${user.runs()[0]}`;
-    explained = (await user.asks(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
+    explained = (await user.runJson(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);
 
   it('are measured for each fault, and over time', () => {
@@ -60,7 +60,7 @@ describe('the counterfactuals of a stale read', () => {
   }, async () => {
     const scenario = JSON.parse(user.read(run, 'scenario.json')) as object;
     user.write(`${run}/scenario.json`, JSON.stringify({ ...scenario, on: 'local' }));
-    const real = (await user.asks(`explain ${run} --budget 300`)) as unknown as ExplainedReal;
+    const real = (await user.runJson(`explain ${run} --budget 300`)) as unknown as ExplainedReal;
     expect(real.realRun).toContain(run);
     expect(real.around.map(({ kind }) => kind)).toContain('result');
     expect(real.search.found).not.toContain(run);

@@ -8,13 +8,13 @@ const TIMEOUT_MS = 1_200_000;
 const NO_HURRY = '--budget 3600';
 
 it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
-  const honest = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
+  const correct = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
   const user = new User({
-    'hopeful.ts': honest.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
+    'hopeful.ts': correct.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
   });
-  const result = await user.asks('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
+  const result = await user.runJson('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
   expect(result).toMatchObject({ valid: false });
-  const suspects = (await user.asks(`explain latest ${NO_HURRY}`)).suspects as object[];
+  const suspects = (await user.runJson(`explain latest ${NO_HURRY}`)).suspects as object[];
   expect(suspects).toContainEqual(
     expect.objectContaining({
       name: 'RegisterClient.onMessage',
@@ -39,10 +39,10 @@ it('leads with a violated assertion, and finds the bug in an unmodified Node ser
         "else {\nalways(expected === null || expected === String(registers[key]), 'compared');",
       ),
   });
-  expect(await user.asks('test ./target.ts --on sim -t 1 --rate 50 --seed 1 --no-report')).toMatchObject({
+  expect(await user.runJson('test ./target.ts --on sim -t 1 --rate 50 --seed 1 --no-report')).toMatchObject({
     valid: false,
   });
-  const { stdout } = await user.types(`explain latest -j 1 ${NO_HURRY}`);
+  const { stdout } = await user.run(`explain latest -j 1 ${NO_HURRY}`);
   expect(stdout).toMatch(/^First violated assertion: always "compared" was false on n1/);
   expect(stdout).toMatch(
     /1\. server\.mjs:\d+ .*\n +With `String\(registers\[key\]\) === expected` in line \d+ negated/,

@@ -114,8 +114,8 @@ describe.concurrent('an export is rejected', () => {
   it.each(Object.entries(WRONG))('faultline %s', async (words, sentence) => {
     const user = new InProcessUser({ 'a.jsonl': lines(INVOKE, OK), 'torn.jsonl': `${INVOKE}\n{"type":` });
     const { exitCode, stdout, stderr } = await user.run(words);
-    const said = words.endsWith('--json') ? JSON.parse(stdout).error.message : stderr.split('\n').at(-1);
-    expect(said).toMatch(sentence);
+    const reported = words.endsWith('--json') ? JSON.parse(stdout).error.message : stderr.split('\n').at(-1);
+    expect(reported).toMatch(sentence);
     expect(exitCode).toBe(words.includes('--out') ? 255 : 254);
   });
 });

@@ -14,9 +14,9 @@ const BRIEF = '-t 0.3 --recovery 0.1 --no-report';
 
 /** The distinct settings that nodes and clients saw in their `Env`. */
 function found({ run }: JsonOutput): unknown[] {
-  const folder = path.join(run, 'logs');
-  const lines = readdirSync(folder).flatMap((name) =>
-    readFileSync(path.join(folder, name), 'utf8').split('\n'),
+  const directory = path.join(run, 'logs');
+  const lines = readdirSync(directory).flatMap((name) =>
+    readFileSync(path.join(directory, name), 'utf8').split('\n'),
   );
   const tuned = lines.filter((line) => line.includes('tuned') && line.includes('segmentBytes'));
   expect(tuned.length).toBeGreaterThan(2);

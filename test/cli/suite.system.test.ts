@@ -70,8 +70,8 @@ describe.concurrent('a suite', TIMEOUT, () => {
     const old = await outcomeOf(user, 'suite nights.yaml --night two');
     expect(old.failures).toMatchObject([{ isNew: false, since: 'one' }]);
     user.write('forgetful.ts', CORRECT);
-    const mended = await outcomeOf(user, 'suite nights.yaml --night three');
-    expect(mended).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
+    const fixed = await outcomeOf(user, 'suite nights.yaml --night three');
+    expect(fixed).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
   });
 
   it('has the same outcome when resumed or sharded', async () => {

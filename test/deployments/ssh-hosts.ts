@@ -47,49 +47,49 @@ export function sshOn(hosts: Hosts | undefined, reason?: string): Deployment {
 interface Running {
   readonly address: string;
   readonly namespace: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly sshd: ChildProcess;
 }
 
 export class SshHosts {
   readonly hosts: Hosts;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #machines: NetnsMachines;
   readonly #running: readonly Running[];
 
-  private constructor(folder: string, machines: NetnsMachines, running: readonly Running[]) {
-    this.#folder = folder;
+  private constructor(directory: string, machines: NetnsMachines, running: readonly Running[]) {
+    this.#directory = directory;
     this.#machines = machines;
     this.#running = running;
-    const privateKey = join(folder, 'user');
+    const privateKey = join(directory, 'user');
     this.hosts = { names: running.map(({ address }) => address), privateKey, knownHosts: this.known({}) };
   }
 
   /** The host of the node `bare` has no Node installed. */
   static async start(nodes: readonly NodeId[], { bare }: { bare?: NodeId } = {}): Promise<SshHosts> {
-    const folder = mkdtempSync(join(tmpdir(), 'faultline-sshd-'));
+    const directory = mkdtempSync(join(tmpdir(), 'faultline-sshd-'));
     // sshd reads the authorized keys as the user who logs in.
-    chmodSync(folder, 0o755);
+    chmodSync(directory, 0o755);
     mkdirSync('/run/sshd', { recursive: true });
-    keyPair(join(folder, 'user'));
-    keyPair(join(folder, 'stranger'));
-    writeAccounts(folder);
-    const spec = { nodes, token: randomUUID(), runDir: folder, target: {} };
+    keyPair(join(directory, 'user'));
+    keyPair(join(directory, 'stranger'));
+    writeAccounts(directory);
+    const spec = { nodes, token: randomUUID(), runDir: directory, target: {} };
     const machines = await NetnsMachines.make(spec as BackendSpec);
     const running = machines.all.map(({ node, host, namespace }) => {
-      const own = join(folder, node);
+      const own = join(directory, node);
       mkdirSync(own);
       keyPair(join(own, 'host'));
-      writeFileSync(join(own, 'sshd_config'), configOf(folder, own, node === bare));
-      return { address: host, namespace, folder: own, sshd: startSshd(folder, own, namespace) };
+      writeFileSync(join(own, 'sshd_config'), configOf(directory, own, node === bare));
+      return { address: host, namespace, directory: own, sshd: startSshd(directory, own, namespace) };
     });
     for (const { address } of running) await until(() => listens(address));
-    return new SshHosts(folder, machines, running);
+    return new SshHosts(directory, machines, running);
   }
 
   /** An unauthorized key. */
   get strangersKey(): string {
-    return join(this.#folder, 'stranger');
+    return join(this.#directory, 'stranger');
   }
 
   /** A known_hosts file. A host named here is listed with another host's key, or not at all. */
@@ -99,31 +99,31 @@ export class SshHosts {
       const other = this.#running.find((each) => each.address === as);
       return other === undefined
         ? []
-        : [`${address} ${readFileSync(join(other.folder, 'host.pub'), 'utf8')}`];
+        : [`${address} ${readFileSync(join(other.directory, 'host.pub'), 'utf8')}`];
     });
-    const file = join(this.#folder, `known-${randomUUID()}`);
+    const file = join(this.#directory, `known-${randomUUID()}`);
     writeFileSync(file, lines.join(''));
     return file;
   }
 
   /** What faultline has installed on the host for later runs. */
   installed(host: string): string[] {
-    const { folder } = this.#running.find(({ address }) => address === host)!;
-    return readdirSync(join(folder, 'cache', 'faultline'));
+    const { directory } = this.#running.find(({ address }) => address === host)!;
+    return readdirSync(join(directory, 'cache', 'faultline'));
   }
 
   /** Anything that a run may have left behind: firewall rules, processes and node directories. */
   leftovers(): string[] {
-    return this.#running.flatMap(({ namespace, folder }) => {
+    return this.#running.flatMap(({ namespace, directory }) => {
       const rules = inside(namespace, 'iptables', '-S').filter((line) => !line.startsWith('-P'));
-      const runs = inside(namespace, 'find', folder, '-path', '*/runs/*', '-prune');
-      return [...rules, ...processesOf(folder), ...runs];
+      const runs = inside(namespace, 'find', directory, '-path', '*/runs/*', '-prune');
+      return [...rules, ...processesOf(directory), ...runs];
     });
   }
 
   /** Kills faultline's processes on the hosts, so that no agent can clean up. */
   killAll(): void {
-    const lines = this.#running.flatMap(({ folder }) => processesOf(folder));
+    const lines = this.#running.flatMap(({ directory }) => processesOf(directory));
     const pids = lines.map((line) => line.split(' ')[0]!);
     // Some exit with others, before they are killed.
     spawnSync('kill', ['-9', ...pids], { stdio: 'ignore' });
@@ -132,7 +132,7 @@ export class SshHosts {
   async close(): Promise<void> {
     for (const { sshd } of this.#running) sshd.kill();
     await this.#machines.remove();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 
@@ -142,9 +142,9 @@ function inside(namespace: string, ...argv: readonly string[]): string[] {
 }
 
 /** The pid and command line of each process started from faultline's directory on the host. */
-function processesOf(folder: string): string[] {
+function processesOf(directory: string): string[] {
   const lines = execFileSync('ps', ['-eo', 'pid,args'], { encoding: 'utf8' }).split('\n');
-  return lines.filter((line) => line.includes(join(folder, 'cache'))).map((line) => line.trim());
+  return lines.filter((line) => line.includes(join(directory, 'cache'))).map((line) => line.trim());
 }
 
 function keyPair(file: string): void {
@@ -152,23 +152,23 @@ function keyPair(file: string): void {
 }
 
 /** This machine's users plus one, visible only on the hosts. */
-function writeAccounts(folder: string): void {
-  const home = join(folder, 'home');
+function writeAccounts(directory: string): void {
+  const home = join(directory, 'home');
   mkdirSync(home);
   chownSync(home, GUEST_ID, GUEST_ID);
   const passwd = `${GUEST}:x:${GUEST_ID}:${GUEST_ID}::${home}:/bin/sh\n`;
-  writeFileSync(join(folder, 'passwd'), readFileSync('/etc/passwd', 'utf8') + passwd);
+  writeFileSync(join(directory, 'passwd'), readFileSync('/etc/passwd', 'utf8') + passwd);
   const shadow = `${GUEST}:*:19000:0:99999:7:::\n`;
-  writeFileSync(join(folder, 'shadow'), readFileSync('/etc/shadow', 'utf8') + shadow, { mode: 0o600 });
+  writeFileSync(join(directory, 'shadow'), readFileSync('/etc/shadow', 'utf8') + shadow, { mode: 0o600 });
 }
 
-function configOf(folder: string, own: string, isBare: boolean): string {
+function configOf(directory: string, own: string, isBare: boolean): string {
   const path = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
   if (isBare) writeFileSync(join(own, 'bare'), '');
   else path.unshift(dirname(process.execPath));
   return [
     `HostKey ${own}/host`,
-    `AuthorizedKeysFile ${folder}/user.pub`,
+    `AuthorizedKeysFile ${directory}/user.pub`,
     `PidFile ${own}/pid`,
     `SetEnv XDG_CACHE_HOME=${own}/cache PATH=${path.join(':')}`,
     'StrictModes no',
@@ -180,12 +180,12 @@ function configOf(folder: string, own: string, isBare: boolean): string {
 }
 
 /** These mounts are visible only in this command's mount namespace. */
-function startSshd(folder: string, own: string, namespace: string): ChildProcess {
+function startSshd(directory: string, own: string, namespace: string): ChildProcess {
   const script = `
     mount --bind "$1/passwd" /etc/passwd && mount --bind "$1/shadow" /etc/shadow || exit 1
     if [ -e "$2/bare" ] && [ -e /usr/bin/node ]; then mount --bind /dev/null /usr/bin/node; fi
     exec ${SSHD} -D -f "$2/sshd_config" -E "$2/log"`;
-  const argv = ['netns', 'exec', namespace, 'sh', '-c', script, 'sh', folder, own];
+  const argv = ['netns', 'exec', namespace, 'sh', '-c', script, 'sh', directory, own];
   return spawn('ip', argv, { stdio: 'ignore' });
 }
 

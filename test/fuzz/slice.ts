@@ -5,7 +5,7 @@ import type { Fuzzer } from '../../checkers/testing/fuzzer.ts';
 /** Cases per seed, and between checks of the clock. */
 export const SLICE_CASES = 200;
 const SEED_MAX = 0x7fff_ffff;
-const STORY_CHARS_MAX = 4000;
+const MESSAGE_CHARS_MAX = 4000;
 
 /** The result of a slice: the number of agreeing cases, or the smallest disagreement. */
 export type Report =
@@ -30,7 +30,7 @@ export function sliceOf(fuzzer: Fuzzer, { seed, numRuns }: { seed: number; numRu
   if (!failed) return { kind: 'agreed', name, cases: numRuns };
   const error = errorInstance instanceof Error ? errorInstance : new Error(String(errorInstance));
   // A crash needs its stack trace; a disagreement has a deterministic message of its own.
-  const told = error instanceof Disagreement ? error.message : (error.stack ?? error.message);
-  const drawn = fc.stringify(counterexample).slice(0, STORY_CHARS_MAX);
-  return { kind: 'disagreed', name, seed, story: `${told}\n${drawn}` };
+  const text = error instanceof Disagreement ? error.message : (error.stack ?? error.message);
+  const drawn = fc.stringify(counterexample).slice(0, MESSAGE_CHARS_MAX);
+  return { kind: 'disagreed', name, seed, story: `${text}\n${drawn}` };
 }

@@ -9,14 +9,14 @@ const BESIDE = path.resolve(import.meta.dirname, '../../../shared/corpora');
 
 /** The directory of a corpus; undefined, with a notice, if it is absent. */
 export function corpusDirectory(name: string): string | undefined {
-  const folder = path.join(process.env.FAULTLINE_CORPORA ?? BESIDE, name);
-  if (existsSync(folder)) return folder;
+  const directory = path.join(process.env.FAULTLINE_CORPORA ?? BESIDE, name);
+  if (existsSync(directory)) return directory;
   console.log(`golden histories "${name}" are absent (FAULTLINE_CORPORA says where they are): NOT CHECKED`);
   return undefined;
 }
 
 /** The content of the directory's `expected.json`, by file; empty if the directory is absent. */
-export function expectedIn<T>(folder: string): Readonly<Record<string, T>> {
-  if (folder === '') return {};
-  return JSON.parse(readFileSync(path.join(folder, 'expected.json'), 'utf8'));
+export function expectedIn<T>(directory: string): Readonly<Record<string, T>> {
+  if (directory === '') return {};
+  return JSON.parse(readFileSync(path.join(directory, 'expected.json'), 'utf8'));
 }

@@ -16,9 +16,9 @@ const CORPORA: readonly (readonly [name: string, format: string, files: number, 
 
 describe('golden histories', () => {
   it.each(CORPORA)('of %s in the format %s: %d files, %d lines', (name, format, files, lines) => {
-    const folder = corpusDirectory(name);
-    if (folder === undefined) return;
-    const read = readdirSync(folder, { recursive: true, withFileTypes: true })
+    const directory = corpusDirectory(name);
+    if (directory === undefined) return;
+    const read = readdirSync(directory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && !/^(expected|README)/.test(entry.name))
       .map((entry) => readHistory(path.join(entry.parentPath, entry.name)))
       .filter((each) => each.format === format);

@@ -39,15 +39,15 @@ const GAVE_UP = /cycle-exists$|timeout$|^empty/;
 /** The models that involve real-time order. */
 const OF_REAL_TIME = /^strict|^strong-(?!session)/;
 
-const folder = corpusDirectory('elle');
-const expected = Object.entries(expectedIn<Expected>(folder ?? ''))
+const directory = corpusDirectory('elle');
+const expected = Object.entries(expectedIn<Expected>(directory ?? ''))
   .filter(([, { kind }]) => kind === 'list-append')
   .map(([file, verdict]) => [file.replace(/list-append--|\.jsonl$/g, ''), verdict] as const);
 
 function historyOf(name: string): History {
   const medium = /^medium-/.exec(name)?.[0] ?? '';
   const file = `${medium}list-append--${name.slice(medium.length)}.jsonl`;
-  return readHistory(path.join(folder!, file)).history;
+  return readHistory(path.join(directory!, file)).history;
 }
 
 function judge(history: History, model?: string) {
@@ -78,7 +78,7 @@ function differenceIn(ours: ReturnType<typeof judge>, elle: Expected): Differenc
   };
 }
 
-describe.skipIf(folder === undefined)("Elle's verdicts on list-append", () => {
+describe.skipIf(directory === undefined)("Elle's verdicts on list-append", () => {
   const answered = expected.filter(([, { valid }]) => valid !== 'throws');
 
   it('are all present', () => expect([expected.length, answered.length]).toEqual([171, 163]));

@@ -60,12 +60,12 @@ const KEY_DIFFERENCES: Readonly<Record<string, string>> = {
   'rw-register--fuzz-stale-ro-108.jsonl linearizable': 'a write of unknown outcome was read',
 };
 
-const folder = corpusDirectory('elle');
-const all = expectedIn<Expected>(folder ?? '');
+const directory = corpusDirectory('elle');
+const all = expectedIn<Expected>(directory ?? '');
 const histories = Object.entries(all).filter(([, { kind }]) => kind === 'rw-register');
 
 function check(file: string, options: RwRegisterOptions): CheckResult {
-  const { history } = readHistory(path.join(folder!, file));
+  const { history } = readHistory(path.join(directory!, file));
   return rwRegister(options).check(history, { faults: [], stepsMax: 10_000_000 });
 }
 
@@ -79,7 +79,7 @@ function nameOf(model: string): string {
   return model === 'strong-serializable' ? 'strict-serializable' : model;
 }
 
-describe.skipIf(folder === undefined)("Elle's histories of registers", () => {
+describe.skipIf(directory === undefined)("Elle's histories of registers", () => {
   it('are all present', () => expect(histories.length).toBe(104));
 
   const alike = histories.filter(([file]) => DIFFERENCES[file] === undefined);

@@ -36,11 +36,11 @@ const ISOVISTA: Readonly<Record<string, readonly boolean[]>> = {
 
 const awdit = corpusDirectory('awdit');
 describe.skipIf(awdit === undefined)("AWDIT's histories", () => {
-  it.each(Object.entries(AWDIT))('satisfy %s and nothing stronger', (folder, expected) => {
-    const all = readdirSync(path.join(awdit!, folder), { recursive: true }).map(String);
+  it.each(Object.entries(AWDIT))('satisfy %s and nothing stronger', (directory, expected) => {
+    const all = readdirSync(path.join(awdit!, directory), { recursive: true }).map(String);
     const files = all.filter((file) => file.endsWith('.txt')).sort();
     expect(files.length).toBeGreaterThan(0);
-    const found = files.map((file) => [file, verdicts(path.join(awdit!, folder, file))]);
+    const found = files.map((file) => [file, verdicts(path.join(awdit!, directory, file))]);
     expect(found).toEqual(files.map((file) => [file, expected]));
   });
 });

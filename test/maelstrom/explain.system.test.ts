@@ -16,12 +16,12 @@ function userWithExamples(files: Readonly<Record<string, string>> = {}): User {
 describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
   it('is soaked, and its failure explained with a partition, one broadcast and a final read', async () => {
     const user = userWithExamples();
-    const soak = await user.types(
+    const soak = await user.run(
       'soak maelstrom:faulty/broadcast.mjs -w broadcast --nodes 3 --set topology=line ' +
         '--nemesis partition -t 2 -r 10 --seeds 10 -j 1 --no-report',
     );
     expect(soak.exitCode, soak.stdout).toBe(1);
-    const explained = await user.types('explain latest --budget 120 -j 1');
+    const explained = await user.run('explain latest --budget 120 -j 1');
     expect(explained.exitCode, explained.stderr).toBe(1);
     const { ops } = JSON.parse(user.read('runs/latest/shrunk.json')).plan as {
       ops: { f: string; timeNs: number }[];
@@ -38,7 +38,7 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
   it('runs in a suite', async () => {
     const cell =
       '{ targets: "maelstrom:./counter.mjs", workloads: [g-counter, pn-counter], time-limit: 2, seeds: 1 }';
-    const { exitCode, stdout } = await userWithExamples({ 'suite.yaml': `tests: [${cell}]` }).types(
+    const { exitCode, stdout } = await userWithExamples({ 'suite.yaml': `tests: [${cell}]` }).run(
       'suite suite.yaml -j 1',
     );
     expect(stdout).toContain('2 cells (2 valid)');

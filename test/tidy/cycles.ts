@@ -17,9 +17,9 @@ export function cycles(project: Project): Violation[] {
 }
 
 function isForgiven(files: readonly string[], edges: readonly Edge[]): boolean {
-  const folders = new Set(files.map((file) => path.posix.dirname(file)));
+  const directories = new Set(files.map((file) => path.posix.dirname(file)));
   const values = edges.filter(({ kind, from }) => kind === 'value' && files.includes(from.path));
-  return folders.size === 1 && components(values).length === 0;
+  return directories.size === 1 && components(values).length === 0;
 }
 
 type Graph = ReadonlyMap<string, readonly string[]>;

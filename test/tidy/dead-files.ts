@@ -41,7 +41,7 @@ export function testOnlyFiles(project: Project): Violation[] {
       file: source.path,
       line: 0,
       problem: 'is used by tests only',
-      fix: 'Move it to a folder named testing beside it, or use it',
+      fix: 'Move it to a directory named testing beside it, or use it',
     }));
 }
 
@@ -79,8 +79,9 @@ function isDeclaration(source: Source, project: Project): boolean {
 /** Templates, fixtures, scripts and pages must be named by another file, directly or by their directory. */
 function isNamed(source: Source, project: Project): boolean {
   if (BY_NAME.some((pattern) => pattern.test(source.path))) return true;
-  const [folder, file] = source.path.split('/').slice(-2);
-  const name = file === undefined || !file.startsWith('index.') ? (file ?? folder!) : `${folder}/${file}`;
+  const [directory, file] = source.path.split('/').slice(-2);
+  const name =
+    file === undefined || !file.startsWith('index.') ? (file ?? directory!) : `${directory}/${file}`;
   return project.all.some(
     (other) => other !== source && (other.text.includes(name) || readsDirectoryOf(source, other)),
   );
@@ -88,10 +89,11 @@ function isNamed(source: Source, project: Project): boolean {
 
 /** Code in an ancestor directory that names this directory. */
 function readsDirectoryOf(source: Source, reader: Source): boolean {
-  const folders = source.path.split('/').slice(0, -1);
-  const folder = folders.pop();
-  if (folder === undefined || folders.length === 0 || !reader.isCode) return false;
+  const directories = source.path.split('/').slice(0, -1);
+  const directory = directories.pop();
+  if (directory === undefined || directories.length === 0 || !reader.isCode) return false;
   return (
-    reader.path.startsWith(`${folders.join('/')}/`) && new RegExp(`['"\`/]${folder}['"\`/]`).test(reader.text)
+    reader.path.startsWith(`${directories.join('/')}/`) &&
+    new RegExp(`['"\`/]${directory}['"\`/]`).test(reader.text)
   );
 }

@@ -4,7 +4,7 @@ import { moduleState } from './module-state.ts';
 import { nondeterminism } from './nondeterminism.ts';
 import { formatViolation, Project, type Rule } from './project.ts';
 
-function said(rule: Rule, text: string, file = 'src/core/x.ts'): string[] {
+function violationsOf(rule: Rule, text: string, file = 'src/core/x.ts'): string[] {
   return rule(Project.of({ [file]: text })).map(formatViolation);
 }
 
@@ -32,7 +32,7 @@ describe('nondeterminism', () => {
     ['function f(a = Math.random()) {}', 'Math.random'],
     ['{ const process = 1; } process.exit();', 'process'],
   ])('%s', (text, words) => {
-    const found = said(nondeterminism, `\n${text}`);
+    const found = violationsOf(nondeterminism, `\n${text}`);
     expect(found).toHaveLength(1);
     expect(found[0]).toContain('src/core/x.ts:2');
     expect(found[0]).toContain(words);
@@ -54,7 +54,7 @@ describe('nondeterminism', () => {
     'type P = typeof process; let x: Intl.Collator;',
     'import { process } from "./x.ts"; process();',
     'const r = Math.floor(x) * y;',
-  ])('is not found in: %s', (text) => expect(said(nondeterminism, text)).toEqual([]));
+  ])('is not found in: %s', (text) => expect(violationsOf(nondeterminism, text)).toEqual([]));
 
   it('is checked in pure code and programs, but not in code that does I/O', () => {
     const text = 'const t = Date.now();';
@@ -65,19 +65,19 @@ describe('nondeterminism', () => {
       'targets/raft/a.ts',
       'src/env/a.ts',
     ])
-      expect(said(nondeterminism, text, file), file).toHaveLength(1);
+      expect(violationsOf(nondeterminism, text, file), file).toHaveLength(1);
     for (const file of [
       'src/env/real/a.ts',
       'src/cli/a.ts',
       'targets/external/etcd/a.ts',
       'checkers/a.test.ts',
     ])
-      expect(said(nondeterminism, text, file), file).toEqual([]);
+      expect(violationsOf(nondeterminism, text, file), file).toEqual([]);
   });
 
   it('includes all asynchronous code in targets', () => {
     for (const text of ['async function f() {}', 'const f = async () => {};', 'Promise.resolve(1);'])
-      expect(said(nondeterminism, text, 'targets/raft/a.ts'), text).toHaveLength(1);
+      expect(violationsOf(nondeterminism, text, 'targets/raft/a.ts'), text).toHaveLength(1);
   });
 });
 
@@ -98,7 +98,7 @@ describe('module state', () => {
     'class A { static readonly all = new Map(); }',
     'const A = class { static #last: A | null = null; };',
   ])('%s', (text) => {
-    const found = said(moduleState, `\n${text}`);
+    const found = violationsOf(moduleState, `\n${text}`);
     expect(found).toHaveLength(1);
     expect(found[0]).toContain('src/core/x.ts:2 keeps state');
   });
@@ -118,5 +118,5 @@ describe('module state', () => {
     'function f() { let a = 0; const m = new Map(); }',
     'class A { count = 0; static readonly MAX = 5; static of() {} }',
     'declare let x: number;',
-  ])('is not found in: %s', (text) => expect(said(moduleState, text)).toEqual([]));
+  ])('is not found in: %s', (text) => expect(violationsOf(moduleState, text)).toEqual([]));
 });

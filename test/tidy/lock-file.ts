@@ -15,21 +15,21 @@ export function lockFile(project: Project): Violation[] {
   const source = project.sources.get(FILE);
   if (source === undefined) return [];
   const { packages } = JSON.parse(source.text) as { packages: Readonly<Record<string, Locked>> };
-  return Object.entries(packages).flatMap(([folder, { dependencies, optionalDependencies }]) =>
+  return Object.entries(packages).flatMap(([directory, { dependencies, optionalDependencies }]) =>
     Object.keys({ ...dependencies, ...optionalDependencies })
-      .filter((name) => !isLocked(packages, folder, name))
+      .filter((name) => !isLocked(packages, directory, name))
       .map((name) => ({
         file: FILE,
         line: 0,
-        problem: `${folder || 'the project'} depends on ${name}, which is not locked`,
+        problem: `${directory || 'the project'} depends on ${name}, which is not locked`,
         fix: 'Choose a version of which all parts can be had, and install it anew',
       })),
   );
 }
 
 /** Resolves as Node does: in the package's own node_modules, then in those of its ancestors. */
-function isLocked(packages: Readonly<Record<string, Locked>>, folder: string, name: string): boolean {
-  const parts = folder === '' ? [] : folder.split(/(?:^|\/)node_modules\//).slice(1);
+function isLocked(packages: Readonly<Record<string, Locked>>, directory: string, name: string): boolean {
+  const parts = directory === '' ? [] : directory.split(/(?:^|\/)node_modules\//).slice(1);
   const prefixes = parts.map((_, i) => `node_modules/${parts.slice(0, i + 1).join('/node_modules/')}/`);
   return ['', ...prefixes].some((prefix) => `${prefix}node_modules/${name}` in packages);
 }

@@ -108,9 +108,9 @@ const SKIPPED: ReadonlySet<string> = new Set(['node_modules', '.git', 'dist', 'r
 const RECORDED = /^test\/compat\/(fixtures|released)$/;
 const BINARY = /\.(png|jpg|ico|gz|zip|woff2|bin|log)$/;
 
-function filesBelow(root: string, folder: string): string[] {
-  return readdirSync(path.join(root, folder), { withFileTypes: true }).flatMap((entry) => {
-    const file = folder === '' ? entry.name : `${folder}/${entry.name}`;
+function filesBelow(root: string, directory: string): string[] {
+  return readdirSync(path.join(root, directory), { withFileTypes: true }).flatMap((entry) => {
+    const file = directory === '' ? entry.name : `${directory}/${entry.name}`;
     // In a git worktree, .git is a file.
     if (SKIPPED.has(entry.name) || RECORDED.test(file)) return [];
     if (entry.isDirectory()) return filesBelow(root, file);

@@ -17,13 +17,13 @@ import { brokenLinks, machineTexts } from './texts.ts';
 type Files = Readonly<Record<string, string>>;
 
 /** The rule's violations in a project of these files. */
-function said(rule: Rule, files: Files): string[] {
+function violationsOf(rule: Rule, files: Files): string[] {
   return rule(Project.of(files)).map(formatViolation);
 }
 
 /** The rule must report exactly one violation, with this text. */
-function complains(rule: Rule, files: Files, words: string): void {
-  const found = said(rule, files);
+function expectViolation(rule: Rule, files: Files, words: string): void {
+  const found = violationsOf(rule, files);
   expect(found, words).toHaveLength(1);
   expect(found[0]).toContain(words);
 }
@@ -49,11 +49,13 @@ describe('layers', () => {
     ['nemeses/kill.ts', '../checkers/set.ts', 'checkers/set.ts', 'nemeses may not import checkers'],
     ['checkers/set.ts', '../workloads/set.ts', 'workloads/set.ts', 'checkers may not import workloads'],
   ])('%s may not import %s', (file, specifier, target, words) => {
-    complains(layering, from(file, specifier, { [target]: EMPTY }), words);
+    expectViolation(layering, from(file, specifier, { [target]: EMPTY }), words);
   });
 
   it('names the line and the fix', () => {
-    expect(said(layering, from('src/core/op.ts', '../env/env.ts', { 'src/env/env.ts': EMPTY }))).toEqual([
+    expect(
+      violationsOf(layering, from('src/core/op.ts', '../env/env.ts', { 'src/env/env.ts': EMPTY })),
+    ).toEqual([
       'src/core/op.ts:2 imports src/env/env.ts: core may not import env. The layer core may import ' +
         'nothing but itself; pass the thing in as an argument, or move the code.',
     ]);
@@ -68,26 +70,30 @@ describe('layers', () => {
       "const x = await import('../env/env.ts');",
       "type X = import('../env/env.ts').X;",
     ]) {
-      complains(layering, { ...env, 'src/core/op.ts': text }, 'core may not import env');
+      expectViolation(layering, { ...env, 'src/core/op.ts': text }, 'core may not import env');
     }
   });
 
   it("keeps a plug-in's internals private, and shares directories without an index", () => {
     const inside = { 'checkers/set/index.ts': EMPTY, 'checkers/set/parts.ts': EMPTY };
-    const reach = (file: string, specifier: string) => said(layering, from(file, specifier, inside));
+    const reach = (file: string, specifier: string) => violationsOf(layering, from(file, specifier, inside));
     expect(reach('workloads/set.ts', '../checkers/set/parts.ts')[0]).toContain('the inside of another');
     expect(reach('checkers/queue.ts', './set/parts.ts')[0]).toContain('the inside of another');
     expect(reach('workloads/set.ts', '../checkers/set/index.ts')).toEqual([]);
     expect(reach('checkers/set/more.ts', './parts.ts')).toEqual([]);
     const shared = { 'checkers/shared/words.ts': EMPTY };
-    expect(said(layering, from('checkers/queue.ts', './shared/words.ts', shared))).toEqual([]);
-    complains(layering, from('workloads/queue.ts', '../checkers/shared/words.ts', shared), 'the inside');
+    expect(violationsOf(layering, from('checkers/queue.ts', './shared/words.ts', shared))).toEqual([]);
+    expectViolation(
+      layering,
+      from('workloads/queue.ts', '../checkers/shared/words.ts', shared),
+      'the inside',
+    );
   });
 
   it('requires a layer for every file in src, and that imported files exist', () => {
-    complains(layering, { 'src/misc/x.ts': EMPTY }, 'belongs to no layer');
-    complains(layering, from('src/core/op.ts', './gone.ts'), 'which is not there');
-    complains(
+    expectViolation(layering, { 'src/misc/x.ts': EMPTY }, 'belongs to no layer');
+    expectViolation(layering, from('src/core/op.ts', './gone.ts'), 'which is not there');
+    expectViolation(
       layering,
       from('src/core/op.ts', './op.test.ts', { 'src/core/op.test.ts': EMPTY }),
       'test file',
@@ -95,7 +101,9 @@ describe('layers', () => {
   });
 
   it('lets tests import anything', () => {
-    expect(said(layering, from('src/core/op.test.ts', '../cli/x.ts', { 'src/cli/x.ts': EMPTY }))).toEqual([]);
+    expect(
+      violationsOf(layering, from('src/core/op.test.ts', '../cli/x.ts', { 'src/cli/x.ts': EMPTY })),
+    ).toEqual([]);
   });
 });
 
@@ -112,17 +120,17 @@ describe('cycles', () => {
       'src/c.ts': "import './a.ts';",
       'src/d.ts': "import './a.ts';",
     };
-    complains(cycles, three, 'src/a.ts, src/b.ts, src/c.ts');
-    complains(cycles, { 'src/a.ts': "import './a.ts';" }, 'in a cycle');
+    expectViolation(cycles, three, 'src/a.ts, src/b.ts, src/c.ts');
+    expectViolation(cycles, { 'src/a.ts': "import './a.ts';" }, 'in a cycle');
   });
 
   it('of types are allowed only within one directory', () => {
-    expect(said(cycles, circle('src/a.ts', 'src/b.ts'))).toEqual([]);
+    expect(violationsOf(cycles, circle('src/a.ts', 'src/b.ts'))).toEqual([]);
     const across = {
       'src/a.ts': "import { x } from './x/b.ts';",
       'src/x/b.ts': "import type { y } from '../a.ts';",
     };
-    complains(cycles, across, 'in a cycle');
+    expectViolation(cycles, across, 'in a cycle');
   });
 });
 
@@ -139,16 +147,16 @@ describe('libraries', () => {
       'the library lodash/merge.js, which has no home',
     ],
     ['nemeses/kill.ts', "import fc from 'fast-check';", 'Only tests may'],
-  ])('in %s: %s', (file, text, words) => complains(libraries, { [file]: text }, words));
+  ])('in %s: %s', (file, text, words) => expectViolation(libraries, { [file]: text }, words));
 
   it('are allowed in their designated place', () => {
     const files = { 'src/cli/x.ts': "import yargs from 'yargs/yargs'; import 'node:fs';" };
-    expect(said(libraries, files)).toEqual([]);
+    expect(violationsOf(libraries, files)).toEqual([]);
   });
 
   it('that are heavy must be loaded lazily', () => {
     const start = { 'src/run.ts': "import './catalog.ts';" };
-    const at = (text: string) => said(libraries, { ...start, 'src/catalog.ts': text });
+    const at = (text: string) => violationsOf(libraries, { ...start, 'src/catalog.ts': text });
     expect(at("import { build } from 'esbuild';")[0]).toContain('loads esbuild in every run');
     expect(at("const { build } = await import('esbuild');")).toEqual([]);
   });
@@ -156,21 +164,25 @@ describe('libraries', () => {
 
 describe('printing', () => {
   it('is allowed only in the CLI', () => {
-    complains(printing, { 'src/run.ts': 'console.log(1);' }, 'console.log');
-    complains(printing, { 'src/store/x.ts': 'process.stdout.write("x");' }, 'process.stdout');
-    complains(printing, { 'nemeses/x.ts': 'process.exit(1);' }, 'process.exit');
+    expectViolation(printing, { 'src/run.ts': 'console.log(1);' }, 'console.log');
+    expectViolation(printing, { 'src/store/x.ts': 'process.stdout.write("x");' }, 'process.stdout');
+    expectViolation(printing, { 'nemeses/x.ts': 'process.exit(1);' }, 'process.exit');
     const fine = { 'src/cli/x.ts': 'console.log(1);', 'src/run.ts': 'f((process) => process.exit);' };
-    expect(said(printing, fine)).toEqual([]);
+    expect(violationsOf(printing, fine)).toEqual([]);
   });
 });
 
 describe('line length', () => {
   it('is limited, with a higher limit for messages', () => {
-    complains(lineLength, { 'src/a.ts': `\n// ${'x'.repeat(108)}` }, 'src/a.ts:2 has 111 characters');
-    expect(said(lineLength, { 'src/a.ts': `// ${'x'.repeat(107)}` })).toEqual([]);
-    expect(said(lineLength, { 'src/a.ts': `const sentence = '${'x'.repeat(120)}';` })).toEqual([]);
-    complains(lineLength, { 'src/a.ts': `const sentence = '${'x'.repeat(121)}';` }, 'the limit is 140');
-    complains(lineLength, { 'src/a.ts': `// const sentence = '${'x'.repeat(90)}';` }, 'the limit is 110');
+    expectViolation(lineLength, { 'src/a.ts': `\n// ${'x'.repeat(108)}` }, 'src/a.ts:2 has 111 characters');
+    expect(violationsOf(lineLength, { 'src/a.ts': `// ${'x'.repeat(107)}` })).toEqual([]);
+    expect(violationsOf(lineLength, { 'src/a.ts': `const sentence = '${'x'.repeat(120)}';` })).toEqual([]);
+    expectViolation(lineLength, { 'src/a.ts': `const sentence = '${'x'.repeat(121)}';` }, 'the limit is 140');
+    expectViolation(
+      lineLength,
+      { 'src/a.ts': `// const sentence = '${'x'.repeat(90)}';` },
+      'the limit is 110',
+    );
   });
 });
 
@@ -179,14 +191,18 @@ describe('comments', () => {
   const opening = '/** What this file is for, and its idea. */\n';
 
   it('open every file', () => {
-    complains(comments, { 'src/a.ts': 'export const x = 1;' }, 'does not say what it is for');
-    complains(comments, { 'src/a.ts': 'import "./b.ts";\n// A comment that comes too late.' }, 'src/a.ts:1');
-    complains(comments, { 'src/a.ts': '// biome-ignore lint/x: because of the reason' }, 'src/a.ts:1');
-    expect(said(comments, { 'src/a.ts': `#!/usr/bin/env node\n${opening}` })).toEqual([]);
+    expectViolation(comments, { 'src/a.ts': 'export const x = 1;' }, 'does not say what it is for');
+    expectViolation(
+      comments,
+      { 'src/a.ts': 'import "./b.ts";\n// A comment that comes too late.' },
+      'src/a.ts:1',
+    );
+    expectViolation(comments, { 'src/a.ts': '// biome-ignore lint/x: because of the reason' }, 'src/a.ts:1');
+    expect(violationsOf(comments, { 'src/a.ts': `#!/usr/bin/env node\n${opening}` })).toEqual([]);
   });
 
   it('document what the SDK exports', () => {
-    const sdk = (text: string) => said(comments, { ...index, 'src/core/op.ts': opening + text });
+    const sdk = (text: string) => violationsOf(comments, { ...index, 'src/core/op.ts': opening + text });
     expect(sdk('import "./x.ts";\nexport interface Other {}')[0]).toContain('src/core/op.ts:3 Other is in');
     expect(sdk('import "./x.ts";\nexport function make() {}')[0]).toContain('make is in the SDK');
     expect(sdk('import "./x.ts";\nexport interface Op {}')).toEqual([]);
@@ -198,7 +214,7 @@ describe('comments', () => {
 describe('dead files', () => {
   it('are those that no entry point reaches', () => {
     const files = { 'src/cli.ts': "import './cli/a.ts';", 'src/cli/a.ts': '', 'src/cli/b.ts': '' };
-    complains(deadFiles, files, 'src/cli/b.ts is used by nothing');
+    expectViolation(deadFiles, files, 'src/cli/b.ts is used by nothing');
   });
 
   it('exclude plug-ins, bugs, tests, benchmarks and workers', () => {
@@ -212,7 +228,7 @@ describe('dead files', () => {
       'test/x.test.ts': "import './x/helper.ts';",
       'test/x/helper.ts': '',
     };
-    expect(said(deadFiles, alive)).toEqual([]);
+    expect(violationsOf(deadFiles, alive)).toEqual([]);
   });
 
   it('that only tests use must be in a test directory', () => {
@@ -223,33 +239,43 @@ describe('dead files', () => {
       'src/core/testing/c.ts': '',
       'src/core/a.test.ts': "import './a.ts';\nimport './b.ts';\nimport './testing/c.ts';",
     };
-    complains(testOnlyFiles, files, 'src/core/b.ts is used by tests only');
+    expectViolation(testOnlyFiles, files, 'src/core/b.ts is used by tests only');
   });
 
   it('that are not code must be named by another file', () => {
     const files = { 'reports/page.ts': "read('page.hbs')", 'reports/page.hbs': '', 'reports/old.hbs': '' };
-    complains(deadFiles, files, 'reports/old.hbs');
-    const folder = { 'targets/raft/index.ts': "readdir('./scripts')", 'targets/raft/scripts/a.txt': '' };
-    expect(said(deadFiles, folder)).toEqual([]);
-    complains(deadFiles, { ...folder, 'targets/raft/old/a.md': '' }, 'targets/raft/old/a.md');
+    expectViolation(deadFiles, files, 'reports/old.hbs');
+    const directory = { 'targets/raft/index.ts': "readdir('./scripts')", 'targets/raft/scripts/a.txt': '' };
+    expect(violationsOf(deadFiles, directory)).toEqual([]);
+    expectViolation(deadFiles, { ...directory, 'targets/raft/old/a.md': '' }, 'targets/raft/old/a.md');
   });
 });
 
 describe('texts', () => {
   it('name no machine and no registry', () => {
-    const folder = ['', 'work', 'x'].join('/');
-    complains(machineTexts, { 'docs/a.md': `\nSee ${folder}` }, 'docs/a.md:2 names a folder');
-    complains(machineTexts, { 'a.json': `"${['', 'home', 'me'].join('/')}"` }, 'names a folder');
-    complains(machineTexts, { a: `https://${'registry'}.${'npm'}js.org/x` }, 'names a package registry');
-    complains(machineTexts, { 'package-lock.json': '"resolved": "x"' }, 'fixes where a package comes from');
+    const directory = ['', 'work', 'x'].join('/');
+    expectViolation(machineTexts, { 'docs/a.md': `\nSee ${directory}` }, 'docs/a.md:2 names a directory');
+    expectViolation(machineTexts, { 'a.json': `"${['', 'home', 'me'].join('/')}"` }, 'names a directory');
+    expectViolation(
+      machineTexts,
+      { a: `https://${'registry'}.${'npm'}js.org/x` },
+      'names a package registry',
+    );
+    expectViolation(
+      machineTexts,
+      { 'package-lock.json': '"resolved": "x"' },
+      'fixes where a package comes from',
+    );
     const [ofVariable, ofDot] = [['{dir}', 'home', 'x'].join('/'), ['.', 'root', 'x'].join('/')];
-    expect(said(machineTexts, { a: `the network${folder}, $${ofVariable}, ${ofDot}` })).toEqual([]);
+    expect(violationsOf(machineTexts, { a: `the network${directory}, $${ofVariable}, ${ofDot}` })).toEqual(
+      [],
+    );
   });
 
   it('have no broken links', () => {
     const files = { 'docs/a.md': '[b](b.md#part)\n[c](../src/c.ts)\n[d](../src)', 'docs/b.md': '' };
-    complains(brokenLinks, { ...files, 'src/d.ts': '' }, 'docs/a.md:2 links to src/c.ts');
-    expect(said(brokenLinks, { 'a.md': '[x](https://example.org) [y](#z)' })).toEqual([]);
+    expectViolation(brokenLinks, { ...files, 'src/d.ts': '' }, 'docs/a.md:2 links to src/c.ts');
+    expect(violationsOf(brokenLinks, { 'a.md': '[x](https://example.org) [y](#z)' })).toEqual([]);
   });
 });
 
@@ -260,9 +286,13 @@ describe('quotes', () => {
   });
 
   it('are verbatim excerpts of the file', () => {
-    expect(said(quotes, page('g();\nh();\n'))).toEqual([]);
-    complains(quotes, page('g();\n  h();\n'), 'docs/a.md:2 quotes what src/a.ts does not say');
-    complains(quotes, { 'docs/a.md': page('g();\n')['docs/a.md'] }, 'quotes what src/a.ts does not say');
+    expect(violationsOf(quotes, page('g();\nh();\n'))).toEqual([]);
+    expectViolation(quotes, page('g();\n  h();\n'), 'docs/a.md:2 quotes what src/a.ts does not say');
+    expectViolation(
+      quotes,
+      { 'docs/a.md': page('g();\n')['docs/a.md'] },
+      'quotes what src/a.ts does not say',
+    );
   });
 });
 
@@ -271,18 +301,18 @@ describe('the lock file', () => {
 
   it('names every package, wherever it is installed', () => {
     const a = { optionalDependencies: { '@b/linux': '1' } };
-    complains(lockFile, lock({ '': { dependencies: { a: '1' } } }), 'the project depends on a, which');
-    complains(lockFile, lock({ 'node_modules/a': a }), 'node_modules/a depends on @b/linux, which');
-    complains(
+    expectViolation(lockFile, lock({ '': { dependencies: { a: '1' } } }), 'the project depends on a, which');
+    expectViolation(lockFile, lock({ 'node_modules/a': a }), 'node_modules/a depends on @b/linux, which');
+    expectViolation(
       lockFile,
       lock({ 'node_modules/a': a, 'node_modules/c/node_modules/@b/linux': {} }),
       '@b/linux',
     );
-    expect(said(lockFile, lock({ 'node_modules/a': a, 'node_modules/@b/linux': {} }))).toEqual([]);
+    expect(violationsOf(lockFile, lock({ 'node_modules/a': a, 'node_modules/@b/linux': {} }))).toEqual([]);
     const inner = { 'node_modules/c/node_modules/a': a, 'node_modules/c/node_modules/@b/linux': {} };
-    expect(said(lockFile, lock(inner))).toEqual([]);
-    expect(said(lockFile, lock({ 'node_modules/a': a, 'node_modules/a/node_modules/@b/linux': {} }))).toEqual(
-      [],
-    );
+    expect(violationsOf(lockFile, lock(inner))).toEqual([]);
+    expect(
+      violationsOf(lockFile, lock({ 'node_modules/a': a, 'node_modules/a/node_modules/@b/linux': {} })),
+    ).toEqual([]);
   });
 });

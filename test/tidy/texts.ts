@@ -11,7 +11,12 @@ const REGISTRY = /npm[j]s\.(org|com)|yarn[p]kg|npm[m]irror|py[p]i\.org|crates[.]
 
 export function machineTexts(project: Project): Violation[] {
   return project.all.flatMap((source) => [
-    ...lines(source, HOME, 'names a folder of one machine', 'Use a relative path, or a temporary folder'),
+    ...lines(
+      source,
+      HOME,
+      'names a directory of one machine',
+      'Use a relative path, or a temporary directory',
+    ),
     ...lines(source, REGISTRY, 'names a package registry', 'Leave the choice to whoever installs'),
     ...(source.path === 'package-lock.json'
       ? lines(source, /"resolved":/, 'fixes where a package comes from', 'Delete the line; .npmrc omits them')

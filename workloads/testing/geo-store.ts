@@ -100,8 +100,8 @@ export class GeoStore {
     const isOwn = isLast && this.#replicas[update.origin] === replica;
     const isBlind = this.#bug === 'removes-all' && update.f === 'remove';
     const object = this.#object(replica, update.key);
-    const told = isOwn ? { ...update, stamp: update.stamp + 1_000_000 } : update;
-    object.apply(isBlind ? { ...told, seen: object.seenBy('remove', update.value) } : told);
+    const stamped = isOwn ? { ...update, stamp: update.stamp + 1_000_000 } : update;
+    object.apply(isBlind ? { ...stamped, seen: object.seenBy('remove', update.value) } : stamped);
   }
 
   #object({ objects }: Replica, key: Key): ReplicatedObject {

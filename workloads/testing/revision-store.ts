@@ -50,7 +50,7 @@ export class RevisionStore {
       case 'watch':
         return { type: 'ok', value: this.#watch(value as { from: number; key?: number }) };
       case 'read':
-        return { type: 'ok', value: told(this.#state) };
+        return { type: 'ok', value: snapshotOf(this.#state) };
       case 'compact':
         this.#compacted = Math.max(this.#compacted, value as number);
         return { type: 'ok' };
@@ -102,14 +102,14 @@ export class RevisionStore {
       state = { revision: state.revision, items: new Map([...half, ...rest]) };
     }
     this.#backups.set(process, state);
-    return told(state);
+    return snapshotOf(state);
   }
 
   #restore(process: number): Completion {
     const backup = this.#backups.get(process);
     if (backup === undefined) return { type: 'fail', error: 'precondition-failed' };
     if (this.#bug !== 'restores-nothing') this.#state = backup;
-    return { type: 'ok', value: told(this.#state) };
+    return { type: 'ok', value: snapshotOf(this.#state) };
   }
 
   #lies(bug: RevisionBug): boolean {
@@ -117,6 +117,6 @@ export class RevisionStore {
   }
 }
 
-function told({ revision, items }: State): unknown {
+function snapshotOf({ revision, items }: State): unknown {
   return { revision, items: [...items.values()] };
 }

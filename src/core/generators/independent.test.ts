@@ -57,8 +57,8 @@ describe('concurrentKeys', () => {
   it('gives the last group fewer threads if they do not divide evenly', () => {
     const generator = () => limit(50, repeat({ f: 'r' }));
     const ops = opsOf({ threadsPerKey: 3, keys: upTo(3), generator }, { concurrency: 7 });
-    const crews = [0, 1, 2].map((key) => new Set(ops.filter((op) => op.key === key).map((op) => op.thread)));
-    const sizes = crews.map((crew) => crew.size).sort();
+    const groups = [0, 1, 2].map((key) => new Set(ops.filter((op) => op.key === key).map((op) => op.thread)));
+    const sizes = groups.map((group) => group.size).sort();
     expect(sizes).toEqual([1, 3, 3]);
   });
 
@@ -113,6 +113,6 @@ describe('concurrentKeys', () => {
 
   it('rejects a thread count of zero', () => {
     const options = { threadsPerKey: 0, keys: upTo(1), generator: () => null };
-    expect(() => concurrentKeys(options)).toThrow('needs a whole number of threads per key, at least 1');
+    expect(() => concurrentKeys(options)).toThrow('needs an integer number of threads per key, at least 1');
   });
 });

@@ -147,7 +147,7 @@ export function concurrentKeys(options: ConcurrentKeysOptions): GeneratorLike {
   if (!Number.isInteger(threadsPerKey) || threadsPerKey < 1) {
     throw new FaultlineError(
       'generator-broken',
-      `concurrentKeys needs a whole number of threads per key, at least 1, and got ${threadsPerKey}.`,
+      `concurrentKeys needs an integer number of threads per key, at least 1, and got ${threadsPerKey}.`,
     );
   }
   return new ConcurrentKeys(options);

@@ -141,7 +141,7 @@ describe('a user-defined generator', () => {
       update: () => explode('bang'),
     };
     const repeated = repeat(breaksLater);
-    expect(() => play(clients(repeated))).toThrow('The generator threw when told of an event: bang');
+    expect(() => play(clients(repeated))).toThrow('The generator threw when updated with an event: bang');
   });
 });
 

@@ -202,8 +202,8 @@ describe('a client that throws', () => {
   });
 
   it('a harness error ends the run', async () => {
-    const trouble = new FaultlineError('nondeterminism', 'Date.now was called inside the simulator');
-    await expect(throwing(trouble).run(clients(read), oneThread)).rejects.toBe(trouble);
+    const harnessError = new FaultlineError('nondeterminism', 'Date.now was called inside the simulator');
+    await expect(throwing(harnessError).run(clients(read), oneThread)).rejects.toBe(harnessError);
   });
 });
 

@@ -6,11 +6,11 @@ import type { History } from '../../core/history.ts';
 import { type ReadHistory, type ReadOptions, readHistory } from '../read.ts';
 
 export class Texts {
-  readonly #folder = mkdtempSync(path.join(tmpdir(), 'faultline-formats-'));
+  readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-formats-'));
 
   /** Path of a file with this text, which the next one overwrites. */
   fileOf(text: string | Uint8Array, name = 'history'): string {
-    const file = path.join(this.#folder, name);
+    const file = path.join(this.#directory, name);
     writeFileSync(file, text);
     return file;
   }
@@ -32,7 +32,7 @@ export class Texts {
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }
 
