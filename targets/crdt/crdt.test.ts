@@ -78,7 +78,7 @@ it('a node whose clock is years ahead caps its timestamps, and reports the skew'
   await call('n3', 'write', 'k', { ...register, value: 'from the future' });
   await sim.advance(120_000);
   await call('n1', 'write', 'k', { ...register, value: 'latest' });
-  sim.cluster.faults.net.mend();
+  sim.cluster.faults.net.heal!();
   await sim.advance(3000);
   for (const node of ['n1', 'n2', 'n3']) expect(await call(node, 'read', 'k', register)).toBe('latest');
   expect(Number(sim.status('n3').clockTooFarAheadMs)).toBeGreaterThan(9 * YEAR_MS);

@@ -30,7 +30,7 @@ interface DiskLocation {
   readonly info: EntryInfo;
 }
 
-interface StoredCopy {
+interface StoredEntry {
   readonly key: string;
   readonly version: number;
   readonly value: Uint8Array;
@@ -81,7 +81,7 @@ export class DiskTier {
     this.#files.set(file, keys);
     this.#file = file;
     for (let offset = 0; offset < content.length; ) {
-      const stored = readCopy(content, offset);
+      const stored = readEntry(content, offset);
       if (stored === null) return;
       const { key, version, value, length } = stored;
       const info = { version, ...RECOVERED_INFO };
@@ -109,7 +109,7 @@ export class DiskTier {
   add(key: string, { info, value }: DiskEntry): void {
     this.#locations.delete(key);
     const start = this.#writer.length;
-    writeCopy({ key, version: info.version, value }, this.#writer);
+    writeEntry({ key, version: info.version, value }, this.#writer);
     const length = this.#writer.length - start;
     if (length > this.#fileBytes) {
       this.#writer.length = start;
@@ -143,7 +143,7 @@ export class DiskTier {
     const location = this.#locations.get(key)!;
     const { file, offset, length, info } = location;
     this.#disk.readPart(numberedFile(NAME, file), offset, length, (_, content) => {
-      const stored = readCopy(content, 0);
+      const stored = readEntry(content, 0);
       const isValid = stored !== null && stored.key === key && stored.version === info.version;
       if (!isValid && this.#locations.get(key) === location) this.#locations.delete(key);
       done(isValid ? { info: (this.#locations.get(key) ?? location).info, value: stored.value } : null);
@@ -155,7 +155,7 @@ export class DiskTier {
   }
 }
 
-function writeCopy({ key, version, value }: StoredCopy, to: Writer): void {
+function writeEntry({ key, version, value }: StoredEntry, to: Writer): void {
   const start = to.length;
   to.u32(0).u32(0).string(key).varint(version).bytes(value);
   to.patchU32(start, crc32(to.buffer, start + HEAD_BYTES, to.length));
@@ -163,7 +163,7 @@ function writeCopy({ key, version, value }: StoredCopy, to: Writer): void {
 }
 
 /** Null if the entry is incomplete or corrupt. */
-function readCopy(from: Uint8Array, offset: number): (StoredCopy & { readonly length: number }) | null {
+function readEntry(from: Uint8Array, offset: number): (StoredEntry & { readonly length: number }) | null {
   const start = offset + HEAD_BYTES;
   if (start > from.length) return null;
   const reader = new Reader(from, offset);

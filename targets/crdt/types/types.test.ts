@@ -81,7 +81,7 @@ class Play {
   readonly #had: Set<SeenUpdate>[] = this.#replicas.map(() => new Set());
   readonly #byNumber = new Map<string, SeenUpdate>();
   readonly #case: Case;
-  readonly #place: Address;
+  readonly #address: Address;
   readonly #isField: boolean;
   readonly lists: (readonly string[])[] = [];
   #count = 0;
@@ -89,7 +89,7 @@ class Play {
   constructor(each: Case, isField: boolean) {
     this.#case = each;
     this.#isField = isField;
-    this.#place = { type: each.type, key: 'k', path: isField ? ['a', 'field'] : [] };
+    this.#address = { type: each.type, key: 'k', path: isField ? ['a', 'field'] : [] };
   }
 
   #update(at: number, draw: number): void {
@@ -112,7 +112,7 @@ class Play {
     const replica = this.#replicas[at]!;
     const before = replica.seen[at]!;
     if (f === 'clear') replica.update({ ...update, type: 'map', key: 'k', path: ['a'] });
-    else replica.update({ ...this.#place, ...update });
+    else replica.update({ ...this.#address, ...update });
     const seen: SeenUpdate = { ...update, id, had: new Set(this.#had[at]) };
     this.#had[at]!.add(seen);
     // One that changes nothing is known to nobody else, and means nothing.
@@ -157,7 +157,7 @@ class Play {
   }
 
   check(at: number): void {
-    const given = this.#replicas[at]!.read(this.#place);
+    const given = this.#replicas[at]!.read(this.#address);
     const meant = this.#case.meaning([...this.#had[at]!]);
     if (this.#case.type === 'sequence') this.lists.push(given as string[]);
     expect(Array.isArray(given) ? [...given].sort() : given).toEqual(meant);

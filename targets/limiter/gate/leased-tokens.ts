@@ -3,7 +3,7 @@
  * next few ticks and returns the excess. All tokens expire `leaseMs` after the last acknowledged report was
  * sent; see `budget/leases.ts`.
  *
- * A tick is one call of `tick`. Times are milliseconds on the gate's monotonic clock.
+ * Times are milliseconds on the gate's monotonic clock.
  */
 import { hashString } from '../../../src/index.ts';
 import type { KeyUsage, LeaseGrant, Report } from '../budget/leases.ts';

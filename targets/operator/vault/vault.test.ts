@@ -14,8 +14,8 @@ it.each([
   ['of one that has failed', backup('b', 6), 1, false],
   ['of a backup that was deleted', backup('c', 2), 1, false],
   ['of one that this node has not seen yet', backup('d', 11), 1, true],
-])('garbage collection of a chunk %s', (_, begun, attempt, isRetained) => {
-  const files = new Set(['api-log', fileOf(locationFor(begun, attempt), 0)]);
+])('garbage collection of a chunk %s', (_, source, attempt, isRetained) => {
+  const files = new Set(['api-log', fileOf(locationFor(source, attempt), 0)]);
   const disk: Partial<Disk> = {
     list: (done) => done(null, [...files]),
     remove: (file) => files.delete(file),
