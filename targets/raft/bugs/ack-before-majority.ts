@@ -1,11 +1,12 @@
 /** The leader acknowledges after its own fsync, as in asynchronous primary-backup replication. */
 import type { Bug } from '../../../src/index.ts';
+import { ProgressTracker } from '../consensus/tracker.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class AckBeforeMajority extends UncheckedGroup {
-  protected override quorumIndex(): number {
-    return this.durableIndex();
+class AckBeforeMajority extends ProgressTracker {
+  override quorumIndex(): number {
+    return this.core.wal.durableIndex;
   }
 }
 
@@ -16,7 +17,7 @@ const bug: Bug<Message> = {
     'Jepsen, "Call me maybe: MongoDB" (2013): writes acknowledged by the primary alone are rolled back after a failover.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(AckBeforeMajority),
+  program: withComponents({ ProgressTracker: AckBeforeMajority }),
 };
 
 export default bug;

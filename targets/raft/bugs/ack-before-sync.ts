@@ -1,13 +1,14 @@
 /** Entries count as durable once written, but are synced only once a second. The hard state syncs at once. */
 import type { Bug, Disk, DurableEnv } from '../../../src/index.ts';
+import { RaftCore } from '../consensus/core.ts';
 import type { Wal } from '../consensus/wal.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
 const SYNC_EVERY_MS = 1000;
 const NOTHING = new Uint8Array(0);
 
-class AckBeforeSync extends UncheckedGroup {
+class AckBeforeSync extends RaftCore {
   #syncedMs = 0;
 
   protected override newWal(env: DurableEnv): Wal {
@@ -53,7 +54,7 @@ const bug: Bug<Message> = {
     'when nodes lost power.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(AckBeforeSync),
+  program: withComponents({ RaftCore: AckBeforeSync }),
 };
 
 export default bug;

@@ -1,10 +1,11 @@
 /** The log in a backup starts one entry too late. */
 import type { Bug } from '../../../src/index.ts';
 import type { Applied } from '../consensus/apply.ts';
+import { Applier } from '../consensus/apply.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class BackupGap extends UncheckedGroup {
+class BackupGap extends Applier {
   override appliedSince(index: number): readonly Applied[] | null {
     return super.appliedSince(index + 1);
   }
@@ -19,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'backup',
   seeds: 50,
   soak: { workload: 'backup' },
-  program: withGroup(BackupGap),
+  program: withComponents({ Applier: BackupGap }),
 };
 
 export default bug;

@@ -1,9 +1,10 @@
 /** A backup claims to cover entries that the node has in its log but has not applied. */
 import type { Bug } from '../../../src/index.ts';
+import { RaftGroup } from '../consensus/group.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class BackupUnapplied extends UncheckedGroup {
+class BackupUnapplied extends RaftGroup {
   override get lastApplied(): number {
     return this.log.lastIndex;
   }
@@ -18,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'backup',
   seeds: 100,
   soak: { workload: 'backup' },
-  program: withGroup(BackupUnapplied),
+  program: withComponents({}, BackupUnapplied),
 };
 
 export default bug;

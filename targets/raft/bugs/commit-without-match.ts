@@ -1,12 +1,13 @@
 /** A follower adopts the leader's commit index even though the consistency check has just failed. */
 import type { Bug, NodeId } from '../../../src/index.ts';
+import { Follower } from '../consensus/follower.ts';
 import type { Append } from '../consensus/messages.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class CommitWithoutMatch extends UncheckedGroup {
+class CommitWithoutMatch extends Follower {
   protected override onMismatch(from: NodeId, append: Append): void {
-    this.advanceCommit(Math.min(append.commitIndex, this.log.lastIndex));
+    this.applier.advanceCommit(Math.min(append.commitIndex, this.core.log.lastIndex));
     super.onMismatch(from, append);
   }
 }
@@ -19,7 +20,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 50,
   soak: { nemesis: 'partition,kill', 'nemesis-targets': 'leader', 'nemesis-interval': 0.7, rate: 30 },
-  program: withGroup(CommitWithoutMatch),
+  program: withComponents({ Follower: CommitWithoutMatch }),
 };
 
 export default bug;

@@ -1,14 +1,18 @@
 /** A voter with a replaced disk skips admission and resumes as if it had lost nothing. */
 import type { Bug } from '../../../src/index.ts';
+import { Admission } from '../consensus/admission.ts';
+import { Elections } from '../consensus/election.ts';
 import type { VoteRequest } from '../consensus/messages.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class DiskReplaced extends UncheckedGroup {
+class DiskReplaced extends Admission {
   protected override needsAdmissionBy(): boolean {
     return false;
   }
+}
 
+class VotesWithEmptyLog extends Elections {
   protected override isUpToDate(request: VoteRequest): boolean {
     return super.isUpToDate({ ...request, bootstrap: true });
   }
@@ -25,7 +29,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 100,
   soak: { nemesis: 'lost-disk,kill,partition', nodes: 3, 'nemesis-interval': 0.5 },
-  program: withGroup(DiskReplaced),
+  program: withComponents({ Admission: DiskReplaced, Elections: VotesWithEmptyLog }),
 };
 
 export default bug;

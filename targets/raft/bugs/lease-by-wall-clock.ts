@@ -1,11 +1,12 @@
 /** The leader lease uses the wall clock, so a backward jump extends it. */
 import type { Bug } from '../../../src/index.ts';
+import { Reads } from '../consensus/reads.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class LeaseByWallClock extends UncheckedGroup {
+class LeaseByWallClock extends Reads {
   protected override leaseClockMs(): number {
-    return this.env.now();
+    return this.core.env.now();
   }
 }
 
@@ -18,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'reads=lease', nemesis: 'partition,clock', 'nemesis-targets': 'leader' },
-  program: withGroup(LeaseByWallClock),
+  program: withComponents({ Reads: LeaseByWallClock }),
 };
 
 export default bug;

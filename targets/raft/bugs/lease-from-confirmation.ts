@@ -1,9 +1,10 @@
 /** The leader lease starts when a quorum confirms a heartbeat round, not when the round was sent. */
 import type { Bug } from '../../../src/index.ts';
+import { Reads } from '../consensus/reads.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class LeaseFromConfirmation extends UncheckedGroup {
+class LeaseFromConfirmation extends Reads {
   protected override leaseStartMs(): number {
     return this.leaseClockMs();
   }
@@ -15,7 +16,7 @@ const bug: Bug<Message> = {
   incident: 'Raft thesis, section 6.4.1: the lease extends from the time at which the heartbeat was sent.',
   caughtBy: 'invariants',
   seeds: 100,
-  program: withGroup(LeaseFromConfirmation),
+  program: withComponents({ Reads: LeaseFromConfirmation }),
 };
 
 export default bug;

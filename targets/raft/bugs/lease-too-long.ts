@@ -1,11 +1,12 @@
 /** The leader lease outlasts the period in which followers withhold their votes. */
 import type { Bug } from '../../../src/index.ts';
+import { Reads } from '../consensus/reads.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class LeaseTooLong extends UncheckedGroup {
+class LeaseTooLong extends Reads {
   protected override leaseMs(): number {
-    return this.config.electionMaxMs;
+    return this.core.config.electionMaxMs;
   }
 }
 
@@ -20,7 +21,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'reads=lease', nemesis: 'partition', 'nemesis-targets': 'leader' },
-  program: withGroup(LeaseTooLong),
+  program: withComponents({ Reads: LeaseTooLong }),
 };
 
 export default bug;

@@ -1,9 +1,10 @@
 /** The election restriction is missing: the first candidate gets the vote, however stale its log. */
 import type { Bug } from '../../../src/index.ts';
+import { Elections } from '../consensus/election.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class LogCheckSkipped extends UncheckedGroup {
+class LogCheckSkipped extends Elections {
   protected override isUpToDate(): boolean {
     return true;
   }
@@ -16,7 +17,7 @@ const bug: Bug<Message> = {
     'Raft paper (extended version), section 5.4.1: the election restriction, without which a leader may lack committed entries.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(LogCheckSkipped),
+  program: withComponents({ Elections: LogCheckSkipped }),
 };
 
 export default bug;

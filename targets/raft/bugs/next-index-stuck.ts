@@ -1,10 +1,11 @@
 /** A rejected append is resent unchanged. */
 import type { Bug } from '../../../src/index.ts';
 import type { Progress } from '../consensus/progress.ts';
+import { Replication } from '../consensus/replication.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class NeverBacksUp extends UncheckedGroup {
+class NeverBacksUp extends Replication {
   protected override onRejected(follower: Progress): void {
     follower.probeFrom(follower.next);
   }
@@ -20,7 +21,7 @@ const bug: Bug<Message> = {
     'Raft paper (extended version), section 5.3: after a rejection the leader decrements nextIndex and retries.',
   caughtBy: 'availability',
   seeds: 50,
-  program: withGroup(NeverBacksUp),
+  program: withComponents({ Replication: NeverBacksUp }),
 };
 
 export default bug;

@@ -1,12 +1,13 @@
 /** A new leader appends no no-op, and commits entries from earlier terms by counting replicas. */
 import type { Bug } from '../../../src/index.ts';
+import { Replication } from '../consensus/replication.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class OldTermCommit extends UncheckedGroup {
+class OldTermCommit extends Replication {
   protected override appendTermStart(): void {
-    this.termStartIndex = this.log.lastIndex;
-    this.isHeartbeatDue = true;
+    this.termStartIndex = this.core.log.lastIndex;
+    this.tracker.isHeartbeatDue = true;
   }
 
   protected override isCommittable(): boolean {
@@ -22,7 +23,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 50,
   soak: { nemesis: 'partition', 'nemesis-targets': 'succession', nodes: 3, rate: 10, 'time-limit': 30 },
-  program: withGroup(OldTermCommit),
+  program: withComponents({ Replication: OldTermCommit }),
 };
 
 export default bug;

@@ -1,11 +1,12 @@
 /** Reads do not wait for a new leader to commit an entry in its own term. */
 import type { Bug } from '../../../src/index.ts';
+import { Replication } from '../consensus/replication.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class ReadAtCommit extends UncheckedGroup {
-  protected override hasCommittedInTerm(): boolean {
-    return this.state === 'leader';
+class ReadAtCommit extends Replication {
+  override hasCommittedInTerm(): boolean {
+    return this.core.state === 'leader';
   }
 }
 
@@ -17,7 +18,7 @@ const bug: Bug<Message> = {
     'the no-op is there for this.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(ReadAtCommit),
+  program: withComponents({ Replication: ReadAtCommit }),
 };
 
 export default bug;

@@ -1,11 +1,12 @@
 /** Replies leave at once, while the term and vote that they rest on are still being synced. */
 import type { Bug, NodeId } from '../../../src/index.ts';
+import { RaftCore } from '../consensus/core.ts';
 import type { PeerMessage } from '../consensus/messages.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class ReplyBeforeSync extends UncheckedGroup {
-  protected override sendWhenDurable(to: NodeId, message: PeerMessage): void {
+class ReplyBeforeSync extends RaftCore {
+  override sendWhenDurable(to: NodeId, message: PeerMessage): void {
     this.env.send(to, message);
   }
 }
@@ -16,7 +17,7 @@ const bug: Bug<Message> = {
   incident: 'Raft paper, figure 2: persistent state is updated on stable storage before responding to RPCs.',
   caughtBy: 'invariants',
   seeds: 100,
-  program: withGroup(ReplyBeforeSync),
+  program: withComponents({ RaftCore: ReplyBeforeSync }),
 };
 
 export default bug;

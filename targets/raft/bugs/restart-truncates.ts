@@ -1,10 +1,11 @@
 /** A restart keeps only the entries known to be committed. */
 import type { Bug } from '../../../src/index.ts';
 import type { Entry } from '../consensus/entry.ts';
+import { Recovery } from '../consensus/recovery.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class RestartTruncates extends UncheckedGroup {
+class RestartTruncates extends Recovery {
   protected override entriesAfter(): readonly Entry[] {
     return [];
   }
@@ -18,7 +19,7 @@ const bug: Bug<Message> = {
     'were lost when one of them became leader.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(RestartTruncates),
+  program: withComponents({ Recovery: RestartTruncates }),
 };
 
 export default bug;

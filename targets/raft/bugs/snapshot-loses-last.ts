@@ -1,9 +1,10 @@
 /** The snapshot is taken just before its last entry is applied. */
 import type { Bug } from '../../../src/index.ts';
+import { Applier } from '../consensus/apply.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class SnapshotLosesLast extends UncheckedGroup {
+class SnapshotLosesLast extends Applier {
   protected override applyNext(): void {
     const index = this.appliedIndex + 1;
     if (this.isSnapshotDue(index)) this.takeSnapshot(index);
@@ -20,7 +21,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 200,
   soak: { set: 'snapshotEntries=64,trailingEntries=0', nemesis: 'kill,power,partition' },
-  program: withGroup(SnapshotLosesLast),
+  program: withComponents({ Applier: SnapshotLosesLast }),
 };
 
 export default bug;

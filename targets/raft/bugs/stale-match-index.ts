@@ -1,10 +1,11 @@
 /** A follower keeps its match index when the term changes. */
 import type { Bug } from '../../../src/index.ts';
+import { Follower } from '../consensus/follower.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class StaleMatchIndex extends UncheckedGroup {
-  protected override onNewTerm(): void {
+class StaleMatchIndex extends Follower {
+  override onNewTerm(): void {
     const { matchedIndex } = this;
     super.onNewTerm();
     this.matchedIndex = matchedIndex;
@@ -17,7 +18,7 @@ const bug: Bug<Message> = {
   incident: 'Raft paper, section 5.3: only the consistency check proves that two logs match up to an index.',
   caughtBy: 'invariants',
   seeds: 100,
-  program: withGroup(StaleMatchIndex),
+  program: withComponents({ Follower: StaleMatchIndex }),
 };
 
 export default bug;

@@ -1,9 +1,10 @@
 /** The leader serves reads without confirming its leadership. */
 import type { Bug } from '../../../src/index.ts';
+import { Reads } from '../consensus/reads.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class StaleRead extends UncheckedGroup {
+class StaleRead extends Reads {
   protected override isLeadershipConfirmed(): boolean {
     return true;
   }
@@ -16,7 +17,7 @@ const bug: Bug<Message> = {
     'Jepsen, "Call me maybe: etcd and Consul" (2014): leaders served reads locally, and both returned stale values during a partition.',
   caughtBy: 'linearizable',
   seeds: 50,
-  program: withGroup(StaleRead),
+  program: withComponents({ Reads: StaleRead }),
 };
 
 export default bug;

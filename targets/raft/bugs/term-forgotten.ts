@@ -1,10 +1,11 @@
 /** Only the log is durable: a restarted node uses the term of its last entry. */
 import type { Bug } from '../../../src/index.ts';
+import { RaftCore } from '../consensus/core.ts';
 import type { HardState } from '../consensus/wal.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class TermForgotten extends UncheckedGroup {
+class TermForgotten extends RaftCore {
   override hardState(): HardState {
     return { ...super.hardState(), term: this.log.lastTerm, vote: '' };
   }
@@ -31,7 +32,7 @@ const bug: Bug<Message> = {
     'time-limit': 60,
     recovery: 3,
   },
-  program: withGroup(TermForgotten),
+  program: withComponents({ RaftCore: TermForgotten }),
 };
 
 export default bug;

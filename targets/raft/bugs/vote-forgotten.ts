@@ -1,10 +1,11 @@
 /** The vote is not persisted, so a restarted node can vote again in the same term. */
 import type { Bug } from '../../../src/index.ts';
+import { RaftCore } from '../consensus/core.ts';
 import type { HardState } from '../consensus/wal.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class VoteForgotten extends UncheckedGroup {
+class VoteForgotten extends RaftCore {
   override hardState(): HardState {
     return { ...super.hardState(), vote: '' };
   }
@@ -32,7 +33,7 @@ const bug: Bug<Message> = {
     'time-limit': 60,
     recovery: 3,
   },
-  program: withGroup(VoteForgotten),
+  program: withComponents({ RaftCore: VoteForgotten }),
 };
 
 export default bug;

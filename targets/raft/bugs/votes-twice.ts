@@ -1,9 +1,10 @@
 /** The one-vote-per-term rule is missing: every candidate with an up-to-date log gets a vote. */
 import type { Bug } from '../../../src/index.ts';
+import { Elections } from '../consensus/election.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class VotesTwice extends UncheckedGroup {
+class VotesTwice extends Elections {
   protected override isFreeToVote(): boolean {
     return true;
   }
@@ -17,7 +18,7 @@ const bug: Bug<Message> = {
   caughtBy: 'linearizable',
   seeds: 100,
   soak: { nemesis: 'partition,kill', 'nemesis-interval': 0.4, nodes: 9, rate: 30 },
-  program: withGroup(VotesTwice),
+  program: withComponents({ Elections: VotesTwice }),
 };
 
 export default bug;

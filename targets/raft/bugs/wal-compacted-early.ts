@@ -1,12 +1,13 @@
 /** The WAL is compacted when a snapshot starts, instead of when it is durable. */
 import type { Bug } from '../../../src/index.ts';
+import { Applier } from '../consensus/apply.ts';
 import type { Message } from '../messages.ts';
-import { UncheckedGroup, withGroup } from '../unchecked-group.ts';
+import { withComponents } from '../unchecked-group.ts';
 
-class LogCutEarly extends UncheckedGroup {
+class LogCutEarly extends Applier {
   protected override takeSnapshot(index: number): void {
     super.takeSnapshot(index);
-    this.wal.dropUpTo(index);
+    this.core.wal.dropUpTo(index);
   }
 }
 
@@ -20,7 +21,7 @@ const bug: Bug<Message> = {
   caughtBy: 'node-exits',
   seeds: 200,
   soak: { set: 'snapshotEntries=16,segmentBytes=300', nemesis: 'kill,power,disk-slow' },
-  program: withGroup(LogCutEarly),
+  program: withComponents({ Applier: LogCutEarly }),
 };
 
 export default bug;

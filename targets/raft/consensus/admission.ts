@@ -13,67 +13,83 @@
  * Kafka solves the same problem by identifying a voter by its node id and directory id (KIP-853).
  */
 import type { NodeId } from '../../../src/index.ts';
+import type { RaftCore } from './core.ts';
+import type { Elections } from './election.ts';
 import { isVoter } from './members.ts';
-import { Membership } from './membership.ts';
-import type { AdmissionRequest, Append, SnapshotChunk, VoteRequest } from './messages.ts';
+import type { Membership } from './membership.ts';
+import type { AdmissionRequest, Append, SnapshotChunk } from './messages.ts';
 import type { Progress } from './progress.ts';
+import type { ProgressTracker } from './tracker.ts';
 
 /** Nonces range from 1 to this value. */
 const NONCE_MAX = 0x7fff_ffff;
 
-export abstract class Admission extends Membership {
+export interface AdmissionOptions {
+  readonly elections: Elections;
+  readonly tracker: ProgressTracker;
+  readonly membership: Membership;
+}
+
+export class Admission {
+  readonly #core: RaftCore;
+  readonly #elections: Elections;
+  readonly #tracker: ProgressTracker;
+  readonly #membership: Membership;
   /** Identifies this process in admission requests; 0 until the first request. */
   #nonce = 0;
   #isAdmitted = false;
-  /** The latest term in which this process granted a bootstrap vote. */
-  #bootstrapVoteTerm = 0;
 
-  protected override grantsVote(candidate: NodeId, request: VoteRequest): boolean {
-    const isGranted = super.grantsVote(candidate, request);
-    if (isGranted && request.bootstrap) this.#bootstrapVoteTerm = request.term;
-    return isGranted;
+  constructor(core: RaftCore, { elections, tracker, membership }: AdmissionOptions) {
+    this.#core = core;
+    this.#elections = elections;
+    this.#tracker = tracker;
+    this.#membership = membership;
+  }
+
+  /** Whether the follower may handle the message. If it may not, this requests admission instead. */
+  screen(from: NodeId, message: Append | SnapshotChunk): boolean {
+    const admittedNonce = message.kind === 'append' ? message.admittedNonce : 0;
+    if (admittedNonce !== 0 && admittedNonce === this.#nonce) this.#isAdmitted = true;
+    if (message.term < this.#core.term || !this.needsAdmissionBy(from)) return true;
+    this.#requestAdmission(from);
+    return false;
   }
 
   /** True if this node must not accept entries or snapshots from the leader yet. */
   protected needsAdmissionBy(leader: NodeId): boolean {
-    if (this.log.lastIndex > 0 || this.#isAdmitted) return false;
-    return this.#bootstrapVoteTerm !== this.term || this.vote !== leader;
-  }
-
-  protected override onAppend(from: NodeId, append: Append): void {
-    if (append.admittedNonce !== 0 && append.admittedNonce === this.#nonce) this.#isAdmitted = true;
-    if (append.term < this.term || !this.needsAdmissionBy(from)) super.onAppend(from, append);
-    else this.#requestAdmission(from);
-  }
-
-  protected override onSnapshotChunk(from: NodeId, chunk: SnapshotChunk): void {
-    if (chunk.term < this.term || !this.needsAdmissionBy(from)) super.onSnapshotChunk(from, chunk);
-    else this.#requestAdmission(from);
+    if (this.#core.log.lastIndex > 0 || this.#isAdmitted) return false;
+    return this.#elections.bootstrapVoteTerm !== this.#core.term || this.#core.vote !== leader;
   }
 
   #requestAdmission(leader: NodeId): void {
-    if (this.#nonce === 0) this.#nonce = 1 + this.env.random.int(NONCE_MAX);
-    this.follow(leader);
-    this.sendWhenDurable(leader, { kind: 'admission-request', term: this.term, nonce: this.#nonce });
+    if (this.#nonce === 0) this.#nonce = 1 + this.#core.env.random.int(NONCE_MAX);
+    this.#core.follow(leader);
+    this.#core.sendWhenDurable(leader, {
+      kind: 'admission-request',
+      term: this.#core.term,
+      nonce: this.#nonce,
+    });
   }
 
   // ---- leader side ------------------------------------------------------------------------------
 
-  protected onAdmissionRequest(from: NodeId, { term, nonce }: AdmissionRequest): void {
-    const follower = this.followerOf(from);
-    if (this.state !== 'leader' || term !== this.term || follower === undefined) return;
+  onAdmissionRequest(from: NodeId, { term, nonce }: AdmissionRequest): void {
+    const follower = this.#tracker.followerOf(from);
+    if (this.#core.state !== 'leader' || term !== this.#core.term || follower === undefined) return;
     if (follower.admissionNonce !== nonce) {
       follower.admissionNonce = nonce;
-      this.resetProgress(follower);
+      this.#tracker.resetProgress(follower);
     }
-    if (!this.mayAdmit(follower)) this.demote(from);
+    if (!this.mayAdmit(follower)) this.#membership.demote(from);
   }
 
   /**
    * A node can be admitted during bootstrap, or once a committed configuration excludes it from the voters.
    */
-  protected override mayAdmit({ id, admissionNonce: nonce }: Progress): boolean {
-    if (nonce === 0 || !this.isBootstrapped) return nonce !== 0;
-    return this.members.latestIndex <= this.commitIndex && !isVoter(this.members.latest, id);
+  mayAdmit({ id, admissionNonce: nonce }: Progress): boolean {
+    if (nonce === 0 || !this.#core.isBootstrapped) return nonce !== 0;
+    return (
+      this.#core.members.latestIndex <= this.#core.commitIndex && !isVoter(this.#core.members.latest, id)
+    );
   }
 }

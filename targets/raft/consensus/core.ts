@@ -1,27 +1,16 @@
 /**
- * The base of a Raft node: persistent state (term, vote, log), the timer, and term changes. A node is one
- * object built from a chain of subclasses:
- *
- *   RaftCore → Elections → Applier → Follower → Replication → Reads → InstallSnapshot → Membership
- *   → Admission → RaftGroup
- *
- * Every event-loop turn ends with `flush`, which sends pending messages and starts an fsync. This batches the
- * effects of a turn.
+ * The state that all components of a Raft node share: role, term, vote, log and commit index, their
+ * durability, and the node's only timer. `group.ts` lists the components.
  */
-import {
-  assert,
-  type DiskError,
-  type DurableEnv,
-  type Env,
-  type NodeId,
-  type Timer,
-} from '../../../src/index.ts';
+import type { DiskError, DurableEnv, Env, NodeId, Timer } from '../../../src/index.ts';
 import type { StateMachine } from '../state-machine.ts';
 import type { RaftConfig } from './config.ts';
+import type { Entry } from './entry.ts';
 import { Log } from './log.ts';
-import { isVoter, MemberHistory, type Members } from './members.ts';
+import { isVoter, MemberHistory } from './members.ts';
 import type { PeerMessage } from './messages.ts';
 import { RecoveredLog } from './recovered-log.ts';
+import type { Snapshot } from './snapshot.ts';
 import { type HardState, Wal, type WalOwner } from './wal.ts';
 
 export type RaftState = 'starting' | 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'stopped';
@@ -50,35 +39,53 @@ interface DeferredMessage {
   readonly message: PeerMessage;
 }
 
-export abstract class RaftCore implements WalOwner {
-  protected readonly env: Env<PeerMessage>;
-  protected readonly config: RaftConfig;
-  protected readonly owner: GroupOwner;
-  protected readonly machine: StateMachine;
-  protected readonly members: MemberHistory;
+/** What the core reports to the other components. */
+export interface CoreEvents {
+  onNewTerm(): void;
+  /** Called before the state changes to follower. */
+  onLeadershipLost(): void;
+  onMembersChanged(): void;
+  /** An fsync has completed. */
+  onSynced(): void;
+  onHeartbeatTimer(): void;
+  onCandidateTimer(): void;
+  onElectionTimeout(): void;
+  /** A safety property (paper, figure 3) is violated, and continuing could corrupt data. */
+  onInvariantViolated(reason: string): void;
+}
+
+export class RaftCore implements WalOwner {
+  readonly env: Env<PeerMessage>;
+  readonly config: RaftConfig;
+  readonly owner: GroupOwner;
+  readonly machine: StateMachine;
+  readonly members: MemberHistory;
   readonly isAllowedMember: (node: NodeId) => boolean;
-  protected state: RaftState = 'starting';
-  protected term = 0;
+  state: RaftState = 'starting';
+  term = 0;
   /** The paper's `votedFor`; empty if this node has not voted in the current term. */
-  protected vote = '';
+  vote = '';
   /** The group has committed its first entry. From then on, a majority is a quorum; see `admission.ts`. */
-  protected isBootstrapped = false;
+  isBootstrapped = false;
   /** The leader of the current term; empty if unknown. */
-  protected leader = '';
+  leader = '';
+  /** When this node last heard from a leader. */
+  leaderContactMs = Number.NEGATIVE_INFINITY;
   readonly log = new Log();
   recovered = new RecoveredLog();
-  protected readonly wal: Wal;
-  protected commitIndex = 0;
-  protected appliedIndex = 0;
+  readonly wal: Wal;
+  commitIndex = 0;
+  readonly #events: CoreEvents;
   /** When the election timeout expires, on the monotonic clock. */
-  protected electionDeadlineMs = 0;
-  protected timeoutMs = 0;
+  #electionDeadlineMs = 0;
+  #timeoutMs = 0;
   #timer: Timer | null = null;
   #deferred: DeferredMessage[] = [];
 
-  constructor(env: Env<PeerMessage>, options: GroupOptions) {
+  constructor(env: Env<PeerMessage>, options: GroupOptions, events: CoreEvents) {
     const { machine, config, owner, bootstrapVoters = env.nodes } = options;
     this.isAllowedMember = options.isAllowedMember ?? ((node) => env.nodes.includes(node));
+    this.#events = events;
     this.env = env;
     this.config = config;
     this.owner = owner;
@@ -91,61 +98,112 @@ export abstract class RaftCore implements WalOwner {
     return new Wal(env, { segmentBytes: this.config.segmentBytes, owner: this });
   }
 
-  /** Ends a turn. Subclasses override it to send their pending messages. */
-  protected flush(): void {
-    this.wal.flush();
-  }
-
-  /** Crashes the node: a safety property (paper, figure 3) is violated, and continuing could corrupt data. */
-  protected invariantViolated(reason: string): void {
-    assert(false, reason);
-  }
-
-  /** The latest configuration in this node's log, committed or not. */
-  get membership(): Members {
-    return this.members.latest;
+  invariantViolated(reason: string): void {
+    this.#events.onInvariantViolated(reason);
   }
 
   /** Only voters may campaign. */
-  protected get isVoter(): boolean {
+  get isVoter(): boolean {
     return isVoter(this.members.latest, this.env.id);
   }
 
-  /** Hook for subclasses: the configuration has changed. */
-  protected onMembersChanged(): void {}
+  /** False until recovery has finished, and after a disk failure. */
+  get isRunning(): boolean {
+    return this.state !== 'starting' && this.state !== 'stopped';
+  }
 
-  // ---- terms ------------------------------------------------------------------------------------
+  // ---- terms and leaders ------------------------------------------------------------------------
 
   /** Steps down to follower on seeing a higher term (paper, section 5.1). */
-  protected observeTerm(term: number): void {
+  observeTerm(term: number): void {
     if (term > this.term) {
       this.enterTerm(term, '');
       this.becomeFollower();
     }
   }
 
-  protected enterTerm(term: number, vote: NodeId): void {
+  enterTerm(term: number, vote: NodeId): void {
     if (term <= this.term) this.invariantViolated(`term ${term} would be entered after term ${this.term}`);
     this.term = term;
     this.vote = vote;
     this.leader = '';
-    this.onNewTerm();
+    this.#events.onNewTerm();
     this.saveHardState();
   }
 
-  protected onNewTerm(): void {}
-
-  protected becomeFollower(): void {
+  becomeFollower(): void {
     if (this.state === 'leader') {
       this.env.log({ name: 'became-follower', term: this.term });
-      this.onLeadershipLost();
+      this.#events.onLeadershipLost();
       this.owner.onLeadershipLost();
     }
     if (this.state !== 'follower') this.resetElectionTimer();
     this.state = 'follower';
   }
 
-  protected onLeadershipLost(): void {}
+  /** Accepts the sender as the leader of the current term and postpones the election timeout. */
+  follow(leader: NodeId): void {
+    if (this.state === 'leader')
+      this.invariantViolated(`${leader} and ${this.env.id} both lead term ${this.term}`);
+    this.becomeFollower();
+    this.leader = leader;
+    // A node that lost its disk may already have voted in this term. This prevents a second vote.
+    if (this.vote === '') {
+      this.vote = leader;
+      this.saveHardState();
+    }
+    this.leaderContactMs = this.env.monotonic();
+    this.#electionDeadlineMs = this.leaderContactMs + this.#timeoutMs;
+  }
+
+  hasRecentLeader(): boolean {
+    if (this.state === 'leader') return true;
+    return this.env.monotonic() - this.leaderContactMs < this.config.electionMinMs;
+  }
+
+  /** Ends recovery. */
+  startAsFollower(): void {
+    if (this.mayHaveGrantedLease()) this.leaderContactMs = this.env.monotonic();
+    this.becomeFollower();
+    this.armTimer(this.#timeoutMs);
+  }
+
+  /** Leader stickiness must survive a restart, because a leader's lease may depend on this node. */
+  protected mayHaveGrantedLease(): boolean {
+    return this.term > 0;
+  }
+
+  // ---- the log ----------------------------------------------------------------------------------
+
+  appendEntry(entry: Entry): void {
+    const { lastTerm } = this.log;
+    if (entry.term < lastTerm)
+      this.invariantViolated(`an entry of term ${entry.term} would follow one of term ${lastTerm}`);
+    this.log.append(entry);
+    this.wal.putEntry(this.log.lastIndex, entry);
+    if (this.members.append(this.log.lastIndex, entry)) this.#events.onMembersChanged();
+  }
+
+  truncateAfter(index: number): void {
+    if (index < this.commitIndex)
+      this.invariantViolated(`the log would be cut at ${index}, below commit index ${this.commitIndex}`);
+    this.log.truncateAfter(index);
+    if (this.members.truncateAfter(index)) this.#events.onMembersChanged();
+    this.wal.truncated(index);
+  }
+
+  compactTo(index: number): void {
+    this.log.compactTo(index);
+    this.members.compactTo(index);
+  }
+
+  /** Discards the whole log in favour of a snapshot. */
+  resetLog({ index, term, members }: Snapshot): void {
+    this.log.reset(index, term);
+    this.members.reset(index, members);
+    this.#events.onMembersChanged();
+    this.wal.reset(index);
+  }
 
   // ---- durability -------------------------------------------------------------------------------
 
@@ -155,21 +213,22 @@ export abstract class RaftCore implements WalOwner {
     return { term, vote, isBootstrapped };
   }
 
-  protected saveHardState(): void {
+  saveHardState(): void {
     this.wal.putHardState(this.hardState());
   }
 
   /** Defers the message until the term and vote are durable, as figure 2 of the paper requires. */
-  protected sendWhenDurable(to: NodeId, message: PeerMessage): void {
+  sendWhenDurable(to: NodeId, message: PeerMessage): void {
     if (this.wal.hardStateDurable) this.env.send(to, message);
     else this.#deferred.push({ to, message });
   }
 
-  /** An fsync has completed. Subclasses override it to resume what was waiting for it. */
   onSynced(): void {
-    if (!this.wal.hardStateDurable || this.#deferred.length === 0) return;
-    for (const { to, message } of this.#deferred) this.env.send(to, message);
-    this.#deferred = [];
+    if (this.wal.hardStateDurable && this.#deferred.length > 0) {
+      for (const { to, message } of this.#deferred) this.env.send(to, message);
+      this.#deferred = [];
+    }
+    this.#events.onSynced();
   }
 
   /** Fail-stop: the node sends nothing more. A restart recovers whatever reached the disk. */
@@ -180,43 +239,39 @@ export abstract class RaftCore implements WalOwner {
     this.#timer?.cancel();
   }
 
-  // ---- timers -----------------------------------------------------------------------------------
+  // ---- the timer --------------------------------------------------------------------------------
 
   /** Picks a new election timeout at random, which resolves split votes (paper, section 5.2). */
-  protected resetElectionTimer(): void {
-    this.timeoutMs = this.electionTimeoutMs();
-    this.electionDeadlineMs = this.env.monotonic() + this.timeoutMs;
+  resetElectionTimer(): void {
+    this.#timeoutMs = this.#electionTimeoutMs();
+    this.#electionDeadlineMs = this.env.monotonic() + this.#timeoutMs;
   }
 
-  protected electionTimeoutMs(): number {
+  #electionTimeoutMs(): number {
     const { electionMinMs, electionMaxMs } = this.config;
     return electionMinMs + this.env.random.unit() * (electionMaxMs - electionMinMs);
   }
 
   /** Sets the node's only timer, which drives heartbeats and checks the election deadline. */
-  protected armTimer(ms: number): void {
+  armTimer(ms: number): void {
     this.#timer?.cancel();
     this.#timer = this.env.after(ms, this.#onTimer);
   }
 
   readonly #onTimer = (): void => {
     if (this.state === 'stopped') return;
-    if (this.state === 'leader') this.onHeartbeatTimer();
-    else if (this.electionDeadlineMs <= this.env.monotonic()) {
-      if (this.isVoter) this.onElectionTimeout();
+    if (this.state === 'leader') this.#events.onHeartbeatTimer();
+    else if (this.#electionDeadlineMs <= this.env.monotonic()) {
+      if (this.isVoter) this.#events.onElectionTimeout();
       this.resetElectionTimer();
-    } else if (this.state !== 'follower') this.onCandidateTimer();
+    } else if (this.state !== 'follower') this.#events.onCandidateTimer();
     this.armTimer(this.#nextTimerDelayMs());
   };
 
   /** Leaders and candidates retransmit every heartbeat interval; followers wait for the election deadline. */
   #nextTimerDelayMs(): number {
     if (this.state === 'leader') return this.config.heartbeatMs;
-    const leftMs = Math.max(1, this.electionDeadlineMs - this.env.monotonic());
+    const leftMs = Math.max(1, this.#electionDeadlineMs - this.env.monotonic());
     return this.state === 'follower' ? leftMs : Math.min(leftMs, this.config.heartbeatMs);
   }
-
-  protected abstract onHeartbeatTimer(): void;
-  protected abstract onCandidateTimer(): void;
-  protected abstract onElectionTimeout(): void;
 }

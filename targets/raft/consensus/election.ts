@@ -8,11 +8,13 @@
  * transfer (thesis, section 3.10) bypasses it.
  */
 import type { NodeId } from '../../../src/index.ts';
-import { RaftCore } from './core.ts';
+import type { RaftCore } from './core.ts';
 import type { Members } from './members.ts';
 import type { VoteReply, VoteRequest } from './messages.ts';
 
-export abstract class Elections extends RaftCore {
+export class Elections {
+  protected readonly core: RaftCore;
+  readonly #onElected: () => void;
   readonly #votes = new Set<NodeId>();
   /** When the current pre-vote started. */
   #preVoteStartedMs = 0;
@@ -20,36 +22,46 @@ export abstract class Elections extends RaftCore {
   #hasRequestedVotes = false;
   /** This campaign was started by TimeoutNow from the leader. */
   #isLeadershipTransfer = false;
-  /** When this node last heard from a leader. */
-  protected leaderContactMs = Number.NEGATIVE_INFINITY;
+  #bootstrapVoteTerm = 0;
 
-  protected override onElectionTimeout(): void {
-    this.state = 'pre-candidate';
-    this.leader = '';
+  constructor(core: RaftCore, onElected: () => void) {
+    this.core = core;
+    this.#onElected = onElected;
+  }
+
+  /** The latest term in which this process granted a bootstrap vote. */
+  get bootstrapVoteTerm(): number {
+    return this.#bootstrapVoteTerm;
+  }
+
+  // ---- campaigning ------------------------------------------------------------------------------
+
+  onElectionTimeout(): void {
+    this.core.state = 'pre-candidate';
+    this.core.leader = '';
     this.#isLeadershipTransfer = false;
-    this.#preVoteStartedMs = this.env.monotonic();
+    this.#preVoteStartedMs = this.core.env.monotonic();
     this.#startVoteRound();
   }
 
   /** Leadership transfer: campaigns immediately, without a pre-vote. */
-  protected onTimeoutNow(): void {
-    if (!this.isVoter) return;
+  onTimeoutNow(): void {
+    if (!this.core.isVoter) return;
     this.#isLeadershipTransfer = true;
     this.#campaign();
-    this.armTimer(this.config.heartbeatMs);
+    this.core.armTimer(this.core.config.heartbeatMs);
   }
 
   #campaign(): void {
-    this.state = 'candidate';
-    this.enterTerm(this.term + 1, this.env.id);
-    this.env.log({ name: 'became-candidate', term: this.term });
-    this.resetElectionTimer();
+    this.core.state = 'candidate';
+    this.core.enterTerm(this.core.term + 1, this.core.env.id);
+    this.core.env.log({ name: 'became-candidate', term: this.core.term });
+    this.core.resetElectionTimer();
     this.#hasRequestedVotes = false;
   }
 
-  override onSynced(): void {
-    super.onSynced();
-    if (this.state === 'candidate' && !this.#hasRequestedVotes && this.wal.hardStateDurable) {
+  onSynced(): void {
+    if (this.core.state === 'candidate' && !this.#hasRequestedVotes && this.core.wal.hardStateDurable) {
       this.#hasRequestedVotes = true;
       this.#startVoteRound();
     }
@@ -58,24 +70,24 @@ export abstract class Elections extends RaftCore {
   #startVoteRound(): void {
     this.#votes.clear();
     this.#requestVotes();
-    this.#countVote(this.env.id);
+    this.#countVote(this.core.env.id);
   }
 
   /** Retransmits. A request may have been lost, or rejected by a voter that has since lost its leader. */
-  protected override onCandidateTimer(): void {
-    if (this.state === 'pre-candidate' || this.#hasRequestedVotes) this.#requestVotes();
+  onCandidateTimer(): void {
+    if (this.core.state === 'pre-candidate' || this.#hasRequestedVotes) this.#requestVotes();
   }
 
   #requestVotes(): void {
-    const { lastIndex, lastTerm } = this.log;
-    const preVote = this.state === 'pre-candidate';
-    const term = preVote ? this.term + 1 : this.term;
+    const { lastIndex, lastTerm } = this.core.log;
+    const preVote = this.core.state === 'pre-candidate';
+    const term = preVote ? this.core.term + 1 : this.core.term;
     const leadershipTransfer = this.#isLeadershipTransfer;
-    const bootstrap = !this.isBootstrapped;
-    const { voters, outgoing } = this.members.latest;
+    const bootstrap = !this.core.isBootstrapped;
+    const { voters, outgoing } = this.core.members.latest;
     for (const node of new Set([...voters, ...outgoing]))
-      if (node !== this.env.id && !this.#votes.has(node))
-        this.env.send(node, {
+      if (node !== this.core.env.id && !this.#votes.has(node))
+        this.core.env.send(node, {
           kind: 'vote-request',
           term,
           preVote,
@@ -88,52 +100,54 @@ export abstract class Elections extends RaftCore {
 
   #countVote(from: NodeId): void {
     this.#votes.add(from);
-    if (!this.hasVoteQuorum(this.#votes, this.members.latest)) return;
-    if (this.state === 'pre-candidate') this.#campaign();
-    else this.onElected();
+    if (!this.#hasVoteQuorum(this.#votes, this.core.members.latest)) return;
+    if (this.core.state === 'pre-candidate') this.#campaign();
+    else if (this.core.vote === this.core.env.id) this.#onElected();
+    else this.core.invariantViolated(`elected in term ${this.core.term} without its own vote`);
   }
 
   /** A joint configuration needs a majority of both voter sets. Bootstrap needs every voter. */
-  protected hasVoteQuorum(votes: ReadonlySet<NodeId>, { voters, outgoing }: Members): boolean {
-    if (!this.isBootstrapped) return voters.every((voter) => votes.has(voter));
+  #hasVoteQuorum(votes: ReadonlySet<NodeId>, { voters, outgoing }: Members): boolean {
+    if (!this.core.isBootstrapped) return voters.every((voter) => votes.has(voter));
     return isMajority(votes, voters) && (outgoing.length === 0 || isMajority(votes, outgoing));
   }
 
-  protected abstract onElected(): void;
-
-  protected onVoteReply(from: NodeId, reply: VoteReply): void {
+  onVoteReply(from: NodeId, reply: VoteReply): void {
     if (!reply.granted) return;
     const isAwaited = reply.preVote
-      ? this.state === 'pre-candidate'
-      : this.state === 'candidate' && this.#hasRequestedVotes;
-    const term = reply.preVote ? this.term + 1 : this.term;
+      ? this.core.state === 'pre-candidate'
+      : this.core.state === 'candidate' && this.#hasRequestedVotes;
+    const term = reply.preVote ? this.core.term + 1 : this.core.term;
     if (isAwaited && reply.term === term) this.#countVote(from);
   }
 
+  // ---- voting -----------------------------------------------------------------------------------
+
   /** True if the request must be ignored, including its term, because this node has a live leader. */
-  protected isDisruptive({ preVote, leadershipTransfer }: VoteRequest): boolean {
-    return !preVote && !leadershipTransfer && this.hasRecentLeader();
+  isDisruptive({ preVote, leadershipTransfer }: VoteRequest): boolean {
+    return !preVote && !leadershipTransfer && this.core.hasRecentLeader();
   }
 
-  protected onVoteRequest(from: NodeId, request: VoteRequest): void {
-    const granted = request.preVote ? this.grantsPreVote(from, request) : this.grantsVote(from, request);
-    if (granted && !request.preVote && this.vote !== from) {
-      this.vote = from;
-      this.saveHardState();
-      this.resetElectionTimer();
-      this.env.log({ name: 'voted', term: this.term, for: from });
+  onVoteRequest(from: NodeId, request: VoteRequest): void {
+    const granted = request.preVote ? this.#grantsPreVote(from, request) : this.#grantsVote(from, request);
+    if (granted && !request.preVote && request.bootstrap) this.#bootstrapVoteTerm = request.term;
+    if (granted && !request.preVote && this.core.vote !== from) {
+      this.core.vote = from;
+      this.core.saveHardState();
+      this.core.resetElectionTimer();
+      this.core.env.log({ name: 'voted', term: this.core.term, for: from });
     }
-    const term = granted ? request.term : this.term;
-    this.sendWhenDurable(from, { kind: 'vote-reply', term, preVote: request.preVote, granted });
+    const term = granted ? request.term : this.core.term;
+    this.core.sendWhenDurable(from, { kind: 'vote-reply', term, preVote: request.preVote, granted });
   }
 
-  protected grantsVote(candidate: NodeId, request: VoteRequest): boolean {
-    return request.term === this.term && this.isFreeToVote(candidate) && this.isUpToDate(request);
+  #grantsVote(candidate: NodeId, request: VoteRequest): boolean {
+    return request.term === this.core.term && this.isFreeToVote(candidate) && this.isUpToDate(request);
   }
 
   /** At most one vote per term (paper, section 5.2). */
   protected isFreeToVote(candidate: NodeId): boolean {
-    return this.vote === '' || this.vote === candidate;
+    return this.core.vote === '' || this.core.vote === candidate;
   }
 
   /**
@@ -141,15 +155,16 @@ export abstract class Elections extends RaftCore {
    * election, because it may have lost committed entries with its disk; see `admission.ts`.
    */
   protected isUpToDate({ bootstrap, lastIndex, lastTerm }: VoteRequest): boolean {
-    const { log } = this;
+    const { log } = this.core;
     if (log.lastIndex === 0) return bootstrap;
     return lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
   }
 
-  protected grantsPreVote(candidate: NodeId, request: VoteRequest): boolean {
-    if (request.term < this.term || this.hasRecentLeader() || !this.isUpToDate(request)) return false;
+  #grantsPreVote(candidate: NodeId, request: VoteRequest): boolean {
+    if (request.term < this.core.term || this.core.hasRecentLeader() || !this.isUpToDate(request))
+      return false;
     if (this.#winsPreVoteTie(candidate, request)) return false;
-    return request.term > this.term || this.isFreeToVote(candidate);
+    return request.term > this.core.term || this.isFreeToVote(candidate);
   }
 
   /**
@@ -158,15 +173,10 @@ export abstract class Elections extends RaftCore {
    * reach a quorum.
    */
   #winsPreVoteTie(candidate: NodeId, { lastIndex, lastTerm }: VoteRequest): boolean {
-    const { log, env } = this;
-    if (this.state !== 'pre-candidate' || lastIndex !== log.lastIndex || lastTerm !== log.lastTerm)
+    const { log, env } = this.core;
+    if (this.core.state !== 'pre-candidate' || lastIndex !== log.lastIndex || lastTerm !== log.lastTerm)
       return false;
-    return env.id < candidate && env.monotonic() - this.#preVoteStartedMs < this.config.heartbeatMs;
-  }
-
-  protected hasRecentLeader(): boolean {
-    if (this.state === 'leader') return true;
-    return this.env.monotonic() - this.leaderContactMs < this.config.electionMinMs;
+    return env.id < candidate && env.monotonic() - this.#preVoteStartedMs < this.core.config.heartbeatMs;
   }
 }
 

@@ -1,15 +1,26 @@
 /**
- * One node's instance of a Raft group: recovery from disk, and message dispatch. See `core.ts` for the class
- * chain. The embedding server calls `onStart` once, `onMessage` for each peer message, and `flush` at the end
- * of each turn.
+ * One node's instance of a Raft group: its components, and the dispatch of messages and events to them. The
+ * embedding server calls `onStart` once, `onMessage` for each peer message, and `flush` at the end of each
+ * turn, which batches the messages and the fsync of that turn.
  */
-import { CorruptFileError, type NodeId } from '../../../src/index.ts';
+import { assert, type CheckpointSource, type Env, type NodeId } from '../../../src/index.ts';
 import { Admission } from './admission.ts';
-import type { Entry } from './entry.ts';
+import { type Applied, Applier } from './apply.ts';
+import { type CoreEvents, type GroupOptions, RaftCore } from './core.ts';
+import { Elections } from './election.ts';
+import { ENTRY } from './entry.ts';
+import { Follower } from './follower.ts';
+import type { Log } from './log.ts';
 import type { Members } from './members.ts';
+import { type ChangeOutcome, type MemberChange, Membership } from './membership.ts';
 import type { PeerMessage } from './messages.ts';
-import { RecoveredLog } from './recovered-log.ts';
-import { type Snapshot, snapshotOf } from './snapshot.ts';
+import { type ReadDone, Reads } from './reads.ts';
+import { Recovery } from './recovery.ts';
+import { Replication } from './replication.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
+import { ProgressTracker } from './tracker.ts';
+import { LeadershipTransfer } from './transfer.ts';
 
 /** The state of one member at an instant. */
 export interface MemberState {
@@ -29,181 +40,279 @@ export interface MemberState {
   readonly appliedIndex: number | null;
 }
 
-export class RaftGroup extends Admission {
-  // ---- recovery ---------------------------------------------------------------------------------
+/** The components that planted bugs replace. */
+const COMPONENTS = {
+  RaftCore,
+  Elections,
+  Applier,
+  Follower,
+  ProgressTracker,
+  Replication,
+  Reads,
+  Admission,
+  Recovery,
+  /** Crashes the node. */
+  onInvariantViolated: (reason: string): void => assert(false, reason),
+} as const;
+export type Components = typeof COMPONENTS;
+
+export class RaftGroup {
+  readonly log: Log;
+  readonly isAllowedMember: (node: NodeId) => boolean;
+  readonly #core: RaftCore;
+  readonly #elections: Elections;
+  readonly #applier: Applier;
+  readonly #follower: Follower;
+  readonly #tracker: ProgressTracker;
+  readonly #replication: Replication;
+  readonly #reads: Reads;
+  readonly #snapshotSender: SnapshotSender;
+  readonly #snapshotReceiver: SnapshotReceiver;
+  readonly #transfer: LeadershipTransfer;
+  readonly #membership: Membership;
+  readonly #admission: Admission;
+  readonly #recovery: Recovery;
+
+  constructor(env: Env<PeerMessage>, options: GroupOptions, overrides: Partial<Components> = {}) {
+    const parts = { ...COMPONENTS, ...overrides };
+    const core = new parts.RaftCore(env, options, this.#coreEvents(parts.onInvariantViolated));
+    const elections = new parts.Elections(core, () => replication.onElected());
+    const tracker = new parts.ProgressTracker(core, (round) => reads.onRoundStarted(round));
+    const applier = new parts.Applier(core, {
+      onBatchApplied: () => reads.onBatchApplied(),
+      slowestFollowerIndex: () => tracker.slowestFollowerIndex(),
+    });
+    const follower = new parts.Follower(core, applier);
+    const snapshots = new SnapshotSender(core, tracker, applier);
+    const replication: Replication = new parts.Replication(core, {
+      tracker,
+      applier,
+      snapshots,
+      mayAdmit: (progress) => this.#admission.mayAdmit(progress),
+      onRoundConfirmed: () => reads.onRoundConfirmed(),
+      onAccepted(progress) {
+        transfer.onAccepted(progress);
+        membership.onAccepted();
+      },
+      onCommitChecked: () => membership.advance(),
+    });
+    const reads: Reads = new parts.Reads(core, { tracker, applier, replication });
+    const transfer = new LeadershipTransfer(core, tracker, reads);
+    const membership: Membership = new Membership(core, { tracker, replication, transfer });
+    this.log = core.log;
+    this.isAllowedMember = core.isAllowedMember;
+    this.#core = core;
+    this.#elections = elections;
+    this.#applier = applier;
+    this.#follower = follower;
+    this.#tracker = tracker;
+    this.#replication = replication;
+    this.#reads = reads;
+    this.#snapshotSender = snapshots;
+    this.#snapshotReceiver = new SnapshotReceiver(core, applier, follower);
+    this.#transfer = transfer;
+    this.#membership = membership;
+    this.#admission = new parts.Admission(core, { elections, tracker, membership });
+    this.#recovery = new parts.Recovery(core, applier);
+  }
+
+  // ---- events -----------------------------------------------------------------------------------
+
+  #coreEvents(onInvariantViolated: (reason: string) => void): CoreEvents {
+    return {
+      onInvariantViolated,
+      onNewTerm: () => {
+        this.#follower.onNewTerm();
+        this.#reads.onNewTerm();
+      },
+      onLeadershipLost: () => {
+        this.#reads.onLeadershipLost();
+        this.#snapshotSender.onLeadershipLost();
+        this.#transfer.onLeadershipLost();
+        this.#membership.onLeadershipLost();
+      },
+      onMembersChanged: () => this.#tracker.onMembersChanged(),
+      onSynced: () => {
+        this.#elections.onSynced();
+        this.#follower.onSynced();
+        this.#replication.onSynced();
+      },
+      onHeartbeatTimer: () => {
+        this.#replication.onHeartbeatTimer();
+        this.#snapshotSender.onHeartbeatTimer();
+      },
+      onCandidateTimer: () => this.#elections.onCandidateTimer(),
+      onElectionTimeout: () => {
+        // A node with a partially loaded state must not campaign.
+        if (!this.#applier.isInstalling) this.#elections.onElectionTimeout();
+      },
+    };
+  }
 
   onStart(): void {
-    this.checkpoints.load(
-      (part) => this.machine.restore(part),
-      (checkpoint) => {
-        if (checkpoint !== null) {
-          const snapshot = snapshotOf(checkpoint);
-          this.resetToSnapshot(snapshot);
-          this.members.reset(snapshot.index, snapshot.members);
-          this.recovered = new RecoveredLog(snapshot.index);
-        }
-        this.wal.recover(() => this.#recoverLog());
-      },
-    );
+    this.#recovery.start();
   }
-
-  #recoverLog(): void {
-    const { snapshot, log } = this;
-    const { state, first } = this.recovered;
-    if (snapshot.index > 0 && this.wal.isNew)
-      throw new CorruptFileError('the log is missing beside a snapshot');
-    if (first > snapshot.index + 1)
-      throw new CorruptFileError(
-        `the log begins with entry ${first}, the snapshot ends at ${snapshot.index}`,
-      );
-    // A snapshot can become durable before its term does. The node has sent nothing in that term yet.
-    this.term = Math.max(state.term, snapshot.term);
-    this.vote = this.term === state.term ? state.vote : '';
-    this.isBootstrapped = state.isBootstrapped || snapshot.index > 0;
-    log.reset(snapshot.index, snapshot.term);
-    for (const entry of this.entriesAfter(snapshot)) {
-      log.append(entry);
-      this.members.append(log.lastIndex, entry);
-    }
-    // The node crashed after installing a snapshot but before resetting its log.
-    if (!this.recovered.reaches(snapshot)) this.wal.reset(snapshot.index);
-    this.recovered = new RecoveredLog();
-    const entries = log.lastIndex - log.baseIndex;
-    this.env.log({ name: 'recovered', term: this.term, snapshotIndex: snapshot.index, entries });
-    this.#startAsFollower();
-  }
-
-  /** Keeps every entry after the snapshot, committed or not: any of them may have been acknowledged. */
-  protected entriesAfter(snapshot: Snapshot): readonly Entry[] {
-    const { recovered } = this;
-    return recovered.reaches(snapshot) ? recovered.entries.slice(snapshot.index + 1 - recovered.first) : [];
-  }
-
-  #startAsFollower(): void {
-    if (this.mayHaveGrantedLease()) this.leaderContactMs = this.env.monotonic();
-    this.becomeFollower();
-    this.armTimer(this.timeoutMs);
-  }
-
-  /** Leader stickiness must survive a restart, because a leader's lease may depend on this node. */
-  protected mayHaveGrantedLease(): boolean {
-    return this.term > 0;
-  }
-
-  // ---- messages ---------------------------------------------------------------------------------
 
   onMessage(from: NodeId, message: PeerMessage): void {
-    if (this.state === 'starting' || this.state === 'stopped') return;
+    if (!this.#core.isRunning) return;
     switch (message.kind) {
       case 'append':
-        this.observeTerm(message.term);
-        this.onAppend(from, message);
+        this.#core.observeTerm(message.term);
+        if (this.#admission.screen(from, message)) this.#follower.onAppend(from, message);
         return;
       case 'append-reply':
-        this.observeTerm(message.term);
-        this.onAppendReply(from, message);
+        this.#core.observeTerm(message.term);
+        this.#replication.onAppendReply(from, message);
         return;
       case 'vote-request':
-        if (this.isDisruptive(message)) return;
+        if (this.#elections.isDisruptive(message)) return;
         // A pre-vote carries a term that the sender has not entered yet.
-        if (!message.preVote) this.observeTerm(message.term);
-        this.onVoteRequest(from, message);
+        if (!message.preVote) this.#core.observeTerm(message.term);
+        this.#elections.onVoteRequest(from, message);
         return;
       case 'vote-reply':
-        if (!message.preVote || !message.granted) this.observeTerm(message.term);
-        this.onVoteReply(from, message);
+        if (!message.preVote || !message.granted) this.#core.observeTerm(message.term);
+        this.#elections.onVoteReply(from, message);
         return;
       case 'admission-request':
-        this.observeTerm(message.term);
-        this.onAdmissionRequest(from, message);
+        this.#core.observeTerm(message.term);
+        this.#admission.onAdmissionRequest(from, message);
         return;
       case 'snapshot-chunk':
-        this.observeTerm(message.term);
-        this.onSnapshotChunk(from, message);
+        this.#core.observeTerm(message.term);
+        if (this.#admission.screen(from, message)) this.#snapshotReceiver.onChunk(from, message);
         return;
       case 'snapshot-reply':
-        this.observeTerm(message.term);
-        this.onSnapshotReply(from, message);
+        this.#core.observeTerm(message.term);
+        this.#snapshotSender.onReply(from, message);
         return;
       case 'timeout-now':
-        if (message.term === this.term && this.state === 'follower') this.onTimeoutNow();
+        if (message.term === this.#core.term && this.#core.state === 'follower')
+          this.#elections.onTimeoutNow();
         return;
     }
   }
 
   /** Sends the messages and starts the fsync for this turn. */
-  override flush(): void {
-    if (this.state !== 'stopped') super.flush();
+  flush(): void {
+    if (this.#core.state === 'stopped') return;
+    this.#reads.flush();
+    this.#replication.flush();
+    this.#core.wal.flush();
+  }
+
+  // ---- requests ---------------------------------------------------------------------------------
+
+  /** Appends a command. `GroupOwner.onApplied` is called if it commits. */
+  propose(command: Uint8Array): void {
+    this.#core.appendEntry({ term: this.#core.term, kind: ENTRY.command, data: command });
+  }
+
+  /** Calls back once the state machine reflects everything committed before this call. */
+  read(done: ReadDone): void {
+    this.#reads.read(done);
+  }
+
+  changeMember(change: MemberChange, done: (outcome: ChangeOutcome) => void): void {
+    this.#membership.changeMember(change, done);
+  }
+
+  transferLeadership(to?: NodeId): boolean {
+    return this.#transfer.start(to);
+  }
+
+  openSnapshot(): CheckpointSource | null {
+    return this.#applier.openSnapshot();
+  }
+
+  appliedSince(index: number): readonly Applied[] | null {
+    return this.#applier.appliedSince(index);
   }
 
   // ---- status -----------------------------------------------------------------------------------
 
-  /** False until recovery has finished, and after a disk failure. */
   get isRunning(): boolean {
-    return this.state !== 'starting' && this.state !== 'stopped';
+    return this.#core.isRunning;
+  }
+
+  /** The latest configuration in this node's log, committed or not. */
+  get membership(): Members {
+    return this.#core.members.latest;
+  }
+
+  stableMembers(): ReturnType<Membership['stableMembers']> {
+    return this.#membership.stableMembers();
+  }
+
+  get isTransferringLeadership(): boolean {
+    return this.#transfer.isInProgress;
+  }
+
+  get leaseRemainingMs(): number {
+    return this.#reads.leaseRemainingMs;
+  }
+
+  /** The number of entries not yet applied. */
+  get pendingCount(): number {
+    return this.#core.log.lastIndex - this.#applier.appliedIndex;
   }
 
   get isLeader(): boolean {
-    return this.state === 'leader';
+    return this.#core.state === 'leader';
   }
 
   /** The leader to redirect clients to. Empty unless this node has heard from one recently. */
   get leaderId(): NodeId {
-    return this.hasRecentLeader() ? this.leader : '';
+    return this.#core.hasRecentLeader() ? this.#core.leader : '';
   }
 
   get currentTerm(): number {
-    return this.term;
+    return this.#core.term;
   }
 
   get lastApplied(): number {
-    return this.appliedIndex;
+    return this.#applier.appliedIndex;
   }
 
   /** What the invariants in `../invariants` read. */
   inspect(): MemberState {
     return {
-      id: this.env.id,
+      id: this.#core.env.id,
       group: this,
       isLeader: this.isLeader,
-      members: this.members.latest,
-      term: this.term,
-      vote: this.vote,
-      isHardStateDurable: this.wal.hardStateDurable,
-      durableIndex: this.wal.durableIndex,
-      matchIndex: this.matchedIndex,
-      snapshotIndex: this.snapshot.index,
-      commitIndex: this.commitIndex,
-      appliedIndex: this.mayApply() ? this.appliedIndex : null,
+      members: this.#core.members.latest,
+      term: this.#core.term,
+      vote: this.#core.vote,
+      isHardStateDurable: this.#core.wal.hardStateDurable,
+      durableIndex: this.#core.wal.durableIndex,
+      matchIndex: this.#follower.matchIndex,
+      snapshotIndex: this.#applier.snapshot.index,
+      commitIndex: this.#core.commitIndex,
+      appliedIndex: this.#applier.mayApply() ? this.#applier.appliedIndex : null,
     };
-  }
-
-  /** For how much longer this node would serve reads without contacting a quorum, by its own clock. */
-  get leaseRemainingMs(): number {
-    return this.hasLease() ? this.leaseUntilMs - this.leaseClockMs() : 0;
   }
 
   /** For how much longer this node will deny its vote after hearing from a leader, by its own clock. */
   get stickinessRemainingMs(): number {
-    return this.leaderContactMs + this.config.electionMinMs - this.env.monotonic();
+    return this.#core.leaderContactMs + this.#core.config.electionMinMs - this.#core.env.monotonic();
   }
 
   role(): string {
-    if (this.state === 'pre-candidate') return 'candidate';
-    return this.state === 'starting' ? 'follower' : this.state;
+    if (this.#core.state === 'pre-candidate') return 'candidate';
+    return this.#core.state === 'starting' ? 'follower' : this.#core.state;
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
     return {
       role: this.role(),
-      term: this.term,
-      leader: this.leader === '' ? null : this.leader,
-      commitIndex: this.commitIndex,
-      appliedIndex: this.appliedIndex,
-      lastIndex: this.log.lastIndex,
-      durableIndex: this.wal.durableIndex,
-      snapshotIndex: this.snapshot.index,
-      members: this.members.latest.voters.join(' '),
+      term: this.#core.term,
+      leader: this.#core.leader === '' ? null : this.#core.leader,
+      commitIndex: this.#core.commitIndex,
+      appliedIndex: this.#applier.appliedIndex,
+      lastIndex: this.#core.log.lastIndex,
+      durableIndex: this.#core.wal.durableIndex,
+      snapshotIndex: this.#applier.snapshot.index,
+      members: this.#core.members.latest.voters.join(' '),
     };
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Membership changes and leadership transfer. A new node joins as a learner (thesis, section 4.2.1) and is
+ * Membership changes. A new node joins as a learner (thesis, section 4.2.1) and is
  * promoted to voter once it has caught up. Voters change by joint consensus (paper, section 6), one change at
  * a time. A new leader completes any change that its predecessor left unfinished.
  *
@@ -7,9 +7,11 @@
  * have a majority (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
 import type { NodeId } from '../../../src/index.ts';
-import { InstallSnapshot } from './install-snapshot.ts';
+import type { RaftCore } from './core.ts';
 import { isJoint, type Members, membersEntry } from './members.ts';
-import type { Progress } from './progress.ts';
+import type { Replication } from './replication.ts';
+import type { ProgressTracker } from './tracker.ts';
+import type { LeadershipTransfer } from './transfer.ts';
 
 /**
  * - `done`: the change is committed.
@@ -34,18 +36,33 @@ interface PendingChange extends MemberChange {
   readonly done: (outcome: ChangeOutcome) => void;
 }
 
-export abstract class Membership extends InstallSnapshot {
+export interface MembershipOptions {
+  readonly tracker: ProgressTracker;
+  readonly replication: Replication;
+  readonly transfer: LeadershipTransfer;
+}
+
+export class Membership {
+  readonly #core: RaftCore;
+  readonly #tracker: ProgressTracker;
+  readonly #replication: Replication;
+  readonly #transfer: LeadershipTransfer;
   #change: PendingChange | null = null;
-  /** The target of a pending leadership transfer, and the deadline for it to catch up. */
-  #transferee: { readonly id: NodeId; readonly untilMs: number } | null = null;
+
+  constructor(core: RaftCore, { tracker, replication, transfer }: MembershipOptions) {
+    this.#core = core;
+    this.#tracker = tracker;
+    this.#replication = replication;
+    this.#transfer = transfer;
+  }
 
   /** The committed configuration and its index, or null while a change is in progress. */
   stableMembers(): { readonly since: number; readonly members: Members } | null {
-    const members = this.members.latest;
-    const since = this.members.latestIndex;
+    const members = this.#core.members.latest;
+    const since = this.#core.members.latestIndex;
     // A dead learner never catches up, so waiting for one must not block its removal.
     const isWaiting = this.#change?.joins === true && members.learners.includes(this.#change.node);
-    return (this.#change !== null && !isWaiting) || isJoint(members) || since > this.commitIndex
+    return (this.#change !== null && !isWaiting) || isJoint(members) || since > this.#core.commitIndex
       ? null
       : { since, members };
   }
@@ -53,51 +70,46 @@ export abstract class Membership extends InstallSnapshot {
   /** Adds or removes a voter. One change runs at a time, and the last voter cannot be removed. */
   changeMember(change: MemberChange, done: (outcome: ChangeOutcome) => void): void {
     const { node, joins, since } = change;
-    const { voters } = this.members.latest;
+    const { voters } = this.#core.members.latest;
     const isLast = !joins && voters.length === 1 && voters[0] === node;
-    if (isLast || !this.isAllowedMember(node)) done('impossible');
-    else if (!this.hasCommittedInTerm() || this.stableMembers() === null) done('busy');
-    else if (since !== this.members.latestIndex) done('outdated');
+    if (isLast || !this.#core.isAllowedMember(node)) done('impossible');
+    else if (!this.#replication.hasCommittedInTerm() || this.stableMembers() === null) done('busy');
+    else if (since !== this.#core.members.latestIndex) done('outdated');
     else {
       this.#change?.done('deposed');
       this.#change = { ...change, done };
-      this.#advance();
+      this.advance();
     }
   }
 
-  protected override tryCommit(): void {
-    super.tryCommit();
-    this.#advance();
-  }
-
-  protected override onAccepted(follower: Progress, index: number): void {
-    super.onAccepted(follower, index);
-    if (this.#transferee?.id === follower.id) this.#trySendTimeoutNow(follower);
-    if (this.#change !== null || this.members.latest.learners.length > 0) this.#advance();
+  /** An acknowledgement may show that a learner has caught up. */
+  onAccepted(): void {
+    if (this.#change !== null || this.#core.members.latest.learners.length > 0) this.advance();
   }
 
   /** Proposes the next configuration once the previous one is committed. */
-  #advance(): void {
-    if (!this.hasCommittedInTerm() || this.members.latestIndex > this.commitIndex) return;
-    const members = this.members.latest;
+  advance(): void {
+    if (!this.#replication.hasCommittedInTerm() || this.#core.members.latestIndex > this.#core.commitIndex)
+      return;
+    const members = this.#core.members.latest;
     if (isJoint(members)) this.#propose({ ...members, outgoing: [] });
-    else if (!members.voters.includes(this.env.id)) this.#stepDownAfterRemoval();
+    else if (!members.voters.includes(this.#core.env.id)) this.#stepDownAfterRemoval();
     else if (this.#change !== null) this.#advanceChange(this.#change, members);
-    else this.#promote(members.learners.find((each) => this.hasCaughtUp(each)));
+    else this.#promote(members.learners.find((each) => this.#hasCaughtUp(each)));
   }
 
   /** Promotes a learner that has caught up, including one added by an earlier leader. */
   #promote(learner: NodeId | undefined): void {
-    if (learner === undefined || !this.hasCaughtUp(learner)) return;
-    const { voters, learners } = this.members.latest;
+    if (learner === undefined || !this.#hasCaughtUp(learner)) return;
+    const { voters, learners } = this.#core.members.latest;
     const others = learners.filter((each) => each !== learner);
     this.#propose({ voters: [...voters, learner], outgoing: voters, learners: others });
   }
 
   /** Demotes a voter to learner until it has caught up. Does nothing while another change is in progress. */
-  protected demote(node: NodeId): void {
-    const { voters, learners } = this.members.latest;
-    if (!this.hasCommittedInTerm() || this.stableMembers() === null) return;
+  demote(node: NodeId): void {
+    const { voters, learners } = this.#core.members.latest;
+    if (!this.#replication.hasCommittedInTerm() || this.stableMembers() === null) return;
     const rest = voters.filter((voter) => voter !== node);
     this.#propose({ voters: rest, outgoing: voters, learners: [...learners, node] });
   }
@@ -111,7 +123,7 @@ export abstract class Membership extends InstallSnapshot {
       const rest = voters.filter((voter) => voter !== node);
       // A voter with an empty log cannot vote. Wait until a majority of the remaining voters can.
       const eligible = rest.filter(
-        (voter) => voter === this.env.id || (this.followerOf(voter)?.match ?? 0) > 0,
+        (voter) => voter === this.#core.env.id || (this.#tracker.followerOf(voter)?.match ?? 0) > 0,
       );
       if (2 * eligible.length <= rest.length) return;
       const isVoter = rest.length < voters.length;
@@ -122,74 +134,32 @@ export abstract class Membership extends InstallSnapshot {
   }
 
   /** True if the learner is close enough to the commit index not to delay commits as a voter. */
-  protected hasCaughtUp(node: NodeId): boolean {
-    const match = this.followerOf(node)?.match ?? 0;
-    return match > 0 && match >= this.commitIndex - this.config.batchEntries;
+  #hasCaughtUp(node: NodeId): boolean {
+    const match = this.#tracker.followerOf(node)?.match ?? 0;
+    return match > 0 && match >= this.#core.commitIndex - this.#core.config.batchEntries;
   }
 
   #propose(members: Members): void {
     const { voters, outgoing, learners } = members;
+    if (voters.length === 0) this.#core.invariantViolated('a configuration would have no voters');
     const text = [voters, outgoing, learners].map((nodes) => nodes.join(',')).join('/');
-    this.env.log({ name: 'members-changed', term: this.term, members: text });
-    this.appendEntry(membersEntry(this.term, members));
+    this.#core.env.log({ name: 'members-changed', term: this.#core.term, members: text });
+    this.#core.appendEntry(membersEntry(this.#core.term, members));
   }
 
   /** A removed leader steps down once its removal is committed (paper, section 6). */
   #stepDownAfterRemoval(): void {
-    this.disableLease();
-    const transferee = this.#mostCaughtUpVoter();
-    if (transferee !== undefined) this.env.send(transferee.id, { kind: 'timeout-now', term: this.term });
+    this.#transfer.handOverNow();
     const change = this.#change;
     this.#change = null;
     change?.done('done');
-    this.leader = '';
-    this.becomeFollower();
+    this.#core.leader = '';
+    this.#core.becomeFollower();
   }
 
-  // ---- leadership transfer ----------------------------------------------------------------------
-
-  /**
-   * Starts a leadership transfer (thesis, section 3.10) to `to`, or to the most up-to-date voter. Returns
-   * false if this node is not the leader or the target is not a voter.
-   */
-  transferLeadership(to?: NodeId): boolean {
-    const transferee = to === undefined ? this.#mostCaughtUpVoter() : this.followerOf(to);
-    if (
-      this.state !== 'leader' ||
-      transferee === undefined ||
-      !this.members.latest.voters.includes(transferee.id)
-    )
-      return false;
-    this.#transferee = { id: transferee.id, untilMs: this.env.monotonic() + this.config.electionMaxMs };
-    this.#trySendTimeoutNow(transferee);
-    return true;
-  }
-
-  /** The leader rejects proposals during a transfer, so that the transferee can catch up. */
-  get isTransferringLeadership(): boolean {
-    if (this.#transferee !== null && this.#transferee.untilMs <= this.env.monotonic())
-      this.#transferee = null;
-    return this.#transferee !== null;
-  }
-
-  #trySendTimeoutNow(transferee: Progress): void {
-    if (!this.isTransferringLeadership || transferee.match < this.log.lastIndex) return;
-    this.disableLease();
-    this.env.log({ name: 'handed-over', term: this.term, to: transferee.id });
-    this.env.send(transferee.id, { kind: 'timeout-now', term: this.term });
-  }
-
-  #mostCaughtUpVoter(): Progress | undefined {
-    const { voters } = this.members.latest;
-    const eligible = this.followers.filter(({ id }) => voters.includes(id));
-    return eligible.sort((a, b) => b.match - a.match)[0];
-  }
-
-  protected override onLeadershipLost(): void {
-    super.onLeadershipLost();
+  onLeadershipLost(): void {
     const change = this.#change;
     this.#change = null;
-    this.#transferee = null;
     change?.done('deposed');
   }
 }

@@ -4,11 +4,14 @@
  * index. All waiting reads share one round; reads that arrive during it share the next.
  *
  * Lease reads (thesis, section 6.4.1) skip the round. A majority that confirmed a round grants no votes for
- * an election timeout (`Elections.hasRecentLeader`), so no other leader can commit in that time. This is safe
+ * an election timeout (`RaftCore.hasRecentLeader`), so no other leader can commit in that time. This is safe
  * as long as clock rates differ by at most `clockDriftRatio`. Leases use the monotonic clock, because the
  * wall clock can jump.
  */
-import { Replication } from './replication.ts';
+import type { Applier } from './apply.ts';
+import type { RaftCore } from './core.ts';
+import type { Replication } from './replication.ts';
+import type { ProgressTracker } from './tracker.ts';
 
 /** Called with true when the state machine can be read, or with false if leadership was lost. */
 export type ReadDone = (isReadable: boolean) => void;
@@ -18,7 +21,17 @@ interface Round {
   readonly startedMs: number;
 }
 
-export abstract class Reads extends Replication {
+export interface ReadsOptions {
+  readonly tracker: ProgressTracker;
+  readonly applier: Applier;
+  readonly replication: Replication;
+}
+
+export class Reads {
+  protected readonly core: RaftCore;
+  readonly #tracker: ProgressTracker;
+  readonly #applier: Applier;
+  readonly #replication: Replication;
   #waiting: ReadDone[] = [];
   /** The reads waiting on the round in flight, that round's number, and their read index. */
   #confirming: ReadDone[] = [];
@@ -26,71 +39,92 @@ export abstract class Reads extends Replication {
   #readIndex = 0;
   /** Rounds not yet confirmed by a quorum, oldest first. */
   #rounds: Round[] = [];
-  protected leaseUntilMs = Number.NEGATIVE_INFINITY;
+  #leaseUntilMs = Number.NEGATIVE_INFINITY;
   /** Set when a leadership transfer starts; disables lease reads for the rest of the term. */
   #isLeaseDisabled = false;
 
+  constructor(core: RaftCore, { tracker, applier, replication }: ReadsOptions) {
+    this.core = core;
+    this.#tracker = tracker;
+    this.#applier = applier;
+    this.#replication = replication;
+  }
+
   /** Calls back once the state machine reflects everything committed before this call. */
   read(done: ReadDone): void {
-    if (this.hasLease() && this.hasAppliedAll) done(true);
+    if (this.#hasLease() && this.#applier.hasAppliedAll) done(true);
     else this.#waiting.push(done);
   }
 
-  protected hasLease(): boolean {
-    if (!this.config.leaseReads || this.#isLeaseDisabled) return false;
-    return this.leaseClockMs() < this.leaseUntilMs && this.hasCommittedInTerm();
-  }
-
-  protected leaseClockMs(): number {
-    return this.env.monotonic();
-  }
-
-  protected override flush(): void {
-    if (this.#waiting.length > 0 && this.#confirming.length === 0 && this.hasCommittedInTerm())
+  flush(): void {
+    if (this.#waiting.length > 0 && this.#confirming.length === 0 && this.#replication.hasCommittedInTerm())
       this.#startReadIndex();
-    super.flush();
-  }
-
-  /**
-   * A new leader holds all committed entries, but does not know the commit index until it commits an entry in
-   * its own term (paper, section 8).
-   */
-  protected hasCommittedInTerm(): boolean {
-    return this.state === 'leader' && this.commitIndex >= this.termStartIndex;
   }
 
   #startReadIndex(): void {
     this.#confirming = this.#waiting;
     this.#waiting = [];
-    this.#readIndex = this.commitIndex;
-    this.startHeartbeatRound();
-    this.#readRound = this.round;
+    this.#readIndex = this.core.commitIndex;
+    this.#tracker.startHeartbeatRound();
+    this.#readRound = this.#tracker.round;
     this.onRoundConfirmed();
   }
 
-  protected override startHeartbeatRound(): void {
-    super.startHeartbeatRound();
-    this.#rounds.push({ number: this.round, startedMs: this.leaseClockMs() });
+  onRoundStarted(number: number): void {
+    this.#rounds.push({ number, startedMs: this.leaseClockMs() });
   }
 
-  protected override onRoundConfirmed(): void {
+  onRoundConfirmed(): void {
     this.#extendLease();
     if (this.#confirming.length === 0 || !this.isLeadershipConfirmed(this.#readRound)) return;
-    if (this.appliedIndex < this.#readIndex) return;
+    if (this.#applier.appliedIndex < this.#readIndex) return;
     const reads = this.#confirming;
     this.#confirming = [];
     for (const done of reads) done(true);
   }
 
-  protected override onBatchApplied(): void {
-    super.onBatchApplied();
+  onBatchApplied(): void {
     if (this.#confirming.length > 0) this.onRoundConfirmed();
   }
 
+  /** A quorum has replied to a heartbeat sent after the reads arrived. */
+  protected isLeadershipConfirmed(round: number): boolean {
+    return this.#tracker.confirmedRound() >= round;
+  }
+
+  onNewTerm(): void {
+    this.#rounds = [];
+    this.#leaseUntilMs = Number.NEGATIVE_INFINITY;
+    this.#isLeaseDisabled = false;
+  }
+
+  onLeadershipLost(): void {
+    const reads = [...this.#confirming, ...this.#waiting];
+    this.#confirming = [];
+    this.#waiting = [];
+    for (const done of reads) done(false);
+  }
+
+  // ---- the lease --------------------------------------------------------------------------------
+
+  #hasLease(): boolean {
+    if (!this.core.config.leaseReads || this.#isLeaseDisabled) return false;
+    return this.leaseClockMs() < this.#leaseUntilMs && this.#replication.hasCommittedInTerm();
+  }
+
+  /** For how much longer this node would serve reads without contacting a quorum, by its own clock. */
+  get leaseRemainingMs(): number {
+    return this.#hasLease() ? this.#leaseUntilMs - this.leaseClockMs() : 0;
+  }
+
+  protected leaseClockMs(): number {
+    return this.core.env.monotonic();
+  }
+
   #extendLease(): void {
-    const confirmed = this.confirmedRound();
+    const confirmed = this.#tracker.confirmedRound();
     while (this.#rounds.length > 0 && this.#rounds[0]!.number <= confirmed)
-      this.leaseUntilMs = this.leaseStartMs(this.#rounds.shift()!) + this.leaseMs();
+      this.#leaseUntilMs = this.leaseStartMs(this.#rounds.shift()!) + this.leaseMs();
   }
 
   /** A follower's promise starts when the heartbeat arrives, however long its reply then takes. */
@@ -100,31 +134,11 @@ export abstract class Reads extends Replication {
 
   /** The minimum election timeout, reduced by the allowed clock drift. */
   protected leaseMs(): number {
-    return this.config.electionMinMs * (1 - this.config.clockDriftRatio);
-  }
-
-  /** A quorum has replied to a heartbeat sent after the reads arrived. */
-  protected isLeadershipConfirmed(round: number): boolean {
-    return this.confirmedRound() >= round;
-  }
-
-  protected override onNewTerm(): void {
-    super.onNewTerm();
-    this.#rounds = [];
-    this.leaseUntilMs = Number.NEGATIVE_INFINITY;
-    this.#isLeaseDisabled = false;
+    return this.core.config.electionMinMs * (1 - this.core.config.clockDriftRatio);
   }
 
   /** The transferee can be elected before the lease expires, so reads must use ReadIndex from now on. */
-  protected disableLease(): void {
+  disableLease(): void {
     this.#isLeaseDisabled = true;
-  }
-
-  protected override onLeadershipLost(): void {
-    super.onLeadershipLost();
-    const reads = [...this.#confirming, ...this.#waiting];
-    this.#confirming = [];
-    this.#waiting = [];
-    for (const done of reads) done(false);
   }
 }
