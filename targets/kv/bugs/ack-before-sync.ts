@@ -2,12 +2,13 @@
 import type { Bug } from '../../../src/index.ts';
 import type { BatchAck } from '../eventual/messages.ts';
 import { Replica } from '../eventual/replica.ts';
+import { Streams } from '../eventual/streams.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class ConfirmedUnsynced extends Replica {
+class AckBeforeSync extends Streams {
   protected override acknowledgeBatch(from: number, ack: BatchAck): void {
-    this.send(from, ack);
+    this.core.send(from, ack);
   }
 }
 
@@ -21,7 +22,7 @@ const bug: Bug<Message> = {
   caughtBy: 'set-full',
   seeds: 100,
   soak: { workload: 'set', nemesis: 'power' },
-  program: (env) => new KvNode(env, (part) => new ConfirmedUnsynced(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { Streams: AckBeforeSync })),
 };
 
 export default bug;

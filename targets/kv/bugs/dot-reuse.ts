@@ -1,13 +1,13 @@
 /** A restarted node resets its sequence numbers. */
 import type { Bug } from '../../../src/index.ts';
 import { Replica } from '../eventual/replica.ts';
+import { Streams } from '../eventual/streams.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class ReusedSequenceNumbers extends Replica {
-  protected override onRecovered(): void {
-    this.latestSeq = 0;
-    this.ownLatestSeq = 0;
+class ReusedSequenceNumbers extends Streams {
+  override onRecovered(): void {
+    this.core.latestSeq = 0;
     super.onRecovered();
   }
 }
@@ -21,7 +21,7 @@ const bug: Bug<Message> = {
   caughtBy: 'siblings',
   seeds: 50,
   soak: { workload: 'siblings' },
-  program: (env) => new KvNode(env, (part) => new ReusedSequenceNumbers(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { Streams: ReusedSequenceNumbers })),
 };
 
 export default bug;

@@ -1,19 +1,23 @@
 /** A fallback node drops its hints when handoff starts, instead of when it completes. */
 import type { Bug } from '../../../src/index.ts';
+import { Handoff } from '../eventual/handoff.ts';
 import { Replica } from '../eventual/replica.ts';
+import { Streams } from '../eventual/streams.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class HintsDropped extends Replica {
+class SkipsUnreachableOwners extends Streams {
   /** An unreachable owner gets the write only through its fallback node. */
   protected override targetsOf(partition: number): readonly number[] {
     const targets = super.targetsOf(partition);
-    const hasFallbacks = targets.length > this.ring.ownersOf(partition).length;
-    return hasFallbacks ? targets.filter((node) => this.isAlive(node)) : targets;
+    const hasFallbacks = targets.length > this.core.ring.ownersOf(partition).length;
+    return hasFallbacks ? targets.filter((node) => this.core.isAlive(node)) : targets;
   }
+}
 
+class HintsDropped extends Handoff {
   protected override hasAll(node: number, position = 0): boolean {
-    return position > 0 ? this.isAlive(node) : super.hasAll(node);
+    return position > 0 ? this.core.isAlive(node) : super.hasAll(node);
   }
 }
 
@@ -27,7 +31,8 @@ const bug: Bug<Message> = {
   caughtBy: 'siblings',
   seeds: 50,
   soak: { workload: 'siblings', set: 'quorums=sloppy,antiEntropyMs=60000', nemesis: 'partition,kill' },
-  program: (env) => new KvNode(env, (part) => new HintsDropped(part)),
+  program: (env) =>
+    new KvNode(env, (part) => new Replica(part, { Streams: SkipsUnreachableOwners, Handoff: HintsDropped })),
 };
 
 export default bug;

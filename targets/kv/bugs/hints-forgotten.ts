@@ -1,12 +1,13 @@
 /** A peer is marked as in sync without running anti-entropy. */
 import type { Bug } from '../../../src/index.ts';
+import { AntiEntropy } from '../eventual/anti-entropy.ts';
 import { Replica } from '../eventual/replica.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class HintsForgotten extends Replica {
-  protected override startAntiEntropy(peer: number): void {
-    this.outbound[peer]!.isInSync = true;
+class HintsForgotten extends AntiEntropy {
+  override start(peer: number): void {
+    this.streams.outbound[peer]!.isInSync = true;
   }
 }
 
@@ -18,7 +19,7 @@ const bug: Bug<Message> = {
   caughtBy: 'siblings',
   seeds: 100,
   soak: { workload: 'siblings' },
-  program: (env) => new KvNode(env, (part) => new HintsForgotten(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { AntiEntropy: HintsForgotten })),
 };
 
 export default bug;

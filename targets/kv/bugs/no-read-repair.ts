@@ -1,10 +1,11 @@
 /** A read returns as soon as R replicas have responded, without read repair. */
 import type { Bug } from '../../../src/index.ts';
+import { Reads } from '../eventual/reads.ts';
 import { Replica } from '../eventual/replica.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class NoReadRepair extends Replica {
+class NoReadRepair extends Reads {
   protected override isRepaired(): boolean {
     return true;
   }
@@ -17,7 +18,7 @@ const bug: Bug<Message> = {
   caughtBy: 'set-full',
   seeds: 100,
   soak: { workload: 'set', nemesis: 'packet' },
-  program: (env) => new KvNode(env, (part) => new NoReadRepair(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { Reads: NoReadRepair })),
 };
 
 export default bug;

@@ -1,6 +1,7 @@
 /** A session token holds entries for only two nodes. */
 import type { Bug } from '../../../src/index.ts';
 import type { VersionVector } from '../../shared/version-vector.ts';
+import { ReplicaCore } from '../eventual/core.ts';
 import type { KeyState } from '../eventual/key-state.ts';
 import { Replica } from '../eventual/replica.ts';
 import type { Message } from '../messages.ts';
@@ -8,7 +9,7 @@ import { KvNode } from '../node.ts';
 
 const NODES_MAX = 2;
 
-class TokenForgetsANode extends Replica {
+class SessionTokenPruned extends ReplicaCore {
   protected override tokenAfter(token: VersionVector, state: KeyState): VersionVector {
     const full = super.tokenAfter(token, state);
     const kept = [...full].sort((a, b) => b - a).slice(0, NODES_MAX);
@@ -26,7 +27,7 @@ const bug: Bug<Message> = {
   caughtBy: 'sessions',
   seeds: 50,
   soak: { workload: 'causal' },
-  program: (env) => new KvNode(env, (part) => new TokenForgetsANode(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { ReplicaCore: SessionTokenPruned })),
 };
 
 export default bug;

@@ -1,26 +1,31 @@
 /** Staleness is computed as the difference between two nodes' wall clocks. */
 import type { Bug } from '../../../src/index.ts';
+import { BoundedStaleness } from '../eventual/bounded-staleness.ts';
 import type { Heartbeat } from '../eventual/messages.ts';
 import { Replica } from '../eventual/replica.ts';
+import { Streams } from '../eventual/streams.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 
-class StalenessByWallClock extends Replica {
-  /** For each peer, its wall-clock time when this node last had all of its writes. */
-  readonly #theirMs = new Map<number, number>();
-
-  protected override stamp(): number {
-    return Math.floor(this.env.now());
+class WallClockStamps extends Streams {
+  override stamp(): number {
+    return Math.floor(this.core.env.now());
   }
+}
 
-  protected override onHeartbeat(from: number, heartbeat: Heartbeat): void {
+class StalenessByWallClock extends BoundedStaleness {
+  /** For each peer, its wall-clock time when this node last had all of its writes. */
+  readonly #peerTimeMs = new Map<number, number>();
+
+  override onHeartbeat(from: number, heartbeat: Heartbeat): void {
     super.onHeartbeat(from, heartbeat);
-    if (this.inbound[from]!.watermark >= heartbeat.latest) this.#theirMs.set(from, heartbeat.stamp);
+    if (this.streams.inbound[from]!.watermark >= heartbeat.latest)
+      this.#peerTimeMs.set(from, heartbeat.stamp);
   }
 
   protected override freshMs(owner: number): number {
-    const ageMs = this.env.now() - (this.#theirMs.get(owner) ?? Number.NEGATIVE_INFINITY);
-    return this.env.monotonic() - ageMs;
+    const ageMs = this.core.env.now() - (this.#peerTimeMs.get(owner) ?? Number.NEGATIVE_INFINITY);
+    return this.core.env.monotonic() - ageMs;
   }
 }
 
@@ -35,7 +40,11 @@ const bug: Bug<Message> = {
   caughtBy: 'staleness',
   seeds: 50,
   soak: { workload: 'staleness', nemesis: 'clock,partition' },
-  program: (env) => new KvNode(env, (part) => new StalenessByWallClock(part)),
+  program: (env) =>
+    new KvNode(
+      env,
+      (part) => new Replica(part, { BoundedStaleness: StalenessByWallClock, Streams: WallClockStamps }),
+    ),
 };
 
 export default bug;

@@ -11,12 +11,12 @@ class TimedTombstoneGc extends Replica {
 
   protected override onTick(): void {
     super.onTick();
-    const nowMs = this.env.monotonic();
-    const deleted = [...this.store.tombstones.keys()];
+    const nowMs = this.core.env.monotonic();
+    const deleted = [...this.core.store.tombstones.keys()];
     for (const key of deleted) if (!this.#since.has(key)) this.#since.set(key, nowMs);
     const old = deleted.filter((key) => nowMs - this.#since.get(key)! > GRACE_MS);
     for (const key of old) this.#since.delete(key);
-    if (old.length > 0) this.purge(old);
+    if (old.length > 0) this.tombstoneGc.purge(old);
   }
 }
 

@@ -1,5 +1,6 @@
 /** Version vectors drop the entries of the nodes that wrote least recently. */
 import type { Bug } from '../../../src/index.ts';
+import { ReplicaCore } from '../eventual/core.ts';
 import type { KeyState } from '../eventual/key-state.ts';
 import { Replica } from '../eventual/replica.ts';
 import type { Message } from '../messages.ts';
@@ -7,7 +8,7 @@ import { KvNode } from '../node.ts';
 
 const NODES_MAX = 2;
 
-class VectorPruned extends Replica {
+class VectorPruned extends ReplicaCore {
   protected override merge(own: KeyState, other: KeyState): KeyState {
     const both = super.merge(own, other);
     return { ...both, seen: pruned(both.seen) };
@@ -28,7 +29,7 @@ const bug: Bug<Message> = {
   caughtBy: 'siblings',
   seeds: 50,
   soak: { workload: 'siblings' },
-  program: (env) => new KvNode(env, (part) => new VectorPruned(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { ReplicaCore: VectorPruned })),
 };
 
 export default bug;

@@ -1,11 +1,12 @@
 /** The session token is applied to reads but not to writes. */
 import type { Bug } from '../../../src/index.ts';
 import { Replica } from '../eventual/replica.ts';
+import { Writes } from '../eventual/writes.ts';
 import type { Message } from '../messages.ts';
 import { KvNode } from '../node.ts';
 import type { Request } from '../requests.ts';
 
-class WritesWithoutToken extends Replica {
+class WritesWithoutToken extends Writes {
   protected override write(request: Request): number {
     return super.write({ ...request, session: null });
   }
@@ -21,7 +22,7 @@ const bug: Bug<Message> = {
   caughtBy: 'causal',
   seeds: 50,
   soak: { workload: 'causal' },
-  program: (env) => new KvNode(env, (part) => new WritesWithoutToken(part)),
+  program: (env) => new KvNode(env, (part) => new Replica(part, { Writes: WritesWithoutToken })),
 };
 
 export default bug;

@@ -6,14 +6,14 @@
  * It repairs what replication streams cannot: gaps after a restart or a long outage, corrupted data, and
  * writes coordinated by a node that has left.
  */
-import { Writer } from '../../../src/index.ts';
+import { assert, Writer } from '../../../src/index.ts';
 import { REQUEST_TIMEOUT_MS } from '../settings.ts';
+import type { ReplicaCore } from './core.ts';
 import { UNWRITTEN } from './key-state.ts';
 import { LEAVES, PARTITIONS } from './merkle-tree.ts';
 import type { FetchKeys, Keys, Leaves, RepairAck, RepairData, Roots, SumAt } from './messages.ts';
 import { writeRecord } from './records.ts';
-import type { RingState } from './ring.ts';
-import { Sessions } from './sessions.ts';
+import type { Streams } from './streams.ts';
 
 /** One pass over all leaves, which may take several rounds. */
 interface Sweep {
@@ -40,39 +40,45 @@ interface Exchange {
 
 const PACKET_BYTES = 64 << 10;
 
-export abstract class AntiEntropy extends Sessions {
+export class AntiEntropy {
+  readonly #core: ReplicaCore;
+  protected readonly streams: Streams;
   /** Keyed by the peer's index. */
   readonly #exchanges = new Map<number, Exchange>();
   readonly #lastCompletedMs = new Map<number, number>();
   readonly #packet = new Writer();
 
-  protected override onTick(): void {
-    super.onTick();
-    const dueMs = this.env.monotonic() - this.settings.antiEntropyMs;
-    for (const peer of this.others) {
-      const { isInSync: isWhole, isBroken } = this.outbound[peer]!;
-      const isDue = !isWhole || (this.#lastCompletedMs.get(peer) ?? 0) <= dueMs;
-      if (isDue && !isBroken && this.isAlive(peer)) this.startAntiEntropy(peer);
+  constructor(core: ReplicaCore, streams: Streams) {
+    this.#core = core;
+    this.streams = streams;
+  }
+
+  onTick(): void {
+    const dueMs = this.#core.env.monotonic() - this.#core.settings.antiEntropyMs;
+    for (const peer of this.#core.others) {
+      const { isInSync, isBroken } = this.streams.outbound[peer]!;
+      const isDue = !isInSync || (this.#lastCompletedMs.get(peer) ?? 0) <= dueMs;
+      if (isDue && !isBroken && this.#core.isAlive(peer)) this.start(peer);
     }
   }
 
-  protected override changeRing(state: RingState, position: number): void {
-    super.changeRing(state, position);
+  onRingChanged(): void {
     this.#exchanges.clear();
   }
 
   /** Starts an exchange, unless one is in progress. */
-  protected startAntiEntropy(peer: number): void {
+  start(peer: number): void {
     const known = this.#exchanges.get(peer);
-    if (known !== undefined && this.env.monotonic() - known.startedMs < REQUEST_TIMEOUT_MS) return;
-    const { start } = this.outbound[peer]!;
-    const { position } = this.journal;
+    if (known !== undefined && this.#core.env.monotonic() - known.startedMs < REQUEST_TIMEOUT_MS) return;
+    const { start } = this.streams.outbound[peer]!;
+    const { position } = this.#core.journal;
     this.#startRound(peer, known?.sweep.start === start ? known.sweep : { start, position, firstLeaf: 0 });
   }
 
   #startRound(peer: number, sweep: Sweep): void {
-    const round = this.nextId();
-    const startedMs = this.env.monotonic();
+    assert(peer !== this.#core.self, 'anti-entropy needs another node');
+    const round = this.#core.nextId();
+    const startedMs = this.#core.env.monotonic();
     this.#exchanges.set(peer, {
       sweep,
       round,
@@ -83,29 +89,30 @@ export abstract class AntiEntropy extends Sessions {
     });
     const sums: SumAt[] = [];
     for (let partition = Math.floor(sweep.firstLeaf / LEAVES); partition < PARTITIONS; partition++) {
-      if (this.ring.owns(peer, partition)) sums.push({ at: partition, ...this.store.sumOf(partition) });
+      if (this.#core.ring.owns(peer, partition))
+        sums.push({ at: partition, ...this.#core.store.sumOf(partition) });
     }
-    this.send(peer, { kind: 'roots', round, sums });
+    this.#core.send(peer, { kind: 'roots', round, sums });
   }
 
-  protected onRoots(from: number, { round, sums }: Roots): void {
+  onRoots(from: number, { round, sums }: Roots): void {
     const differs = ({ at, low, high }: SumAt) => {
-      const own = this.store.sumOf(at);
+      const own = this.#core.store.sumOf(at);
       return own.low !== low || own.high !== high;
     };
     const partitions = sums.filter(differs).map(({ at }) => at);
     const leaves: SumAt[] = [];
     for (const partition of partitions) {
       for (let at = partition * LEAVES; at < (partition + 1) * LEAVES; at++) {
-        const leaf = this.store.leafAt(at);
+        const leaf = this.#core.store.leafAt(at);
         if (leaf !== undefined) leaves.push({ at, low: leaf.low, high: leaf.high });
       }
     }
     // The peer relies on matching data being durable here, so reply only after an fsync.
-    this.sendWhenDurable(from, { kind: 'leaves', round, partitions, sums: leaves });
+    this.#core.sendWhenDurable(from, { kind: 'leaves', round, partitions, sums: leaves });
   }
 
-  protected onLeaves(from: number, { round, partitions, sums }: Leaves): void {
+  onLeaves(from: number, { round, partitions, sums }: Leaves): void {
     const exchange = this.#exchanges.get(from);
     if (exchange?.round !== round || exchange.offered !== null) return;
     const others = new Map(sums.map((sum) => [sum.at, sum]));
@@ -114,44 +121,44 @@ export abstract class AntiEntropy extends Sessions {
     for (const partition of partitions) {
       const first = Math.max(partition * LEAVES, exchange.sweep.firstLeaf);
       for (let at = first; at < (partition + 1) * LEAVES; at++) {
-        const leaf = this.store.leafAt(at);
+        const leaf = this.#core.store.leafAt(at);
         const other = others.get(at);
         if (leaf === undefined || (leaf.low === (other?.low ?? 0) && leaf.high === (other?.high ?? 0)))
           continue;
-        if (offered.length >= this.settings.antiEntropyKeys) exchange.nextLeaf ??= at;
+        if (offered.length >= this.#core.settings.antiEntropyKeys) exchange.nextLeaf ??= at;
         else {
           leaves.push(at);
-          offered.push(...this.store.keysAt(at));
+          offered.push(...this.#core.store.keysAt(at));
         }
       }
     }
     exchange.offered = offered;
     if (offered.length === 0) this.#endIfDone(from, exchange);
     else
-      this.send(from, {
+      this.#core.send(from, {
         kind: 'keys',
         round,
         leaves,
-        digests: leaves.flatMap((at) => this.store.digestsAt(at)),
+        digests: leaves.flatMap((at) => this.#core.store.digestsAt(at)),
       });
   }
 
-  protected onKeys(from: number, { round, leaves, digests }: Keys): void {
+  onKeys(from: number, { round, leaves, digests }: Keys): void {
     const own = new Map<number, number>();
     for (const at of leaves) {
-      for (const { low, high } of this.store.digestsAt(at)) own.set(low, high);
+      for (const { low, high } of this.#core.store.digestsAt(at)) own.set(low, high);
     }
     const keys = digests.flatMap(({ low, high }, i) => (own.get(low) === high ? [] : i));
-    this.sendWhenDurable(from, { kind: 'fetch-keys', round, keys });
+    this.#core.sendWhenDurable(from, { kind: 'fetch-keys', round, keys });
   }
 
-  protected onFetchKeys(from: number, { round, keys }: FetchKeys): void {
+  onFetchKeys(from: number, { round, keys }: FetchKeys): void {
     const exchange = this.#exchanges.get(from);
     // Ignore a duplicate reply.
     if (exchange?.round !== round || !exchange.offered?.length) return;
     for (const each of keys) {
       const key = exchange.offered[each]!;
-      const state = this.store.stateOf(key);
+      const state = this.#core.store.stateOf(key);
       // Do not resurrect a key that was purged in the meantime.
       if (state === UNWRITTEN) continue;
       writeRecord(key, state, this.#packet);
@@ -164,18 +171,18 @@ export abstract class AntiEntropy extends Sessions {
 
   #sendPacket(to: number, { round, unacknowledged }: Exchange): void {
     if (this.#packet.length === 0) return;
-    const packet = this.nextId();
+    const packet = this.#core.nextId();
     unacknowledged.add(packet);
-    this.sendWhenDurable(to, { kind: 'repair-data', round, packet, records: this.#packet.bytesCopy() });
+    this.#core.sendWhenDurable(to, { kind: 'repair-data', round, packet, records: this.#packet.bytesCopy() });
     this.#packet.clear();
   }
 
-  protected onRepairData(from: number, { round, packet, records }: RepairData): void {
-    this.logAndMerge(records);
-    this.sendWhenDurable(from, { kind: 'repair-ack', round, packet });
+  onRepairData(from: number, { round, packet, records }: RepairData): void {
+    this.#core.logAndMerge(records);
+    this.#core.sendWhenDurable(from, { kind: 'repair-ack', round, packet });
   }
 
-  protected onRepairAck(from: number, { round, packet }: RepairAck): void {
+  onRepairAck(from: number, { round, packet }: RepairAck): void {
     const exchange = this.#exchanges.get(from);
     if (exchange?.round !== round) return;
     exchange.unacknowledged.delete(packet);
@@ -189,8 +196,8 @@ export abstract class AntiEntropy extends Sessions {
       this.#startRound(peer, { ...sweep, firstLeaf: nextLeaf });
       return;
     }
-    this.#lastCompletedMs.set(peer, this.env.monotonic());
-    const stream = this.outbound[peer]!;
+    this.#lastCompletedMs.set(peer, this.#core.env.monotonic());
+    const stream = this.streams.outbound[peer]!;
     if (stream.start !== sweep.start) return;
     stream.isInSync = true;
     stream.comparedAt = sweep.position;

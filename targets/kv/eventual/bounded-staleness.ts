@@ -9,51 +9,59 @@
  */
 import { covers } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
-import type { Requester } from './core.ts';
+import type { ReplicaCore } from './core.ts';
 import type { Heartbeat } from './messages.ts';
 import { MAJORITY } from './quorum.ts';
-import { type PendingRead, Reads } from './reads.ts';
-import type { RingState } from './ring.ts';
+import type { PendingRead } from './reads.ts';
+import type { Streams } from './streams.ts';
 
 /** Safety margin: no monotonic clock may run slower than this fraction of real time. */
 const CLOCK_RATIO = 0.9;
 
-export abstract class BoundedStaleness extends Reads {
+export class BoundedStaleness {
+  protected readonly core: ReplicaCore;
+  protected readonly streams: Streams;
   /** For each node, the latest local time at which this node had all of its writes. */
-  readonly #freshMs: number[] = this.env.nodes.map(() => Number.NEGATIVE_INFINITY);
+  readonly #freshMs: number[];
 
-  protected override onRead(requester: Requester, request: Request): void {
+  constructor(core: ReplicaCore, streams: Streams) {
+    this.core = core;
+    this.streams = streams;
+    this.#freshMs = core.env.nodes.map(() => Number.NEGATIVE_INFINITY);
+  }
+
+  /** The request, raised to a quorum read if a local read could exceed its staleness bound. */
+  withinBound(request: Request): Request {
     const { staleMs, key } = request;
     const canReadLocally =
-      staleMs === null || (this.store.isOnQuorum(key) && this.#isFresh(key, CLOCK_RATIO * staleMs));
-    super.onRead(requester, canReadLocally ? request : { ...request, replicas: MAJORITY });
+      staleMs === null || (this.core.store.isOnQuorum(key) && this.#isFresh(key, CLOCK_RATIO * staleMs));
+    return canReadLocally ? request : { ...request, replicas: MAJORITY };
   }
 
   #isFresh(key: string, staleMs: number): boolean {
-    const startedMs = this.env.monotonic() - staleMs;
-    const owners = this.ring.ownersOf(this.store.partitionOf(key));
-    return owners.every((owner) => owner === this.self || this.freshMs(owner) >= startedMs);
+    const startedMs = this.core.env.monotonic() - staleMs;
+    const owners = this.core.ring.ownersOf(this.core.store.partitionOf(key));
+    return owners.every((owner) => owner === this.core.self || this.freshMs(owner) >= startedMs);
   }
 
   protected freshMs(owner: number): number {
     return this.#freshMs[owner]!;
   }
 
-  protected override onQuorumRead({ request: { key, replicas }, result: shown }: PendingRead): void {
-    if (replicas === MAJORITY && covers(shown!.seen, this.store.seenOf(key))) this.store.markOnQuorum(key);
+  onQuorumRead({ request: { key, replicas }, result }: PendingRead): void {
+    if (replicas === MAJORITY && covers(result!.seen, this.core.store.seenOf(key)))
+      this.core.store.markOnQuorum(key);
   }
 
-  protected override onHeartbeat(from: number, heartbeat: Heartbeat): void {
-    super.onHeartbeat(from, heartbeat);
-    const ageMs = this.stamp() - heartbeat.echo;
-    const nowMs = this.env.monotonic();
-    if (this.inbound[from]!.watermark >= heartbeat.latest && ageMs >= 0 && ageMs <= nowMs)
+  onHeartbeat(from: number, heartbeat: Heartbeat): void {
+    const ageMs = this.streams.stamp() - heartbeat.echo;
+    const nowMs = this.core.env.monotonic();
+    if (this.streams.inbound[from]!.watermark >= heartbeat.latest && ageMs >= 0 && ageMs <= nowMs)
       this.#freshMs[from] = Math.max(this.#freshMs[from]!, Math.floor(nowMs) - ageMs);
   }
 
   /** A ring change can add owners, and keys that this node did not replicate before. */
-  protected override changeRing(state: RingState, position: number): void {
-    super.changeRing(state, position);
+  onRingChanged(): void {
     this.#freshMs.fill(Number.NEGATIVE_INFINITY);
   }
 }

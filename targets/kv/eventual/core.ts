@@ -1,18 +1,19 @@
 /**
- * What all parts of a replica share: the ring, merging of key states, failure detection, and messaging. Every
- * event-loop turn ends with `endTurn`, which starts an fsync and sends one batched message per destination.
+ * What all components of a replica share: the store and its journal, the ring, merging of key states, failure
+ * detection, and messaging. `replica.ts` lists the components.
  */
-import { type Env, type NodeId, type Reader, Writer } from '../../../src/index.ts';
+import { assert, type DurableState, type Env, type NodeId, type Reader, Writer } from '../../../src/index.ts';
 import { Outbox } from '../../shared/outbox.ts';
 import { covers, joined, latestIn, type VersionVector } from '../../shared/version-vector.ts';
 import type { Message } from '../messages.ts';
 import type { Reply, Request } from '../requests.ts';
-import { FAILURE_TIMEOUT_MS, HEARTBEAT_MS } from '../settings.ts';
-import { Durable, RECORD } from './durable.ts';
+import { FAILURE_TIMEOUT_MS, type KvSettings, settingsOf } from '../settings.ts';
+import { RECORD, ReplicaStorage, type StorageOwner } from './durable.ts';
 import { type KeyState, merged, UNWRITTEN } from './key-state.ts';
 import type { PeerItem } from './messages.ts';
 import { RecordView, writeRecord } from './records.ts';
 import { NO_RING, Ring, type RingState, ringState } from './ring.ts';
+import type { Store } from './store.ts';
 
 /** Request ids start at a random value below this. */
 const ID_RANGE = 0x8000_0000;
@@ -24,66 +25,91 @@ export interface Requester {
   readonly via: number;
 }
 
-export abstract class Core extends Durable {
+/** What the core reports to the other components. */
+export interface CoreEvents extends Pick<StorageOwner, 'writeHeader' | 'readHeader'> {
+  /** Also called during journal replay. */
+  onRingChanged(before: Ring, position: number): void;
+  /** A remote key state contained something new. */
+  onMerged(record: RecordView): void;
+  /** Redoes a journal record that another component wrote. */
+  recoverRecord(kind: number, from: Reader, position: number): void;
+}
+
+export class ReplicaCore implements StorageOwner {
+  readonly env: Env<Message>;
+  readonly settings: KvSettings;
+  readonly storage: ReplicaStorage;
+  readonly store: Store;
+  readonly journal: DurableState;
   /** This node's index in `env.nodes`. */
-  protected readonly self: number;
+  readonly self: number;
   /** The indexes of all other nodes. */
-  protected readonly others: readonly number[];
-  protected ring: Ring;
-  protected readonly peers: Outbox<PeerItem>;
-  protected readonly replies: Outbox<Reply>;
-  /** When each node was last heard from. */
-  protected readonly lastContactMs: number[];
+  readonly others: readonly number[];
+  ring: Ring;
   /** The highest sequence number that this node has assigned or seen: a Lamport clock. */
-  protected latestSeq = 0;
+  latestSeq = 0;
+  readonly #events: CoreEvents;
+  readonly #peers: Outbox<PeerItem>;
+  readonly #replies: Outbox<Reply>;
+  /** When each node was last heard from. */
+  readonly #lastContactMs: number[];
   readonly #record = new RecordView();
   readonly #merged = new RecordView();
   readonly #writer = new Writer(256);
   #lastId: number;
 
-  constructor(env: Env<Message>) {
-    super(env);
+  constructor(env: Env<Message>, events: CoreEvents) {
+    this.env = env;
+    this.settings = settingsOf(env);
+    this.storage = new ReplicaStorage(env, this);
+    this.store = this.storage.store;
+    this.journal = this.storage.journal;
+    this.#events = events;
     this.#lastId = env.random.int(ID_RANGE);
     this.self = env.nodes.indexOf(env.id);
     this.others = env.peers.map((peer) => env.nodes.indexOf(peer));
-    this.lastContactMs = env.nodes.map(() => Number.NEGATIVE_INFINITY);
-    this.ring = this.ringOf(NO_RING);
-    this.peers = new Outbox((to, items) => env.send(to, { kind: 'eventual', epoch: this.ring.epoch, items }));
-    this.replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
+    this.#lastContactMs = env.nodes.map(() => Number.NEGATIVE_INFINITY);
+    this.ring = this.#ringOf(NO_RING);
+    this.#peers = new Outbox((to, items) =>
+      env.send(to, { kind: 'eventual', epoch: this.ring.epoch, items }),
+    );
+    this.#replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
   }
 
-  protected override onRecovered(): void {
-    this.#tick();
+  get isRunning(): boolean {
+    return this.storage.isRunning;
   }
 
-  readonly #tick = (): void => {
+  /** Starts an fsync, and sends one batched message per destination. */
+  flush(): void {
+    if (this.isRunning) this.journal.flush();
     if (!this.isRunning) return;
-    this.onTick();
-    this.env.after(HEARTBEAT_MS, this.#tick);
-  };
-
-  /** Called every `HEARTBEAT_MS`. Subclasses send heartbeats and check timeouts. */
-  protected onTick(): void {}
-
-  override endTurn(): void {
-    super.endTurn();
-    if (!this.isRunning) return;
-    this.peers.flush(this.journal.durable);
-    this.replies.flush(this.journal.durable);
+    this.#peers.flush(this.journal.durable);
+    this.#replies.flush(this.journal.durable);
   }
 
-  protected override writeHeader(to: Writer): void {
+  // ---- recovery ---------------------------------------------------------------------------------
+
+  recoverRecord(kind: number, from: Reader, position: number): void {
+    if (kind === RECORD.states) this.mergeRecords(from.rest(), position);
+    else if (kind === RECORD.ring) this.#changeRing(ringState.decode(from), position);
+    else this.#events.recoverRecord(kind, from, position);
+  }
+
+  writeHeader(to: Writer): void {
     ringState.encode(this.ring.state, to.varint(this.latestSeq));
+    this.#events.writeHeader(to);
   }
 
-  protected override readHeader(from: Reader): void {
+  readHeader(from: Reader): void {
     this.latestSeq = Math.max(this.latestSeq, from.varint());
-    this.ring = this.ringOf(ringState.decode(from));
+    this.ring = this.#ringOf(ringState.decode(from));
+    this.#events.readHeader(from);
   }
 
   // ---- the ring ---------------------------------------------------------------------------------
 
-  protected ringOf(state: RingState): Ring {
+  #ringOf(state: RingState): Ring {
     return new Ring(state, { nodes: this.env.nodes, replicas: this.settings.replicas });
   }
 
@@ -91,25 +117,21 @@ export abstract class Core extends Durable {
   adopt(state: RingState): void {
     if (!this.isRunning || state.epoch <= this.ring.epoch) return;
     ringState.encode(state, this.journal.record().u8(RECORD.ring));
-    this.changeRing(state, this.journal.position);
+    this.#changeRing(state, this.journal.position);
     const names = state.members.map(({ node, phase }) =>
       phase === 'member' ? this.env.nodes[node] : `${this.env.nodes[node]} (${phase})`,
     );
     this.env.log({ name: 'ring-changed', epoch: state.epoch, members: names.join(', ') });
   }
 
-  /** Also called during journal replay. */
-  protected changeRing(state: RingState, _position: number): void {
-    this.ring = this.ringOf(state);
-  }
-
-  protected override recoverRecord(kind: number, from: Reader, position: number): void {
-    if (kind === RECORD.ring) this.changeRing(ringState.decode(from), position);
-    else super.recoverRecord(kind, from, position);
+  #changeRing(state: RingState, position: number): void {
+    const before = this.ring;
+    this.ring = this.#ringOf(state);
+    this.#events.onRingChanged(before, position);
   }
 
   /** This node's id in version vectors, or -1 if it is not a member. */
-  protected get replicaId(): number {
+  get replicaId(): number {
     return this.ring.memberAt(this.self)?.replicaId ?? -1;
   }
 
@@ -120,13 +142,13 @@ export abstract class Core extends Durable {
     return merged(own, other);
   }
 
-  /** Merges a remote key state into the store. Returns false if it contained nothing new. */
-  protected mergeRecord(record: RecordView, position: number): boolean {
+  /** Merges a remote key state into the store. */
+  #mergeRecord(record: RecordView, position: number): void {
     const own = this.store.seenOf(record);
-    if (covers(own, record.seen)) return false;
+    if (covers(own, record.seen)) return;
     this.latestSeq = Math.max(this.latestSeq, latestIn(record.seen));
     this.store.set(covers(record.seen, own) ? record : this.#mergedWithOwn(record), position);
-    return true;
+    this.#events.onMerged(record);
   }
 
   #mergedWithOwn(record: RecordView): RecordView {
@@ -135,58 +157,62 @@ export abstract class Core extends Durable {
     return this.#merged.at(this.recordOf(key, both), 0);
   }
 
-  protected recordOf(key: string, state: KeyState): Uint8Array {
+  recordOf(key: string, state: KeyState): Uint8Array {
     writeRecord(key, state, this.#writer.clear());
     return this.#writer.bytesCopy();
   }
 
   /** Appends the records to the journal unchanged, and merges them. */
-  protected logAndMerge(records: Uint8Array): void {
+  logAndMerge(records: Uint8Array): void {
     this.journal.record().u8(RECORD.states).raw(records);
     this.mergeRecords(records, this.journal.position);
   }
 
-  protected override mergeRecords(records: Uint8Array, position: number): void {
+  mergeRecords(records: Uint8Array, position: number): void {
     const record = this.#record;
     for (let start = 0; start < records.length; start = record.end)
-      this.mergeRecord(record.at(records, start), position);
+      this.#mergeRecord(record.at(records, start), position);
   }
 
   // ---- peers ------------------------------------------------------------------------------------
 
   /** Ids start at a random value, so that a late reply cannot match a request made after a restart. */
-  protected nextId(): number {
+  nextId(): number {
     return ++this.#lastId;
   }
 
-  protected recordContact(from: number): void {
-    this.lastContactMs[from] = this.env.monotonic();
+  recordContact(from: number): void {
+    this.#lastContactMs[from] = this.env.monotonic();
   }
 
   /** The failure detector: true if the node was heard from recently. */
-  protected isAlive(node: number): boolean {
-    return node === this.self || this.env.monotonic() - this.lastContactMs[node]! <= FAILURE_TIMEOUT_MS;
+  isAlive(node: number): boolean {
+    return node === this.self || this.env.monotonic() - this.#lastContactMs[node]! <= FAILURE_TIMEOUT_MS;
   }
 
   // ---- sending ----------------------------------------------------------------------------------
 
   /** Sends once the journal is durable up to `position`. */
-  protected send(to: number, item: PeerItem, position = 0): void {
-    this.peers.add(this.env.nodes[to]!, item, position);
+  send(to: number, item: PeerItem, position = 0): void {
+    assert(
+      position <= this.journal.position,
+      'a message waits for a journal position that was never written',
+    );
+    this.#peers.add(this.env.nodes[to]!, item, position);
   }
 
   /** Sends once everything written so far is durable. */
-  protected sendWhenDurable(to: number, item: PeerItem): void {
+  sendWhenDurable(to: number, item: PeerItem): void {
     this.send(to, item, this.journal.position);
   }
 
   /** The reply waits until the journal is durable up to `position`. */
-  protected respond(requester: Requester, { id, session }: Request, state: KeyState, position = 0): void {
+  respond(requester: Requester, { id, session }: Request, state: KeyState, position = 0): void {
     const next = session === null ? null : this.tokenAfter(session, state);
     this.reply(requester, { id, status: 'ok', state, session: next }, position);
   }
 
-  protected fail(requester: Requester, { id }: Request, status: 'unavailable' | 'unknown'): void {
+  fail(requester: Requester, { id }: Request, status: 'unavailable' | 'unknown'): void {
     this.reply(requester, { id, status, state: UNWRITTEN, session: null });
   }
 
@@ -195,9 +221,9 @@ export abstract class Core extends Durable {
     return siblings.reduce((all, { dependencies }) => joined(all, dependencies), joined(token, seen));
   }
 
-  protected reply({ client, via }: Requester, reply: Reply, position = 0): void {
+  reply({ client, via }: Requester, reply: Reply, position = 0): void {
     if (via !== this.self)
-      this.peers.add(this.env.nodes[via]!, { kind: 'forward-reply', client, reply }, position);
-    else this.replies.add(client, reply, position);
+      this.#peers.add(this.env.nodes[via]!, { kind: 'forward-reply', client, reply }, position);
+    else this.#replies.add(client, reply, position);
   }
 }

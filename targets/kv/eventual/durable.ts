@@ -1,11 +1,6 @@
 /**
  * A replica's persistent state. Every change is a journal record, and periodic checkpoints replace the older
  * records.
- *
- * This is the base class. A replica is one object built from a chain of subclasses:
- *
- *   Durable → Core → Streams → Writes → Reads → BoundedStaleness → Sessions → AntiEntropy
- *   → TombstoneGc → Handoff → Replica
  */
 import {
   type Capture,
@@ -17,7 +12,7 @@ import {
   Writer,
 } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
-import { type KvSettings, settingsOf } from '../settings.ts';
+import { settingsOf } from '../settings.ts';
 import { PART, Snapshot } from './snapshot.ts';
 import { ONE_KEY, Store } from './store.ts';
 
@@ -37,33 +32,42 @@ export const RECORD = {
   purged: 5,
 } as const;
 
-export abstract class Durable implements StateOwner {
-  protected readonly env: Env<Message>;
-  protected readonly settings: KvSettings;
-  protected readonly store = new Store();
-  protected readonly journal: DurableState;
-  protected isRunning = false;
-  readonly #reader = new Reader(new Uint8Array(0));
+/** Interprets what is read back from the disk, and supplies the state other than the keys. */
+export interface StorageOwner {
+  /** Redoes the change that a journal record describes. */
+  recoverRecord(kind: number, from: Reader, position: number): void;
+  /** Merges key states into the store. */
+  mergeRecords(records: Uint8Array, position: number): void;
+  writeHeader(to: Writer): void;
+  readHeader(from: Reader): void;
+}
 
-  constructor(env: Env<Message>) {
-    this.env = env;
-    this.settings = settingsOf(env);
-    const { segmentBytes } = this.settings;
+export class ReplicaStorage implements StateOwner {
+  readonly store = new Store();
+  readonly journal: DurableState;
+  readonly #env: Env<Message>;
+  readonly #owner: StorageOwner;
+  readonly #reader = new Reader(new Uint8Array(0));
+  #isRunning = false;
+
+  constructor(env: Env<Message>, owner: StorageOwner) {
+    this.#env = env;
+    this.#owner = owner;
+    const { segmentBytes } = settingsOf(env);
     this.journal = new DurableState(env, { name: 'eventual', segmentBytes, owner: this });
   }
 
-  start(): void {
-    this.journal.recover(() => {
-      this.isRunning = true;
-      this.env.log({ name: 'recovered', keys: this.store.size });
-      this.onRecovered();
-    });
+  /** True from the end of recovery until a disk error. */
+  get isRunning(): boolean {
+    return this.#isRunning;
   }
 
-  protected abstract onRecovered(): void;
-
-  endTurn(): void {
-    if (this.isRunning) this.journal.flush();
+  recover(done: () => void): void {
+    this.journal.recover(() => {
+      this.#isRunning = true;
+      this.#env.log({ name: 'recovered', keys: this.store.size });
+      done();
+    });
   }
 
   /** Nothing to do: messages waiting for the fsync are sent at the end of the turn. */
@@ -71,42 +75,28 @@ export abstract class Durable implements StateOwner {
 
   /** Fail-stop: the node sends nothing more. A restart recovers whatever reached the disk. */
   onDiskError(operation: string, error: DiskError): void {
-    this.env.log({ name: 'disk-failed', operation, error });
-    this.isRunning = false;
+    this.#env.log({ name: 'disk-failed', operation, error });
+    this.#isRunning = false;
   }
-
-  // ---- journal replay ---------------------------------------------------------------------------
 
   readRecord(from: Reader, position: number): void {
-    this.recoverRecord(from.u8(), from, position);
+    this.#owner.recoverRecord(from.u8(), from, position);
   }
-
-  /** Redoes the change that the record describes. */
-  protected recoverRecord(_kind: number, from: Reader, position: number): void {
-    this.mergeRecords(from.rest(), position);
-  }
-
-  /** Merges key states into the store. */
-  protected abstract mergeRecords(records: Uint8Array, position: number): void;
 
   // ---- checkpoints ------------------------------------------------------------------------------
 
-  /** Writes the subclasses' state other than the keys. */
-  protected abstract writeHeader(to: Writer): void;
-  protected abstract readHeader(from: Reader): void;
-
   capture(since: number): Capture {
     const header = new Writer(256).u8(PART.header);
-    this.writeHeader(header);
+    this.#owner.writeHeader(header);
     return new Snapshot(this.store, { header: header.bytesCopy(), since });
   }
 
   restore(part: Uint8Array): void {
     const from = this.#reader.reset(part);
     const kind = from.u8();
-    if (kind === PART.header) this.readHeader(from);
+    if (kind === PART.header) this.#owner.readHeader(from);
     else if (kind === PART.removals) this.#restoreRemovals(from);
-    else this.mergeRecords(part.subarray(from.offset), 0);
+    else this.#owner.mergeRecords(part.subarray(from.offset), 0);
   }
 
   #restoreRemovals(from: Reader): void {

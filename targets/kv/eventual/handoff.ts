@@ -4,31 +4,44 @@
  * own runs anti-entropy with the owners, and drops the keys only when all owners have them.
  */
 import type { Reader } from '../../../src/index.ts';
+import type { AntiEntropy } from './anti-entropy.ts';
+import type { ReplicaCore } from './core.ts';
 import { RECORD } from './durable.ts';
 import { PARTITIONS } from './merkle-tree.ts';
 import { isQuorum, MAJORITY } from './quorum.ts';
-import type { RingState } from './ring.ts';
+import type { Ring } from './ring.ts';
 import type { RingStep } from './ring-machine.ts';
-import { TombstoneGc } from './tombstone-gc.ts';
+import type { Streams } from './streams.ts';
 
-export abstract class Handoff extends TombstoneGc {
+export class Handoff {
+  protected readonly core: ReplicaCore;
+  readonly #streams: Streams;
+  readonly #antiEntropy: AntiEntropy;
+
+  constructor(core: ReplicaCore, streams: Streams, antiEntropy: AntiEntropy) {
+    this.core = core;
+    this.#streams = streams;
+    this.#antiEntropy = antiEntropy;
+  }
+
   /** The membership step that this node is ready to propose, if any. */
   nextStep(): RingStep | null {
-    const { epoch, state } = this.ring;
-    const step = { node: this.self, epoch };
-    if (this.ring.memberAt(this.self)?.phase === 'emptying')
+    const { epoch, state } = this.core.ring;
+    const step = { node: this.core.self, epoch };
+    if (this.core.ring.memberAt(this.core.self)?.phase === 'emptying')
       return this.#isDrained() ? { f: 'empty', ...step } : null;
-    const isGainer = !state.ready.includes(this.self) && this.ring.gainers().includes(this.self);
-    return isGainer && this.isReady() ? { f: 'ready', ...step } : null;
+    const isGainer =
+      !state.ready.includes(this.core.self) && this.core.ring.gainers().includes(this.core.self);
+    return isGainer && this.#isReady() ? { f: 'ready', ...step } : null;
   }
 
   /** True if this node has received all partitions that it gains. */
-  protected isReady(): boolean {
-    const { epoch } = this.ring;
+  #isReady(): boolean {
+    const { epoch } = this.core.ring;
     for (let partition = 0; partition < PARTITIONS; partition++) {
-      if (!this.ring.gains(this.self, partition)) continue;
-      const coordinators = this.ring.coordinatorsOf(partition);
-      if (!isQuorum([coordinators], MAJORITY, (node) => this.inbound[node]!.inSyncEpoch === epoch))
+      if (!this.core.ring.gains(this.core.self, partition)) continue;
+      const coordinators = this.core.ring.coordinatorsOf(partition);
+      if (!isQuorum([coordinators], MAJORITY, (node) => this.#streams.inbound[node]!.inSyncEpoch === epoch))
         return false;
     }
     return true;
@@ -36,43 +49,41 @@ export abstract class Handoff extends TombstoneGc {
 
   /** True if all other members have this node's data. */
   #isDrained(): boolean {
-    const { members } = this.ring.state;
-    return members.every(({ node }) => node === this.self || this.hasAll(node));
+    const { members } = this.core.ring.state;
+    return members.every(({ node }) => node === this.core.self || this.hasAll(node));
   }
 
   /** True if the peer has all of this node's data for its partitions, as of the journal position. */
   protected hasAll(node: number, position = 0): boolean {
-    const { isInSync: isWhole, comparedAt } = this.outbound[node]!;
-    return isWhole && comparedAt >= position;
+    const { isInSync, comparedAt } = this.#streams.outbound[node]!;
+    return isInSync && comparedAt >= position;
   }
 
-  protected override onTick(): void {
-    super.onTick();
+  onTick(): void {
     for (let partition = 0; partition < PARTITIONS; partition++) this.#dropIfHandedOff(partition);
   }
 
   #dropIfHandedOff(partition: number): void {
-    if (this.ring.epoch === 0 || this.ring.owns(this.self, partition)) return;
-    const position = this.store.lastChangeOf(partition);
+    if (this.core.ring.epoch === 0 || this.core.ring.owns(this.core.self, partition)) return;
+    const position = this.core.store.lastChangeOf(partition);
     if (position < 0) return;
-    const lacking = this.ring.ownersOf(partition).filter((owner) => !this.hasAll(owner, position));
+    const lacking = this.core.ring.ownersOf(partition).filter((owner) => !this.hasAll(owner, position));
     for (const owner of lacking)
-      if (this.isAlive(owner) && !this.outbound[owner]!.isBroken) this.startAntiEntropy(owner);
+      if (this.core.isAlive(owner) && !this.#streams.outbound[owner]!.isBroken)
+        this.#antiEntropy.start(owner);
     if (lacking.length > 0) return;
-    this.journal.record().u8(RECORD.dropped).varint(partition);
-    this.store.drop(partition, this.journal.position);
+    this.core.journal.record().u8(RECORD.dropped).varint(partition);
+    this.core.store.drop(partition, this.core.journal.position);
   }
 
   /** A node whose replica id changes has already handed off its data, and starts empty. */
-  protected override changeRing(state: RingState, position: number): void {
-    const before = this.replicaId;
-    super.changeRing(state, position);
-    if (before < 0 || before === this.replicaId) return;
-    for (let partition = 0; partition < PARTITIONS; partition++) this.store.drop(partition, position);
+  onRingChanged(before: Ring, position: number): void {
+    const replicaId = before.memberAt(this.core.self)?.replicaId;
+    if (replicaId === undefined || replicaId === this.core.replicaId) return;
+    for (let partition = 0; partition < PARTITIONS; partition++) this.core.store.drop(partition, position);
   }
 
-  protected override recoverRecord(kind: number, from: Reader, position: number): void {
-    if (kind === RECORD.dropped) this.store.drop(from.varint(), position);
-    else super.recoverRecord(kind, from, position);
+  recoverDrop(from: Reader, position: number): void {
+    this.core.store.drop(from.varint(), position);
   }
 }

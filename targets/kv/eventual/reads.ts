@@ -3,15 +3,15 @@
  * makes sure that R owners hold the result. Otherwise a later read from other replicas could return older
  * data.
  */
+import { assert } from '../../../src/index.ts';
 import { covers, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
 import { REQUEST_TIMEOUT_MS } from '../settings.ts';
-import type { Requester } from './core.ts';
+import type { ReplicaCore, Requester } from './core.ts';
 import { type KeyState, merged } from './key-state.ts';
 import type { ReadRepair, ReadRepairAck, ReplicaRead, ReplicaReadReply } from './messages.ts';
 import { isQuorum } from './quorum.ts';
-import type { OwnerGroup, RingState } from './ring.ts';
-import { Writes } from './writes.ts';
+import type { OwnerGroup } from './ring.ts';
 
 export interface PendingRead {
   readonly requester: Requester;
@@ -24,45 +24,60 @@ export interface PendingRead {
   result: KeyState | null;
 }
 
-export abstract class Reads extends Writes {
+export class Reads {
+  readonly #core: ReplicaCore;
+  /** Called once R owners hold the result. */
+  readonly #onQuorumRead: (read: PendingRead) => void;
   readonly #pending = new Map<number, PendingRead>();
 
-  protected onRead(requester: Requester, request: Request): void {
+  constructor(core: ReplicaCore, onQuorumRead: (read: PendingRead) => void) {
+    this.#core = core;
+    this.#onQuorumRead = onQuorumRead;
+  }
+
+  onRead(requester: Requester, request: Request): void {
     const { key, replicas } = request;
     if (replicas === 1) {
-      this.respond(requester, request, this.store.packedStateOf(key), this.store.positionOf(key));
+      this.#core.respond(
+        requester,
+        request,
+        this.#core.store.packedStateOf(key),
+        this.#core.store.positionOf(key),
+      );
       return;
     }
-    const state = this.store.stateOf(key);
-    const responses = new Map([[this.self, state]]);
-    const startedMs = this.env.monotonic();
-    const id = this.nextId();
-    const partition = this.store.partitionOf(key);
-    const groups = this.ring.groupsOf(partition);
+    const state = this.#core.store.stateOf(key);
+    const responses = new Map([[this.#core.self, state]]);
+    const startedMs = this.#core.env.monotonic();
+    const id = this.#core.nextId();
+    const partition = this.#core.store.partitionOf(key);
+    const groups = this.#core.ring.groupsOf(partition);
     this.#pending.set(id, { requester, request, groups, startedMs, responses, result: null });
     const read: ReplicaRead = { kind: 'read', id, key, seen: state.seen };
-    for (const owner of this.ring.ownersOf(partition)) if (owner !== this.self) this.send(owner, read);
+    for (const owner of this.#core.ring.ownersOf(partition))
+      if (owner !== this.#core.self) this.#core.send(owner, read);
   }
 
   /** Sends siblings only if the coordinator has not seen them all. */
-  protected onReplicaRead(from: number, { id, key, seen }: ReplicaRead): void {
-    const state = this.store.stateOf(key);
+  onReplicaRead(from: number, { id, key, seen }: ReplicaRead): void {
+    const state = this.#core.store.stateOf(key);
     const hasNewer = !covers(seen, state.seen);
     const reply: ReplicaReadReply = {
       kind: 'read-reply',
       id,
       state: hasNewer ? state : { seen: state.seen, siblings: [] },
     };
-    this.send(from, reply, this.store.positionOf(key));
+    this.#core.send(from, reply, this.#core.store.positionOf(key));
   }
 
-  protected onReplicaReadReply(from: number, { id, state }: ReplicaReadReply): void {
+  onReplicaReadReply(from: number, { id, state }: ReplicaReadReply): void {
     const read = this.#pending.get(id);
     if (read === undefined) return;
     const { groups, request, responses, result } = read;
     const { key, replicas } = request;
     // Store new data immediately. Tombstone GC assumes that no value exists only in a pending read.
-    if (!covers(this.store.seenOf(key), state.seen)) this.logAndMerge(this.recordOf(key, state));
+    if (!covers(this.#core.store.seenOf(key), state.seen))
+      this.#core.logAndMerge(this.#core.recordOf(key, state));
     responses.set(from, state);
     if (result === null && isQuorum(groups, replicas, (node) => responses.has(node))) this.#resolve(id, read);
   }
@@ -71,7 +86,7 @@ export abstract class Reads extends Writes {
   #resolve(id: number, read: PendingRead): void {
     const result = [...read.responses.values()].reduce(merged);
     read.result = result;
-    read.responses.set(this.self, result);
+    read.responses.set(this.#core.self, result);
     if (this.isRepaired(read)) this.#finish(id, read);
     else this.#repair(id, read, result);
   }
@@ -81,18 +96,18 @@ export abstract class Reads extends Writes {
     const repair: ReadRepair = {
       kind: 'read-repair',
       id,
-      records: this.recordOf(key, this.store.stateOf(key)),
+      records: this.#core.recordOf(key, this.#core.store.stateOf(key)),
     };
     for (const [owner, state] of responses)
-      if (!covers(state.seen, result.seen)) this.sendWhenDurable(owner, repair);
+      if (!covers(state.seen, result.seen)) this.#core.sendWhenDurable(owner, repair);
   }
 
-  protected onReadRepair(from: number, { id, records }: ReadRepair): void {
-    this.logAndMerge(records);
-    this.sendWhenDurable(from, { kind: 'read-repair-ack', id });
+  onReadRepair(from: number, { id, records }: ReadRepair): void {
+    this.#core.logAndMerge(records);
+    this.#core.sendWhenDurable(from, { kind: 'read-repair-ack', id });
   }
 
-  protected onReadRepairAck(from: number, { id }: ReadRepairAck): void {
+  onReadRepairAck(from: number, { id }: ReadRepairAck): void {
     const read = this.#pending.get(id);
     if (read === undefined || read.result === null) return;
     read.responses.set(from, read.result);
@@ -107,22 +122,18 @@ export abstract class Reads extends Writes {
 
   #finish(id: number, read: PendingRead): void {
     const { requester, request, result } = read;
+    assert(result !== null, 'a read finishes only after a quorum has responded');
     this.#pending.delete(id);
-    this.onQuorumRead(read);
-    this.respond(requester, request, result!, this.store.positionOf(request.key));
+    this.#onQuorumRead(read);
+    this.#core.respond(requester, request, result, this.#core.store.positionOf(request.key));
   }
 
-  /** Hook for subclasses: R owners hold the result. */
-  protected onQuorumRead(_read: PendingRead): void {}
-
-  protected override onTick(): void {
-    super.onTick();
-    this.#failStartedBefore(this.env.monotonic() - REQUEST_TIMEOUT_MS);
+  onTick(): void {
+    this.#failStartedBefore(this.#core.env.monotonic() - REQUEST_TIMEOUT_MS);
   }
 
   /** The owners may have changed, so fail all pending reads. */
-  protected override changeRing(state: RingState, position: number): void {
-    super.changeRing(state, position);
+  onRingChanged(): void {
     this.#failStartedBefore(Number.POSITIVE_INFINITY);
   }
 
@@ -130,7 +141,7 @@ export abstract class Reads extends Writes {
     for (const [id, { requester, request, startedMs }] of this.#pending) {
       if (startedMs > cutoffMs) return;
       this.#pending.delete(id);
-      this.fail(requester, request, 'unavailable');
+      this.#core.fail(requester, request, 'unavailable');
     }
   }
 }

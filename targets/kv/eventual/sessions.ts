@@ -10,13 +10,10 @@
  * Tokens stay valid across nodes, restarts and membership changes, because sequence numbers and replica ids
  * are never reused. A departed member's writes were all handed off before it left.
  */
-
 import type { VersionVector } from '../../shared/version-vector.ts';
 import type { Request } from '../requests.ts';
-import { BoundedStaleness } from './bounded-staleness.ts';
-import type { Requester } from './core.ts';
-import type { Heartbeat } from './messages.ts';
-import type { RingState } from './ring.ts';
+import type { ReplicaCore, Requester } from './core.ts';
+import type { Streams } from './streams.ts';
 
 /** How long a read waits for this node to catch up. After that, the client should try another node. */
 const WAIT_MS = 200;
@@ -28,67 +25,74 @@ interface WaitingRead {
   readonly startedMs: number;
 }
 
-export abstract class Sessions extends BoundedStaleness {
+export class Sessions {
+  readonly #core: ReplicaCore;
+  readonly #streams: Streams;
+  /** Serves a read whose token this node has reached. */
+  readonly #serve: (requester: Requester, request: Request) => void;
   #waiting: WaitingRead[] = [];
   /** Peers with an outstanding heartbeat request. */
   readonly #polled = new Set<number>();
 
-  protected override onRead(requester: Requester, request: Request): void {
+  constructor(core: ReplicaCore, streams: Streams, serve: (requester: Requester, request: Request) => void) {
+    this.#core = core;
+    this.#streams = streams;
+    this.#serve = serve;
+  }
+
+  onRead(requester: Requester, request: Request): void {
     const { session: token } = request;
-    if (token === null || this.hasAllOf(token)) super.onRead(requester, request);
+    if (token === null || this.#hasAllOf(token)) this.#serve(requester, request);
     else {
-      this.#waiting.push({ requester, request, token, startedMs: this.env.monotonic() });
+      this.#waiting.push({ requester, request, token, startedMs: this.#core.env.monotonic() });
       this.#requestHeartbeats(token);
     }
   }
 
   /** True if this node has every write that the token covers. */
-  protected hasAllOf(token: VersionVector): boolean {
+  #hasAllOf(token: VersionVector): boolean {
     return token.every((seq, replicaId) => seq === 0 || seq <= this.#watermarkOf(replicaId));
   }
 
   /** The sequence number up to which this node has all of a member's writes. */
   #watermarkOf(replicaId: number): number {
-    if (replicaId === this.replicaId) return Number.POSITIVE_INFINITY;
-    const source = this.inbound.find((each) => each.replicaId === replicaId);
+    if (replicaId === this.#core.replicaId) return Number.POSITIVE_INFINITY;
+    const source = this.#streams.inbound.find((each) => each.replicaId === replicaId);
     if (source !== undefined) return source.watermark;
-    return replicaId < this.ring.state.nextReplicaId ? Number.POSITIVE_INFINITY : 0;
+    return replicaId < this.#core.ring.state.nextReplicaId ? Number.POSITIVE_INFINITY : 0;
   }
 
   /** Polls the peers that the token is ahead of. Their missing writes may be for other partitions. */
   #requestHeartbeats(token: VersionVector): void {
-    for (const peer of this.others) {
-      const { replicaId, watermark: known } = this.inbound[peer]!;
-      if ((token[replicaId] ?? 0) <= known || this.#polled.has(peer)) continue;
+    for (const peer of this.#core.others) {
+      const { replicaId, watermark } = this.#streams.inbound[peer]!;
+      if ((token[replicaId] ?? 0) <= watermark || this.#polled.has(peer)) continue;
       this.#polled.add(peer);
-      this.send(peer, { kind: 'heartbeat-request' });
+      this.#core.send(peer, { kind: 'heartbeat-request' });
     }
   }
 
-  protected override onHeartbeat(from: number, heartbeat: Heartbeat): void {
+  onHeartbeat(from: number): void {
     this.#polled.delete(from);
-    super.onHeartbeat(from, heartbeat);
   }
 
-  override endTurn(): void {
+  flush(): void {
     if (this.#waiting.length > 0) this.#serveWaiting();
-    super.endTurn();
   }
 
   #serveWaiting(): void {
-    const cutoffMs = this.env.monotonic() - WAIT_MS;
+    const cutoffMs = this.#core.env.monotonic() - WAIT_MS;
     this.#waiting = this.#waiting.filter(({ requester, request, token, startedMs }) => {
-      const isDue = this.hasAllOf(token);
-      if (isDue) super.onRead(requester, request);
-      else if (startedMs <= cutoffMs) this.fail(requester, request, 'unavailable');
+      const isDue = this.#hasAllOf(token);
+      if (isDue) this.#serve(requester, request);
+      else if (startedMs <= cutoffMs) this.#core.fail(requester, request, 'unavailable');
       return !isDue && startedMs > cutoffMs;
     });
   }
 
   /** The owners may have changed, so fail all waiting reads. */
-  protected override changeRing(state: RingState, position: number): void {
-    super.changeRing(state, position);
-    for (const { requester, request } of this.#waiting) this.fail(requester, request, 'unavailable');
+  onRingChanged(): void {
+    for (const { requester, request } of this.#waiting) this.#core.fail(requester, request, 'unavailable');
     this.#waiting = [];
     this.#polled.clear();
   }
