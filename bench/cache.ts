@@ -92,8 +92,8 @@ async function hotRow(nodes: Nodes<Message>): Promise<Row> {
 
 const bench: Bench = {
   about:
-    `Reads of ${KEYS} keys by Zipf's law (s = ${EXPONENT}), 16 + 100 bytes, all in memory; one client, two caches or one peer, ` +
-    `${SECONDS} s each, medians of ${REPEATS}. The window is what is in flight at a time, and travels together.`,
+    `Reads of ${KEYS} Zipfian keys (s = ${EXPONENT}), 16 + 100 bytes, all in memory; one client, two caches or one peer, ` +
+    `${SECONDS} s each, medians of ${REPEATS}. The window is the number of requests in flight, sent as one batch.`,
   async measure() {
     const nodes = await Nodes.start({ target: cache, targetPath: 'dist/targets/cache/index.js', count: 3 });
     const peers: TextPeer[] = [];

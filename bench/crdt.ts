@@ -51,7 +51,7 @@ async function served(): Promise<Row[]> {
   }
 }
 
-async function overLongWays(): Promise<Row> {
+async function overWan(): Promise<Row> {
   const all = await Promise.all(SEEDS.map(wanMetrics));
   const figures = {
     convergedMsMax: Math.max(...all.map(({ convergedMs }) => convergedMs)),
@@ -84,9 +84,9 @@ function metadata(): Row {
 
 const bench: Bench = {
   about:
-    'Three nodes, one request for each operation, in batches as they come, fdatasync before an update is ' +
+    'Three nodes, one request for each operation, batched on arrival, fdatasync before an update is ' +
     `acknowledged; ${SECONDS} s each, medians of ${REPEATS}, client included. Bytes are those between nodes.`,
-  measure: async () => [...(await served()), await overLongWays(), metadata()],
+  measure: async () => [...(await served()), await overWan(), metadata()],
 };
 
 export default bench;

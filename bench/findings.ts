@@ -16,7 +16,7 @@ const RIGHT: Readonly<Record<string, number>> = { findings: 1, controls: 0 };
 
 const bench: Bench = {
   about:
-    'Published findings and their controls: how many of three runs end as they should, and the seconds from the ' +
+    'Published findings and their controls: how many of three runs have the expected verdict, and the seconds from the ' +
     'command to the verdict, the start of the servers and all.',
   async measure() {
     return Object.entries(RIGHT).flatMap(([directory, exitCode]) =>

@@ -38,7 +38,7 @@ async function row(nodes: Nodes<Message>, name: string, window: number): Promise
 
 const bench: Bench = {
   about:
-    'Reads and writes of 16 + 100 bytes, half and half, in batches as they come, three nodes, fdatasync before a ' +
+    'Reads and writes of 16 + 100 bytes, half and half, batched on arrival, three nodes, fdatasync before a ' +
     `write is acknowledged; ${SECONDS} s each, medians of ${REPEATS}, client included.`,
   async measure() {
     const nodes = await Nodes.start({ target: kv, targetPath: 'dist/targets/kv/index.js' });

@@ -87,7 +87,7 @@ async function limiterRows(): Promise<Row[]> {
 
 const bench: Bench = {
   about:
-    `Requests for one permit each, ${WINDOW} of them in flight, in batches as they come, client included; medians of ` +
+    `Requests for one permit each, ${WINDOW} of them in flight, batched on arrival, client included; medians of ` +
     `${REPEATS} times ${SECONDS} s. Three nodes on this machine, which all share; Redis keeps nothing on the disk.`,
   async measure() {
     const own = await limiterRows();

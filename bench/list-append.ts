@@ -78,8 +78,8 @@ function row(load: Load): Row {
 
 const listAppendBench: Bench = {
   about:
-    'The check of a history of transactions over lists, medians, apart from building the history (buildCpuMs, ' +
-    'builtMb); the first check runs code that is still cold. Peak memory is that of the whole process.',
+    'The check of a history of transactions over lists, medians, excluding building the history (buildCpuMs, ' +
+    'builtMb); the first check is cold. Peak memory is that of the whole process.',
   async measure() {
     const phasesRow = row({ ...defaults, txns: 1_000_000, what: 'phases' });
     return [...LOADS.map(row), { ...phasesRow, what: `${phasesRow.what}: phases` }];

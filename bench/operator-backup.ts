@@ -62,7 +62,7 @@ function operatorOn(env: Env<RaftMessage>, mayBegin: () => boolean, rows: Row[])
 
 const bench: Bench = {
   about:
-    'Simulated: disks of 200 MB/s with 5 ms for a sync, a network of 1 Gbit/s; FAULTLINE_GB says how much.',
+    'Simulated: disks of 200 MB/s with 5 ms for a sync, a network of 1 Gbit/s; FAULTLINE_GB sets the size.',
   async measure() {
     const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
     const rows: Row[] = [];

@@ -167,7 +167,7 @@ async function manyObjects(user: User): Promise<Row> {
 }
 
 const bench: Bench = {
-  about: 'Three nodes, durable; clients of the API speak by messages over one connection, and not over HTTP.',
+  about: 'Three nodes, durable; API clients use the message protocol over one connection, not HTTP.',
   async measure() {
     const rows = [await upgrade()];
     const nodes = await Nodes.start({ target: operator, targetPath: 'dist/targets/operator/index.js' });

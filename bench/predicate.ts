@@ -113,8 +113,8 @@ function row(load: Load): Row {
 
 const predicateBench: Bench = {
   about:
-    'The check of a history of transactions that read by predicate, in CPU and in wall time, apart from building the history ' +
-    '(buildCpuMs, builtMb); the first check runs code that is still cold. Peak memory is that of the whole process.',
+    'The check of a history of transactions that read by predicate, in CPU and in wall time, excluding building the history ' +
+    '(buildCpuMs, builtMb); the first check is cold. Peak memory is that of the whole process.',
   measure: async () => LOADS.map(row),
 };
 

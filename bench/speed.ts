@@ -64,7 +64,8 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
  * SIGKILL, so it reports with each message that it sends.
  */
 const PROBE = `if (require('node:worker_threads').isMainThread) {
-  const report = () => require('node:fs').writeFileSync('usage/' + process.pid, JSON.stringify(process.resourceUsage()));
+  const report = () =>
+    require('node:fs').writeFileSync('usage/' + process.pid, JSON.stringify(process.resourceUsage()));
   process.on('exit', report);
   const send = process.send?.bind(process);
   if (send) process.send = (...all) => (report(), send(...all));

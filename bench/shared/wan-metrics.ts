@@ -35,7 +35,7 @@ export interface WanMetrics {
   readonly idleBytesPerS: number;
 }
 
-function farLinks({ cluster }: TestCluster): Link[] {
+function wanLinks({ cluster }: TestCluster): Link[] {
   const settings = { regions: 3, wanMs: WAN_MS };
   const { nodes } = cluster;
   return nodes.flatMap((from) =>
@@ -58,7 +58,7 @@ export async function wanMetrics(seed: number): Promise<WanMetrics> {
   const idleBytes = counting.bytes;
   await stage.advance(LOAD_MS);
   const idleBytesPerS = ((counting.bytes - idleBytes) * 1000) / LOAD_MS;
-  stage.cluster.faults.net.shape!(farLinks(stage), { lossRatio: LOSS_RATIO });
+  stage.cluster.faults.net.shape!(wanLinks(stage), { lossRatio: LOSS_RATIO });
   const loadBytes = counting.bytes;
   const count = LOAD_MS / GAP_MS;
   for (let i = 0; i < count; i++) {

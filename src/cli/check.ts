@@ -7,7 +7,7 @@ import { type CheckVerdict, check as checkHistory } from '../engine/check/check-
 import { notesOf, writeCheckReport } from '../engine/check/report.ts';
 import type { LoadedHistory } from '../engine/history-source.ts';
 import { reproduceCommand } from '../reproduce.ts';
-import { duration, labelled, plural, shown, verdictWord } from '../text/format.ts';
+import { displayPath, duration, labelled, plural, verdictWord } from '../text/format.ts';
 import { type Case, caseOf } from '../text/results/case.ts';
 import { checkLines, reasonLines } from '../text/run.ts';
 import { anomaliesOf } from '../views/seed.ts';
@@ -108,7 +108,7 @@ async function checkOne(
     ...reasonLines(found, terminal.paint),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
     labelled('checked', `${plural(subject.history.length, 'line')} in ${duration(elapsedMs)}`),
-    ...(report === null ? [] : [labelled('report', quoted(shown(report)))]),
+    ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),
   ]);
   return {
     exitCode: exitCodeOf(valid),

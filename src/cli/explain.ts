@@ -11,7 +11,7 @@ import { readRun } from '../store/stored-run.ts';
 import { curveLines, diagramLines, rowLines } from '../text/explain/explanation.ts';
 import { violationLines } from '../text/explain/first-violation.ts';
 import { suspectLines } from '../text/explain/suspects.ts';
-import { duration, labelled, plural, shown } from '../text/format.ts';
+import { displayPath, duration, labelled, plural } from '../text/format.ts';
 import { effortText, sizeJson } from '../text/shrink.ts';
 import { rateLines, scheduleJson, scheduleLines } from '../text/shrink-schedule.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
@@ -41,7 +41,7 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   session.terminal.print([
     ...paragraphs(sections),
     labelled('shrunk with', effortText(shrinking)),
-    labelled('report', quoted(shown(report))),
+    labelled('report', quoted(displayPath(report))),
     labelled('reproduce', cause.reproduce),
   ]);
   const failure = { failure: shrinking.smallest.failure, report: path.resolve(report) };
@@ -102,5 +102,5 @@ function paragraphs(sections: readonly (readonly string[])[]): string[] {
 function searchLine({ found, seeds, simulatedMs }: Search): string {
   const tried = `${plural(seeds, 'simulated run')}, ${duration(simulatedMs)} of simulated time`;
   if (found === null) return `None of ${tried} fails in this way.`;
-  return `After ${tried}, one fails in the same way. It is another run, ${shown(found)}, and may have a different cause.`;
+  return `After ${tried}, one fails in the same way. It is another run, ${displayPath(found)}, and may have a different cause.`;
 }

@@ -9,7 +9,7 @@ import type { LoadedHistory } from '../engine/history-source.ts';
 import { type ExportFormat, exportedText, exportFormatNamed } from '../formats/export.ts';
 import { otlpLines, type TracedRun } from '../formats/otlp.ts';
 import { guarded } from '../store/file-errors.ts';
-import { labelled, plural, shown } from '../text/format.ts';
+import { displayPath, labelled, plural } from '../text/format.ts';
 import type { Command } from './command.ts';
 import { historyOf } from './history-input.ts';
 import type { Terminal } from './terminal.ts';
@@ -27,7 +27,7 @@ export const exportHistory: Command = async (options, { terminal }) => {
   const pieces = format === 'otlp' ? otlpLines(traced(subject)) : exportedText(history, format);
   const lines = out === undefined ? await print(pieces, terminal) : write(pieces, out);
   if (out !== undefined)
-    terminal.out(labelled('exported', `${plural(lines, 'line')} to ${quoted(shown(out))}`));
+    terminal.out(labelled('exported', `${plural(lines, 'line')} to ${quoted(displayPath(out))}`));
   return {
     exitCode: EXIT.valid,
     json: {

@@ -7,7 +7,7 @@ import { EXIT } from '../core/verdict.ts';
 import { partialResult, recheck } from '../engine/recheck.ts';
 import { writeCharts, writeReport } from '../engine/report.ts';
 import { incompleteness } from '../engine/stored-run.ts';
-import { labelled, shown } from '../text/format.ts';
+import { displayPath, labelled } from '../text/format.ts';
 import { caseOf } from '../text/results/case.ts';
 import type { Command } from './command.ts';
 import { storedRun, withModules } from './inputs.ts';
@@ -24,10 +24,11 @@ export const report: Command = async (options, { terminal }) => {
       ? thrown
       : unrenderable(stored.dir, thrown);
   });
-  terminal.out(labelled('report', quoted(shown(file))));
+  terminal.out(labelled('report', quoted(displayPath(file))));
   const dir = options.text('charts');
   const charts = dir === undefined ? [] : await writeCharts({ ...stored, result }, dir, catalog);
-  if (dir !== undefined) terminal.out(labelled('charts', `${charts.length} files in ${quoted(shown(dir))}`));
+  if (dir !== undefined)
+    terminal.out(labelled('charts', `${charts.length} files in ${quoted(displayPath(dir))}`));
   return {
     exitCode: EXIT.valid,
     json: {
@@ -42,7 +43,7 @@ export const report: Command = async (options, { terminal }) => {
 
 /** The `detail` of an anomaly is specific to its checker and has no schema, so damage there surfaces here. */
 function unrenderable(dir: string, thrown: unknown): BadInputError {
-  const path = quoted(shown(dir));
+  const path = quoted(displayPath(dir));
   const remedy = `"faultline check ${path} --out FILE" renders it from the history instead`;
   const message = `the stored result of ${path} cannot be rendered and may be damaged (${messageOf(thrown)})`;
   return new BadInputError('malformed-run', `${message}; ${remedy}`, thrown);

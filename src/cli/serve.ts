@@ -9,7 +9,7 @@ import { Router } from '../serve/router.ts';
 import { RunIndex } from '../serve/run-index.ts';
 import { startServer } from '../serve/server.ts';
 import { Site } from '../serve/site.ts';
-import { labelled, plural, shown } from '../text/format.ts';
+import { displayPath, labelled, plural } from '../text/format.ts';
 import { addressOf } from './address.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { runsDirOf } from './inputs.ts';
@@ -52,7 +52,7 @@ async function served(router: Router, { index, options, session }: Serving): Pro
   const { port: taken } = server.address() as AddressInfo;
   const url = `http://${host.includes(':') ? `[${host}]` : host}:${taken}/`;
   interrupt.notice = 'no longer serving';
-  terminal.note(`${plural(runs, 'run')} of ${shown(index.runsDir)} at ${url}; Ctrl-C stops it`);
+  terminal.note(`${plural(runs, 'run')} of ${displayPath(index.runsDir)} at ${url}; Ctrl-C stops it`);
   await new Promise((resolve) => interrupt.signal.addEventListener('abort', resolve));
   server.closeAllConnections();
   server.close();
@@ -73,6 +73,6 @@ async function exported({ site, directory, render, session }: Exporting): Promis
   const damaged = await exportSite({ site, directory, render });
   for (const { message } of damaged) session.terminal.note(`faultline: ${message}`);
   const page = path.join(directory, 'index.html');
-  session.terminal.out(labelled('site', shown(page)));
+  session.terminal.out(labelled('site', displayPath(page)));
   return { exitCode: EXIT.valid, json: { site: path.resolve(page), runs, damaged } };
 }

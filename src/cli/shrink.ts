@@ -6,7 +6,7 @@ import { writeReport } from '../engine/report.ts';
 import { type RealShrinking, shrinkRealRun } from '../engine/shrink/real-run.ts';
 import { isDeterministic, type ShrinkRequest, shrinkAndRecord } from '../engine/shrink.ts';
 import { readRun } from '../store/stored-run.ts';
-import { duration, labelled, plural, shown } from '../text/format.ts';
+import { displayPath, duration, labelled, plural } from '../text/format.ts';
 import { runLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
 import { effortText, sizeJson, stepLines, summaryLine } from '../text/shrink.ts';
@@ -31,7 +31,7 @@ export const shrink: Command = async (options, session) => {
     summaryLine(shrinking),
     ...stepLines(smallest),
     labelled('shrunk with', effortText(shrinking)),
-    labelled('shrunk run', shown(file)),
+    labelled('shrunk run', displayPath(file)),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),
@@ -72,9 +72,9 @@ export function realFooter(
 ): string[] {
   return [
     labelled('shrunk with', `${plural(runs, 'rerun')} in ${duration(wallMs)}`),
-    ...(file === null ? [] : [labelled('schedule', shown(file))]),
-    ...(run === null ? [] : [labelled('failing rerun', shown(run.dir))]),
-    ...(report === null ? [] : [labelled('report', shown(report))]),
+    ...(file === null ? [] : [labelled('schedule', displayPath(file))]),
+    ...(run === null ? [] : [labelled('failing rerun', displayPath(run.dir))]),
+    ...(report === null ? [] : [labelled('report', displayPath(report))]),
     labelled('reproduce', reproduce),
   ];
 }

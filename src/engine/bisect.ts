@@ -14,7 +14,7 @@ import { REPRODUCTION_FORMAT } from '../store/run-formats.ts';
 import { isPluginName, modulesOf } from '../store/scenario-modules.ts';
 import { readStored } from '../store/stored-json.ts';
 import { type Bisected, stepLine } from '../text/bisect.ts';
-import { plural, shown } from '../text/format.ts';
+import { displayPath, plural } from '../text/format.ts';
 import { Repository } from './bisect/repository.ts';
 import type { RevisionJob } from './bisect/revision-worker.ts';
 import { manifestIn, Worktree } from './bisect/worktree.ts';
@@ -42,7 +42,7 @@ export async function bisect(request: BisectRequest, context: Context): Promise<
   const { stored, build } = request;
   const original = reproductionOf(stored);
   if (!(await isDeterministic(stored, context))) {
-    const why = `${shown(stored.dir)} ran on ${stored.scenario.on}, and bisect needs hundreds of simulated reruns`;
+    const why = `${displayPath(stored.dir)} ran on ${stored.scenario.on}, and bisect needs hundreds of simulated reruns`;
     throw new BadInputError('not-simulated', `${why}; find the failure with --on sim first`);
   }
   const repository = await Repository.at(process.cwd());

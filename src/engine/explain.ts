@@ -21,7 +21,7 @@ import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
 import { firstViolationOf } from '../text/explain/first-violation.ts';
 import { passingRunDiagramOf } from '../text/explain/nearest-passing-run.ts';
 import { basisOf, suspectsOf } from '../text/explain/suspects.ts';
-import { shown } from '../text/format.ts';
+import { displayPath } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
 import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
@@ -66,7 +66,7 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
   const cause = {
     summary: summaryLine(shrinking),
     firstViolation: firstViolationOf(replay.results),
-    reproduce: `npx faultline test ${quoted(shown(shrinking.file))}`,
+    reproduce: `npx faultline test ${quoted(displayPath(shrinking.file))}`,
     findings: findingsOf(explanation),
     story: diagramOf(replay, nodes, explanation.decisive),
     twin: passingRunDiagramOf(explanation, nodes),

@@ -10,7 +10,7 @@ import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
-import { shown } from '../text/format.ts';
+import { displayPath } from '../text/format.ts';
 import { incompleteness } from './stored-run.ts';
 
 export interface LoadedHistory {
@@ -55,13 +55,13 @@ export function loadHistory(request: HistoryRequest): LoadedHistory {
   if (isHistoryFile(name)) return loadFile(request);
   const run = runNamed(name, runsDir);
   if (given !== undefined) {
-    const message = `${given} is for history files, and ${shown(run.dir)} is a stored run`;
+    const message = `${given} is for history files, and ${displayPath(run.dir)} is a stored run`;
     throw new BadInputError('bad-option', message);
   }
   const note = incompleteness(run);
   const notes = note === undefined ? [] : [note];
   return {
-    name: shown(run.dir),
+    name: displayPath(run.dir),
     history: run.history,
     run,
     complete: note === undefined,

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { BadInputError } from '../core/errors.ts';
 import { copyFiles } from '../store/contained-file.ts';
-import { shown } from '../text/format.ts';
+import { displayPath } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
 import { createSuite, previousOutcome, type SuiteDirectories } from './suite/directory.ts';
@@ -55,15 +55,15 @@ function checkBelongTogether(shards: readonly SuiteStore[]): void {
   const [first] = shards;
   const numbers = new Map<number, string>();
   for (const { dir, head } of shards) {
-    const reject = (what: string) => new BadInputError('not-a-shard', `${shown(dir)} ${what}`);
+    const reject = (what: string) => new BadInputError('not-a-shard', `${displayPath(dir)} ${what}`);
     if (head.shard === null) throw reject('is a whole suite, not a shard: it was run without --shard');
     const other = numbers.get(head.shard.number);
     if (other !== undefined)
-      throw reject(`is ${shardText(head.shard)}, and so is ${shown(other)}; leave one out`);
+      throw reject(`is ${shardText(head.shard)}, and so is ${displayPath(other)}; leave one out`);
     numbers.set(head.shard.number, dir);
     const difference = differenceOf(first!.head, head);
     if (difference !== null)
-      throw reject(`belongs to a different suite than ${shown(first!.dir)}: ${difference}`);
+      throw reject(`belongs to a different suite than ${displayPath(first!.dir)}: ${difference}`);
   }
 }
 

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import type { Catalog } from '../catalog.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { guarded } from '../store/file-errors.ts';
-import { shown } from '../text/format.ts';
+import { displayPath } from '../text/format.ts';
 import type { ReportInput } from '../views/report.ts';
 import { recordedMessages } from './recorded-messages.ts';
 
@@ -45,7 +45,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
   const { plugin } = await catalog.find('report', REPORT);
   const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
   // A relative path keeps the suggested commands valid when the project moves.
-  const dir = input.dir === undefined ? {} : { dir: shown(input.dir) };
+  const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };
   return {
     fileName: plugin.fileName,
     text: await plugin.render({ ...input, ...dir, ...(messages && { messages }) }),

@@ -11,7 +11,7 @@ import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
-import { shown } from '../text/format.ts';
+import { displayPath } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
@@ -40,7 +40,7 @@ export async function shrinkAndRecord(
 ): Promise<{ readonly shrinking: Shrinking; readonly run: RecordedRun }> {
   const shrinking = await withShrunk(request, context, async (shrunk) => shrunk);
   const { smallest, file } = shrinking;
-  const scenario = { ...smallest.scenario, file: shown(file) };
+  const scenario = { ...smallest.scenario, file: displayPath(file) };
   return { shrinking, run: await recordedRun({ scenario, plan: smallest.plan, ...recording }, context) };
 }
 
@@ -71,7 +71,7 @@ export async function withShrunk<T>(
         ? null
         : await shrink({ reproduction: original, pairs, simplifiers, trials: pool, onSmaller });
     if (shrunk === null && pool.isOver) {
-      const message = `there was no time to run ${shown(stored.dir)} even once; give it more with --budget`;
+      const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', message);
     }
     if (shrunk === null) throw await notReproduced(stored, trial?.traceHash);
@@ -101,7 +101,7 @@ export function reproductionOf(stored: StoredRun): Reproduction {
 
 /** How the run failed. Throws `BadInputError` if it did not. */
 export function failureOf({ result, dir }: StoredRun): Failure {
-  const reject = (why: string) => new BadInputError('nothing-to-shrink', `${shown(dir)} ${why}`);
+  const reject = (why: string) => new BadInputError('nothing-to-shrink', `${displayPath(dir)} ${why}`);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
   const bad = invalidBySeverity(result.results).find(({ anomalies }) => anomalies.length > 0);
   if (bad === undefined) throw reject('is not invalid: there is no failure to investigate');
@@ -120,7 +120,7 @@ async function notReproduced(
       ? `though its trace is the same: a checker has changed${what}`
       : `because the code under test has changed since${what}`;
   const again = `npx faultline soak ${quoted(scenario.target)} --workload ${scenario.workload}`;
-  const message = `${shown(dir)} does not fail any more, ${why}; to search for the failure again: ${again}`;
+  const message = `${displayPath(dir)} does not fail any more, ${why}; to search for the failure again: ${again}`;
   return new BadInputError('does-not-fail', message);
 }
 

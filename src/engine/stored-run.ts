@@ -2,7 +2,7 @@
 import { type Plan, planOf } from '../core/plan.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { readPlan, type StoredRun } from '../store/stored-run.ts';
-import { moment, plural, shown } from '../text/format.ts';
+import { displayPath, moment, plural } from '../text/format.ts';
 
 /** The operations of the run; if the control process died, as far as they were recorded. */
 export function planOfStored({ dir, history, scenario, result }: StoredRun): Plan {
@@ -18,5 +18,5 @@ export function incompleteness({ dir, history, result, truncated }: StoredRun): 
   const endNs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1);
   const torn = truncated ? '; a truncated last line is ignored' : '';
   const there = `${plural(history.length, 'line')} of its history, up to ${moment(endNs)}`;
-  return `${shown(dir)} did not finish; read ${there}${torn}`;
+  return `${displayPath(dir)} did not finish; read ${there}${torn}`;
 }

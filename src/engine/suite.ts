@@ -3,7 +3,7 @@
  * shrunk and compared with the previous run of the suite.
  */
 import { FaultlineError } from '../core/errors.ts';
-import { plural, shown } from '../text/format.ts';
+import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
 import { type OpenRequest, openSuite, previousOutcome } from './suite/directory.ts';
@@ -48,5 +48,5 @@ function announcement({ head, lines, dir }: SuiteStore, jobs: number): string {
   const { name, night, shard, cells } = head;
   const part = shard === null ? '' : `, ${shardText(shard)}`;
   const done = lines.length === 0 ? '' : `; ${plural(lines.length, 'seed')} already done`;
-  return `suite ${name}${part}, night ${night}: ${plural(cells.length, 'cell')}, ${jobs} at a time, in ${shown(dir)}${done}`;
+  return `suite ${name}${part}, night ${night}: ${plural(cells.length, 'cell')}, ${jobs} at a time, in ${displayPath(dir)}${done}`;
 }

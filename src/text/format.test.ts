@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { FaultRecord } from '../core/faults.ts';
 import { quoted } from '../core/shell-word.ts';
 import { faultSummaries } from './faults.ts';
-import { duration, grouped, plural, shown, speed } from './format.ts';
+import { displayPath, duration, grouped, plural, speed } from './format.ts';
 
 it('groups digits by thousands', () => {
   expect([0, 999, 1000, 1234567].map(grouped)).toEqual(['0', '999', '1,000', '1,234,567']);
@@ -21,7 +21,11 @@ it('formats durations in readable units', () => {
 });
 
 it('shows paths as one would type them', () => {
-  expect([shown('runs/x'), shown('.'), shown('/elsewhere/x')]).toEqual(['runs/x', '.', '/elsewhere/x']);
+  expect([displayPath('runs/x'), displayPath('.'), displayPath('/elsewhere/x')]).toEqual([
+    'runs/x',
+    '.',
+    '/elsewhere/x',
+  ]);
   expect([quoted('a-b/c.ts'), quoted("it's")]).toEqual(['a-b/c.ts', `'it'\\''s'`]);
 });
 

@@ -43,7 +43,7 @@ export function verdictWord(valid: Verdict): string {
 }
 
 /** A path relative to the working directory, if it is inside it. */
-export function shown(file: string): string {
+export function displayPath(file: string): string {
   const relative = path.relative('', file);
   return relative === '' ? '.' : relative.startsWith('..') ? path.resolve(file) : relative;
 }

@@ -11,7 +11,7 @@ import type { Anomaly, CheckResult, Verdict } from '../core/verdict.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
-import { duration, grouped, labelled, plural, shown, speed, verdictWord } from './format.ts';
+import { displayPath, duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 
 const ANOMALIES_MAX = 3;
@@ -128,7 +128,7 @@ export function activityLines(result: RunResult): string[] {
 
 /** Where the files are, and the commands to run next. */
 export function nextStepLines({ dir, result, report, replayed }: RecordedRun): string[] {
-  const path = quoted(shown(dir));
+  const path = quoted(displayPath(dir));
   const { on, file } = result.scenario;
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
@@ -136,7 +136,7 @@ export function nextStepLines({ dir, result, report, replayed }: RecordedRun): s
   const canExplain = result.valid === false && on === 'sim' && file === undefined;
   return [
     labelled('run', path),
-    ...(report === null ? [] : [labelled('report', quoted(shown(report)))]),
+    ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     ...(result.valid === true ? [] : [labelled('replay', `npx faultline replay ${path}`)]),
     ...(canExplain ? [labelled('explain', `npx faultline explain ${path}`)] : []),

@@ -71,14 +71,4 @@ export class User {
     const { exitCode, stdout } = await this.run(`${words} --json`);
     return { ...(JSON.parse(stdout) as JsonOutput), exitCode };
   }
-
-  /** @deprecated Use `run`. */
-  types(words: string): Promise<CliResult> {
-    return this.run(words);
-  }
-
-  /** @deprecated Use `runJson`. */
-  asks(words: string): ReturnType<User['runJson']> {
-    return this.runJson(words);
-  }
 }

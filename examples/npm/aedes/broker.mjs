@@ -9,7 +9,8 @@ const broker = await Aedes.createBroker();
 const { persistence } = broker;
 
 if (variant === 'patched') {
-  // The store finds a packet by `brokerId` and `brokerCounter`. A PUBREL has neither, so it matches any other.
+  // The store finds a packet by `brokerId` and `brokerCounter`. A PUBREL has neither,
+  // so it matches any other.
   const update = persistence.outgoingUpdate.bind(persistence);
   persistence.outgoingUpdate = (client, packet) =>
     update(client, packet.cmd === 'pubrel' ? { ...packet, brokerId: `pubrel ${packet.messageId}` } : packet);

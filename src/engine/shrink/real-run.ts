@@ -12,7 +12,7 @@ import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { writeContained } from '../../store/contained-file.ts';
 import { FILES } from '../../store/run-directory.ts';
-import { duration, shown } from '../../text/format.ts';
+import { displayPath, duration } from '../../text/format.ts';
 import { type ScheduleShrinking, scheduleSizeText, scheduleYaml } from '../../text/shrink-schedule.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
@@ -39,7 +39,7 @@ export async function shrinkRealRun(
   const failure = failureOf(stored);
   const { faults, results, wallMs } = stored.result!;
   if (wallMs > budgetMs) {
-    const message = `one rerun of ${shown(dir)} takes about ${duration(wallMs)}; give it more with --budget`;
+    const message = `one rerun of ${displayPath(dir)} takes about ${duration(wallMs)}; give it more with --budget`;
     throw new BadInputError('no-time', message);
   }
   const nemeses = await nemesesOf(scenario, context.catalog);
@@ -47,7 +47,7 @@ export async function shrinkRealRun(
   const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
   const measure = new TimeBudget(budgetMs, context.signal);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
-  const scheduleFile = shown(path.join(dir, FILES.schedule));
+  const scheduleFile = displayPath(path.join(dir, FILES.schedule));
   const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets }, context);
   const tracker = context.observer.trackShrinking(budgetMs, () => reruns.runs);
   const startMs = performance.now();

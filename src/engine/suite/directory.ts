@@ -6,7 +6,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { safePart } from '../../store/run-name.ts';
 import { modulesOf } from '../../store/scenario-modules.ts';
-import { shown } from '../../text/format.ts';
+import { displayPath } from '../../text/format.ts';
 import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
 import { provenanceOf } from '../provenance.ts';
 import type { Shard } from './shard.ts';
@@ -61,7 +61,7 @@ export function createSuite(head: SuiteHead, { runsDir, out }: SuiteDirectories,
   const stamp = provenance.startedAt.replaceAll(/[-:]/g, '');
   const dir = out ?? path.join(runsDir, SUITES, `${stamp}-${safePart(name)}${part}`);
   if (holdsSuite(dir))
-    throw new BadInputError('folder-in-use', `${shown(dir)} holds a suite already; ${advice}`);
+    throw new BadInputError('folder-in-use', `${displayPath(dir)} holds a suite already; ${advice}`);
   return SuiteStore.create(dir, head);
 }
 
@@ -88,7 +88,7 @@ function checkSame(
   now: Pick<OpenSuite, 'cells'> & Pick<SuiteHead, 'provenance'>,
 ): void {
   const reject = (what: string) => {
-    const message = `${shown(dir)} cannot be resumed: ${what}; without --resume a new one starts`;
+    const message = `${displayPath(dir)} cannot be resumed: ${what}; without --resume a new one starts`;
     return new BadInputError('suite-changed', message);
   };
   for (const part of ['git', 'faultline'] as const)
@@ -125,7 +125,7 @@ export function previousOutcome(
 function outcomeIn(directory: string): SuiteOutcome {
   const outcome = readOutcome(directory);
   if (outcome !== null) return outcome;
-  const message = `--previous: ${shown(directory)} holds no finished suite`;
+  const message = `--previous: ${displayPath(directory)} holds no finished suite`;
   throw new BadInputError('no-such-suite', message);
 }
 

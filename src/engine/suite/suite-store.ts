@@ -11,7 +11,7 @@ import { AppendFile } from '../../store/append-file.ts';
 import { containedPath, readContained, writeContained } from '../../store/contained-file.ts';
 import { guarded, isMissing } from '../../store/file-errors.ts';
 import { parseStored, readStored, storedText } from '../../store/stored-json.ts';
-import { plural, shown } from '../../text/format.ts';
+import { displayPath, plural } from '../../text/format.ts';
 import type { SUITE_VERSION, SuiteCell, SuiteFailure, SuiteOutcome } from '../../views/suite.ts';
 import type { Shard } from './shard.ts';
 import { FAILURE_FORMAT, HEAD_FORMAT, LINE_FORMAT, OUTCOME_FORMAT } from './suite-formats.ts';
@@ -125,7 +125,7 @@ export function readHead(dir: string): SuiteHead {
   if (head !== null) return head;
   throw new BadInputError(
     'no-such-suite',
-    `${shown(dir)} holds no suite: there is no ${SUITE_FILES.head} in it`,
+    `${displayPath(dir)} holds no suite: there is no ${SUITE_FILES.head} in it`,
   );
 }
 
@@ -138,7 +138,7 @@ function linesOf(text: string, file: string): UnitLine[] {
   return text
     .split('\n')
     .flatMap((line, i) =>
-      line === '' ? [] : [parseStored(line, `${shown(file)}, line ${i + 1}`, LINE_FORMAT)],
+      line === '' ? [] : [parseStored(line, `${displayPath(file)}, line ${i + 1}`, LINE_FORMAT)],
     );
 }
 

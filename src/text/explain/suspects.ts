@@ -4,7 +4,7 @@ import type { ConfirmedPatch } from '../../rca/blame/confirm.ts';
 import type { PatchKind } from '../../rca/blame/experiment.ts';
 import type { Blame } from '../../rca/blame.ts';
 import type { Suspect } from '../../views/report.ts';
-import { grouped, plural, shown } from '../format.ts';
+import { displayPath, grouped, plural } from '../format.ts';
 
 const LINES_MAX = 12;
 
@@ -28,7 +28,7 @@ export function suspectsOf({ suspects, seeds }: Blame): Suspect[] {
     const { name, file, line } = patch.site.within;
     return {
       name,
-      place: `${shown(file)}:${line}`,
+      place: `${displayPath(file)}:${line}`,
       evidence: evidenceOf(patch, seeds),
       source: sourceAt(file, line),
     };
@@ -38,7 +38,8 @@ export function suspectsOf({ suspects, seeds }: Blame): Suspect[] {
 function evidenceOf({ site, kind, responses }: ConfirmedPatch, seeds: Blame['seeds']): string {
   const change = `With \`${site.text.replaceAll('`', "'")}\` in line ${site.line} ${EFFECTS[kind]}`;
   const rates = `0/${seeds.runs} new seeds fail instead of ${seeds.failing}/${seeds.runs}`;
-  return `${change}, the shrunk run passes, and ${rates}. They get ${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch.`;
+  const served = `${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch`;
+  return `${change}, the shrunk run passes, and ${rates}. They get ${served}.`;
 }
 
 /** What was tried, and why there is no suspect if there is none. */

@@ -8,7 +8,7 @@ import {
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
-import { labelled, plural, shown, verdictWord } from '../format.ts';
+import { displayPath, labelled, plural, verdictWord } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
 import { titleOf } from './markdown.ts';
@@ -40,14 +40,14 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
       .map(({ id, reason }) => `  ${mark('unknown', paint)} ${id}: ${reason}`),
     '',
     ...matrixLines(cells, paint),
-    ...(page === null ? [] : [labelled('page', quoted(shown(page)))]),
+    ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
   ];
 }
 
 function failureLines(failure: SuiteFailure, dir: string, paint: Painter): string[] {
   const { reason, reproduce, shrunk, report, isNew, since, note } = failure;
   const bisectable = bisectableOf(failure);
-  const pathOf = (name: string) => quoted(shown(path.join(dir, name)));
+  const pathOf = (name: string) => quoted(displayPath(path.join(dir, name)));
   return [
     '',
     `${mark(false, paint)} ${titleOf(failure)} (${isNew ? 'new' : `since ${since}`})`,

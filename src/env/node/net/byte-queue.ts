@@ -17,7 +17,9 @@ export class ByteQueue {
     return first.length > count ? first.subarray(0, count) : this.#copy(count);
   }
 
-  /** Removes the first `count` bytes and returns them in memory of their own, as a read from a socket does. */
+  /**
+   * Removes the first `count` bytes and returns them in memory of their own, as a read from a socket does.
+   */
   take(count: number): Buffer {
     const bytes = this.#copy(count);
     this.drop(count);

@@ -1,6 +1,6 @@
 /**
- * `http.Server` on simulated sockets. Node's own code parses requests and writes responses. This file replaces
- * what it takes from the real clock: the `Date` header, and the header and request timeouts.
+ * `http.Server` on simulated sockets. Node's own code parses requests and writes responses. This file
+ * replaces what it takes from the real clock: the `Date` header, and the header and request timeouts.
  */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import { codedError } from './errors.ts';
@@ -125,7 +125,9 @@ export function httpServerClass(
   return Class;
 }
 
-/** Node validates the options and stores them, partly under private symbols, on a server that never listens. */
+/**
+ * Node validates the options and stores them, partly under private symbols, on a server that never listens.
+ */
 function copyConfiguration(template: http.Server, server: HttpServer): void {
   for (const key of Reflect.ownKeys(template))
     if (typeof key === 'symbol' || !key.startsWith('_')) Reflect.set(server, key, Reflect.get(template, key));

@@ -1,4 +1,6 @@
-/** Constructors in the style of Node's own, which libraries also call without `new` or on an existing object. */
+/**
+ * Constructors in the style of Node's own, which libraries also call without `new` or on an existing object.
+ */
 
 export interface LegacyClass<T, A extends unknown[]> {
   new (...args: A): T;

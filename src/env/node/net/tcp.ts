@@ -1,7 +1,7 @@
 /**
  * TCP between simulated kernels. The world reports a loss to the sender at once, so there are no
- * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the lost
- * segment. Flow control is by credit, which the receiver returns as its program reads.
+ * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the
+ * lost segment. Flow control is by credit, which the receiver returns as its program reads.
  */
 import { hashBytes, hashString } from '../../../core/random.ts';
 import type { SimEvent } from '../../sim/event-queue.ts';

@@ -117,7 +117,9 @@ export class FetchResponse {
   }
 }
 
-/** Makes `instanceof Response` hold. It loads Node's fetch implementation, so it waits for the first request. */
+/**
+ * Makes `instanceof Response` hold. It loads Node's fetch implementation, so it waits for the first request.
+ */
 export function inheritFromResponse(): void {
   if (Object.getPrototypeOf(FetchResponse.prototype) === Object.prototype)
     Object.setPrototypeOf(FetchResponse.prototype, Response.prototype);
