@@ -204,7 +204,7 @@ export class Checkpoints {
         this.#free(() => done(true));
       } else if (failure === 'ENOSPC') {
         this.#env.log({ name: 'disk-full', checkpoint: draft.checkpoint.number });
-        this.#giveUp(draft.file);
+        this.#abandon(draft.file);
         this.#env.after(SPACE_RETRY_MS, () => this.#free(() => done(false)));
       } else this.#options.onDiskError('checkpoint', failure);
     };
@@ -213,7 +213,7 @@ export class Checkpoints {
   }
 
   /** Frees the space. */
-  #giveUp(file: number): void {
+  #abandon(file: number): void {
     const kept = this.#kept;
     if (kept?.file === file) this.#env.disk.truncate(this.#files.file(file), kept.checkpoint.bytes);
     else this.#env.disk.remove(this.#files.newFile(file));

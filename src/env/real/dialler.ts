@@ -41,7 +41,7 @@ export class Dialler {
 
   constructor(options: DiallerOptions) {
     this.#options = options;
-    const events = { onProbe: () => this.#connection?.sign(), onDead: () => this.#hangUp() };
+    const events = { onProbe: () => this.#connection?.sign(), onDead: () => this.#disconnect() };
     this.#watch = options.findDeadLines ? new Keepalive(events) : null;
   }
 
@@ -85,7 +85,7 @@ export class Dialler {
     return this.#connection;
   }
 
-  #hangUp(): void {
+  #disconnect(): void {
     this.#connection?.destroy();
     this.#lost();
   }

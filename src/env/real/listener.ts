@@ -70,7 +70,7 @@ export class Listener {
     const connection = new Connection(socket, this.#options.turn, {
       onFrame: (bytes, start, end) => this.#onFrame(inbound, bytes, start, end),
       onSign: () => connection.sign(),
-      onMalformed: (error) => this.#refuse(inbound, error),
+      onMalformed: (error) => this.#reject(inbound, error),
       onClose: () => this.#forget(inbound),
     });
     const inbound: Inbound = { ordinal: this.#accepted++, connection, id: '' };
@@ -89,7 +89,7 @@ export class Listener {
         throw new MalformedError(`a greeting for cluster ${hello.cluster}`);
       this.#introduce(inbound, hello.id);
     } catch (error) {
-      this.#refuse(inbound, error);
+      this.#reject(inbound, error);
     }
   }
 
@@ -105,7 +105,7 @@ export class Listener {
     this.#options.onPeer(id);
   }
 
-  #refuse(inbound: Inbound, error: unknown): void {
+  #reject(inbound: Inbound, error: unknown): void {
     this.#options.onMalformed(inbound.id === '' ? 'a stranger' : inbound.id, messageOf(error));
     this.drop(inbound);
   }

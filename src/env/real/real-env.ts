@@ -174,7 +174,7 @@ export class RealEnv<M> implements Env<M> {
     this.lastRecipient = to;
     if (this.#stopped) return;
     if (to === this.id) this.#loopback.send(message, this.#encode);
-    else if (this.#sendAway(to, message)) this.counters.sent++;
+    else if (this.#sendRemote(to, message)) this.counters.sent++;
     else this.counters.dropped++;
   }
 
@@ -190,7 +190,7 @@ export class RealEnv<M> implements Env<M> {
 
   readonly #encode: Protocol<M>['encode'] = (message, to) => this.#protocol.encode(message, to);
 
-  #sendAway(to: NodeId, message: M): boolean {
+  #sendRemote(to: NodeId, message: M): boolean {
     const way = this.#diallers.get(to) ?? this.#listener.connectionOf(to);
     return way?.send(message, this.#encode) ?? false;
   }
