@@ -157,8 +157,8 @@ function rowsOf(directory: string, size: Size): Row[] {
 const formats: Bench = {
   about:
     'Reading a history: CPU time and retained memory per operation (a transaction of two, or both ' +
-    `lines of an operation); medians of three, or one reading of the large size. ' +
-    'JSON.parse of every line is the baseline; it validates nothing.`,
+    'lines of an operation); medians of three, or one reading of the large size. ' +
+    'JSON.parse of every line is the baseline; it validates nothing.',
   async measure() {
     const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
     try {

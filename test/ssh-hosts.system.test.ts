@@ -36,7 +36,7 @@ describe.runIf(here !== null)('hosts over SSH', () => {
       () => ({ knownHosts: here!.known({ [n2]: null }) }),
       /host key of .* is not known/,
     ],
-    ['a host that nobody listens on', () => ({ names: [n1, `${n2}:2`] }), /on port 2: connection refused/],
+    ['a host with a closed port', () => ({ names: [n1, `${n2}:2`] }), /on port 2: connection refused/],
     ['a host that is not there', () => ({ names: ['no.host.invalid'] }), /the name does not resolve/],
     [
       'a user who is not root',

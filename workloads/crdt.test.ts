@@ -36,7 +36,7 @@ describe('crdt', () => {
     ['keeps removals to itself', 'drops-removals', ['divergent', 'resurrected'], ['or-set']],
     ['removes what it had not seen', 'removes-all', ['divergent', 'strong-convergence'], ['or-set']],
     ['prefers what it wrote itself', 'prefers-its-own', ['divergent'], ['lww-register']],
-    ['makes up what nobody did', 'makes-up', ['counter-out-of-bounds', 'unwritten-value'], ALL],
+    ['invents updates', 'makes-up', ['counter-out-of-bounds', 'unwritten-value'], ALL],
   ])('finds a store that %s', (_, bug, expected, of) => {
     const { valid, types, ofTypes } = verdictOf(bug);
     expect(valid).toBe(false);

@@ -51,6 +51,6 @@ describe('table', () => {
 
   it.each([
     ['brings back what was removed', new Resurrecting()],
-    ['loses a value that nobody has replaced', new Forgetful()],
+    ['loses a value that was never replaced', new Forgetful()],
   ])('finds one that %s', (_, changes) => expect(valid(changes)).toBe(false));
 });
