@@ -45,11 +45,12 @@ export default plugin;
 class Archive {
   readonly findings = new Findings();
   readonly #byExperiment = new Map<string, { readonly text: string; readonly index: number }>();
-  readonly #byLocation = new Map<string, { readonly text: string; readonly index: number }>();
+  /** `completion` is the position in the history at which the report was acknowledged. */
+  readonly #byLocation = new Map<string, Readonly<{ text: string; index: number; completion: number }>>();
   count = 0;
   recalled = 0;
 
-  take(experiment: Experiment, answer: unknown, index: number): void {
+  take(experiment: Experiment, answer: unknown, index: number, completion: number): void {
     this.count++;
     if (!isReport(answer)) {
       this.#report('no-report', 'the response is not a report', [index]);
@@ -66,12 +67,14 @@ class Archive {
         first.index,
         index,
       ]);
-    this.#byLocation.set(locationOf(answer), { text, index });
+    this.#byLocation.set(locationOf(answer), { text, index, completion });
   }
 
   recall(position: Pick<Report, 'node' | 'number'>, answer: unknown, index: number): void {
     const first = this.#byLocation.get(locationOf(position));
     if (first === undefined) return;
+    // A recall that is concurrent with the experiment may take effect before it.
+    if (answer === null && index < first.completion) return;
     this.recalled++;
     const { node, number, ...account } = isReport(answer) ? answer : ({} as Report);
     if (JSON.stringify(account) === first.text) return;
@@ -97,7 +100,7 @@ function check(history: History): CheckResult {
     if (outcome !== 'ok') return;
     const [given, answer] = [history.valueAt(index), history.valueAt(completion)];
     if (typeof given !== 'object' || given === null) return;
-    if (history.fAt(index) === 'experiment') archive.take(given as Experiment, answer, index);
+    if (history.fAt(index) === 'experiment') archive.take(given as Experiment, answer, index, completion);
     if (history.fAt(index) === 'recall') archive.recall(given as Report, answer, index);
   });
   const { findings, count, recalled } = archive;

@@ -34,6 +34,21 @@ it('accepts a harness that is right about correct and faulty systems', () => {
       ]).toEqual([seed, defects, true]);
 });
 
+it('accepts a missing report while its experiment is in flight, but not a different one', () => {
+  const experiment = { seed: SEED, lies: false };
+  const report = reportOf(experiment);
+  const verdictWith = (recalled: unknown) => {
+    const ops: NewOp[] = [
+      { type: 'invoke', process: 0, f: 'experiment', value: experiment, timeNs: 0 },
+      { type: 'invoke', process: 1, f: 'recall', value: { node: 'n1', number: 1 }, timeNs: 1 },
+      { type: 'ok', process: 1, f: 'recall', value: recalled, timeNs: 2 },
+      { type: 'ok', process: 0, f: 'experiment', value: report, timeNs: 3 },
+    ];
+    return testimony().check(History.of(ops), contextOf({})).valid;
+  };
+  expect([null, { ...report, verdict: false }].map(verdictWith)).toEqual([true, false]);
+});
+
 describe('finds', () => {
   const experiment = { seed: SEED, lies: false };
   const report = reportOf(experiment);
