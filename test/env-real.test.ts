@@ -64,6 +64,27 @@ describe('real env', () => {
     return to.bytesCopy();
   }
 
+  test.each([
+    { connection: 'is open', isConnected: true },
+    { connection: 'is not open yet', isConnected: false },
+  ])(
+    'what a client sends as it shuts down arrives, if its connection $connection',
+    async ({ isConnected }) => {
+      const world = await makeWorld();
+      const inbox = new Inbox();
+      await world.spawn('n1', inbox.factory);
+      const client = makeClient(world);
+      if (isConnected) {
+        client.send('n1', 'join');
+        await world.runUntil(() => inbox.count('c0') === 1);
+      }
+      client.send('n1', 'leave');
+      await client.shutDown();
+      await world.runUntil(() => inbox.from('c0').includes('leave'));
+      expect(inbox.from('c0')).toEqual(isConnected ? ['join', 'leave'] : ['leave']);
+    },
+  );
+
   test('a client gets replies on its own connection, and has no disk', async () => {
     const world = await makeWorld();
     await world.spawn('n1', (env) =>

@@ -25,7 +25,7 @@ export interface ClientHost {
 }
 
 export interface LocalClient extends Client {
-  /** Resolves when its connections are closed; safe to call twice. */
+  /** What the program sends in its own `close` is still delivered. Safe to call twice. */
   close(): Promise<void>;
 }
 
@@ -61,7 +61,7 @@ export function makeClient<M>(host: ClientHost, { id, factory, node }: ClientToM
     complete = null;
     program.close();
     host.onClose(client);
-    return env.stop();
+    return env.shutDown();
   };
   const client: LocalClient = {
     invoke(op, done) {

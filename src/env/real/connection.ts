@@ -14,6 +14,8 @@ export const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 const BATCH_BYTES = 16 * 1024;
 /** A batch buffer that has grown beyond this is not reused. */
 const BATCH_BYTES_KEPT = 1024 * 1024;
+/** How long `end` lets an idle socket stay open. */
+const LINGER_MS = 1000;
 
 /** An empty frame is a keepalive ping or its reply. No message is that short. */
 function writeNothing(): void {}
@@ -24,7 +26,7 @@ export interface ConnectionEvents {
   readonly onSign: () => void;
   /** The stream is malformed; the connection is closed already. */
   readonly onMalformed: (error: MalformedError) => void;
-  /** Called once on close, except by `destroy`. */
+  /** Called once on close, except by `end` and `destroy`. */
   readonly onClose: () => void;
 }
 
@@ -82,6 +84,18 @@ export class Connection implements Flushable {
     if (this.#socket.writableLength > 0 || batch.buffer.length > BATCH_BYTES_KEPT)
       this.#batch = new Writer(BATCH_BYTES);
     else batch.clear();
+  }
+
+  /** Closes without a callback, after sending what is queued. */
+  end(): void {
+    if (this.#closed || this.backlogBytes === 0) {
+      this.destroy();
+      return;
+    }
+    this.flush();
+    this.#closed = true;
+    this.#socket.setTimeout(LINGER_MS, () => this.#socket.destroy());
+    this.#socket.end().unref();
   }
 
   /** Closes at once without a callback; queued data is lost. */

@@ -60,6 +60,13 @@ export class Dialler {
     this.#backoffMs = BACKOFF_MIN_MS;
   }
 
+  /** Like `close`, but sends what is queued first. */
+  end(): void {
+    this.#connection?.end();
+    this.#connection = null;
+    this.close();
+  }
+
   close(): void {
     this.#watch?.stop();
     this.#connection?.destroy();

@@ -152,6 +152,12 @@ export class RealEnv<M> implements Env<M> {
     }
   }
 
+  /** Like `stop`, but the messages of the current turn are still sent, as in the simulator. */
+  shutDown(): Promise<void> {
+    for (const dialler of this.#diallers.values()) dialler.end();
+    return this.stop();
+  }
+
   /** Ends this incarnation at once; resolves when its files and ports are free. */
   async stop(): Promise<void> {
     this.#stopped = true;
