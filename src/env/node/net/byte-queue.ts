@@ -18,7 +18,7 @@ export class ByteQueue {
   }
 
   /**
-   * Removes the first `count` bytes and returns them in memory of their own, as a read from a socket does.
+   * Removes the first `count` bytes and returns them in their own memory, as a socket read does.
    */
   take(count: number): Buffer {
     const bytes = this.#copy(count);

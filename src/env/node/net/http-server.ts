@@ -126,7 +126,7 @@ export function httpServerClass(
 }
 
 /**
- * Node validates the options and stores them, partly under private symbols, on a server that never listens.
+ * Node validates the options and stores them, partly under private symbols, on an unused server.
  */
 function copyConfiguration(template: http.Server, server: HttpServer): void {
   for (const key of Reflect.ownKeys(template))

@@ -1,5 +1,5 @@
 /**
- * Constructors in the style of Node's own, which libraries also call without `new` or on an existing object.
+ * Constructors like Node's own, which libraries also call without `new` or on an existing object.
  */
 
 export interface LegacyClass<T, A extends unknown[]> {

@@ -118,7 +118,7 @@ export class FetchResponse {
 }
 
 /**
- * Makes `instanceof Response` hold. It loads Node's fetch implementation, so it waits for the first request.
+ * Makes `instanceof Response` hold. It loads Node's own fetch, so it waits for the first request.
  */
 export function inheritFromResponse(): void {
   if (Object.getPrototypeOf(FetchResponse.prototype) === Object.prototype)
