@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Found } from '../src/catalog.ts';
 import { describeSettings } from '../src/core/setting.ts';
+import { STATE_INVARIANTS } from '../src/core/state-invariant.ts';
 import type { Bug, Target } from '../src/index.ts';
 import * as compiled from './contract/compiled.ts';
 import { decoded, encoded, recordMessages } from './contract/messages.ts';
@@ -19,8 +20,8 @@ const REFERENCE = /https?:\/\/|#\d+|§|[Ss]ection|[Ff]igure|Jepsen|CVE-|[A-Z]+-\
 const catalog = new compiled.Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
 const workloads = new Set(catalog.names('workload'));
-/** The run itself detects a node that exits, without a checker. */
-const checkers = [...new Set(catalog.names('checker')), 'node-exits'];
+/** The run itself detects a node that exits and a violated state invariant, without a checker. */
+const checkers = [...new Set(catalog.names('checker')), 'node-exits', STATE_INVARIANTS];
 
 async function bugsOf(target: Found<Target>): Promise<Bug[]> {
   const names = catalog.bugNames(target);
