@@ -1,7 +1,8 @@
 /** Triggers, branches and the guided soak. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { Op, SentMessage } from '../src/index.ts';
+import type { SentMessage } from '../src/core/sent-message.ts';
+import type { Op } from '../src/index.ts';
 import type { ScenarioInput } from '../src/run/resolve.ts';
 import { InProcessUser } from './cli/in-process.ts';
 import { Catalog, planOfRun, resolveScenario, run, swarm } from './contract/compiled.ts';
@@ -28,7 +29,7 @@ async function test(input: Partial<ScenarioInput>) {
     .map(({ f, timeNs, value }) => ({
       f,
       timeNs,
-      ...(value as { trigger?: string; nodes: string[]; links?: [] }),
+      ...(value as { trigger?: string; nodes: string[]; links?: unknown[] }),
     }))
     .filter(({ trigger }) => trigger !== undefined);
   return { ...outcome, scenario, ops, logs, sent, triggered };
@@ -178,4 +179,13 @@ it.each([
 ])('rejects %s', async (words, message) => {
   const { exitCode, stderr } = await new InProcessUser().run(words);
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
+});
+
+// Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
+it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
+  const result = await new InProcessUser().runJson('soak raft --bug stale-read --seeds 20 -j 1 --no-report');
+  expect(result).toMatchObject({
+    valid: false,
+    anomalies: expect.arrayContaining([expect.objectContaining({ checker: 'linearizable' })]),
+  });
 });
