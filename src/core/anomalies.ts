@@ -4,7 +4,7 @@ import type { Anomaly, CheckResult, ServedOp } from './verdict.ts';
 
 /** From the most severe down. A type that matches nothing is a consistency violation. */
 const LOSS = /^lost(-|$)|-lost$|^(unseen|wrong-total|missing-account|skipped-run)$/;
-const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$|^shown-twice$/;
+const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$/;
 const INTERNAL = /^(always-violated|unreachable-reached|node-exit|hang|log-pattern)$/;
 const LIVENESS =
   /^((partly-)?unavailable|unanswered|interrupted|livelock|stalled-watch|unfinished-job|late-run)$/;

@@ -46,7 +46,7 @@ export const LAYERS: readonly Layer[] = [
   },
   { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog'] },
   { name: 'text', files: /^src\/text\//, imports: ['core', 'views', 'rca'] },
-  { name: 'engine', files: /^src\/engine\//, imports: ENGINE },
+  { name: 'engine', files: /^src\/engine\//, imports: [...ENGINE, 'node'] },
   { name: 'api', files: /^src\/api\//, imports: [...ENGINE, 'engine'] },
   {
     name: 'cli',
