@@ -189,3 +189,11 @@ it('a guided soak finds the stale read that the guides use, within 20 seeds', as
     anomalies: expect.arrayContaining([expect.objectContaining({ checker: 'linearizable' })]),
   });
 });
+
+// On this seed's slow network, a timeout of 1 s expires for two operations in five even without faults.
+it('a soak of stream samples no timeout that is shorter than a checkpoint', async () => {
+  for (const workload of ['counter', 'bank', 'effects']) {
+    const scenario = await swarm({ target: 'stream', workload }, 2015, new Catalog());
+    expect(scenario.opTimeoutS).toBeGreaterThanOrEqual(3);
+  }
+});

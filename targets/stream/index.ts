@@ -31,7 +31,8 @@ const stream: Target<Message> = {
     ...SETTINGS,
   },
   // The two halves of a join each wait for a checkpoint.
-  slowestOpS: { effects: 3 },
+  // Every workload reads the job's output, and so waits for a checkpoint.
+  slowestOpS: { effects: 3, counter: 3, bank: 3 },
   clients: {
     effects: (env, node) => new EffectsClient(env, node),
     counter: (env, node) => new CounterClient(env, node),
