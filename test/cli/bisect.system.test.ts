@@ -19,7 +19,7 @@ type Bisected = ReturnType<typeof bisectJson> & { readonly exitCode: number };
 
 class Project extends User {
   constructor() {
-    super({ '.gitignore': 'runs\n', 'server.ts': SERVER });
+    super({ '.gitignore': 'runs\nnode_modules\n', 'server.ts': SERVER });
     this.git('init', '--quiet');
   }
 
@@ -75,7 +75,12 @@ describe('a regression', () => {
     mkdirSync(path.join(project.dir, 'chaos'));
     project.write('chaos/target.ts', "export { default } from './real.ts';\n");
     project.write('chaos/real.ts', "export { default } from '../server.ts';\n");
-    project.write('build.sh', 'test ! -e broken\n');
+    project.write(
+      'build.sh',
+      'test ! -e broken && test -e node_modules/@a/b/index.js && rm -r node_modules\n',
+    );
+    mkdirSync(path.join(project.dir, 'node_modules/@a/b'), { recursive: true });
+    project.write('node_modules/@a/b/index.js', '');
     expect(await project.runJson(`test ./chaos/target.ts ${FAULTS} --no-report`)).toMatchObject({
       valid: false,
     });
@@ -95,6 +100,7 @@ describe('a regression', () => {
     });
     expect(bisected.steps).toContainEqual(expect.objectContaining({ verdict: 'skip' }));
     expect(project.state()).toEqual(before);
+    expect(project.read('node_modules/@a/b/index.js')).toBe('');
     expect(existsSync(path.join(project.dir, '.git/worktrees'))).toBe(false);
   });
 

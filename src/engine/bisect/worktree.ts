@@ -1,12 +1,18 @@
-/**
- * A temporary git worktree in which revisions are checked out and built. The project's `node_modules` is
- * linked into a directory above it: Node and npm find it there, and a build that installs packages cannot
- * change it.
- */
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+/** A temporary git worktree in which revisions are checked out and built. */
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { patched } from '../../rca/bisect/hunks.ts';
 import type { Revision } from '../../rca/bisect.ts';
+import { isWithin } from '../../store/contained-file.ts';
 import { git, type Repository, WITHOUT_GIT_LOCATION } from './repository.ts';
 
 const BUILD_ERROR_CHARS_MAX = 200;
@@ -32,18 +38,9 @@ export class Worktree {
   #exists = false;
 
   constructor(options: WorktreeOptions) {
-    const { repository, scratch, cwd } = options;
+    const { scratch, cwd } = options;
     this.#options = options;
-    let parent = scratch;
-    // Outermost first, as in a monorepo.
-    for (const dir of prefixesOf(cwd)) {
-      const installed = path.join(repository.root, dir, 'node_modules');
-      if (!existsSync(installed)) continue;
-      symlinkSync(installed, path.join(parent, 'node_modules'), 'junction');
-      parent = path.join(parent, 'in');
-      mkdirSync(parent);
-    }
-    this.root = path.join(parent, 'tree');
+    this.root = path.join(scratch, 'tree');
     this.cwd = path.join(this.root, cwd);
   }
 
@@ -59,6 +56,11 @@ export class Worktree {
     for (const name of [...keep, ...modules.flatMap((module) => this.#missingPart(module))])
       cpSync(path.join(repository.root, name), path.join(this.root, name), { recursive: true });
     mkdirSync(this.cwd, { recursive: true });
+    for (const dir of prefixesOf(this.#options.cwd)) {
+      const name = path.join(dir, 'node_modules');
+      if (existsSync(path.join(repository.root, name)) && !existsSync(path.join(this.root, name)))
+        this.#mirror(name);
+    }
   }
 
   /** Resolves to why it failed, or to null. */
@@ -99,6 +101,26 @@ export class Worktree {
         patched(await repository.read(`${base}:${file}`), changes),
         'latin1',
       );
+    }
+  }
+
+  /**
+   * Links each installed package, and not their directory: a build that installs packages then replaces
+   * links, and leaves the user's own alone. A workspace package leads to the revision's copy of it.
+   */
+  #mirror(dir: string): void {
+    const { root } = this.#options.repository;
+    mkdirSync(path.join(this.root, dir));
+    for (const entry of readdirSync(path.join(root, dir))) {
+      const name = path.join(dir, entry);
+      const source = path.join(root, name);
+      if (entry === '.bin' || entry.startsWith('@')) this.#mirror(name);
+      else if (!entry.startsWith('.') && existsSync(source)) {
+        const real = realpathSync(source);
+        const relative = path.relative(root, real);
+        const isWorkspace = isWithin(root, real) && !relative.split(path.sep).includes('node_modules');
+        symlinkSync(isWorkspace ? path.join(this.root, relative) : real, path.join(this.root, name));
+      }
     }
   }
 
