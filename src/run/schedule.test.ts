@@ -95,7 +95,7 @@ describe('invalid fault options are rejected with a clear message', () => {
     [{ schedule: scheduled(fault(59, 'kill')) }, /after the time limit; give --time-limit 61/],
     [
       { schedule: scheduled(fault(1, 'partition'), fault(2, 'partition')) },
-      /faults of partition end together/,
+      /faults of partition are healed together/,
     ],
     [{ nemeses: ['disk'], on: 'local' }, /"local" can do no fault of the group "disk"/],
   ];

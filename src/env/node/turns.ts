@@ -46,7 +46,8 @@ export class Turns {
     this.#patches.set(process, 'nextTick', this.#nextTick(process.nextTick));
     this.#patches.set(process, 'emit', this.#emit(process.emit as Callback));
     this.#patches.set(Error, 'prepareStackTrace', prepareStackTrace);
-    // A program may change these for good.
+    this.#patches.set(Blob.prototype, 'stream', blobStream);
+    // Restored afterwards, in case a program changes it.
     this.#patches.set(Error, 'stackTraceLimit', 10);
     pinTimeZone(this.#patches);
     this.#leaks.start(this.#patches);
@@ -152,4 +153,14 @@ export class Turns {
     const message = `Node ${process.versions.node} does not let the simulator run microtasks; use --on local`;
     throw new FaultlineError('not-simulated', message);
   }
+}
+
+/** On Node 24 the real method waits for the real event loop. */
+function blobStream(this: Blob): ReadableStream<Uint8Array> {
+  return new ReadableStream({
+    pull: async (controller) => {
+      if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
+      controller.close();
+    },
+  });
 }
