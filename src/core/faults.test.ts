@@ -35,6 +35,19 @@ function opsOf(step: Step): NewOp[] {
 }
 
 describe('faultsOf', () => {
+  it('does not end a triggered kill at a restart of no nodes', () => {
+    const triggered = opsOf({ f: 'kill', atMs: 100, nodes: ['n1'] }).map((op) => ({
+      ...op,
+      value: { ...(op.value as object), trigger: 'send' },
+    }));
+    const heals = [
+      { f: 'start', atMs: 200, nodes: [] },
+      { f: 'start', atMs: 900, nodes: ['n1'] },
+    ];
+    const history = History.of([...triggered, ...heals.flatMap(opsOf)]);
+    expect(faultsOf(history, [KILL])).toMatchObject([{ atMs: 100, untilMs: 902 }]);
+  });
+
   it('spans from the starting invocation to the healing completion, with the evidence of both', () => {
     const history = historyOf([
       { f: 'cut', atMs: 100, nodes: ['n1', 'n2'], evidence: { links: 6 } },

@@ -33,6 +33,8 @@ interface Draft {
   readonly f: string;
   readonly nodes: readonly NodeId[];
   readonly left: Set<NodeId>;
+  /** A triggered fault of nodes. The scheduled faults beside it may heal an empty list of victims. */
+  readonly isHealedByName: boolean;
   readonly atMs: number;
   untilMs: number | null;
   effectCount: number;
@@ -78,15 +80,17 @@ export function faultsOf(history: History, nemeses: readonly FaultSource[]): Fau
       if (begins !== undefined) end(history, index, drafts, begins);
     }
   }
-  return drafts.map(({ left: _, ...record }) => record);
+  return drafts.map(({ left: _, isHealedByName: __, ...record }) => record);
 }
 
 function injected(history: History, invocation: number, nemesis: string): Draft {
   const completion = history.pairOf(invocation);
   const outcome = outcomeOf(history.valueAt(completion === NONE ? invocation : completion));
   const error = completion === NONE ? undefined : history.errorAt(completion);
+  const value = recordOf(history.valueAt(invocation));
   return {
     nemesis,
+    isHealedByName: 'trigger' in value && !('links' in value),
     f: history.fAt(invocation),
     nodes: outcome.nodes,
     left: new Set(outcome.nodes),
@@ -102,7 +106,10 @@ function end(history: History, completion: number, drafts: readonly Draft[], beg
   const { nodes, count, evidence } = outcomeOf(history.valueAt(completion));
   for (const draft of drafts) {
     if (draft.untilMs !== null || !begins.has(draft.f)) continue;
-    const ended = nodes.length === 0 ? draft.nodes : nodes.filter((node) => draft.left.has(node));
+    const ended =
+      nodes.length === 0 && !draft.isHealedByName
+        ? draft.nodes
+        : nodes.filter((node) => draft.left.has(node));
     if (ended.length === 0 && draft.nodes.length > 0) continue;
     for (const node of ended) draft.left.delete(node);
     draft.effectCount += count;
