@@ -87,7 +87,7 @@ it('serves HTTP requests', { timeout: 60_000 }, async () => {
   const wrong = await ask('PATCH', `${DATABASES}/web`, { spec: { size: 'three' } }, merge);
   expect(wrong.status).toBe(422);
   expect(wrong.body.message).toBe(
-    'DatabaseCluster "web" is invalid: spec.size: must be a whole number, not "three"',
+    'DatabaseCluster "web" is invalid: spec.size: must be an integer, not "three"',
   );
   const watch = await fetch(`${address}${DATABASES}?watch=true&timeoutSeconds=1`);
   expect((await watch.text()).split('\n')[0]).toContain('"type":"ADDED"');

@@ -7,7 +7,8 @@ import { tutorial } from '../tutorial.ts';
 const userWith = (server: string, files = {}) =>
   new InProcessUser({ 'server.mjs': server, 'my-server.ts': tutorial.target(), ...files });
 const SOAK = 'soak ./my-server.ts --on sim --jobs 1 --no-report';
-const SHORT = '--time-limit 3 --recovery 1 --nemesis-interval 0.5 --rate 50';
+/** The recovery period outlasts the longest stall of a disk. */
+const SHORT = '--time-limit 3 --recovery 5 --nemesis-interval 0.5 --rate 25';
 
 describe('the tutorial in the simulator', () => {
   it.each([
