@@ -58,9 +58,15 @@ export function shapeViolations(shape: Shape, values: readonly unknown[], at = '
 }
 
 export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJson): void {
-  expect(
-    Object.fromEntries(Object.keys(values).map((field) => [field, valuesAt(json, field)])),
-  ).toMatchObject(values);
+  // A later release may report further anomalies, such as violated invariants, after those of the baseline.
+  const present = (field: string) =>
+    valuesAt(json, field).slice(
+      0,
+      field.startsWith('anomalies.*') ? values[field]!.length || undefined : undefined,
+    );
+  expect(Object.fromEntries(Object.keys(values).map((field) => [field, present(field)]))).toMatchObject(
+    values,
+  );
   expect(shapeViolations(shape, [json])).toEqual([]);
 }
 

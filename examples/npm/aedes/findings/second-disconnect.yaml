@@ -4,6 +4,8 @@ target: ./examples/npm/aedes/target.ts
 on: sim
 set: { qos: 1 }
 nemesis: pause
+# The guided search misses it in 100 seeds.
+search: random
 nemesis-interval: 3
 key-count: 3
 time-limit: 20
