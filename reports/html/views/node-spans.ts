@@ -23,7 +23,9 @@ const BECAME = /^became-(\w+)(?: (.*))?$/s;
 /** A vote for another node, or a restart, ends any role. */
 const ENDS_ROLE = /^(voted|recovered|journal-recovered)\b/;
 /** Evidence that names nodes which were down from then on, or did not run. */
-const DOWN = ['killed', 'cut', 'damaged', 'crashed'] as const;
+const DOWN = ['killed', 'cut', 'damaged'] as const;
+/** Evidence that names nodes which the heal has restarted. */
+const RESTARTED = ['started', 'crashed', 'crashedLate'] as const;
 
 export interface NodeSources {
   readonly logs: readonly LogLine[];
@@ -32,8 +34,11 @@ export interface NodeSources {
 }
 
 export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
-  const faults = sources.faults.flatMap((fault) => faultSpans(fault, sources.endMs));
-  const downs = faults.filter(({ kind }) => kind === 'down');
+  const spans = sources.faults
+    .flatMap((fault) => faultSpans(fault, sources.endMs))
+    .map((span) => untilRestart(span, sources.faults));
+  const downs = spans.filter(({ kind }) => kind === 'down');
+  const faults = spans.map((span) => (span.kind === 'paused' ? cutShort(span, downs) : span));
   const roles = rolesOf(sources).map((role) => cutShort(role, downs));
   const all = [...roles, ...faults].sort((a, b) => a.fromMs - b.fromMs);
   return [...downsample(all, SPANS_MAX)];
@@ -42,6 +47,9 @@ export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
 function faultSpans(fault: FaultRecord, endMs: number): NodeSpan[] {
   const { evidence, atMs, untilMs, nodes } = fault;
   const time = { fromMs: atMs, untilMs: untilMs ?? endMs };
+  // A crash point is armed first, and the history does not say when it was reached.
+  if (Array.isArray(evidence.crashed))
+    return evidence.crashed.map((node) => ({ node, ...time, kind: 'down', label: 'crashed at some point' }));
   if (DOWN.some((name) => evidence[name] !== undefined))
     return nodes.map((node) => ({ node, ...time, kind: 'down', label: 'down' }));
   if (isSome(evidence.wiped))
@@ -54,6 +62,17 @@ function faultSpans(fault: FaultRecord, endMs: number): NodeSpan[] {
     const label = `clock ${seconds > 0 ? '+' : ''}${seconds} s`;
     return { node, ...time, kind: 'clock', label: clip(label, LABEL_CHARS_MAX) };
   });
+}
+
+/** Faults overlap, and the heal of any of them may restart the node. */
+function untilRestart(span: NodeSpan, faults: readonly FaultRecord[]): NodeSpan {
+  if (span.kind === 'clock') return span;
+  let { untilMs } = span;
+  for (const { evidence, untilMs: healedMs } of faults) {
+    if (healedMs === null || healedMs <= span.fromMs || healedMs >= untilMs) continue;
+    if (RESTARTED.some((name) => [evidence[name]].flat().includes(span.node))) untilMs = healedMs;
+  }
+  return { ...span, untilMs };
 }
 
 function isSome(evidence: unknown): boolean {
