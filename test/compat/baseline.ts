@@ -46,6 +46,8 @@ export function shapeViolations(shape: Shape, values: readonly unknown[], at = '
   const wrong = at.endsWith('.valid') ? undefined : present.find((value) => !types.includes(typeOf(value)));
   if (wrong !== undefined) return [`${at} is ${typeOf(wrong)}, not ${types.join(' or ')}`];
   if (typeof shape === 'string') return [];
+  // Suspects are now named only on evidence. `declarations.d.ts` pins their fields.
+  if (at === '.suspects' && present.flat().length === 0) return [];
   if (Array.isArray(shape))
     return shape.flatMap((element) => shapeViolations(element, present.flat(), `${at}[]`));
   return Object.entries(shape).flatMap(([field, inner]) =>
