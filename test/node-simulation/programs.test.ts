@@ -91,6 +91,16 @@ describe('a program that', () => {
     expect(exitCode).toBe(0);
   });
 
+  it('creates a global in a callback, which other nodes do not see', async () => {
+    const sloppy = `const tick = () => { count = typeof count === 'undefined' ? 1 : count + 1; console.log('count', count); };
+      setTimeout(tick, 100); setTimeout(tick, 900);`;
+    const { log } = await outcomeOf(
+      { ...filesWith("import './sloppy.cjs';"), 'sloppy.cjs': sloppy },
+      '--nodes 3',
+    );
+    expect(log().match(/count \d+/g)).toEqual(['count 1', 'count 2']);
+  });
+
   it('needs a native addon', async () => {
     const files = {
       ...filesWith("import './native.cjs';"),

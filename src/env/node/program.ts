@@ -83,13 +83,12 @@ export class NodeProgram implements ProgramHost, Tenant {
   }
 
   get loader(): Loader {
-    const { sources, turns } = this.#runtime;
+    const { sources } = this.#runtime;
     this.#loader ??= new Loader({
       host: this,
       sources,
       globals: this.globals,
       main: this.spec.isEmbedded === true ? null : this.#mainFile(),
-      onEvaluated: () => turns.expectNewGlobals(),
     });
     return this.#loader;
   }

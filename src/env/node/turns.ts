@@ -34,7 +34,6 @@ export class Turns {
   /** Globals that programs have defined. As variables, they refer to the current program's. */
   readonly #exposed = new Set<string>();
   #realGlobals: ReadonlySet<string> = new Set();
-  #expectsNewGlobals = false;
   #isDrainProven = false;
   #error: FaultlineError | null = null;
 
@@ -67,7 +66,7 @@ export class Turns {
     try {
       tenant.guarded(fn);
       drain!();
-      if (this.#expectsNewGlobals) this.#adoptNewGlobals(tenant);
+      this.#adoptNewGlobals(tenant);
     } finally {
       this.current = null;
     }
@@ -96,15 +95,8 @@ export class Turns {
     this.#defineAccessor(name);
   }
 
-  /**
-   * Sloppy code creates globals by assignment, mostly while it loads. They land on the real global object.
-   */
-  expectNewGlobals(): void {
-    this.#expectsNewGlobals = true;
-  }
-
+  /** Sloppy code creates a global by assigning to it, which puts it on the real global object. */
   #adoptNewGlobals(tenant: Tenant): void {
-    this.#expectsNewGlobals = false;
     for (const name of this.#newGlobals()) {
       const value = REAL[name];
       if (delete REAL[name]) tenant.globals[name] = value;

@@ -26,7 +26,6 @@ export interface LoaderOptions {
   readonly globals: object;
   /** The file of `require.main`. */
   readonly main: string | null;
-  readonly onEvaluated: () => void;
 }
 
 export class Loader {
@@ -118,7 +117,7 @@ export class Loader {
 
   /** Returns the promise of a body with top-level await. */
   #run(module: Module): unknown {
-    const { sources, globals, onEvaluated } = this.#options;
+    const { sources, globals } = this.#options;
     const file = module.filename;
     const { instantiate, text, isTransformed } = sources.compiled(file);
     let result: unknown;
@@ -136,7 +135,6 @@ export class Loader {
       result = instance.body.call(exports, exports, first, module, file, module.path, ...generated);
     }
     module.loaded = true;
-    onEvaluated();
     return result;
   }
 
