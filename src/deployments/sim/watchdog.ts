@@ -94,7 +94,7 @@ export class Watchdog {
     // Between two microtasks there is no stack, so the last one that was seen is retained.
     const frames = blockedFrames();
     if (frames.length > 0) this.#frames = frames;
-    if (!isOverdue) return;
+    if (!isOverdue || !StallMonitor.shared().canTerminate()) return;
     const actor = this.#watched.actor();
     const what = actor === null ? 'its code did not yield' : `a handler of ${actor} did not return`;
     this.#hang = this.#error(what, this.#frames);

@@ -10,6 +10,7 @@ import { type StallThreadData, watchHeartbeat } from './stall-thread.ts';
 export const STALL_PROBE_MS = 500;
 const HEARTBEAT_MS = 100;
 const EXIT_WAIT_MS = 3000;
+const PROBE_FRAMES_MAX = 20;
 /** Captured now: the simulator traps `Date.now` while it runs. */
 const nowMs = Date.now;
 const KEY = 'faultline.stall-monitor';
@@ -56,8 +57,20 @@ export class StallMonitor {
   }
 
   /**
-   * For a listener: when it returns, the blocked code is abandoned and the event loop continues. No `catch`
-   * or `finally` runs, and pending microtasks are dropped.
+   * For a listener. The blocked code runs on until its next function call before it is terminated. If it is
+   * about to enter an async context, that context would never be left, and Node would abort.
+   */
+  canTerminate(): boolean {
+    const limit = Error.stackTraceLimit;
+    Error.stackTraceLimit = PROBE_FRAMES_MAX;
+    const { stack = '' } = new Error();
+    Error.stackTraceLimit = limit;
+    return !isEnteringAsyncContext(stack);
+  }
+
+  /**
+   * For a listener, if `canTerminate`: when it returns, the blocked code is abandoned and the event loop
+   * continues. No `catch` or `finally` runs, and pending microtasks are dropped.
    */
   terminateBlockedCode(): void {
     unwindAsyncStack();
@@ -75,6 +88,13 @@ export class StallMonitor {
       this.isNotifying = false;
     }
   }
+}
+
+/** Looks at the innermost frame below that of the probe's expression. */
+export function isEnteringAsyncContext(stack: string): boolean {
+  const [, frame = ''] = /^\s+at <anonymous>:\d+:\d+\n(.*)/m.exec(stack) ?? [];
+  const isBeforeHook = /at .*(before|pushAsyncContext|getOrSetAsyncId).*\(node:/i.test(frame);
+  return isBeforeHook || /at (processTicksAndRejections|.*runInAsyncScope) \(node:/.test(frame);
 }
 
 function sharedInteger(): Int32Array {
