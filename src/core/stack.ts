@@ -26,3 +26,13 @@ export function formatFrame({ name, file, line, column }: StackFrame): string {
   const position = `${file}:${line}:${column}`;
   return name === '' || name.endsWith('<anonymous>') ? position : `${name} (${position})`;
 }
+
+/** An error whose stack has up to `framesMax` frames of the caller, whatever the process's limit is. */
+export function captureStack(framesMax: number): Error {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = framesMax;
+  const probe = new Error();
+  Error.captureStackTrace(probe, captureStack);
+  Error.stackTraceLimit = limit;
+  return probe;
+}

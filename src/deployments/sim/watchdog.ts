@@ -5,6 +5,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import { BadInputError } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
+import { captureStack } from '../../core/stack.ts';
 import { isDebugged, STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
 
 /** Default wall time for which virtual time may stand still. */
@@ -129,10 +130,7 @@ function timeoutS(): number {
 }
 
 function blockedFrames(): string[] {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = 2 * FRAMES_MAX;
-  const { stack = '' } = new Error();
-  Error.stackTraceLimit = limit;
+  const { stack = '' } = captureStack(2 * FRAMES_MAX);
   const all = [...stack.matchAll(/^\s+at (.+)$/gm)].map(([, frame]) => frame!);
   const blocked = all.slice(all.findIndex((frame) => PROBE_FRAME.test(frame)) + 1);
   const end = blocked.findIndex((frame) => SIMULATOR_FRAME.test(frame));

@@ -4,6 +4,7 @@
  */
 import { createHook } from 'node:async_hooks';
 import { FaultlineError } from '../../core/errors.ts';
+import { captureStack } from '../../core/stack.ts';
 import type { Patches } from './patches.ts';
 import { callerPosition } from './stack-trace.ts';
 
@@ -59,10 +60,7 @@ export class LeakDetector {
   }
 
   #report(what: string): FaultlineError {
-    const limit = Error.stackTraceLimit;
-    Error.stackTraceLimit = 50;
-    const probe = new Error();
-    Error.stackTraceLimit = limit;
+    const probe = captureStack(50);
     const where = callerPosition(probe) ?? probe.stack!.split('\n').slice(1).join(',').replace(/\s+/g, ' ');
     const message = `${what} at ${where}, so the run would not replay; use --on local`;
     const error = new FaultlineError('nondeterminism', message);

@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { isMainThread, threadId, Worker } from 'node:worker_threads';
+import { captureStack } from '../../core/stack.ts';
 import { type StallThreadData, watchHeartbeat } from './stall-thread.ts';
 
 /** Listeners are called this often while the loop is blocked. */
@@ -61,10 +62,7 @@ export class StallMonitor {
    * about to enter an async context, that context would never be left, and Node would abort.
    */
   canTerminate(): boolean {
-    const limit = Error.stackTraceLimit;
-    Error.stackTraceLimit = PROBE_FRAMES_MAX;
-    const { stack = '' } = new Error();
-    Error.stackTraceLimit = limit;
+    const { stack = '' } = captureStack(PROBE_FRAMES_MAX);
     return !isEnteringAsyncContext(stack);
   }
 

@@ -6,6 +6,7 @@ import { BadInputError } from '../../../core/errors.ts';
 import { Directory } from '../../sim/directory.ts';
 import { Inode } from '../../sim/inode.ts';
 import type { Machine } from '../../sim/process.ts';
+import { rejecting } from '../builtins/unsupported.ts';
 import type { BuiltinFactory, NodeHost } from '../host.ts';
 import { callbackApi } from './callback-api.ts';
 import { Dir } from './dir.ts';
@@ -28,13 +29,13 @@ function createFs(host: NodeHost): object {
   const { constants, Stats, Dirent } = fs;
   const { F_OK, R_OK, W_OK, X_OK } = constants;
   const promises = {
-    ...rejecting(host, 'fs.promises', realPromises),
+    ...rejectingAll(host, 'fs.promises', realPromises),
     ...promiseApi(operations),
     watch: watchIterator(kernel),
     constants,
   };
   const module = {
-    ...rejecting(host, 'fs', fs),
+    ...rejectingAll(host, 'fs', fs),
     ...callbackApi(operations),
     watch: watchFunction(kernel),
     ...pollingApi(kernel),
@@ -44,19 +45,11 @@ function createFs(host: NodeHost): object {
 }
 
 /** A stand-in for each function of the real module, so that whatever is not simulated is rejected by name. */
-function rejecting(host: NodeHost, prefix: string, real: object): Record<string, unknown> {
+function rejectingAll(host: NodeHost, prefix: string, real: object): Record<string, unknown> {
   const functions = Object.entries(Object.getOwnPropertyDescriptors(real)).filter(
     ([, { value, get, enumerable }]) => enumerable && (typeof value === 'function' || get !== undefined),
   );
-  return Object.fromEntries(
-    functions.map(([name]) => [
-      name,
-      // Some are constructors, which an arrow function cannot stand in for.
-      function rejected() {
-        host.unsupported(`${prefix}.${name}`);
-      },
-    ]),
-  );
+  return Object.fromEntries(functions.map(([name]) => [name, rejecting(host, `${prefix}.${name}`)]));
 }
 
 /**
