@@ -85,6 +85,8 @@ it('puts faults, anomalies and witnesses in the trace of the run, and other oper
   });
   const { traceId } = named['raft set']!;
   expect(spans.filter((each) => each.traceId !== traceId)).toEqual([named.cas]);
+  // A backend evicts the oldest spans first.
+  expect(spans[0]).toBe(named.cas);
   expect(named.duplicated!.links).toEqual([{ traceId, spanId: named.read!.spanId }]);
   expect(named.read!.attributes).toContainEqual({ key: 'server.address', value: { stringValue: 'n2' } });
   expect([named.read!.status, named.cas!.status]).toEqual([

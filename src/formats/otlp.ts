@@ -51,10 +51,19 @@ interface Span {
   readonly error?: string | undefined;
 }
 
-/** Newline-terminated lines, each with spans of one service. */
+/**
+ * Newline-terminated lines, each with spans of one service. The trace of the run comes last and in one piece,
+ * because a backend with bounded storage evicts the oldest spans.
+ */
 export function* otlpLines(run: TracedRun): Generator<string> {
+  const spans = new Spans(run);
+  yield* batched(run, spans.ofOtherTraces());
+  yield* batched(run, spans.ofRunTrace());
+}
+
+function* batched(run: TracedRun, spans: Iterable<Span>): Generator<string> {
   const batches = new Map<string, string>();
-  for (const span of new Spans(run).all()) {
+  for (const span of spans) {
     const before = batches.get(span.service);
     const text = JSON.stringify(encoded(span, run.epochMs));
     const batch = before === undefined ? text : `${before},${text}`;
@@ -140,14 +149,23 @@ class Spans {
     return `${number.toString(16).padStart(8, '0')}${this.#run.id}`;
   }
 
-  *all(): Generator<Span> {
+  *ofRunTrace(): Generator<Span> {
     const { history, result } = this.#run;
     yield this.#runSpan();
     for (const [i, fault] of (result?.faults ?? []).entries()) yield this.#fault(fault, i);
     for (const [i, anomaly] of this.#anomalies.entries()) yield this.#anomaly(anomaly, i);
     // Without a result there are no fault records, and the nemesis operations stand in for them.
     for (let op = 0; op < history.length; op++)
-      if (isInvocation(history, op) && (history.isClient(op) || result === null)) yield this.#operation(op);
+      if (isInvocation(history, op) && (history.isClient(op) ? this.#parents.has(op) : result === null))
+        yield this.#operation(op);
+  }
+
+  /** The client operations that are in no witness. */
+  *ofOtherTraces(): Generator<Span> {
+    const { history } = this.#run;
+    for (let op = 0; op < history.length; op++)
+      if (isInvocation(history, op) && history.isClient(op) && !this.#parents.has(op))
+        yield this.#operation(op);
   }
 
   #runSpan(): Span {
