@@ -24,7 +24,9 @@ export const TARGET_OPTIONS = {
   },
   on: {
     takes: 'NAME',
-    doc: `sim (simulator: replays exactly), local (processes), netns, … (default: ${DEFAULTS.on})`,
+    doc:
+      'sim (simulator: replays exactly), local (processes), netns, … (default: local for servers and ' +
+      'non-Node Maelstrom nodes, compose for a Compose file, otherwise sim)',
   },
   netns: { doc: "With --on local: a network namespace for each node, and the kernel's faults (root)" },
   nodes: {
