@@ -3,7 +3,7 @@ import crypto from 'node:crypto';
 import type { ProgramHost } from '../program-host.ts';
 import { type Bytes, subtleCrypto, viewOf } from './subtle-crypto.ts';
 import { withCallback } from './thread-pool.ts';
-import { overriding, rejecting } from './unsupported.ts';
+import { overriding, rejectingEach } from './unsupported.ts';
 
 type AnyFunction = (...args: never[]) => unknown;
 
@@ -54,7 +54,7 @@ function simulatedCrypto(host: ProgramHost): object {
     return min + Math.floor(host.entropy.unit() * (max - min));
   };
   return overriding(crypto, {
-    ...Object.fromEntries(RANDOMIZED.map((name) => [name, rejecting(host, `crypto.${name}`)])),
+    ...rejectingEach(host, 'crypto.', RANDOMIZED),
     ...Object.fromEntries(
       ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'].map((name) => [name, randomBytes]),
     ),

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { ProgramHost } from '../program-host.ts';
-import { rejecting, unsupportedModule } from './unsupported.ts';
+import { rejectingEach, unsupportedModule } from './unsupported.ts';
 
 /** Facts about the Node installation, which programs may read. */
 const INHERITED = [
@@ -33,7 +33,7 @@ function simulatedProcess(host: ProgramHost): object {
   const stderr = outputStream(host, 2, onStderr);
   const simulated = Object.assign(emitter, {
     ...Object.fromEntries(INHERITED.map((name) => [name, process[name]])),
-    ...Object.fromEntries(REJECTED.map((name) => [name, rejecting(host, `process.${name}`)])),
+    ...rejectingEach(host, 'process.', REJECTED),
     title: 'node',
     pid: host.pid,
     ppid: 1,

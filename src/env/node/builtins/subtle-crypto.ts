@@ -2,7 +2,7 @@
 import crypto from 'node:crypto';
 import type { NodeHost } from '../host.ts';
 import { afterJob } from './thread-pool.ts';
-import { rejecting } from './unsupported.ts';
+import { rejectingEach } from './unsupported.ts';
 
 type Algorithm = string | { readonly name: string };
 type Key = crypto.webcrypto.CryptoKey;
@@ -37,7 +37,7 @@ export function subtleCrypto(host: NodeHost): object {
     return crypto.createHmac(hashName(hash), crypto.KeyObject.from(key)).update(viewOf(data)).digest();
   };
   return {
-    ...Object.fromEntries(REJECTED.map((name) => [name, rejecting(host, `crypto.subtle.${name}`)])),
+    ...rejectingEach(host, 'crypto.subtle.', REJECTED),
     // It only parses.
     importKey: crypto.subtle.importKey.bind(crypto.subtle),
     digest: (algorithm: Algorithm, data: Bytes) =>

@@ -21,6 +21,15 @@ export function rejecting(host: NodeHost, api: string): () => never {
   };
 }
 
+/** A rejecting stand-in for each name. `prefix` completes the name in the error: `tls.`. */
+export function rejectingEach(
+  host: NodeHost,
+  prefix: string,
+  names: readonly string[],
+): Record<string, unknown> {
+  return Object.fromEntries(names.map((name) => [name, rejecting(host, prefix + name)]));
+}
+
 /** The functions of the module are rejected, and its constants kept. */
 export function unsupportedModule(host: NodeHost, name: string): object {
   const listed = NEVER_LOADED[name];

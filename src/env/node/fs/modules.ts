@@ -6,7 +6,7 @@ import { BadInputError } from '../../../core/errors.ts';
 import { Directory } from '../../sim/directory.ts';
 import { Inode } from '../../sim/inode.ts';
 import type { Machine } from '../../sim/process.ts';
-import { rejecting } from '../builtins/unsupported.ts';
+import { rejectingEach } from '../builtins/unsupported.ts';
 import type { BuiltinFactory, NodeHost } from '../host.ts';
 import { callbackApi } from './callback-api.ts';
 import { Dir } from './dir.ts';
@@ -49,7 +49,11 @@ function rejectingAll(host: NodeHost, prefix: string, real: object): Record<stri
   const functions = Object.entries(Object.getOwnPropertyDescriptors(real)).filter(
     ([, { value, get, enumerable }]) => enumerable && (typeof value === 'function' || get !== undefined),
   );
-  return Object.fromEntries(functions.map(([name]) => [name, rejecting(host, `${prefix}.${name}`)]));
+  return rejectingEach(
+    host,
+    `${prefix}.`,
+    functions.map(([name]) => name),
+  );
 }
 
 /**

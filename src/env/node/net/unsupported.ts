@@ -6,6 +6,7 @@ import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import { createRequire } from 'node:module';
 import { PassThrough } from 'node:stream';
+import { rejectingEach } from '../builtins/unsupported.ts';
 import type { NodeHost } from '../host.ts';
 import { legacyClass } from './legacy-class.ts';
 
@@ -15,17 +16,11 @@ function harmless(module: string, names: readonly string[]): Record<string, unkn
   return Object.fromEntries(names.map((name) => [name, real[name]]));
 }
 
-/** Functions, or classes, that are rejected when called. */
-export function rejecting(host: NodeHost, prefix: string, names: readonly string[]): Record<string, unknown> {
-  const reject = (name: string) => legacyClass(name, EventEmitter, () => host.unsupported(prefix + name));
-  return Object.fromEntries(names.map((name) => [name, reject(name)]));
-}
-
 export function createTls(host: NodeHost): object {
   const defaults = ['CIPHERS', 'ECDH_CURVE', 'MIN_VERSION', 'MAX_VERSION'].map((name) => `DEFAULT_${name}`);
   return {
     ...harmless('tls', [...defaults, 'checkServerIdentity', 'createSecureContext', 'getCiphers']),
-    ...rejecting(host, 'tls.', ['connect', 'createServer', 'Server']),
+    ...rejectingEach(host, 'tls.', ['connect', 'createServer', 'Server']),
     TLSSocket: tlsSocket(host),
     rootCertificates: [],
   };
@@ -53,7 +48,7 @@ export function createHttps(host: NodeHost): object {
   });
   Object.assign(Agent.prototype, { createConnection: () => host.unsupported('https.Agent') });
   return {
-    ...rejecting(host, 'https.', ['createServer', 'Server', 'request', 'get']),
+    ...rejectingEach(host, 'https.', ['createServer', 'Server', 'request', 'get']),
     Agent,
     globalAgent: new Agent(),
   };
@@ -69,6 +64,11 @@ export function createHttp2(host: NodeHost): object {
       'Http2ServerRequest',
       'Http2ServerResponse',
     ]),
-    ...rejecting(host, 'http2.', ['connect', 'createServer', 'createSecureServer', 'performServerHandshake']),
+    ...rejectingEach(host, 'http2.', [
+      'connect',
+      'createServer',
+      'createSecureServer',
+      'performServerHandshake',
+    ]),
   };
 }

@@ -4,9 +4,9 @@
  */
 import { buffer } from 'node:stream/consumers';
 import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib';
+import { rejectingEach } from '../../builtins/unsupported.ts';
 import type { NodeHost } from '../../host.ts';
 import { ProgramNetwork } from '../program-network.ts';
-import { rejecting } from '../unsupported.ts';
 import { IncomingBody } from './body.ts';
 import { fetchFailed } from './errors.ts';
 import { type Exchange, type HttpConnection, Pool } from './pool.ts';
@@ -153,5 +153,5 @@ export function createFetchGlobals(host: NodeHost): object {
   }
 
   const others = ['WebSocket', 'EventSource'].filter((name) => name in globalThis);
-  return { fetch, ...rejecting(host, 'the global ', others) };
+  return { fetch, ...rejectingEach(host, 'the global ', others) };
 }

@@ -102,23 +102,16 @@ function bodyOf(source: unknown, init: RequestInit, random: Random): [RequestBod
   if (source instanceof ArrayBuffer) return [{ bytes: Buffer.from(new Uint8Array(source)) }, null];
   if (source instanceof URLSearchParams)
     return [{ bytes: Buffer.from(String(source)) }, 'application/x-www-form-urlencoded;charset=UTF-8'];
-  if (source instanceof Blob) return [blobBody(source), source.type];
+  if (source instanceof Blob) return [{ open: () => source.stream(), length: source.size }, source.type];
   if (source instanceof FormData) {
     const boundary = `----formdata-undici-0${String(random.int(1e9)).padStart(11, '0')}`;
-    return [blobBody(multipart(source, boundary)), `multipart/form-data; boundary=${boundary}`];
+    const [body] = bodyOf(multipart(source, boundary), init, random);
+    return [body, `multipart/form-data; boundary=${boundary}`];
   }
   if (!(Symbol.asyncIterator in source!)) return bodyOf(String(source), init, random);
   if (init.duplex === undefined)
     throw new TypeError('RequestInit: duplex option is required when sending a body.');
   return [{ open: () => source as AsyncIterable<Uint8Array>, length: null }, null];
-}
-
-/** On Node 24, `blob.stream()` waits for the real event loop. */
-function blobBody(blob: Blob): RequestBody {
-  async function* open(): AsyncIterable<Uint8Array> {
-    yield new Uint8Array(await blob.arrayBuffer());
-  }
-  return { open, length: blob.size };
 }
 
 function multipart(form: FormData, boundary: string): Blob {
