@@ -28,6 +28,8 @@ export interface MainPhaseOptions {
   /** The regular faults and their healing, already routed to the nemesis thread. */
   readonly faults: GeneratorLike;
   readonly recoveryNs: number;
+  /** Real nodes take time to start, so the load continues for a whole recovery period after the last heal. */
+  readonly waitsForHeals: boolean;
   /** The nemeses that get make-up faults while they are unproven. */
   readonly required: readonly Nemesis[];
   /** Injects one fault, starting at `nowNs`, and heals it. */
@@ -87,12 +89,19 @@ class MainPhase extends Combinator {
 
   /** Applies the time limit here, not with `timeLimit`, which would discard the workload's state. */
   #nextLoad(context: Context): Step | NoStep {
-    const { stage, load, loadEndNs } = this.#state;
-    const endNs = stage === 'regular' ? loadEndNs : Infinity;
+    const { stage, load } = this.#state;
+    const endNs = stage === 'regular' ? this.#regularEndNs(context) : Infinity;
     if (load === null || context.timeNs >= endNs) return null;
     const next = load.op(context);
     if (isStep(next)) return next[0].timeNs < endNs ? next : endNs;
     return typeof next === 'number' ? Math.min(next, endNs) : next;
+  }
+
+  #regularEndNs(context: Context): number {
+    const { loadEndNs, healedNs } = this.#state;
+    const { recoveryNs, waitsForHeals } = this.#options;
+    if (!waitsForHeals) return loadEndNs;
+    return Math.max(loadEndNs, (context.isFree(NEMESIS_THREAD) ? healedNs : context.timeNs) + recoveryNs);
   }
 
   #afterLoad([op, load]: Step): Step {

@@ -45,6 +45,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
+    waitsForHeals: parts.deployment.deterministic !== true,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
     makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, nowNs),

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { play } from '../core/generators/play.ts';
+import { repeat } from '../core/generators/repeat.ts';
+import { nemesis as onNemesis } from '../core/generators/routing.ts';
+import { sleep } from '../core/generators/sleep.ts';
+import type { Nemesis } from '../core/nemesis.ts';
+import { mainPhase } from './main-phase.ts';
+
+const kill: Nemesis = {
+  name: 'kill',
+  summary: 'a mock',
+  needs: [],
+  faults: [{ begin: 'kill', end: 'start' }],
+  targets: {},
+  generator: () => null,
+  finalGenerator: () => null,
+  invoke: () => ({ count: 1, evidence: {} }),
+};
+
+it.each([
+  [false, 3000],
+  [true, 3900],
+])('after a late heal, with waitsForHeals=%s, the load ends at %i ns', (waitsForHeals, endNs) => {
+  const phase = mainPhase({
+    load: repeat({ f: 'read' }),
+    loadNs: 3000,
+    faults: onNemesis([{ f: 'kill' }, sleep(2900), { f: 'start' }]),
+    recoveryNs: 1000,
+    waitsForHeals,
+    required: [],
+    makeUpFault: () => null,
+  });
+  const history = play(phase, { nemeses: [kill] });
+  expect(history.timeNsAt(history.length - 1)).toBe(endNs);
+});
