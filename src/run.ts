@@ -20,7 +20,7 @@ import { planGenerator } from './core/plan.ts';
 import type { Counts } from './core/run-result.ts';
 import { loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
-import { settingsInForce } from './core/setting.ts';
+import { scenarioSettings } from './core/setting.ts';
 import type { Turn } from './core/turn.ts';
 import { isServerTarget } from './env/server-target.ts';
 import { type Analysis, analyze } from './run/analysis.ts';
@@ -157,7 +157,7 @@ async function startCluster(
     targetPath: parts.target.file,
     bundle: bundleWhole,
     ...(parts.bug === null ? {} : { bug: parts.bug.plugin, bugPath: parts.bug.file }),
-    settings: settingsInForce(parts.target.plugin.settings, scenario.settings),
+    settings: scenarioSettings(parts.target.plugin.settings, scenario.settings),
     workload: parts.workload.name,
     nodes: parts.nodes,
     ...(scenario.hosts === undefined ? {} : { hosts: scenario.hosts }),

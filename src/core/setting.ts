@@ -24,6 +24,11 @@ export interface Setting {
    * `Env.settings` and in JSON. The former name keys the random draw, so a rename changes no seed's run.
    */
   readonly formerName?: string;
+  /**
+   * For a setting that was added later: the value that gives the program's earlier behaviour. A stored run
+   * that lacks the setting gets it, and so still replays exactly.
+   */
+  readonly formerDefault?: SettingValue;
   /** A simulated run picks one of these by its seed. Consider including the default. */
   readonly simulated?: readonly SettingValue[];
   /** The only values allowed. */
@@ -61,7 +66,17 @@ export function settingValues(chosen: ChosenSettings): Settings {
   return Object.fromEntries(Object.entries(chosen).map(([name, { value }]) => [name, value]));
 }
 
-/** The values that a program sees. A setting that an older scenario lacks gets its default. */
+/**
+ * The values of a scenario. A setting that was added since it was stored gets its `formerDefault`, if any.
+ */
+export function scenarioSettings(declared: Declarations = {}, chosen: ChosenSettings = {}): Settings {
+  const former = Object.entries(declared).flatMap(([name, { formerName = name, formerDefault: value }]) =>
+    value === undefined || formerName in chosen ? [] : [[name, { value, by: 'target' }]],
+  );
+  return settingsInForce(declared, { ...Object.fromEntries(former), ...chosen });
+}
+
+/** The values that a program sees. A setting that is not chosen gets its default. */
 export function settingsInForce(declared: Declarations = {}, chosen: ChosenSettings = {}): Settings {
   const stored = withSettingAliases(declared, settingValues(chosen));
   const effective = Object.entries(declared).map(([name, setting]) => [

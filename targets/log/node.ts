@@ -85,6 +85,7 @@ export class LogNode implements NodeProgram<Message> {
         now: () => env.now(),
         monotonic: () => env.monotonic(),
         transactionMs: settings.transactionMs,
+        standbyDelayMs: settings.standbyDelayMs,
         newProducerId: () => this.#newProducerId(),
       },
       quorum: this.#quorum,

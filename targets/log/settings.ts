@@ -72,6 +72,19 @@ export const SETTINGS = {
     simulated: [500, 3000],
     min: 1,
   },
+  requestTimeoutMaxMs: {
+    doc: 'upper bound of the request timeout, which starts at 400 ms and doubles when a response arrives late',
+    default: 3200,
+    formerDefault: 400,
+    simulated: [3200, 400],
+    min: 400,
+  },
+  standbyDelayMs: {
+    doc: 'how long a group coordinator delays its response to a member that is far back in line for a partition',
+    default: 250,
+    formerDefault: 0,
+    simulated: [250, 0],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 /** Settings of the workload clients only. Targets that embed the broker do not include them. */
@@ -81,6 +94,12 @@ export const CLIENT_SETTINGS = {
     default: 1 << 20,
     simulated: [50, 1 << 20, 1 << 20],
     min: 1,
+  },
+  lockTimeoutMs: {
+    doc: 'how long a queue or bank client waits for the partition lock before it fails; 0 for no limit',
+    default: 2000,
+    formerDefault: 0,
+    simulated: [2000, 0],
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

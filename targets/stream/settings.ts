@@ -27,6 +27,13 @@ export const SETTINGS = {
     simulated: [2, 5, 8],
     min: 1,
   },
+  pollMs: {
+    doc: "how long a client's poll for the next checkpoint waits at the broker",
+    default: 500,
+    formerDefault: 50,
+    simulated: [500, 50],
+    min: 1,
+  },
   upgradeAfter: {
     doc: 'the checkpoint at which a job is upgraded from its first version; 0 starts it in its latest version',
     default: 0,
@@ -35,7 +42,7 @@ export const SETTINGS = {
 } as const satisfies Readonly<Record<string, Setting>>;
 
 export type StreamSettings = {
-  readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'upgradeAfter']: number;
+  readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'pollMs' | 'upgradeAfter']: number;
 } & {
   readonly effects: 'single' | 'windows' | 'join';
 };

@@ -1,14 +1,20 @@
 /**
  * The client's connection to the cluster. It caches topic metadata, routes requests to leaders, and retries
  * until it gets a reply or is closed. All requests are idempotent, so retries are safe.
+ *
+ * The timeout stays short while brokers are silent, for a fast failover. It grows when replies arrive late,
+ * because retries would otherwise overload a slow broker further, and no reply would ever be in time.
  */
 import type { Env, NodeId, Timer } from '../../../src/index.ts';
 import { partitionFor } from '../coordinators/coordinator.ts';
 import type { Message } from '../messages.ts';
 import type { TopicState } from '../metadata/state.ts';
 import type { ErrorCode, Reply, Request } from '../requests.ts';
+import { settingsOf } from '../settings.ts';
 
-const TIMEOUT_MS = 400;
+const TIMEOUT_MIN_MS = 400;
+/** The factor by which each fast reply shortens the timeout. */
+const TIMEOUT_DECAY = 0.8;
 const PAUSE_MS = 30;
 const IDS = 0x100_0000_0000;
 
@@ -33,6 +39,9 @@ interface Call {
   /** The ids of the attempts that timed out. */
   readonly earlier: number[];
   isCertain: boolean;
+  /** When the latest attempt was sent, and its timeout. */
+  sentMs: number;
+  timeoutMs: number;
   timer: Timer;
 }
 
@@ -44,6 +53,7 @@ export class BrokerClient {
   /** The broker used for metadata requests. */
   #node: number;
   #isRefreshing = false;
+  #timeoutMs = TIMEOUT_MIN_MS;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.env = env;
@@ -68,6 +78,8 @@ export class BrokerClient {
       id: 0,
       earlier: [],
       isCertain: true,
+      sentMs: 0,
+      timeoutMs: 0,
       timer: NO_TIMER,
     };
     this.#calls.add(call);
@@ -88,15 +100,26 @@ export class BrokerClient {
       return;
     }
     call.id = ++this.#lastId;
-    const timeoutMs = TIMEOUT_MS + (call.request.kind === 'fetch' ? call.request.waitMs : 0);
-    this.#wait(call, timeoutMs, () => {
+    call.sentMs = this.env.monotonic();
+    call.timeoutMs = this.#timeoutMs;
+    this.#awaitReply(call, call.timeoutMs + longPollMs(call.request));
+    this.env.send(this.env.nodes[node - 1]!, { kind: 'request', id: call.id, request: call.request });
+  }
+
+  #awaitReply(call: Call, ms: number): void {
+    this.#wait(call, ms, () => {
+      const extensionMs = this.#timeoutMs - call.timeoutMs;
+      if (extensionMs > 0) {
+        call.timeoutMs = this.#timeoutMs;
+        this.#awaitReply(call, extensionMs);
+        return;
+      }
       call.isCertain = false;
       call.earlier.push(call.id);
       this.#node = (this.#node + 1) % this.env.nodes.length;
       this.#refresh();
       this.#attempt(call);
     });
-    this.env.send(this.env.nodes[node - 1]!, { kind: 'request', id: call.id, request: call.request });
   }
 
   #wait(call: Call, ms: number, then: () => void): void {
@@ -107,9 +130,23 @@ export class BrokerClient {
   onMessage(message: Message): void {
     if (message.kind !== 'reply') return;
     const { id, reply } = message;
-    // Accept a late reply. Otherwise a slow broker would be sent the same batch forever.
-    const isLate = (call: Call) => reply.kind === 'produced' && call.earlier.includes(id);
-    for (const call of this.#calls) if (call.id === id || isLate(call)) this.#onReply(call, reply);
+    for (const call of this.#calls) {
+      const isLate = call.earlier.includes(id);
+      if (!isLate && call.id !== id) continue;
+      this.#adaptTimeout(call, isLate);
+      // A late acknowledgement is accepted. Otherwise a slow broker would be sent the same batch forever.
+      if (!isLate || reply.kind === 'produced') this.#onReply(call, reply);
+    }
+  }
+
+  #adaptTimeout({ request, sentMs, timeoutMs }: Call, isLate: boolean): void {
+    if (isLate) {
+      const { requestTimeoutMaxMs } = settingsOf(this.env);
+      this.#timeoutMs = Math.min(requestTimeoutMaxMs, Math.max(this.#timeoutMs, 2 * timeoutMs));
+    } else if (this.#timeoutMs > TIMEOUT_MIN_MS) {
+      const isFast = this.env.monotonic() - sentMs - longPollMs(request) < this.#timeoutMs / 8;
+      if (isFast) this.#timeoutMs = Math.max(TIMEOUT_MIN_MS, this.#timeoutMs * TIMEOUT_DECAY);
+    }
   }
 
   #onReply(call: Call, reply: Reply): void {
@@ -191,3 +228,7 @@ export class BrokerClient {
 }
 
 const NO_TIMER: Timer = { cancel() {} };
+
+function longPollMs(request: Request): number {
+  return request.kind === 'fetch' ? request.waitMs : 0;
+}

@@ -12,6 +12,11 @@ const PAUSE_MS = 20;
 export interface PartitionLockOptions {
   readonly group: string;
   readonly topics: NewTopic;
+  /**
+   * How long `acquire` waits; 0 or omitted for no limit. Waiters are served in order, so without a limit a
+   * long line gives the lock only to clients that are about to time out.
+   */
+  readonly timeoutMs?: number;
 }
 
 export class PartitionLock {
@@ -30,18 +35,20 @@ export class PartitionLock {
 
   readonly coordinator: Destination = () => this.#link.leaderOf(this.coordinatorPartition)();
 
-  /** Calls back with the group's committed offset once this client has the partition. */
-  acquire(partition: number, done: (offset: GroupOffset) => void): void {
+  /** Calls back with the group's committed offset once this client has the partition, or null on timeout. */
+  acquire(partition: number, done: (offset: GroupOffset | null) => void): void {
+    const deadlineMs = this.#link.env.monotonic() + (this.#options.timeoutMs || Infinity);
     this.#link.open([GROUPS], { ...this.#options.topics, cleanup: 'compact' }, () =>
-      this.#attempt(partition, done),
+      this.#attempt(partition, deadlineMs, done),
     );
   }
 
-  #attempt(partition: number, done: (offset: GroupOffset) => void): void {
+  #attempt(partition: number, deadlineMs: number, done: (offset: GroupOffset | null) => void): void {
     this.#heartbeat([partition], (offsets) => {
       const mine = offsets.find((offset) => offset.partition === partition);
       if (mine !== undefined) done(mine);
-      else this.#link.env.after(PAUSE_MS, () => this.#attempt(partition, done));
+      else if (this.#link.env.monotonic() >= deadlineMs) this.release(() => done(null));
+      else this.#link.env.after(PAUSE_MS, () => this.#attempt(partition, deadlineMs, done));
     });
   }
 

@@ -55,7 +55,8 @@ export class BankClient implements ClientProgram<Message> {
     this.#link = new BrokerClient(env, node);
     this.#producer = new Producer(this.#link, { name: env.id, topics: this.#topics });
     this.#consumer = new Consumer(this.#link, { waitMs: 0 });
-    this.#lock = new PartitionLock(this.#link, { group: BANK, topics: this.#topics });
+    const timeoutMs = Number(env.settings.lockTimeoutMs);
+    this.#lock = new PartitionLock(this.#link, { group: BANK, topics: this.#topics, timeoutMs });
   }
 
   onMessage(_from: NodeId, message: Message): void {
@@ -78,6 +79,10 @@ export class BankClient implements ClientProgram<Message> {
         ends: accounts.map((partition) => ({ partition, offset: 0 })),
       };
       this.#lock.acquire(lockPartition, (lockOffset) => {
+        if (lockOffset === null) {
+          done({ type: 'fail', error: 'unavailable' });
+          return;
+        }
         const end = (completion: Completion) => this.#lock.release(() => done(completion));
         this.#catchUp((balances) => {
           if (f === 'read') this.#confirm(lockOffset, { type: 'ok', value: { ...balances } }, end);

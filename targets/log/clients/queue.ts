@@ -28,7 +28,8 @@ export class QueueClient implements ClientProgram<Message> {
     this.#link = new BrokerClient(env, node);
     this.#producer = new Producer(this.#link, { name: '', topics: this.#topics });
     this.#consumer = new Consumer(this.#link, { waitMs: 0 });
-    this.#lock = new PartitionLock(this.#link, { group: QUEUE, topics: this.#topics });
+    const timeoutMs = Number(env.settings.lockTimeoutMs);
+    this.#lock = new PartitionLock(this.#link, { group: QUEUE, topics: this.#topics, timeoutMs });
   }
 
   onMessage(_from: NodeId, message: Message): void {
@@ -58,7 +59,11 @@ export class QueueClient implements ClientProgram<Message> {
     else this.#producer.start(send);
   }
 
-  #dequeue(at: GroupOffset, done: Done): void {
+  #dequeue(at: GroupOffset | null, done: Done): void {
+    if (at === null) {
+      done({ type: 'fail', error: 'unavailable' });
+      return;
+    }
     const end = (completion: Completion) => this.#lock.release(() => done(completion));
     this.#consumer.poll([at], ([polled]) => {
       const first = polled?.records[0];

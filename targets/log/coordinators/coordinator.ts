@@ -11,6 +11,8 @@ export const GROUPS = '__groups';
 export interface CoordinatorEnv extends Pick<Env<never>, 'now' | 'monotonic'> {
   /** An open transaction is aborted after this long. */
   readonly transactionMs: number;
+  /** See `Standbys`. */
+  readonly standbyDelayMs: number;
   newProducerId(): number;
 }
 

@@ -10,6 +10,7 @@ import type { Replica } from '../replication/replica.ts';
 import { type GroupOffset, type Reply, type Request, rejected } from '../requests.ts';
 import { assignPartitions, type Subscription } from './assignment.ts';
 import type { CoordinatorEnv } from './coordinator.ts';
+import { Standbys } from './standbys.ts';
 import { StateLog, type StateOwner, type StateRecord } from './state-log.ts';
 
 type Of<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>;
@@ -34,6 +35,7 @@ interface Group {
   readonly owners: Map<number, string>;
   /** Partitions whose new owner's generation is not yet written. */
   readonly awaitingGeneration: Set<number>;
+  readonly standbys: Standbys;
 }
 
 export class Groups implements StateOwner {
@@ -106,6 +108,7 @@ export class Groups implements StateOwner {
     this.#updateOwners(name, group, { member, has: isLeaving ? [] : has });
     this.#releaseDeparted(name, group);
     if (isLeaving) {
+      group.standbys.release();
       respond({ kind: 'assigned', offsets: [] });
       return;
     }
@@ -115,7 +118,9 @@ export class Groups implements StateOwner {
       !group.owners.has(partition) && !this.#hasPendingWrite(name, partition);
     const taken = assigned.filter(isFree);
     if (taken.length === 0) {
-      respond(this.#assigned(name, group, member, assigned));
+      const reply = this.#assigned(name, group, member, assigned);
+      if (assigned.length + has.length > 0) respond(reply);
+      else group.standbys.respond(member, () => respond(reply));
       return;
     }
     for (const partition of taken) {
@@ -138,7 +143,9 @@ export class Groups implements StateOwner {
   #groupOf(name: string): Group {
     const known = this.#groups.get(name);
     if (known !== undefined) return known;
-    const group: Group = { members: new Map(), owners: new Map(), awaitingGeneration: new Set() };
+    const members = new Map<string, Member>();
+    const standbys = new Standbys(this.#env, members);
+    const group: Group = { members, owners: new Map(), awaitingGeneration: new Set(), standbys };
     this.#groups.set(name, group);
     return group;
   }
@@ -215,6 +222,7 @@ export class Groups implements StateOwner {
       for (const { member, lastContactMs, sessionTimeoutMs } of group.members.values())
         if (nowMs - lastContactMs > sessionTimeoutMs) group.members.delete(member);
       this.#releaseDeparted(name, group);
+      group.standbys.release();
     }
   }
 }

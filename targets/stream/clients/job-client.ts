@@ -21,8 +21,6 @@ import { settingsOf } from '../settings.ts';
 
 export type Done = (completion: Completion) => void;
 
-const WAIT_MS = 50;
-
 export abstract class JobClient implements ClientProgram<Message> {
   protected readonly env: Env<Message>;
   readonly #job: Job;
@@ -51,7 +49,7 @@ export abstract class JobClient implements ClientProgram<Message> {
       cleanup: 'delete',
     } as const;
     this.#producer = new Producer(this.#link, { name: '', topics });
-    this.#longPoller = new Consumer(this.#link, { waitMs: WAIT_MS });
+    this.#longPoller = new Consumer(this.#link, { waitMs: settingsOf(env).pollMs });
     this.#consumer = new Consumer(this.#link, { waitMs: 0 });
   }
 
