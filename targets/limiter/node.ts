@@ -14,7 +14,7 @@ import type { Message } from './messages.ts';
 import { CountMin } from './meter/count-min.ts';
 import { Meter } from './meter/meter.ts';
 import { raftConfigOf } from './raft-config.ts';
-import type { Decision } from './requests.ts';
+import type { Decision, PermitRequest } from './requests.ts';
 import { configOf, settingsOf, TICK_MS } from './settings.ts';
 
 /** Factories for the node's components, which planted bugs override. */
@@ -122,8 +122,7 @@ export class LimiterNode implements NodeProgram<Message> {
         }
         return;
       case 'take':
-        for (const request of message.items)
-          this.#gate.take(request, (decision) => this.#decisionsFor(from).push(decision));
+        this.#onTake(from, message.items);
         return;
       case 'decide':
       case 'report':
@@ -158,6 +157,11 @@ export class LimiterNode implements NodeProgram<Message> {
       default:
         this.#gate.onMessage(from, message);
     }
+  }
+
+  #onTake(client: NodeId, requests: readonly PermitRequest[]): void {
+    const reply = (decision: Decision) => void this.#decisionsFor(client).push(decision);
+    for (const request of requests) this.#gate.take(request, reply);
   }
 
   #decisionsFor(client: NodeId): Decision[] {

@@ -42,8 +42,11 @@ export class Budgets {
     const known = this.#byKey.get(key);
     if (known !== undefined && sameLimit(known.limit, limit)) return known;
     const { emptyAtMs, driftRatio } = this.#options;
-    const since = known === undefined ? { emptyAtMs, leased: 0 } : { emptyAtMs: nowMs, leased: known.leased };
-    const budget = this.create(limit, { ...since, driftRatio });
+    const budget = this.create(limit, {
+      emptyAtMs: known === undefined ? emptyAtMs : nowMs,
+      leased: known?.leased ?? 0,
+      driftRatio,
+    });
     this.#byKey.set(key, budget);
     this.#added++;
     return budget;

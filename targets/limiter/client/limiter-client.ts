@@ -6,7 +6,8 @@
 import { BadInputError, type Env, type NodeId } from '../../../src/index.ts';
 import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
-import { type Claim, type Decision, requestError } from '../requests.ts';
+import { PendingRequests } from '../pending-requests.ts';
+import { type Claim, type Decision, type PermitRequest, requestError } from '../requests.ts';
 
 /** Timeout before failing over to the next node. */
 const ATTEMPT_TIMEOUT_MS = 600;
@@ -34,8 +35,7 @@ interface Pending {
 export class LimiterClient {
   readonly #env: Env<Message>;
   #node: number;
-  #lastId = 0;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new PendingRequests<Pending>(1);
   #toSend: number[] = [];
   /** Number of messages in flight. */
   #inFlight = 0;
@@ -52,8 +52,7 @@ export class LimiterClient {
     const reason = requestError(request);
     if (reason !== null) throw new BadInputError('bad-argument', reason);
     const nowMs = this.#env.monotonic();
-    this.#pending.set(++this.#lastId, { request, done, sinceMs: nowMs, sentMs: nowMs, isRejected: false });
-    this.#toSend.push(this.#lastId);
+    this.#toSend.push(this.#pending.add({ request, done, sinceMs: nowMs, sentMs: nowMs, isRejected: false }));
     if (this.#inFlight < IN_FLIGHT_MAX) this.#send();
     if (!this.#isTicking) this.#scheduleTick();
   }
@@ -65,18 +64,21 @@ export class LimiterClient {
 
   readonly #tick = (): void => {
     this.#isTicking = false;
-    if (this.#isClosed || this.#pending.size === 0) return;
+    if (this.#isClosed || this.#pending.isEmpty) return;
     const nowMs = this.#env.monotonic();
-    const late = [...this.#pending].filter(([, { sentMs }]) => nowMs - sentMs >= ATTEMPT_TIMEOUT_MS);
+    const late = this.#pending.ids(({ sentMs }) => nowMs - sentMs >= ATTEMPT_TIMEOUT_MS);
     if (late.length > 0) this.#failOver();
-    for (const [id, pending] of late) this.#retry(id, pending, nowMs);
+    for (const id of late) this.#retry(id, nowMs);
     this.#inFlight = 0;
     this.#send();
     this.#scheduleTick();
   };
 
   /** Retries or gives up. A request that may already have been charged to a quota is never resent. */
-  #retry(id: number, pending: Pending, nowMs: number): void {
+  #retry(id: number, nowMs: number): void {
+    const pending = this.#pending.get(id);
+    // The callback of an earlier request may have closed the client.
+    if (pending === undefined) return;
     const isLate = nowMs - pending.sinceMs >= DEADLINE_MS;
     const isQuota = pending.request.claims.some(({ limit }) => isLongLived(limit));
     if (isLate) {
@@ -96,16 +98,16 @@ export class LimiterClient {
   onMessage(_from: NodeId, message: Message): void {
     if (message.kind !== 'taken') return;
     this.#inFlight = Math.max(0, this.#inFlight - 1);
+    const nowMs = this.#env.monotonic();
     for (const decision of message.items) {
       const pending = this.#pending.get(decision.id);
-      if (pending !== undefined) this.#onDecision(pending, decision);
+      if (pending !== undefined) this.#onDecision(pending, decision, nowMs);
     }
     this.#send();
   }
 
   /** A partitioned node replies `unavailable`, so the request is retried on another node. */
-  #onDecision(pending: Pending, decision: Decision): void {
-    const nowMs = this.#env.monotonic();
+  #onDecision(pending: Pending, decision: Decision, nowMs: number): void {
     if (decision.outcome === 'unavailable' && nowMs - pending.sinceMs < DEADLINE_MS) {
       pending.sentMs = nowMs - ATTEMPT_TIMEOUT_MS;
       pending.isRejected = true;
@@ -118,10 +120,12 @@ export class LimiterClient {
   #send(): void {
     if (this.#toSend.length === 0) return;
     this.#inFlight++;
-    const items = this.#toSend.flatMap((id) => {
+    const items: PermitRequest[] = [];
+    for (const id of this.#toSend) {
       const request = this.#pending.get(id)?.request;
-      return request === undefined ? [] : [{ id, mayShare: false, ...request }];
-    });
+      if (request !== undefined)
+        items.push({ id, cost: request.cost, mayShare: request.mayShare ?? false, claims: request.claims });
+    }
     this.#toSend = [];
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'take', items });
   }

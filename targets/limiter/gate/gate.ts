@@ -8,6 +8,7 @@ import type { RaftMessage } from '../../raft/index.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
+import { PendingRequests } from '../pending-requests.ts';
 import { type Claim, type Decision, type PermitRequest, requestError } from '../requests.ts';
 import { configOf, TICK_MS } from '../settings.ts';
 import { type FallbackOptions, LocalFallback } from './fallback.ts';
@@ -65,9 +66,8 @@ export class Gate {
   readonly #fallback: LocalFallback;
   readonly #ledger: LedgerClient;
   /** Requests that await the coordinator's decision, by gate-local id. */
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending: PendingRequests<Pending>;
   #toSend: number[] = [];
-  #lastId: number;
   #coordinator: NodeId = '';
   /**
    * The coordinator has timed out. `mayShare` requests then go to the fallback, apart from periodic probes.
@@ -80,7 +80,7 @@ export class Gate {
     this.tokens = overrides.tokens ?? new LeasedTokens(config);
     this.#fallback = overrides.fallback ?? new LocalFallback(config, env.monotonic());
     this.#ledger = overrides.ledger ?? new LedgerClient(scopedEnv(env, RAFT_PART), config.firstNumber);
-    this.#lastId = config.firstNumber;
+    this.#pending = new PendingRequests(config.firstNumber + 1);
   }
 
   take(request: PermitRequest, done: OnDecision): void {
@@ -128,8 +128,7 @@ export class Gate {
       done(this.#fallback.decide(request, nowMs));
     else {
       this.#isProbing = true;
-      this.#pending.set(++this.#lastId, { request, done, sinceMs: nowMs });
-      this.#toSend.push(this.#lastId);
+      this.#toSend.push(this.#pending.add({ request, done, sinceMs: nowMs }));
     }
   }
 
@@ -137,17 +136,19 @@ export class Gate {
   follow(coordinator: NodeId): void {
     if (coordinator === '' || coordinator === this.#coordinator) return;
     this.#coordinator = coordinator;
-    this.#toSend = [...this.#pending.keys()];
+    this.#toSend = this.#pending.ids();
   }
 
   endTurn(): void {
     this.#ledger.endTurn();
     if (this.#coordinator === '') return;
     if (this.#toSend.length > 0) {
-      const items = this.#toSend.flatMap((id) => {
-        const pending = this.#pending.get(id);
-        return pending === undefined ? [] : [{ ...pending.request, id }];
-      });
+      const items: PermitRequest[] = [];
+      for (const id of this.#toSend) {
+        const request = this.#pending.get(id)?.request;
+        if (request !== undefined)
+          items.push({ id, cost: request.cost, mayShare: request.mayShare, claims: request.claims });
+      }
       this.#toSend = [];
       this.#env.send(this.#coordinator, { kind: 'decide', items });
     }
@@ -161,8 +162,10 @@ export class Gate {
     this.#report();
     this.#fallback.tick(nowMs);
     this.#isProbing = false;
-    for (const [id, { request, done, sinceMs }] of this.#pending) {
-      if (nowMs - sinceMs < (request.mayShare ? FALLBACK_TIMEOUT_MS : COORDINATOR_TIMEOUT_MS)) continue;
+    const isLate = ({ request, sinceMs }: Pending) =>
+      nowMs - sinceMs >= (request.mayShare ? FALLBACK_TIMEOUT_MS : COORDINATOR_TIMEOUT_MS);
+    for (const id of this.#pending.ids(isLate)) {
+      const { request, done } = this.#pending.get(id)!;
       this.#pending.delete(id);
       this.#isIsolated = true;
       done(
@@ -191,7 +194,7 @@ export class Gate {
     this.#isIsolated = false;
     if (pending === undefined) return;
     this.#pending.delete(decision.id);
-    pending.done({ ...decision, id: pending.request.id });
+    pending.done({ id: pending.request.id, outcome: decision.outcome, retryMs: decision.retryMs });
   }
 
   get status(): { readonly hotKeys: number; readonly isAlone: boolean } {
