@@ -8,12 +8,13 @@ import type { Codec } from '../wire/codec.ts';
 import { FRAME_HEADER_BYTES, FrameReader, type OnFrame, writeFrame } from '../wire/frames.ts';
 import { MalformedError } from '../wire/reader.ts';
 import { Writer } from '../wire/writer.ts';
+import type { OpenSocket } from './sockets.ts';
 import type { Flushable, Turn } from './turn.ts';
 
 export const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 const BATCH_BYTES = 16 * 1024;
-/** A batch buffer that has grown beyond this is not reused. */
-const BATCH_BYTES_KEPT = 1024 * 1024;
+/** A send or receive buffer that has grown beyond this is not reused. */
+const BUFFER_BYTES_KEPT = 4 * 1024 * 1024;
 /** How long `end` lets an idle socket stay open. */
 const LINGER_MS = 1000;
 
@@ -34,17 +35,17 @@ export class Connection implements Flushable {
   readonly #socket: Socket;
   readonly #turn: Turn;
   readonly #events: ConnectionEvents;
-  readonly #frames = new FrameReader();
+  readonly #frames = new FrameReader(BUFFER_BYTES_KEPT);
   #batch = new Writer(BATCH_BYTES);
   #queued = false;
   #closed = false;
 
-  constructor(socket: Socket, turn: Turn, events: ConnectionEvents) {
+  constructor(open: OpenSocket, turn: Turn, events: ConnectionEvents) {
+    const socket = open((bytes) => this.#onData(bytes));
     this.#socket = socket;
     this.#turn = turn;
     this.#events = events;
     socket.setNoDelay(true);
-    socket.on('data', (chunk: Uint8Array) => this.#onData(chunk));
     // An error is always followed by 'close', which is all we need.
     socket.on('error', () => {});
     socket.on('close', () => this.#onClose());
@@ -81,7 +82,7 @@ export class Connection implements Flushable {
     if (this.#closed || batch.length === 0) return;
     this.#socket.write(batch.bytesView());
     // The kernel usually takes everything; if not, the socket still needs our buffer, so it is not reused.
-    if (this.#socket.writableLength > 0 || batch.buffer.length > BATCH_BYTES_KEPT)
+    if (this.#socket.writableLength > 0 || batch.buffer.length > BUFFER_BYTES_KEPT)
       this.#batch = new Writer(BATCH_BYTES);
     else batch.clear();
   }
@@ -104,10 +105,8 @@ export class Connection implements Flushable {
     this.#socket.destroy();
   }
 
-  #onData(chunk: Uint8Array): void {
+  #onData(bytes: Uint8Array): void {
     if (this.#closed) return;
-    // A chunk is a `Buffer`, whose `slice` does not copy: a message would retain the whole chunk.
-    const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length);
     try {
       this.#frames.push(bytes, this.#onFrame);
     } catch (error) {

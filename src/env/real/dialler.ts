@@ -2,12 +2,12 @@
  * The outgoing connection to one node, opened on demand and reopened with backoff. Messages sent during the
  * backoff are dropped: late messages are not worth the memory, and every protocol must tolerate loss.
  */
-import { connect } from 'node:net';
 import type { NodeId } from '../../core/node.ts';
 import type { Codec } from '../wire/codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { type Hello, writeHello } from './hello.ts';
 import { Keepalive } from './keepalive.ts';
+import { dial, type OpenSocket } from './sockets.ts';
 import type { Turn } from './turn.ts';
 
 export interface Address {
@@ -78,12 +78,14 @@ export class Dialler {
     const nowMs = performance.now();
     const address = nowMs < this.#retryAtMs ? undefined : addressOf(peer);
     if (address === undefined) return null;
-    const socket = connect({ host: address.host, port: address.port });
-    // On loopback, connecting to a closed port can connect the socket to itself.
-    socket.once('connect', () => socket.localPort === address.port && socket.destroy());
+    const open: OpenSocket = (onBytes) => {
+      const socket = dial(address.host, address.port, onBytes);
+      // On loopback, connecting to a closed port can connect the socket to itself.
+      return socket.once('connect', () => socket.localPort === address.port && socket.destroy());
+    };
     this.#dialledAtMs = nowMs;
     this.#watch?.stop();
-    this.#connection = new Connection(socket, turn, {
+    this.#connection = new Connection(open, turn, {
       ...events,
       onSign: () => this.#watch?.onSign(),
       onClose: () => this.#lost(),

@@ -11,6 +11,7 @@ import { MalformedError, Reader } from '../wire/reader.ts';
 import { Connection } from './connection.ts';
 import type { Address } from './dialler.ts';
 import { readHello } from './hello.ts';
+import { adopt } from './sockets.ts';
 import type { Turn } from './turn.ts';
 
 export interface ListenerOptions {
@@ -40,7 +41,7 @@ export class Listener {
 
   constructor(options: ListenerOptions) {
     this.#options = options;
-    this.#server = createServer((socket) => this.#accept(socket));
+    this.#server = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
   }
 
   /** Resolves to the port, which the system chooses if it is 0. */
@@ -67,7 +68,7 @@ export class Listener {
   }
 
   #accept(socket: Socket): void {
-    const connection = new Connection(socket, this.#options.turn, {
+    const connection = new Connection((onBytes) => adopt(socket, onBytes), this.#options.turn, {
       onFrame: (bytes, start, end) => this.#onFrame(inbound, bytes, start, end),
       onSign: () => connection.sign(),
       onMalformed: (error) => this.#reject(inbound, error),

@@ -19,16 +19,21 @@ function split(bytes: Uint8Array, cuts: readonly number[]): Uint8Array[] {
 test('every split of a stream gives the same frames in the same order', () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 });
   fc.assert(
-    fc.property(payloads, fc.array(fc.nat(), { maxLength: 12 }), (sent, cuts) => {
-      const got: number[][] = [];
-      const reader = new FrameReader();
-      for (const chunk of split(stream(sent), cuts))
-        reader.push(chunk, (bytes, start, end) =>
-          got.push([...bytes.subarray(start + FRAME_HEADER_BYTES, end)]),
-        );
-      expect(got).toEqual(sent.map((payload) => [...payload]));
-      expect(reader.pendingBytes).toBe(0);
-    }),
+    fc.property(
+      payloads,
+      fc.array(fc.nat(), { maxLength: 12 }),
+      fc.nat(600),
+      (sent, cuts, reusedBytesMax) => {
+        const got: number[][] = [];
+        const reader = new FrameReader(reusedBytesMax);
+        for (const chunk of split(stream(sent), cuts))
+          reader.push(chunk, (bytes, start, end) =>
+            got.push([...bytes.subarray(start + FRAME_HEADER_BYTES, end)]),
+          );
+        expect(got).toEqual(sent.map((payload) => [...payload]));
+        expect(reader.pendingBytes).toBe(0);
+      },
+    ),
   );
 });
 

@@ -40,6 +40,12 @@ export class FrameReader {
   /** The first `#size` bytes are an incomplete frame. */
   #held = new Uint8Array(0);
   #size = 0;
+  readonly #reusedBytesMax: number;
+
+  /** The buffer of a frame that spanned chunks is reused for the next, unless it exceeds `reusedBytesMax`. */
+  constructor(reusedBytesMax = 0) {
+    this.#reusedBytesMax = reusedBytesMax;
+  }
 
   /** The bytes of an incomplete frame. */
   get pendingBytes(): number {
@@ -56,7 +62,7 @@ export class FrameReader {
       onFrame(chunk, at, end);
       at = end;
     }
-    this.#hold(chunk, at, chunk.length);
+    if (at < chunk.length) this.#hold(chunk, at, chunk.length);
   }
 
   /** Continues the buffered frame. Returns the offset of the next, or -1 if the chunk is used up. */
@@ -73,7 +79,7 @@ export class FrameReader {
     if (taken < end) return -1;
     const frame = this.#held;
     const size = this.#size;
-    this.#held = new Uint8Array(0);
+    if (frame.length > this.#reusedBytesMax) this.#held = new Uint8Array(0);
     this.#size = 0;
     onFrame(frame, 0, size);
     return taken;
