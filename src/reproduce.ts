@@ -1,6 +1,5 @@
 /** The command that reproduces a run, with every option that differs from its default. */
 
-import { isPath } from './catalog.ts';
 import type { Hosts } from './core/hosts.ts';
 import type { Scenario } from './core/scenario.ts';
 import { distinctSettings } from './core/setting.ts';
@@ -24,8 +23,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('schedule', scenario.schedule?.file ?? '');
   option('bug', scenario.bug ?? '');
   option('set', givenSettings(scenario).join(','));
-  // A user's target may be a server, whose default deployment is not the simulator.
-  option('on', scenario.on, isPath(scenario.target) ? undefined : DEFAULTS.on);
+  option('on', scenario.on, scenario.isRealByDefault ? undefined : DEFAULTS.on);
   option('nodes', scenario.hosts?.names.join(',') ?? scenario.nodes);
   option('concurrency', scenario.concurrency);
   option('rate', scenario.rate);

@@ -36,6 +36,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly triggers?: readonly string[];
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
+  /** Set if the run is simulated although the target's default deployment is a real one. */
+  readonly isRealByDefault?: true;
   /** A planted bug of the target, or null for the correct program. */
   readonly bug: string | null;
   /** All settings of the target. */

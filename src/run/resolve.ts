@@ -175,6 +175,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     nemesisTargets: input.nemesisTargets ?? [],
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,
+    ...(isSimulated && defaults.on !== DEFAULTS.on && { isRealByDefault: true }),
     bug: input.bug ?? null,
     settings,
     nodes,
