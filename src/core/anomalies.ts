@@ -13,6 +13,10 @@ const RANKS: readonly (RegExp | null)[] = [LOSS, null, DUPLICATION, INTERNAL, LI
 /** Operations of one witness whose nodes are recorded in the result. */
 const SERVED_MAX = 30;
 
+export function isLiveness(type: string): boolean {
+  return LIVENESS.test(type);
+}
+
 function rankOf(type: string): number {
   const rank = RANKS.findIndex((pattern) => pattern?.test(type));
   return rank < 0 ? RANKS.indexOf(null) : rank;

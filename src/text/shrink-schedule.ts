@@ -23,7 +23,15 @@ export function scheduleSizeText({ faults, nodes, timeLimitS }: Schedule): strin
 }
 
 export function scheduleSummary({ original, schedule, isComplete }: ScheduleShrinking): string {
-  const [before, after] = [scheduleSizeText(original), scheduleSizeText(schedule)];
+  const textOf = (each: Schedule) =>
+    [
+      scheduleSizeText(each),
+      ...(schedule.recoveryS === original.recoveryS
+        ? []
+        : [`${duration(1000 * each.recoveryS)} of recovery`]),
+      ...(schedule.rate === original.rate ? [] : [`${each.rate} operations/s`]),
+    ].join(', ');
+  const [before, after] = [textOf(original), textOf(schedule)];
   const result =
     before === after ? `No schedule smaller than ${before} was found` : `Shrunk to ${after}, from ${before}`;
   return `${result}${isComplete ? '' : '; the budget ended the search'}.`;
@@ -91,7 +99,7 @@ function scalar(text: string): string {
 
 export function scheduleJson(shrinking: ScheduleShrinking) {
   const { original, schedule, rate, without, inconclusive, file, reproduce, runs, wallMs } = shrinking;
-  const sizeOf = ({ faults, nodes, timeLimitS }: Schedule) => ({ faults: faults.length, nodes, timeLimitS });
+  const sizeOf = ({ faults, ...rest }: Schedule) => ({ faults: faults.length, ...rest });
   const faults = schedule.faults.map(({ line: _, ...fault }, i) => ({
     ...fault,
     without: without[i] ?? null,

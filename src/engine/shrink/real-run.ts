@@ -1,5 +1,6 @@
 /** Shrinks a run on a real deployment to a fault schedule, and measures how often that reproduces it. */
 import path from 'node:path';
+import { isLiveness } from '../../core/anomalies.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { loadMsOf } from '../../core/scenario.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
@@ -58,6 +59,7 @@ export async function shrinkRealRun(
       original,
       witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
       loadS: loadMsOf(scenario) / 1000,
+      isLiveness: isLiveness(failure.type),
       nodes: nodesOfScenario(scenario),
       reruns,
       canAimAtLeader: (fault) => scenario.nodes > 1 && 'leader' in nemesisFor(fault, nemeses).targets,

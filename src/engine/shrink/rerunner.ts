@@ -6,6 +6,7 @@ import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
+import type { RunResult } from '../../core/run-result.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type ComparedLogs, templatesOf } from '../../rca/log-templates.ts';
 import type { Schedule } from '../../rca/schedule/schedule.ts';
@@ -14,7 +15,7 @@ import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { LATEST, linkLatest } from '../../store/run-directory.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
-import type { RecordedRun } from '../../views/seed.ts';
+import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
 import { type Context, quietContext } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import type { TimeBudget } from '../time-budget.ts';
@@ -52,8 +53,7 @@ export class Rerunner implements Reruns {
   async run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null> {
     const { stored, runsDir, budgets } = this.#request;
     const { signal } = this.#context;
-    const loadMs =
-      1000 * (schedule.timeLimitS + (schedule.faults.length === 0 ? 0 : stored.scenario.recoveryS));
+    const loadMs = 1000 * (schedule.timeLimitS + (schedule.faults.length === 0 ? 0 : schedule.recoveryS));
     if (signal.aborted || loadMs + this.#overheadMs > budgets[phase].leftMs) return null;
     const scenario = await this.scenarioOf(schedule).catch((thrown) => {
       // The target may reject a number of nodes.
@@ -69,11 +69,15 @@ export class Rerunner implements Reruns {
     }
     this.runs++;
     this.#overheadMs = Math.max(0, performance.now() - startMs - loadMs);
+    if (schedule.recoveryS < stored.scenario.recoveryS && hasNewAnomaly(run.result, stored.result!)) {
+      discard(run);
+      return 'inconclusive';
+    }
     return this.#record(JSON.stringify(schedule), run);
   }
 
   /** The original scenario with this schedule. The seed is the same, and with it the sampled settings. */
-  scenarioOf({ faults, nodes, timeLimitS }: Schedule): Promise<Scenario> {
+  scenarioOf({ faults, nodes, timeLimitS, recoveryS, rate }: Schedule): Promise<Scenario> {
     const { stored, scheduleFile: file } = this.#request;
     const { nemeses, nemesisTargets, nemesisIntervalS, quiet, rotates, schedule, ...rest } = stored.scenario;
     const numbered = faults.map((fault, i) => ({ ...fault, line: i + 1 }));
@@ -82,6 +86,8 @@ export class Rerunner implements Reruns {
       settings: givenSettings(stored.scenario),
       nodes,
       timeLimitS,
+      recoveryS,
+      rate,
       ...(faults.length > 0 && { schedule: { file, faults: numbered } }),
     };
     return resolveScenario(input, this.#context.catalog);
@@ -112,6 +118,11 @@ export class Rerunner implements Reruns {
     this.#passing.push(templates);
     return 'passes';
   }
+}
+
+/** After a shorter recovery period, such an anomaly is probably an artifact of it. */
+function hasNewAnomaly(rerun: RunResult, original: RunResult): boolean {
+  return anomaliesOf(rerun.results).some((anomaly) => anomaliesLike(anomaly, original.results).length === 0);
 }
 
 /** The settings that the user fixed. */

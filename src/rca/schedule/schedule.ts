@@ -13,6 +13,9 @@ export interface Schedule {
   readonly faults: readonly ScheduledFault[];
   readonly nodes: number;
   readonly timeLimitS: number;
+  readonly recoveryS: number;
+  /** Operations per second. */
+  readonly rate: number;
 }
 
 /** Selectors that draw nodes at random. They are replaced by the nodes that they drew. */
@@ -22,6 +25,8 @@ const IDLE_S = { first: 1, between: 2, last: 1 };
 const FAULT_S_MIN = 0.1;
 /** A fault is not shortened below this. */
 const SHORTENED_S_MIN = 1;
+const RECOVERY_S_MIN = 1;
+const RATE = { divisor: 5, min: 10 };
 
 interface FinishedRun {
   readonly scenario: Scenario;
@@ -32,9 +37,10 @@ interface FinishedRun {
 /** The faults that took effect. A role such as `leader` is kept, because another node has it in a rerun. */
 export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Schedule {
   const { scenario, history } = run;
-  const { nodes, timeLimitS } = scenario;
+  const { nodes, timeLimitS, recoveryS, rate } = scenario;
+  const rest = { nodes, timeLimitS, recoveryS, rate };
   if (scenario.schedule !== undefined)
-    return { faults: scenario.schedule.faults.toSorted((a, b) => a.atS - b.atS), nodes, timeLimitS };
+    return { faults: scenario.schedule.faults.toSorted((a, b) => a.atS - b.atS), ...rest };
   const startMs = history.length === 0 ? 0 : history.timeNsAt(0) / 1e6;
   const secondsOf = (ms: number) => rounded(Math.max(0, ms - startMs) / 1000);
   const effective = run.faults.filter(({ effectCount }) => effectCount > 0);
@@ -50,7 +56,7 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
     const name = nemesis.faults.length === 1 ? nemesis.name : fault.f;
     return [{ atS, forS, fault: name, ...aimOf(fault, valueOfFault(history, fault), nemesis), line: 0 }];
   });
-  return { faults, nodes, timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))) };
+  return { faults, ...rest, timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))) };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -92,6 +98,16 @@ export function halved(schedule: Schedule): Schedule[] {
     const forS = rounded(fault.forS / 2);
     return forS < SHORTENED_S_MIN ? [] : [compacted(schedule, faults.with(i, { ...fault, forS }))];
   });
+}
+
+export function withShortRecovery(schedule: Schedule): Schedule[] {
+  const hasRecovery = schedule.faults.length > 0 && schedule.recoveryS > RECOVERY_S_MIN;
+  return hasRecovery ? [{ ...schedule, recoveryS: RECOVERY_S_MIN }] : [];
+}
+
+export function withLighterLoad(schedule: Schedule): Schedule[] {
+  const rate = Math.round(schedule.rate / RATE.divisor);
+  return rate < RATE.min ? [] : [{ ...schedule, rate }];
 }
 
 /**

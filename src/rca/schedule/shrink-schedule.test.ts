@@ -6,7 +6,7 @@ import { faultsOf } from '../../core/faults.ts';
 import { History } from '../../core/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type Schedule, scheduleOfRun } from './schedule.ts';
-import { type RerunOutcome, shrinkSchedule } from './shrink-schedule.ts';
+import { type RerunOutcome, type ScheduleInput, shrinkSchedule } from './shrink-schedule.ts';
 
 function fault(name: string, node: string, atS: number, forS: number): ScheduledFault {
   return { fault: name, on: [node], atS, forS, settings: {}, line: 0 };
@@ -38,6 +38,8 @@ describe('shrinking a schedule', () => {
   const original: Schedule = {
     nodes: 5,
     timeLimitS: 60,
+    recoveryS: 10,
+    rate: 1000,
     faults: [
       fault('kill', 'n1', 5, 4),
       fault('pause', 'n5', 20, 3),
@@ -47,14 +49,20 @@ describe('shrinking a schedule', () => {
   };
   const has = ({ faults }: Schedule, name: string, minS = 0) =>
     faults.some((each) => each.fault === name && each.forS >= minS);
-  function shrink(outcome: (schedule: Schedule) => RerunOutcome | boolean, searchRuns = Infinity) {
+  function shrink(
+    outcome: (schedule: Schedule) => RerunOutcome | boolean,
+    searchRuns = Infinity,
+    input: Partial<ScheduleInput> = {},
+  ) {
     let left = searchRuns;
     return shrinkSchedule({
       original,
       witness: { fromS: 35, untilS: 45 },
       loadS: 70,
       nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
+      isLiveness: false,
       canAimAtLeader: () => true,
+      ...input,
       reruns: {
         async run(schedule, phase) {
           if (phase === 'search' && left-- <= 0) return null;
@@ -69,7 +77,13 @@ describe('shrinking a schedule', () => {
     const fails = (schedule: Schedule) =>
       has(schedule, 'partition', 3) && schedule.faults[0]!.on[0] === 'leader';
     expect(await shrink(fails)).toEqual({
-      schedule: { nodes: 3, timeLimitS: 5, faults: [fault('partition', 'leader', 1, 3)] },
+      schedule: {
+        nodes: 3,
+        timeLimitS: 5,
+        recoveryS: 1,
+        rate: 40,
+        faults: [fault('partition', 'leader', 1, 3)],
+      },
       isComplete: true,
       rate: { failing: 5, runs: 5 },
       without: [{ failing: 0, runs: 5 }],
@@ -86,10 +100,25 @@ describe('shrinking a schedule', () => {
     expect(without.map(({ failing }) => failing)).toEqual([0, 0]);
   });
 
+  it('keeps the load that the failure needs', async () => {
+    const { schedule } = await shrink((each) => has(each, 'partition') && each.rate > 100);
+    expect(schedule.rate).toBe(200);
+  });
+
+  it.each([{ isLiveness: true }, { witness: { fromS: 35, untilS: 71 } }])(
+    'keeps the recovery period if a shorter one could cause the anomaly: %j',
+    async (input) => {
+      const { schedule } = await shrink((each) => has(each, 'partition'), Infinity, input);
+      expect(schedule).toMatchObject({ faults: [{ fault: 'partition' }], recoveryS: 10 });
+    },
+  );
+
   it('drops all faults if none is needed', async () => {
     expect((await shrink(({ nodes }) => nodes > 1)).schedule).toEqual({
       nodes: 3,
       timeLimitS: 1,
+      recoveryS: 10,
+      rate: 40,
       faults: [],
     });
   });

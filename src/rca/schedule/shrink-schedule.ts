@@ -6,7 +6,14 @@
 import type { ScheduledFault } from '../../core/fault-schedule.ts';
 import { minimize } from '../delta-debugging.ts';
 import { NO_RUNS, type Tally, withOutcome } from '../tally.ts';
-import { compacted, halved, type Schedule, withFewerNodes } from './schedule.ts';
+import {
+  compacted,
+  halved,
+  type Schedule,
+  withFewerNodes,
+  withLighterLoad,
+  withShortRecovery,
+} from './schedule.ts';
 
 /** `inconclusive`: it did not start, its verdict is unknown, or it failed in another way. */
 export type RerunOutcome = 'fails' | 'passes' | 'inconclusive';
@@ -22,6 +29,8 @@ export interface ScheduleInput {
   readonly witness: { readonly fromS: number; readonly untilS: number };
   /** The length of the original run's load, including recovery. */
   readonly loadS: number;
+  /** The anomaly is one of availability, which a shorter recovery period would cause by itself. */
+  readonly isLiveness: boolean;
   /** The names of the original's nodes. */
   readonly nodes: readonly string[];
   readonly reruns: Reruns;
@@ -43,6 +52,8 @@ export interface ShrunkSchedule {
 
 /** Reruns per reported rate. */
 const SAMPLES = 5;
+/** A lighter load saves no time and lowers the failure rate, so it needs more failures in a row. */
+const LIGHTER_LOAD_FAILURES = 3;
 const SINGLES_MAX = 3;
 const CONTROLS_MAX = 3;
 
@@ -64,14 +75,18 @@ class Search {
   }
 
   async run(): Promise<void> {
-    const { original, witness, loadS } = this.#input;
+    const { original, witness, loadS, isLiveness } = this.#input;
     const calm = { ...original, faults: [], timeLimitS: Math.min(loadS, Math.ceil(witness.untilS + 1)) };
     if (original.faults.length > 0 && !(await this.#adopt([calm]))) await this.#fewerFaults();
+    // An anomaly in the final reads may only mean that the system had no time to recover.
+    if (!isLiveness && witness.untilS <= original.timeLimitS)
+      await this.#adoptIfReliable(withShortRecovery(this.best));
     await this.#adoptIfReliable(withFewerNodes(this.best, this.#input.nodes));
     await this.#adoptIfReliable([
       this.best.faults.length === 0 ? { ...calm, nodes: this.best.nodes } : compacted(this.best),
     ]);
     while (await this.#adoptIfReliable(halved(this.best)));
+    while (await this.#adopt(withLighterLoad(this.best), LIGHTER_LOAD_FAILURES));
   }
 
   async #fewerFaults(): Promise<void> {
@@ -132,10 +147,10 @@ class Search {
 }
 
 /** Alternates between the schedule and its controls, so that both are measured under the same conditions. */
-async function measure(schedule: Schedule, { original, loadS, reruns }: ScheduleInput) {
-  const { faults, timeLimitS } = schedule;
+async function measure(schedule: Schedule, { reruns }: ScheduleInput) {
+  const { faults, timeLimitS, recoveryS } = schedule;
   // A run without faults has no recovery period, so its control gets that time as load.
-  const controlS = faults.length === 1 ? timeLimitS + Math.max(0, loadS - original.timeLimitS) : timeLimitS;
+  const controlS = faults.length === 1 ? timeLimitS + recoveryS : timeLimitS;
   const controls = faults.map((_, i) => ({
     ...schedule,
     faults: faults.toSpliced(i, 1),
