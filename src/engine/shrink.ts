@@ -1,11 +1,11 @@
 /** Shrinks a stored run to the smallest one that fails in the same way, and writes that beside it. */
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
-import { invalidBySeverity } from '../core/anomalies.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { Failure, Reproduction } from '../core/reproduction.ts';
 import { quoted } from '../core/shell-word.ts';
+import type { CheckResult } from '../core/verdict.ts';
 import { shrink } from '../rca/shrink.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
@@ -13,7 +13,7 @@ import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { displayPath } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
-import type { RecordedRun } from '../views/seed.ts';
+import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context, ShrinkTracker } from './context.ts';
 import { provenanceOf } from './provenance.ts';
@@ -103,10 +103,15 @@ export function reproductionOf(stored: StoredRun): Reproduction {
 export function failureOf({ result, dir }: StoredRun): Failure {
   const reject = (why: string) => new BadInputError('nothing-to-shrink', `${displayPath(dir)} ${why}`);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
-  const bad = invalidBySeverity(result.results).find(({ anomalies }) => anomalies.length > 0);
-  if (bad === undefined) throw reject('is not invalid: there is no failure to investigate');
-  const { checker, anomalies } = bad;
-  return { checker, type: anomalies[0]!.type };
+  const failure = worstFailure(result.results);
+  if (failure === null) throw reject('is not invalid: there is no failure to investigate');
+  return failure;
+}
+
+/** The most severe anomaly, with which the console and the report lead too. */
+export function worstFailure(results: readonly CheckResult[]): Failure | null {
+  const [worst] = anomaliesOf(results.filter(({ valid }) => valid === false));
+  return worst === undefined ? null : { checker: worst.checker, type: worst.type };
 }
 
 async function notReproduced(

@@ -11,6 +11,8 @@ const PAUSES_MS = [10, 100, 500, 2000];
 /** A pause is left alone unless it would shrink by more than this. */
 const SAVING_MS_MIN = 50;
 const NS_PER_MS = 1e6;
+/** The first operations may be setup, so no period is cut out before this. */
+export const STARTUP_NS = 0.5e9;
 
 export function* shorterTimes(best: Reproduction, noise: 'other' | 'same'): Generator<Reproduction> {
   const shortened = (run: Reproduction, index: number, pauseMs: number) =>

@@ -10,8 +10,9 @@ import type { Simplifier } from '../core/simplifier.ts';
 import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
+import { focusedOnWitness } from './focus-on-witness.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
-import { shorterTimes, withoutLongestPause, withoutPeriod } from './shorten-pauses.ts';
+import { STARTUP_NS, shorterTimes, withoutLongestPause, withoutPeriod } from './shorten-pauses.ts';
 import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
 import { milderFaults, simplerFaults } from './simplify-faults.ts';
 import type { Trials } from './trials.ts';
@@ -65,8 +66,6 @@ const LONG_NS = 4e9;
 const PERIODS = [3, 5, 8];
 const PERIOD_ATTEMPTS = 3;
 const PROGRESS = 0.75;
-/** The first operations may be setup. */
-const STARTUP_NS = 0.5e9;
 /** Seconds of operations to keep before the witness, the most aggressive first. */
 const BEFORE_WITNESS_S = [0, 0.3, 1, 3];
 
@@ -90,6 +89,7 @@ class Shrinker {
 
   async run(): Promise<void> {
     await this.#truncate();
+    await this.#focus();
     await this.#keepKeysOfWitness();
     await this.#keepNearWitness();
     await this.#minimizeFaults();
@@ -112,6 +112,12 @@ class Shrinker {
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
     if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
     await this.#minimizeAll();
+  }
+
+  async #focus(): Promise<void> {
+    if (this.#lengthNs() <= LONG_NS) return;
+    const candidates = focusedOnWitness(this.best, this.trial, this.#input.pairs);
+    if ((await this.#adopt(candidates, PERIOD_ATTEMPTS)) !== null) await this.#truncate();
   }
 
   /**
@@ -266,9 +272,16 @@ class Shrinker {
     await minimize(items, firstFailing);
   }
 
-  /** Accepts candidates as long as one of them fails. */
+  /**
+   * Accepts candidates as long as one of them fails. After a success it continues from the same position,
+   * since the candidates before it have just passed, and returns to them at the end.
+   */
   async #adoptAll(propose: () => Iterable<Reproduction>, attempts = this.#attempts): Promise<void> {
-    while ((await this.#adopt(propose(), attempts)) !== null);
+    for (let from = 0; ; ) {
+      const index = await this.#adopt(skipping(propose(), from), attempts);
+      if (index === null && from === 0) return;
+      from = index === null ? 0 : from + index;
+    }
   }
 
   /** Continues from the first failing candidate, and returns its index. */
@@ -304,6 +317,11 @@ function pairsAmong<T>(items: readonly T[]): T[][] {
 
 function* mapped<A, B>(items: Iterable<A>, change: (item: A) => B): Generator<B> {
   for (const item of items) yield change(item);
+}
+
+function* skipping<T>(items: Iterable<T>, count: number): Generator<T> {
+  let index = 0;
+  for (const item of items) if (index++ >= count) yield item;
 }
 
 /** Each candidate as it is, then re-seeded from the start. */

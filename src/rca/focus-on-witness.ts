@@ -1,0 +1,59 @@
+/**
+ * Candidates that keep only the seconds around the operations of the witness. They are cheap to replay, and
+ * one that fails saves dozens of replays of the whole run.
+ */
+import type { FaultPair } from '../core/nemesis.ts';
+import type { Reproduction, Trial } from '../core/reproduction.ts';
+import { loadMsOf } from '../core/scenario.ts';
+import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
+import { STARTUP_NS, withoutPeriod } from './shorten-pauses.ts';
+
+/** Seconds to keep before and after each operation, the most aggressive first. */
+const MARGINS_S = [1, 2.5, 5];
+/** A candidate must save this share of the run. */
+const SAVING_MIN = 0.4;
+
+type Period = readonly [fromNs: number, untilNs: number];
+
+export function* focusedOnWitness(
+  run: Reproduction,
+  { witness, provenNs }: Pick<Trial, 'witness' | 'provenNs'>,
+  pairs: readonly FaultPair[],
+): Generator<Reproduction> {
+  const { ops, endNs = 0 } = run.plan;
+  const times = [...witness.map((index) => ops[index]!.timeNs), provenNs];
+  // The final reads may depend on each other, as the polls of a consumer do.
+  const finalReads: Period = [1e6 * loadMsOf(run.scenario), endNs];
+  for (const marginS of MARGINS_S) {
+    const kept = times.map((ns): Period => [ns - 1e9 * marginS, ns + 1e9 * marginS]);
+    const cuts = gapsBetween(finalReads[0] < endNs ? [...kept, finalReads] : kept);
+    const savedNs = cuts.reduce((sum, [fromNs, untilNs]) => sum + untilNs - fromNs, 0);
+    if (savedNs < SAVING_MIN * endNs) return;
+    yield cuts.reduceRight((shorter, cut) => withoutPeriodAndFaults(shorter, cut, pairs), run);
+  }
+}
+
+function gapsBetween(periods: readonly Period[]): Period[] {
+  const gaps: Period[] = [];
+  let coveredNs = STARTUP_NS;
+  for (const [fromNs, untilNs] of periods.toSorted((a, b) => a[0] - b[0])) {
+    if (fromNs > coveredNs) gaps.push([coveredNs, fromNs]);
+    coveredNs = Math.max(coveredNs, untilNs);
+  }
+  return gaps;
+}
+
+/** Faults that start and are healed within the period go with it. */
+function withoutPeriodAndFaults(
+  run: Reproduction,
+  [fromNs, untilNs]: Period,
+  pairs: readonly FaultPair[],
+): Reproduction {
+  const inside = run.plan.ops.filter((op) => op.thread < 0 && op.timeNs >= fromNs && op.timeNs < untilNs);
+  const healed = inside.filter((fault, i) => {
+    const later = inside.slice(i + 1).filter((op) => !isFault(op, pairs));
+    return isFault(fault, pairs) && missingEnds([fault, ...later], pairs, untilNs).length === 0;
+  });
+  const ops = withoutFaults(run.plan.ops, new Set(healed), pairs);
+  return withoutPeriod({ ...run, plan: { ...run.plan, ops } }, fromNs, untilNs - fromNs);
+}
