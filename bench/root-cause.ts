@@ -1,16 +1,34 @@
-/** How small does a failure become, how fast, how often are suspects shown, and are they right? */
+/** How often are suspects shown, and how often is the faulty function among them? */
 import path from 'node:path';
 import { execaNode } from 'execa';
 import type { Blame } from '../src/rca/blame.ts';
 import type { Bench, Row } from './main.ts';
-import { BLAME_S, bugsOf, isCulprit, type KnownBug, SHRINK_S, TARGETS } from './root-cause/bugs.ts';
-import type { ShrunkBug } from './root-cause/shrink-worker.ts';
+import {
+  BLAME_S,
+  cacheNameOf,
+  isCulprit,
+  type KnownBug,
+  mutantBugsOf,
+  plantedBugsOf,
+  SHRINK_S,
+  TARGETS,
+} from './root-cause/bugs.ts';
+import type { ShrunkBug } from './root-cause/shrunk-bug.ts';
 import { cached, selected, summaryOf } from './shared/resumable.ts';
 
 const EXTENSION = path.extname(import.meta.url);
 const SHRINK_WORKER = new URL(`./root-cause/shrink-worker${EXTENSION}`, import.meta.url);
 const BLAME_WORKER = new URL(`./root-cause/blame-worker${EXTENSION}`, import.meta.url);
 const MUTATE = new URL(`./root-cause/mutate${EXTENSION}`, import.meta.url);
+
+/**
+ * The first bugs of each kind and target are for tuning (`BENCH_TUNING=1`), and only the rest are measured.
+ */
+const TUNING_CASES = 4;
+
+function casesOf(bugs: readonly KnownBug[]): KnownBug[] {
+  return process.env.BENCH_TUNING === '1' ? bugs.slice(0, TUNING_CASES) : bugs.slice(TUNING_CASES);
+}
 
 /** A mutant is applied by a loader hook. */
 async function inWorker<T>(worker: URL, bug: KnownBug, ipcInput: object = {}): Promise<T> {
@@ -23,7 +41,7 @@ async function inWorker<T>(worker: URL, bug: KnownBug, ipcInput: object = {}): P
 }
 
 export async function rowOf(bug: KnownBug): Promise<Row> {
-  const name = `root-cause/${bug.target}.${bug.name}`;
+  const name = cacheNameOf(bug);
   const shrunk = await cached(`${name}.shrunk`, () => inWorker<ShrunkBug>(SHRINK_WORKER, bug));
   const { reason, suspects } = await cached(`${name}.blame`, () =>
     inWorker<Blame>(BLAME_WORKER, bug, shrunk),
@@ -40,7 +58,8 @@ const bench: Bench = {
   about: `Each bug on one core: ${SHRINK_S} CPU-seconds to shrink it, ${BLAME_S} to find suspects.`,
   async measure() {
     const rows: Record<KnownBug['kind'], Row[]> = { planted: [], mutant: [] };
-    for (const bug of selected(TARGETS.map(bugsOf))) rows[bug.kind].push(await rowOf(bug));
+    const groups = [mutantBugsOf, plantedBugsOf].flatMap((bugsOf) => TARGETS.map(bugsOf).map(casesOf));
+    for (const bug of selected(groups)) rows[bug.kind].push(await rowOf(bug));
     return Object.entries(rows).flatMap(([kind, all]) =>
       all.length === 0 ? [] : [...all, summaryOf(kind, all)],
     );

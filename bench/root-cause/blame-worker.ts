@@ -7,7 +7,7 @@ import type { Probe } from '../../src/rca/blame/experiment.ts';
 import { blame } from '../../src/rca/blame.ts';
 import { cpuMs } from '../main.ts';
 import { BLAME_S, PROJECT } from './bugs.ts';
-import type { ShrunkBug } from './shrink-worker.ts';
+import type { ShrunkBug } from './shrunk-bug.ts';
 
 register(new URL(`../../src/engine/explain/loader-hooks${path.extname(import.meta.url)}`, import.meta.url));
 const runner = new ExperimentRunner();

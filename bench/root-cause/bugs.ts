@@ -15,7 +15,6 @@ import type { ProbeSite } from '../../src/rca/blame/experiment.ts';
 export const PROJECT = path.dirname(DIST);
 export const SHRINK_S = 120;
 export const BLAME_S = 60;
-const MUTANTS_PER_TARGET = 4;
 
 export type KnownBug = { readonly target: string; readonly name: string } & (
   | { readonly kind: 'planted'; readonly seeds: number }
@@ -31,16 +30,20 @@ const RESULTS = JSON.parse(readFileSync(path.join(PROJECT, 'mutants/results.json
 export const TARGETS: readonly string[] =
   process.env.BENCH_TARGETS?.split(',') ?? [...new Set(RESULTS.planted.map(({ target }) => target))].sort();
 
-/** The bugs of a target, planted ones and mutants in turn. The planted ones are ordered by hash. */
-export function bugsOf(target: string): KnownBug[] {
-  const planted = RESULTS.planted
+export function cacheNameOf({ target, name }: KnownBug): string {
+  return `root-cause/${target}.${name}`;
+}
+
+/** In the order of their hashes. */
+export function plantedBugsOf(target: string): KnownBug[] {
+  return RESULTS.planted
     .filter((each) => each.target === target)
     .toSorted((a, b) => hashString(a.bug) - hashString(b.bug))
     .map(({ bug, seeds }): KnownBug => ({ kind: 'planted', target, name: bug, seeds }));
-  const mutants = killedMutants(target)
-    .slice(0, MUTANTS_PER_TARGET)
-    .map((mutant): KnownBug => ({ kind: 'mutant', target, name: mutant.id, mutant }));
-  return planted.flatMap((bug, i) => [bug, ...mutants.slice(i, i + 1)]);
+}
+
+export function mutantBugsOf(target: string): KnownBug[] {
+  return killedMutants(target).map((mutant) => ({ kind: 'mutant', target, name: mutant.id, mutant }));
 }
 
 /** The mutants inside functions that a checker caught, in the order of their hashes. */

@@ -22,7 +22,8 @@ function siteOf(name: string): ProbeSite {
 /**
  * A program with one patch per name. `fix` fixes the bug. `halt` and `disable` remove it with the responses,
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
- * pass and every seed a new draw.
+ * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects the failing
+ * runs only, `client-drop` leaves results out of them, and `client-alter` also changes passing runs.
  */
 function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {
@@ -38,9 +39,18 @@ function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infin
       isClean: !fails,
       responses: name === 'halt' && run.plan === undefined ? 80 : 100,
       steps: 1000,
-      observed: { hash: Number(name === 'blind'), results: 50 },
+      observed: {
+        hash: Number(name === 'blind' || (name === 'client-alter' && run.scenario.nemeses.length > 0)),
+        results: 50,
+        chars: name === 'client-drop' ? 100 : 1000,
+      },
       coverage: name === 'disable' ? {} : FEATURE,
-      patches: names.map((each) => ({ site: siteOf(each), kind: 'skipped', branches: ['feature #0+'] })),
+      patches: names.map((each) => ({
+        site: siteOf(each),
+        kind: 'skipped',
+        branches: ['feature #0+'],
+        isInClient: each.startsWith('client-'),
+      })),
     };
   };
   let left = runsMax;
@@ -65,6 +75,13 @@ describe('fault localization', () => {
       failing: 7,
       patches: { possible: 9, tried: 9, fixing: 9 },
     });
+  });
+
+  it.each([
+    ['fix', ['client-fix', 'fix']],
+    ['client-fix', ['client-drop', 'client-alter', 'client-fix']],
+  ])('names a client only if no node explains the failure and it hides nothing: %s', async (name, names) => {
+    expect((await localize(names)).suspects.map(({ site }) => site.within.name)).toEqual([name]);
   });
 
   it.each([

@@ -62,7 +62,10 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
   const [shrunk] = await observe(probe, [smallest], { share: 1, detail: 'patches' });
   if (shrunk === undefined) return result('no-time');
   if (!shrunk.fails || shrunk.steps === 0) return result('not-instrumented');
-  seeds = await observe(probe, seedsOf(input.original), { share: SHARES.seeds, until: isDecided });
+  for (const runs of seedSetsOf(input)) {
+    seeds = await observe(probe, runs, { share: SHARES.seeds, until: isDecided });
+    if (failuresIn(seeds) >= SEEDS.failures) break;
+  }
   if (failuresIn(seeds) < SEEDS.failures) return result(isDecided(seeds) ? 'rare' : 'no-time');
 
   const copies = Array.from({ length: RERUNS.max }, (_, i) => forked(smallest, 0, i));
@@ -73,37 +76,50 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
     nearby.filter(({ isClean }) => isClean),
     home,
   );
-  const tried = candidates.slice(0, PATCHES_MAX);
-  const fixing: Patch[] = [];
-  patches.possible = candidates.length;
-  const isComplete = await probe(
-    tried.map((patch) => patched(shrunk, patch)),
-    SHARES.patches,
-    (outcome, i) => {
-      patches.tried++;
-      if (isFixed(outcome, shrunk)) patches.fixing = fixing.push(tried[i]!);
-      return false;
-    },
-  );
-
   const reruns = nearby
     .slice(1)
     .filter(({ fails }) => fails)
     .slice(0, RERUNS.failing);
-  const [calm] = await observe(probe, [withoutFaults(seeds[0]!.run)], { share: 1 });
+  // A cheap run that shows what else a patch breaks, since a shrunk run exercises little.
+  const [calm] = await observe(probe, [withoutFaults(seeds[0]!.run, CALM_S)], { share: 1 });
   if (calm === undefined) return result('no-time');
-  const { confirmed, isDone } = await confirmAll(probe, withNegations(fixing, candidates), {
-    reruns,
-    calm,
-    seeds,
-  });
-  if (confirmed.length > SUSPECTS_MAX) return result('ambiguous');
-  if (confirmed.length > 0)
-    return result(
-      null,
-      confirmed.toSorted((a, b) => a.lostBranches - b.lostBranches),
-    );
-  return result(isComplete && isDone ? 'no-fix' : 'no-time');
+  patches.possible = candidates.length;
+
+  // A client writes the history, so its patches may only hide an anomaly. If one in a node fixes the
+  // failure, the clients are innocent.
+  for (const isInClient of [false, true]) {
+    const own = candidates
+      .filter((patch) => patch.isInClient === isInClient)
+      .map(({ site, kind }): Patch => ({ site, kind }));
+    const { fixing, tried, isComplete } = await fixingPatches(probe, own.slice(0, PATCHES_MAX), shrunk);
+    patches.tried += tried;
+    patches.fixing += fixing.length;
+    const baselines = { reruns, calm, seeds, isInClient };
+    const { confirmed, isDone } = await confirmAll(probe, withNegations(fixing, own), baselines);
+    if (confirmed.length > SUSPECTS_MAX) return result('ambiguous');
+    if (confirmed.length > 0)
+      return result(
+        null,
+        confirmed.toSorted((a, b) => a.lostBranches - b.lostBranches),
+      );
+    if (!isComplete || !isDone) return result('no-time');
+  }
+  return result('no-fix');
+}
+
+async function fixingPatches(probe: Probe, patches: readonly Patch[], shrunk: Baseline) {
+  const fixing: Patch[] = [];
+  let tried = 0;
+  const isComplete = await probe(
+    patches.map((patch) => patched(shrunk, patch)),
+    SHARES.patches,
+    (outcome, i) => {
+      tried++;
+      if (isFixed(outcome, shrunk)) fixing.push(patches[i]!);
+      return false;
+    },
+  );
+  return { fixing, tried, isComplete };
 }
 
 /** Where a condition is constant in the shrunk run, negating it fixes that run just as forcing it does. */
@@ -113,6 +129,15 @@ function withNegations(fixing: readonly Patch[], all: readonly Patch[]): Patch[]
     const isForced = patch.kind === 'true' || patch.kind === 'false';
     return isForced && !varying.has(patch.site.id) ? [{ ...patch, kind: 'negated' }, patch] : [patch];
   });
+}
+
+/** A failure that needs no faults is first looked for without them, which takes a fraction of the time. */
+function seedSetsOf({ original, smallest }: BlameCase): Experiment['run'][][] {
+  const seeds = seedsOf(original);
+  const { ops, endNs = 0 } = smallest.plan;
+  if (ops.some(({ thread }) => thread < 0)) return [seeds];
+  const timeLimitS = Math.min(SEEDS.timeLimitS, Math.max(CALM_S, Math.ceil((2 * endNs) / 1e9)));
+  return [seeds.map((run) => withoutFaults(run, timeLimitS)), seeds];
 }
 
 /** The original scenario with new seeds. Its sampled settings stay. */
@@ -132,10 +157,9 @@ function seedsOf({ version, scenario: original, failure }: Reproduction): Experi
   }));
 }
 
-/** A cheap run that shows what else a patch breaks, since a shrunk run exercises little. */
-function withoutFaults(run: Experiment['run']): Experiment['run'] {
-  const { schedule, quiet, rotates, ...scenario } = run.scenario;
-  return { ...run, scenario: { ...scenario, nemeses: [], nemesisTargets: [], timeLimitS: CALM_S } };
+function withoutFaults(run: Experiment['run'], timeLimitS: number): Experiment['run'] {
+  const { schedule, quiet, rotates, triggers, ...scenario } = run.scenario;
+  return { ...run, scenario: { ...scenario, nemeses: [], nemesisTargets: [], timeLimitS } };
 }
 
 function failuresIn(runs: readonly Outcome[]): number {
@@ -177,7 +201,7 @@ function ranked(
   { patches = [], coverage = {} }: Outcome,
   passing: readonly Outcome[],
   home: string,
-): Patch[] {
+): ApplicablePatch[] {
   const scoreOf = ({ site, branches }: ApplicablePatch) => {
     const absent = passing.filter((run) => branches.some((branch) => run.coverage?.[branch] === undefined));
     const count = branches.reduce((sum, branch) => sum + coverage[branch]!, 0);
@@ -190,5 +214,5 @@ function ranked(
   return patches
     .map((patch) => ({ patch, score: scoreOf(patch) }))
     .sort((a, b) => b.score - a.score)
-    .map(({ patch: { site, kind } }) => ({ site, kind }));
+    .map(({ patch }) => patch);
 }

@@ -154,7 +154,7 @@ function eventRow(event: NodeEvent): DiagramRow {
     case 'exited':
       return of('crash', 'exits');
     case 'lost-writes':
-      return of('crash', `loses ${event.bytes} bytes that were not synced`);
+      return of('crash', `loses ${event.bytes} unsynced ${event.bytes === 1 ? 'byte' : 'bytes'}`);
     case 'file':
     case 'network':
       return { ...of('said', event.text), detail: 'all' };

@@ -3,8 +3,10 @@ import { Catalog } from '../../catalog.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { History } from '../../core/history.ts';
 import { hashString } from '../../core/random.ts';
+import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Turn } from '../../core/turn.ts';
 import { BROKEN, type Experiment, type Outcome } from '../../rca/blame/experiment.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { Probes } from '../../rca/instrument/probes.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { run } from '../../run.ts';
@@ -28,7 +30,7 @@ export class ExperimentRunner {
     const { target, bug, workload } = warmUp.scenario;
     const program = JSON.stringify([target, bug, workload]);
     try {
-      if (program !== this.#loaded) await this.#run({ run: warmUp });
+      if (program !== this.#loaded) await this.#load(warmUp);
       this.#loaded = program;
       return await this.#run(experiment);
     } catch (thrown) {
@@ -38,11 +40,19 @@ export class ExperimentRunner {
     }
   }
 
+  async #load(warmUp: Experiment['run']): Promise<void> {
+    const { plugin } = await this.#catalog.target(warmUp.scenario.target);
+    if ('invariants' in plugin && plugin.invariants !== undefined)
+      Object.assign(plugin, { invariants: withoutProbes(plugin.invariants, this.#probes) });
+    await this.#run({ run: warmUp });
+  }
+
   async #run(experiment: Experiment): Promise<Outcome> {
     const { scenario, plan, failure } = experiment.run;
     const { detail } = experiment;
     const probes = this.#probes;
-    const onTurn = (turn: Turn | null) => probes.turn(turn?.skewMs ?? 0);
+    const nodes = new Set(nodesOfScenario(scenario));
+    const onTurn = (turn: Turn | null) => probes.turn(turn?.skewMs ?? 0, turn !== null && nodes.has(turn.on));
     probes.begin(experiment);
     const { results, history } = await run({
       scenario,
@@ -59,6 +69,14 @@ export class ExperimentRunner {
       ...(detail === 'patches' && { patches: probes.patches() }),
     };
   }
+}
+
+function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): StateInvariants<unknown> {
+  return (cluster) =>
+    [probes.suspended(() => invariants(cluster))].flat().map((monitor) => ({
+      afterTurn: (node) => probes.suspended(() => monitor.afterTurn?.(node)),
+      onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
+    }));
 }
 
 /** A fix may turn a wrong success into a rightful rejection. */
@@ -81,5 +99,5 @@ function observedIn(history: History): NonNullable<Outcome['observed']> {
     results.add(result);
     hash = hashString(`${hash} ${result}`);
   }
-  return { hash, results: results.size };
+  return { hash, results: results.size, chars: [...results].reduce((sum, { length }) => sum + length, 0) };
 }

@@ -13,6 +13,8 @@ export interface Baselines {
   readonly calm: Baseline;
   /** Independent runs, of which enough fail. */
   readonly seeds: readonly Baseline[];
+  /** The patches are in code that only clients execute. */
+  readonly isInClient: boolean;
 }
 
 export interface ConfirmedPatch extends Patch {
@@ -51,7 +53,7 @@ export async function confirmAll(probe: Probe, patches: readonly Patch[], baseli
   for (const patch of survivors) {
     if (confirmed.has(functionOf(patch.site))) continue;
     if (confirmed.size > SUSPECTS_MAX || finalists++ === FINALISTS_MAX) break;
-    const verdict = await confirm(probe, patch, baselines.seeds);
+    const verdict = await confirm(probe, patch, baselines);
     if (typeof verdict === 'object') confirmed.set(functionOf(patch.site), verdict);
     isDone &&= verdict !== 'no-time';
   }
@@ -96,7 +98,7 @@ function spares(outcome: Outcome, calm: Outcome): boolean {
 async function confirm(
   probe: Probe,
   patch: Patch,
-  seeds: readonly Baseline[],
+  { seeds, isInClient }: Baselines,
 ): Promise<ConfirmedPatch | 'refuted' | 'no-time'> {
   const ordered = seeds.toSorted((a, b) => Number(b.fails) - Number(a.fails));
   const responses: [number, number] = [0, 0];
@@ -111,12 +113,23 @@ async function confirm(
     const margin = i === ordered.length - 1 ? 0 : 1 / (1 + i) ** 2;
     isRefuted =
       !outcome.isClean ||
+      (isInClient && !recordsAsMuch(outcome, ordered[i]!)) ||
       responses[0] < (RESPONSES_KEPT - Math.sqrt(margin) / 2) * responses[1] ||
       lost.length > LOST_BRANCHES_MAX + margin * LOST_IN_ONE_RUN_MAX;
     return isRefuted;
   });
   if (!isDone) return 'no-time';
   return isRefuted ? 'refuted' : { ...patch, responses, lostBranches: lost.length };
+}
+
+/**
+ * Whether a patched client leaves the history of a correct run as it is, and records as much in a failing
+ * one. Otherwise it has withheld evidence from the checker.
+ */
+function recordsAsMuch({ observed: after }: Outcome, { observed: before, isClean }: Outcome): boolean {
+  if (after === undefined || before === undefined) return false;
+  if (isClean) return after.hash === before.hash;
+  return after.results >= RESULTS_KEPT * before.results && after.chars >= RESULTS_KEPT * before.chars;
 }
 
 /** The branches that all of these runs take, outside of the patched function. */

@@ -51,6 +51,8 @@ export type Coverage = Readonly<Record<string, number>>;
 /** A patch that would change a run, and the branches that it changes. */
 export interface ApplicablePatch extends Patch {
   readonly branches: readonly string[];
+  /** No node executed the site in this run. */
+  readonly isInClient: boolean;
 }
 
 export interface Experiment {
@@ -72,8 +74,10 @@ export interface Outcome {
   readonly responses: number;
   /** Instrumented sites that it executed. */
   readonly steps: number;
-  /** With the coverage: a hash of all that the clients saw, and the number of different results. */
-  readonly observed?: { readonly hash: number; readonly results: number };
+  /**
+   * With the coverage: a hash of all that the clients saw, and the number and size of its distinct results.
+   */
+  readonly observed?: { readonly hash: number; readonly results: number; readonly chars: number };
   readonly coverage?: Coverage;
   readonly patches?: readonly ApplicablePatch[];
 }

@@ -2,7 +2,7 @@
 import { type AnyNode, type Function as Fn, parse } from 'acorn';
 import { hashString } from '../../core/random.ts';
 import { functionOf, type ProbeSite } from '../blame/experiment.ts';
-import { HOOK, type Wrapping, wrappingsAt } from './sites.ts';
+import { HOOK, isAssertion, type Wrapping, wrappingsAt } from './sites.ts';
 
 /** Maps a position to the original source. */
 export type Locate = (line: number, column: number) => { readonly file: string; readonly line: number };
@@ -39,6 +39,7 @@ export function instrumented(
   const sites: ProbeSite[] = [];
   const wrappings: Wrapping[] = [];
   const visit = (node: AnyNode, outer: Scope): void => {
+    if (isAssertion(node)) return;
     let scope = nameScope(node, outer);
     // Helpers that a compiler has added, such as `__toESM`.
     if (scope.within === undefined && scope.name.startsWith('__')) return;

@@ -63,6 +63,27 @@ describe('an instrumented module', () => {
     ).toEqual(['i !== 9: false', 'i > 1: boundary', 'i > 1: false', 'i > 1: negated', 'i > 1: true']);
   });
 
+  it('has no sites in assertions', () => {
+    const { probes } = loaded(
+      'function main(a) { always(a > 1, "x"); assert.ok(a > 2); (0, sdk.always)(a > 3); }',
+    );
+    expect(probes.sites).toEqual([]);
+  });
+
+  it('knows which sites only clients execute, and neither counts nor patches suspended code', () => {
+    const { probes, evaluate } = loaded('function main() { return 4; }');
+    const main = evaluate();
+    const sidesOf = (isOfNode: boolean) => {
+      probes.begin({ detail: 'patches' });
+      probes.turn(0, isOfNode);
+      main();
+      return new Set(probes.patches().map(({ isInClient }) => isInClient));
+    };
+    expect([sidesOf(true), sidesOf(false)]).toEqual([new Set([false]), new Set([true])]);
+    probes.begin({ patch: { site: probes.sites[0]!, kind: 'zero' } });
+    expect([probes.suspended(main), probes.coverage(), main()]).toEqual([4, {}, 0]);
+  });
+
   it('stays in strict mode, and registers its sites once however often it is evaluated', () => {
     const { probes, run, evaluate } = loaded("'use strict';", 'function main() { return this; }');
     expect(run()).toBeUndefined();

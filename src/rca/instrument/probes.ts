@@ -26,6 +26,10 @@ export class Probes {
   #counts = new Uint32Array(0);
   /** The patches that would change each branch; null unless they are requested. */
   #applicable: Map<number, Set<PatchKind>> | null = null;
+  /** The sites that a node has executed; collected with the patches. */
+  readonly #inNodes = new Set<number>();
+  #isNodeTurn = false;
+  #isSuspended = false;
   #patched = NO_SITE;
   #kind: PatchKind = 'skipped';
   #skewMs = 0;
@@ -46,15 +50,29 @@ export class Probes {
     this.#patched = patch === undefined ? NO_SITE : this.sites.findIndex(({ id }) => id === patch.site.id);
     this.#kind = patch?.kind ?? 'skipped';
     this.#skewMs = 0;
+    this.#isNodeTurn = false;
+    this.#inNodes.clear();
   }
 
   /**
    * Before and after each turn. Throws again if the steps are used up, because the program may have caught
    * it.
    */
-  turn(skewMs: number): void {
+  turn(skewMs: number, isOfNode = false): void {
     if (this.#stepsLeft < 0) throw endless();
     this.#skewMs = skewMs;
+    this.#isNodeTurn = isOfNode;
+  }
+
+  /** Runs code that checks the program. It is neither counted nor patched: that would only hide a failure. */
+  suspended<T>(fn: () => T): T {
+    const outer = this.#isSuspended;
+    this.#isSuspended = true;
+    try {
+      return fn();
+    } finally {
+      this.#isSuspended = outer;
+    }
   }
 
   get steps(): number {
@@ -78,7 +96,8 @@ export class Probes {
       if (!kinds.has('true') || !kinds.has('false')) kinds.delete('negated');
       return [...kinds].map((kind) => {
         const branches = both.filter((branch) => kindsOf(branch).includes(kind));
-        return { site, kind, branches: branches.map((branch) => this.#nameOf(branch)) };
+        const isInClient = !this.#inNodes.has(number);
+        return { site, kind, branches: branches.map((branch) => this.#nameOf(branch)), isInClient };
       });
     });
   }
@@ -131,11 +150,13 @@ export class Probes {
   /** Whether it is patched. */
   #takes(branch: number, value: unknown, argument: unknown): boolean {
     if (--this.#stepsLeft < 0) throw endless();
+    if (this.#isSuspended) return false;
     this.#counts[branch]!++;
     if (this.#applicable !== null) {
       const kinds = this.#applicable.get(branch) ?? new Set();
       for (const kind of patchKindsOf(this.sites[branch >> 1]!.kind, value, argument)) kinds.add(kind);
       this.#applicable.set(branch, kinds);
+      if (this.#isNodeTurn) this.#inNodes.add(branch >> 1);
     }
     return branch >> 1 === this.#patched;
   }

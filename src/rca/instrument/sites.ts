@@ -18,6 +18,23 @@ export interface Wrapping {
 /** Methods that map an array to an array, so that skipping one leaves an array. */
 export const LIST_METHODS: readonly string[] = ['filter', 'slice', 'map', 'sort', 'toSorted'];
 
+const ASSERTION = /^(always|alwaysOrUnreachable|sometimes|reachable|unreachable|assert)$/;
+
+/** An assertion is not instrumented, because a patch in it would only hide a failure. */
+export function isAssertion(node: AnyNode): boolean {
+  const call = node.type === 'ExpressionStatement' ? node.expression : node;
+  return call.type === 'CallExpression' && namesIn(call.callee).some((name) => ASSERTION.test(name));
+}
+
+/** The identifiers of `a`, `a.b.c`, or `(0, a.b)`, which is what an import compiles to in CommonJS. */
+function namesIn(callee: AnyNode): string[] {
+  if (callee.type === 'Identifier') return [callee.name];
+  if (callee.type === 'SequenceExpression') return namesIn(callee.expressions.at(-1)!);
+  if (callee.type !== 'MemberExpression' || callee.computed) return [];
+  const owner = namesIn(callee.object).filter((name) => name === 'assert');
+  return [...owner, ...namesIn(callee.property)];
+}
+
 /** The sites among the children of this node, outer ones first. `fn` is the enclosing function. */
 export function wrappingsAt(node: AnyNode, fn: Fn): Wrapping[] {
   switch (node.type) {
