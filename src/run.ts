@@ -221,7 +221,8 @@ async function drive({
       const index = history.append(op);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
       cluster.observe?.(op);
-      recorder?.op({ ...op, index });
+      op.index = index;
+      recorder?.op(op);
       return index;
     },
   });

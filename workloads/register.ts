@@ -83,17 +83,18 @@ class KeyOperations implements Generator {
   }
 
   #value(random: Random): [number, Known] {
-    const { fresh, recent } = this.#known;
+    const { fresh, recent, latest } = this.#known;
     if (recent.length > 0 && random.chance(REUSE_RATIO)) return [random.pick(recent), this.#known];
     const latestFew = [...recent, fresh].slice(-RECENT_MAX);
-    return [fresh, { ...this.#known, fresh: fresh + 1, recent: latestFew }];
+    return [fresh, { fresh: fresh + 1, recent: latestFew, latest }];
   }
 
   update(_context: Context, { op }: GeneratorEvent): Generator {
     if (op.type !== 'ok') return this;
     const latest = valueAfter(op);
     if (latest === null || latest === this.#known.latest) return this;
-    return new KeyOperations({ ...this.#known, latest });
+    const { fresh, recent } = this.#known;
+    return new KeyOperations({ fresh, recent, latest });
   }
 }
 
@@ -121,7 +122,7 @@ class Revisits implements Generator {
     const { random } = context;
     if (retiredCount > 0 && random.chance(REVISIT_RATIO)) {
       const among = random.chance(0.5) ? Math.min(retiredCount, RECENTLY_RETIRED_KEYS) : retiredCount;
-      return nextOpThen({ ...READ, key: retiredCount - 1 - random.int(among) }, context, this);
+      return nextOpThen({ f: 'read', value: null, key: retiredCount - 1 - random.int(among) }, context, this);
     }
     const step = nextOp(this.#inner, context);
     if (!Array.isArray(step)) return step;

@@ -1,8 +1,10 @@
 /** `faultline test`: runs one scenario, or a shrunk run from its file. */
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
+import type { Scenario } from '../core/scenario.ts';
 import { exitCodeOf } from '../core/verdict.ts';
 import type { Observer } from '../engine/context.ts';
+import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
 import { test as runTest, type TestRequest } from '../engine/test.ts';
 import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
 import { authorizeModules } from '../store/scenario-modules.ts';
@@ -19,6 +21,9 @@ import { RunMetrics } from './run-metrics.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, scenarioInput, TARGET_OPTIONS } from './scenario-options.ts';
 import type { Terminal } from './terminal.ts';
 
+/** Up to about this many operations, compiling the simulator takes longer than it saves. */
+const SHORT_RUN_OPS = 50_000;
+
 export const test: Command = async (options, session) => {
   const { terminal } = session;
   const subject = await subjectOf(options, terminal);
@@ -28,11 +33,16 @@ export const test: Command = async (options, session) => {
   return testSubject(subject, options, session, {
     runStored: (run) => terminal.print(runLines(run, terminal.paint)),
     trackRun(scenario, position) {
+      if (position === undefined && isShortSimulation(scenario)) tuneForSingleRun();
       const tracker = trackRun(scenario, position);
       return metrics?.track(scenario, tracker) ?? tracker;
     },
   });
 };
+
+function isShortSimulation({ on, rate, timeLimitS }: Scenario): boolean {
+  return on === 'sim' && rate * timeLimitS <= SHORT_RUN_OPS;
+}
 
 /** Runs the seeds and builds the outcome. `observer.runStored` must print each run. */
 export async function testSubject(

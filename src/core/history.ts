@@ -203,7 +203,8 @@ export class History {
   }
 
   op(index: number): Op {
-    assert(index >= 0 && index < this.#length, `no operation ${index} in a history of ${this.#length}`);
+    if (!(index >= 0 && index < this.#length))
+      assert(false, `no operation ${index} in a history of ${this.#length}`);
     const key = this.keyAt(index);
     const error = this.errorAt(index);
     const node = this.#nodeAt(index);

@@ -39,8 +39,8 @@ export interface InterpreterOptions {
   readonly forks?: readonly Fork[] | undefined;
   /** After this long without a response, an operation is `info` and its process is retired. */
   readonly opTimeoutMs: number;
-  /** Records an event and returns its index in the history. */
-  record(op: NewOp): number;
+  /** Records an event and returns its index in the history, which it may also fill in. */
+  record(op: NewOp & { index: number }): number;
 }
 
 /** Operations started in one wake before yielding to the event loop. */

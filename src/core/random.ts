@@ -34,6 +34,17 @@ export function hashString(text: string): number {
   return mix32(h);
 }
 
+/** The `hashString` of the words joined by spaces, without joining them. */
+export function hashWords(words: readonly string[]): number {
+  let h = 0x811c9dc5 | 0;
+  for (let w = 0; w < words.length; w++) {
+    const word = words[w]!;
+    if (w > 0) h = Math.imul(h ^ 0x20, 0x01000193);
+    for (let i = 0; i < word.length; i++) h = Math.imul(h ^ word.charCodeAt(i), 0x01000193);
+  }
+  return mix32(h);
+}
+
 /** A 32-bit hash of `bytes[start, end)`; for ASCII it equals `hashString`. */
 export function hashBytes(bytes: Uint8Array, start: number, end: number): number {
   let h = 0x811c9dc5;
@@ -43,9 +54,16 @@ export function hashBytes(bytes: Uint8Array, start: number, end: number): number
 
 /** A 32-bit hash of three numbers, the same on every machine. */
 export function hash3(a: number, b: number, c: number): number {
-  let h = mix32(a ^ 0x9e3779b9);
-  h = mix32(Math.imul(h, 31) + b + 0x7f4a7c15);
-  return mix32(Math.imul(h, 31) + c + 0x165667b1);
+  return hashThird(hashFirstTwo(a, b), c);
+}
+
+/** The part of `hash3` that all draws of a bucket share. */
+function hashFirstTwo(a: number, b: number): number {
+  return mix32((Math.imul(mix32(a ^ 0x9e3779b9), 31) + b + 0x7f4a7c15) | 0);
+}
+
+function hashThird(firstTwo: number, c: number): number {
+  return mix32((Math.imul(firstTwo, 31) + c + 0x165667b1) | 0);
 }
 
 /** Spreads a seed (any safe integer) over 32 bits. */
@@ -145,6 +163,7 @@ export class TimeKeyedRandom extends RandomBase {
   #key: number;
   #aheadBuckets = 0;
   #bucket = -1;
+  #bucketHash = 0;
   #ordinal = 0;
 
   constructor({ seed, forks = [] }: Noise, label: string, nowNs: () => number) {
@@ -157,13 +176,16 @@ export class TimeKeyedRandom extends RandomBase {
 
   protected override bits(): number {
     const bucket = Math.floor(this.#nowNs() / BUCKET_NS);
-    if (bucket !== this.#bucket) {
-      this.#bucket = bucket;
-      this.#ordinal = 0;
-      while (this.#forks.length > 0 && bucket >= Math.floor(this.#forks[0]!.atNs / BUCKET_NS))
-        this.#enter(this.#forks.shift()!);
-    }
-    return hash3(this.#key, (bucket + this.#aheadBuckets) | 0, this.#ordinal++);
+    if (bucket !== this.#bucket) this.#startBucket(bucket);
+    return hashThird(this.#bucketHash, this.#ordinal++);
+  }
+
+  #startBucket(bucket: number): void {
+    this.#bucket = bucket;
+    this.#ordinal = 0;
+    while (this.#forks.length > 0 && bucket >= Math.floor(this.#forks[0]!.atNs / BUCKET_NS))
+      this.#enter(this.#forks.shift()!);
+    this.#bucketHash = hashFirstTwo(this.#key, (bucket + this.#aheadBuckets) | 0);
   }
 
   #enter({ seed, aheadNs = 0 }: Fork): void {

@@ -9,6 +9,11 @@ export type Caller = number | 'disk' | 'host';
 /** `what` is the message if there is a sender, and otherwise the `Caller`. */
 export function withCause(event: LogEvent, from: NodeId | null, what: unknown): LogEvent {
   if ('cause' in event || (from === null && what === 'host')) return event;
-  if (from !== null) return { ...event, cause: `${messageKind(what)} from ${from}` };
-  return { ...event, cause: what === 'disk' ? 'disk' : `timer of ${what} ms` };
+  // Several times as fast as a spread, given events of many shapes.
+  return Object.assign({}, event, { cause: causeText(from, what) });
+}
+
+function causeText(from: NodeId | null, what: unknown): string {
+  if (from !== null) return `${messageKind(what)} from ${from}`;
+  return what === 'disk' ? 'disk' : `timer of ${what} ms`;
 }

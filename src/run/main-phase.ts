@@ -83,8 +83,9 @@ class MainPhase extends Combinator {
       return this.#with({ load, faults, unproven, healedNs: op.timeNs, hasRecovered: false });
     }
     const hasRecovered = state.hasRecovered || op.type === 'ok';
-    if (load === state.load && faults === state.faults && hasRecovered === state.hasRecovered) return this;
-    return this.#with({ load, faults, hasRecovered });
+    if (faults !== state.faults || hasRecovered !== state.hasRecovered)
+      return this.#with({ load, faults, hasRecovered });
+    return load === state.load ? this : this.#withLoad(load, state.loadEndNs);
   }
 
   /** Applies the time limit here, not with `timeLimit`, which would discard the workload's state. */
@@ -107,7 +108,7 @@ class MainPhase extends Combinator {
   #afterLoad([op, load]: Step): Step {
     const { loadEndNs } = this.#state;
     const endNs = loadEndNs === Infinity ? op.timeNs + this.#options.loadNs : loadEndNs;
-    return [op, this.#with({ load, loadEndNs: endNs })];
+    return [op, this.#withLoad(load, endNs)];
   }
 
   /** The current stage has no operation left: continues with a make-up fault or the last recovery period. */
@@ -137,6 +138,13 @@ class MainPhase extends Combinator {
 
   #with(changes: Partial<State>): MainPhase {
     return new MainPhase(this.#options, { ...this.#state, ...changes });
+  }
+
+  /** Field by field: this runs twice per operation, and a spread is slow. */
+  #withLoad(load: Combinator | null, loadEndNs: number): MainPhase {
+    const { stage, faults, unproven, attempts, healedNs, hasRecovered } = this.#state;
+    const state = { stage, load, loadEndNs, faults, unproven, attempts, healedNs, hasRecovered };
+    return new MainPhase(this.#options, state);
   }
 }
 

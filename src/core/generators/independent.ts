@@ -103,8 +103,8 @@ class ConcurrentKeys extends Combinator {
     if (work === undefined || work.generator === null || work.key !== event.op.key) return this;
     const generator = work.generator.update(context.only(state.layout.groups[group]!.keep), event);
     if (generator === work.generator) return this;
-    const works = state.works.with(group, { ...work, generator });
-    return new ConcurrentKeys(this.#options, { ...state, works });
+    const works = state.works.with(group, { index: work.index, key: work.key, generator });
+    return new ConcurrentKeys(this.#options, { layout: state.layout, works, nextKey: state.nextKey });
   }
 
   #begin(context: Context): State {

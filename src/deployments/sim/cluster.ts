@@ -23,6 +23,11 @@ function logText(event: LogEvent): string {
   return `${name} ${JSON.stringify(fields)}`;
 }
 
+/** Its JSON, with a shortcut for the most frequent values. */
+function valueText(value: unknown): string {
+  return `${value === null || Number.isFinite(value) ? value : JSON.stringify(value)}`;
+}
+
 export class SimCluster implements Cluster {
   readonly nodes: readonly NodeId[];
   readonly clientNodes: readonly NodeId[];
@@ -94,11 +99,8 @@ export class SimCluster implements Cluster {
   observe(op: NewOp): void {
     const process = op.process === 'nemesis' ? NEMESIS_PROCESS : op.process;
     const kind = op.process === 'nemesis' ? KIND.fault : KIND.operation;
-    this.world.note(
-      kind,
-      process,
-      `${op.type} ${op.f} ${op.key ?? ''} ${JSON.stringify(op.value)} ${op.error ?? ''}`,
-    );
+    const words = [op.type, op.f, `${op.key ?? ''}`, valueText(op.value), `${op.error ?? ''}`];
+    this.world.note(kind, process, words);
   }
 
   ready(): MaybePromise<void> {

@@ -8,6 +8,7 @@ import { FaultlineError } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import { Batch, type BatchOptions, type Task } from './batch.ts';
 import { deserializeError } from './serialized-error.ts';
+import { workerExecArgv } from './v8-flags.ts';
 import type { PoolMessage, WorkerMessage } from './worker.ts';
 
 export interface PoolOptions<Job, Result, Wire> {
@@ -75,7 +76,10 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
 
   #spawn(): void {
     // What a user's module prints goes to standard error, and stays out of the result.
-    const process = fork(this.#options.module, { stdio: ['ignore', 2, 2, 'ipc'] });
+    const process = fork(this.#options.module, {
+      stdio: ['ignore', 2, 2, 'ipc'],
+      execArgv: workerExecArgv(),
+    });
     const worker: Worker<Job, Result> = { process, state: 'starting', assignment: null };
     this.#workers.add(worker);
     process.on('message', (message: WorkerMessage<Wire>) => this.#guard(this.#receive(worker, message)));

@@ -7,8 +7,11 @@ export function numberedFile(name: string, number: number, suffix = ''): string 
 
 /** The numbers of the files with this name and suffix, ascending. */
 export function numbersOf(files: readonly string[], name: string, suffix = ''): number[] {
-  return files.flatMap((file) => {
+  const numbers: number[] = [];
+  for (const file of files) {
+    if (!file.startsWith(name) || !file.endsWith(suffix)) continue;
     const number = Number.parseInt(file.slice(name.length + 1), 10);
-    return file === numberedFile(name, number, suffix) ? [number] : [];
-  });
+    if (file === numberedFile(name, number, suffix)) numbers.push(number);
+  }
+  return numbers;
 }

@@ -5,7 +5,7 @@ import { Writer } from '../wire/writer.ts';
 import type { Envelope } from './network.ts';
 
 export class Copier {
-  readonly #writer = new Writer(1 << 16);
+  readonly #writer = new Writer(1 << 12);
   readonly #reader = new Reader(this.#writer.buffer);
   #words = new Int32Array(this.#writer.buffer.buffer);
 
@@ -13,7 +13,7 @@ export class Copier {
   encode<M>(message: M, protocol: Protocol<M>): number {
     const writer = this.#writer.clear();
     protocol.encode(message, writer);
-    if (this.#words.buffer !== writer.buffer.buffer) this.#words = new Int32Array(writer.buffer.buffer);
+    if (this.#words.length * 4 !== writer.buffer.length) this.#words = new Int32Array(writer.buffer.buffer);
     const words = this.#words;
     const end = (writer.length + 3) >> 2;
     for (let i = writer.length; i < end * 4; i++) writer.buffer[i] = 0;

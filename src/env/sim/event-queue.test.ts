@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { KeyedRandom } from '../../core/random.ts';
 import { EventQueue, SimEvent } from './event-queue.ts';
 import type { Process } from './process.ts';
 
@@ -33,4 +34,23 @@ it('drops all events of one process and keeps the order of the others', () => {
       expect(kept.map(() => queue.pop().timeNs)).toEqual(kept.slice().sort((a, b) => a - b));
     }),
   );
+});
+
+it('stays ordered while it grows, with pushes, pops and drops interleaved', () => {
+  const queue = new EventQueue();
+  const random = new KeyedRandom(1, 'event queue');
+  let model: SimEvent[] = [];
+  for (let seq = 0; seq < 3000; seq++) {
+    const event = new SimEvent(random.int(500), seq, random.chance(0.2) ? one : two, null, null, 0);
+    queue.push(event);
+    model.splice(model.findLastIndex((each) => each.timeNs <= event.timeNs) + 1, 0, event);
+    if (random.chance(0.4)) expect(queue.pop()).toBe(model.shift());
+    if (random.chance(0.005)) {
+      queue.drop(one);
+      model = model.filter((each) => each.process !== one);
+    }
+  }
+  expect(queue.size).toBeGreaterThan(1024);
+  expect(model.map(() => queue.pop().seq)).toEqual(model.map(({ seq }) => seq));
+  expect(queue.nextTimeNs).toBe(Number.POSITIVE_INFINITY);
 });

@@ -52,67 +52,114 @@ export class SimEvent {
   }
 }
 
-function before(a: SimEvent, b: SimEvent): boolean {
-  return a.timeNs < b.timeNs || (a.timeNs === b.timeNs && a.seq < b.seq);
-}
+const CAPACITY_MIN = 256;
 
+/** The heap holds numbers in typed arrays, so that sifting follows no pointer and needs no write barrier. */
 export class EventQueue {
-  #heap: SimEvent[] = [];
+  #size = 0;
+  /** By position in the heap: time, then scheduling order. */
+  #keys = new Float64Array(2 * CAPACITY_MIN);
+  /** By position in the heap: where the event is in `#events`. Beyond the heap: the vacant slots. */
+  #slots = Int32Array.from({ length: CAPACITY_MIN }, (_, slot) => slot);
+  readonly #events = new Array<SimEvent | null>(CAPACITY_MIN).fill(null);
 
   get size(): number {
-    return this.#heap.length;
+    return this.#size;
   }
 
   /** The time of the next event; Infinity if there is none. */
   get nextTimeNs(): number {
-    return this.#heap.length === 0 ? Number.POSITIVE_INFINITY : this.#heap[0]!.timeNs;
+    return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#keys[0]!;
   }
 
   push(event: SimEvent): void {
-    this.#heap.push(event);
-    this.#siftUp(this.#heap.length - 1, event);
+    if (this.#size === this.#slots.length) this.#grow();
+    const keys = this.#keys;
+    const slots = this.#slots;
+    const { timeNs, seq } = event;
+    let at = this.#size++;
+    const slot = slots[at]!;
+    this.#events[slot] = event;
+    while (at > 0) {
+      const parent = (at - 1) >> 1;
+      const parentNs = keys[2 * parent]!;
+      const parentSeq = keys[2 * parent + 1]!;
+      if (!(timeNs < parentNs || (timeNs === parentNs && seq < parentSeq))) break;
+      keys[2 * at] = parentNs;
+      keys[2 * at + 1] = parentSeq;
+      slots[at] = slots[parent]!;
+      at = parent;
+    }
+    keys[2 * at] = timeNs;
+    keys[2 * at + 1] = seq;
+    slots[at] = slot;
   }
 
   pop(): SimEvent {
-    const heap = this.#heap;
-    const top = heap[0]!;
-    const last = heap.pop()!;
-    if (heap.length > 0) this.#siftDown(0, last);
-    return top;
+    const slot = this.#slots[0]!;
+    const event = this.#events[slot]!;
+    this.#events[slot] = null;
+    const last = --this.#size;
+    this.#siftDown(0, last);
+    this.#slots[last] = slot;
+    return event;
   }
 
   /** Removes all events of a process, so that nothing of a dead incarnation runs or is retained. */
   drop(process: Process): void {
-    const kept = this.#heap.filter((event) => event.process !== process);
-    this.#heap = kept;
-    for (let i = (kept.length >> 1) - 1; i >= 0; i--) this.#siftDown(i, kept[i]!);
-  }
-
-  #siftUp(start: number, event: SimEvent): void {
-    const heap = this.#heap;
-    let at = start;
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      const other = heap[parent]!;
-      if (!before(event, other)) break;
-      heap[at] = other;
-      at = parent;
+    const slots = this.#slots;
+    let kept = 0;
+    for (let at = 0; at < this.#size; at++) {
+      const slot = slots[at]!;
+      if (this.#events[slot]!.process === process) {
+        this.#events[slot] = null;
+        continue;
+      }
+      this.#keys[2 * kept] = this.#keys[2 * at]!;
+      this.#keys[2 * kept + 1] = this.#keys[2 * at + 1]!;
+      slots[at] = slots[kept]!;
+      slots[kept++] = slot;
     }
-    heap[at] = event;
+    this.#size = kept;
+    for (let at = (kept >> 1) - 1; at >= 0; at--) this.#siftDown(at, at);
   }
 
-  #siftDown(start: number, event: SimEvent): void {
-    const heap = this.#heap;
-    const size = heap.length;
+  /** Puts the entry at position `from` into the subtree of `start`. */
+  #siftDown(start: number, from: number): void {
+    const keys = this.#keys;
+    const slots = this.#slots;
+    const size = this.#size;
+    const timeNs = keys[2 * from]!;
+    const seq = keys[2 * from + 1]!;
+    const slot = slots[from]!;
     let at = start;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= size) break;
-      if (child + 1 < size && before(heap[child + 1]!, heap[child]!)) child++;
-      if (!before(heap[child]!, event)) break;
-      heap[at] = heap[child]!;
+    for (let child = 2 * at + 1; child < size; child = 2 * at + 1) {
+      let childNs = keys[2 * child]!;
+      if (child + 1 < size) {
+        const rightNs = keys[2 * child + 2]!;
+        if (rightNs < childNs || (rightNs === childNs && keys[2 * child + 3]! < keys[2 * child + 1]!)) {
+          child++;
+          childNs = rightNs;
+        }
+      }
+      const childSeq = keys[2 * child + 1]!;
+      if (!(childNs < timeNs || (childNs === timeNs && childSeq < seq))) break;
+      keys[2 * at] = childNs;
+      keys[2 * at + 1] = childSeq;
+      slots[at] = slots[child]!;
       at = child;
     }
-    heap[at] = event;
+    keys[2 * at] = timeNs;
+    keys[2 * at + 1] = seq;
+    slots[at] = slot;
+  }
+
+  #grow(): void {
+    const slots = this.#slots;
+    const keys = new Float64Array(2 * this.#keys.length);
+    keys.set(this.#keys);
+    this.#keys = keys;
+    this.#slots = Int32Array.from({ length: 2 * slots.length }, (_, at) => slots[at] ?? at);
+    while (this.#events.length < this.#slots.length) this.#events.push(null);
   }
 }

@@ -8,6 +8,8 @@ import type { Random } from '../../core/random.ts';
 import { lostWrite, misdirectedWrite, SECTOR_BYTES, type SectorFault } from '../../core/sector-faults.ts';
 
 const FLIPPED_BYTES_MAX = 8;
+/** Allocating costs far more than the bytes, and most simulated files stay below this size. */
+const CAPACITY_MIN = 1024;
 
 /** A change of one file that is not durable yet. */
 interface Pending {
@@ -32,7 +34,7 @@ interface Damage {
 }
 
 export class Inode {
-  #buffer = new Uint8Array(256);
+  #buffer = NO_BYTES;
   size = 0;
   /** The number of names that refer to it. */
   links = 0;
@@ -70,8 +72,7 @@ export class Inode {
     if (bytes.length === 0) return;
     const end = offset + bytes.length;
     const lastWriteAfter = isWhole ? offset : this.#lastWriteAt;
-    this.#changeCount++;
-    this.#pending.push({
+    this.#add({
       offset,
       before: offset < this.size ? this.#buffer.slice(offset, Math.min(end, this.size)) : NO_BYTES,
       sizeBefore: this.size,
@@ -88,8 +89,7 @@ export class Inode {
   resize(size: number): void {
     // Bytes written after a truncation are not part of the sealed content.
     this.#sealedSize = Math.min(this.#sealedSize, size);
-    this.#changeCount++;
-    this.#pending.push({
+    this.#add({
       offset: size,
       before: size < this.size ? this.#buffer.slice(size, this.size) : NO_BYTES,
       sizeBefore: this.size,
@@ -102,9 +102,16 @@ export class Inode {
     this.#setSize(size);
   }
 
+  #add(change: Pending): void {
+    this.#changeCount++;
+    // Usually the only one, and pushing onto an empty array reserves room for many.
+    if (this.#pending.length === 0) this.#pending = [change];
+    else this.#pending.push(change);
+  }
+
   /** The first `count` pending writes are durable from now on. */
   synced(count: number): void {
-    if (count === this.#pending.length) this.#pending.length = 0;
+    if (count === this.#pending.length) this.#pending = [];
     else this.#pending.splice(0, count);
   }
 
@@ -222,18 +229,23 @@ export class Inode {
 
   #put(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length;
-    if (end > this.size) this.#setSize(end);
+    if (end > this.#buffer.length) this.#grow(end);
+    else if (offset > this.size) this.#buffer.fill(0, this.size, offset);
+    if (end > this.size) this.size = end;
     this.#buffer.set(bytes, offset);
   }
 
   /** Extends with zeros: the buffer may still hold bytes from before a truncation. */
   #setSize(size: number): void {
-    if (size > this.#buffer.length) {
-      const bigger = new Uint8Array(Math.max(size, this.#buffer.length * 2));
-      bigger.set(this.#buffer.subarray(0, this.size));
-      this.#buffer = bigger;
-    } else if (size > this.size) this.#buffer.fill(0, this.size, size);
+    if (size > this.#buffer.length) this.#grow(size);
+    else if (size > this.size) this.#buffer.fill(0, this.size, size);
     this.size = size;
+  }
+
+  #grow(size: number): void {
+    const bigger = new Uint8Array(Math.max(size, this.#buffer.length * 2, CAPACITY_MIN));
+    if (this.size > 0) bigger.set(this.#buffer.subarray(0, this.size));
+    this.#buffer = bigger;
   }
 }
 

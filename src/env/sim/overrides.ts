@@ -32,7 +32,7 @@ export class Overrides {
   }
 
   overrideOf(message: number): MessageOverride {
-    return this.#messages.get(message) ?? NO_OVERRIDE;
+    return this.#messages.size === 0 ? NO_OVERRIDE : (this.#messages.get(message) ?? NO_OVERRIDE);
   }
 
   /** Whether this node's unsynced writes survive a crash. */

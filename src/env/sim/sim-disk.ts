@@ -44,6 +44,23 @@ interface Syncable {
   synced(count: number): void;
 }
 
+/** The root directory, as something to sync. */
+class Names implements Syncable {
+  readonly #storage: Storage;
+
+  constructor(storage: Storage) {
+    this.#storage = storage;
+  }
+
+  get pendingCount(): number {
+    return this.#storage.nameChangeCount;
+  }
+
+  synced(count: number): void {
+    this.#storage.namesSynced(count);
+  }
+}
+
 type ReadDone<T> = (error: DiskError | null, seen: T) => void;
 
 interface Write {
@@ -71,12 +88,7 @@ export class SimDisk implements Disk {
     this.#host = host;
     this.#random = noise.random;
     this.#conditions = noise.conditions;
-    this.#names = {
-      get pendingCount() {
-        return storage.nameChangeCount;
-      },
-      synced: (count) => storage.namesSynced(count),
-    };
+    this.#names = new Names(storage);
   }
 
   #laneOf(inode: Inode | undefined): Lane {

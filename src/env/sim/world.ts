@@ -8,7 +8,15 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import { logEventName } from '../../core/log-event-name.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { NodeEvent, NodeHappening } from '../../core/node-event.ts';
-import { type Fork, hash3, hashString, type Noise, type Random, TimeKeyedRandom } from '../../core/random.ts';
+import {
+  type Fork,
+  hash3,
+  hashString,
+  hashWords,
+  type Noise,
+  type Random,
+  TimeKeyedRandom,
+} from '../../core/random.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import type { Settings } from '../../core/setting.ts';
 import type { Turn } from '../../core/turn.ts';
@@ -135,7 +143,7 @@ export class SimWorld {
 
   machine(id: NodeId): Machine {
     const machine = this.#machines.get(id);
-    assert(machine !== undefined, `no machine ${id}`);
+    if (machine === undefined) assert(false, `no machine ${id}`);
     return machine;
   }
 
@@ -443,8 +451,10 @@ export class SimWorld {
   }
 
   /** Adds a harness event (an operation or a fault) to the trace. */
-  note(kind: number, processIndex: number, content: string): void {
-    this.trace.add(this.nowNs, kind, processIndex, hash3(hashString(content), content.length, 0));
+  note(kind: number, processIndex: number, words: readonly string[]): void {
+    let length = words.length - 1;
+    for (let i = 0; i < words.length; i++) length += words[i]!.length;
+    this.trace.add(this.nowNs, kind, processIndex, hash3(hashWords(words), length, 0));
   }
 }
 

@@ -72,8 +72,9 @@ export function list<T>(item: Codec<T>): Codec<readonly T[]> {
       const count = from.varint();
       // Each item takes at least a byte, so a false count cannot cause a large allocation.
       if (count > from.remaining) throw new MalformedError(`${count} items in ${from.remaining} bytes`);
-      const items: T[] = [];
-      for (let i = 0; i < count; i++) items.push(item.decode(from));
+      // Pushing would reserve room for many more items than most lists have.
+      const items = new Array<T>(count);
+      for (let i = 0; i < count; i++) items[i] = item.decode(from);
       return items;
     },
   };
@@ -81,15 +82,25 @@ export function list<T>(item: Codec<T>): Codec<readonly T[]> {
 
 type Fields<T> = { readonly [Name in keyof T]: Codec<T[Name]> };
 
+const FIELDS_OF = new WeakMap<object, Fields<object>>();
+
 /**
  * Fields are encoded in the order given, without names. Each record gets its own generated code, built only
  * from these names, because a shared loop would do a hash lookup per field.
  */
 export function record<T extends object>(fields: Fields<T>): Codec<T> {
+  const codec = generated(fields);
+  FIELDS_OF.set(codec, fields);
+  return codec;
+}
+
+/** With `kind`, decoded records have that field too, although it is not encoded. */
+function generated<T extends object>(fields: Fields<T>, kind?: string): Codec<T> {
   const names = Object.keys(fields).map((name) => JSON.stringify(name));
   const writes = names.map((name, i) => `codec${i}.encode(value[${name}], to);`).join(' ');
-  const reads = names.map((name, i) => `${name}: codec${i}.decode(from)`).join(', ');
-  const body = `return { encode(value, to) { ${writes} }, decode(from) { return { ${reads} }; } };`;
+  const reads = names.map((name, i) => `${name}: codec${i}.decode(from)`);
+  if (kind !== undefined) reads.push(`kind: ${JSON.stringify(kind)}`);
+  const body = `return { encode(value, to) { ${writes} }, decode(from) { return { ${reads.join(', ')} }; } };`;
   return new Function(...names.map((_, i) => `codec${i}`), body)(...Object.values(fields)) as Codec<T>;
 }
 
@@ -100,7 +111,7 @@ type Kinds<T extends { readonly kind: string }> = {
 /** A union of records, discriminated by `kind`. */
 export function union<T extends { readonly kind: string }>(kinds: Kinds<T>): Codec<T> {
   const names = Object.keys(kinds) as T['kind'][];
-  const codecs = Object.values(kinds) as Codec<object>[];
+  const codecs = (Object.values(kinds) as Codec<object>[]).map((codec, tag) => withKind(codec, names[tag]!));
   const tags = new Map(names.map((name, tag) => [name, tag]));
   return {
     encode(value: T, to: Writer) {
@@ -111,9 +122,21 @@ export function union<T extends { readonly kind: string }>(kinds: Kinds<T>): Cod
       const tag = from.u8();
       const codec = codecs[tag];
       if (codec === undefined) throw new MalformedError(`unknown tag ${tag} at ${from.offset - 1}`);
+      return codec.decode(from) as T;
+    },
+  };
+}
+
+/** A record is generated again, because adding a field to a finished object takes a second allocation. */
+function withKind(codec: Codec<object>, kind: string): Codec<object> {
+  const fields = FIELDS_OF.get(codec);
+  if (fields !== undefined) return generated(fields, kind);
+  return {
+    encode: (value, to) => codec.encode(value, to),
+    decode(from) {
       const value = codec.decode(from) as { kind: string };
-      value.kind = names[tag]!;
-      return value as T;
+      value.kind = kind;
+      return value;
     },
   };
 }

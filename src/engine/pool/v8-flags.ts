@@ -1,0 +1,32 @@
+/**
+ * V8 options for simulation. Its profile is flat, with about 800 hot functions, so the optimizing compiler
+ * takes a quarter of the CPU time of a short soak and 40 % of that of a single run. Most of that goes into
+ * inlining the same functions many times.
+ */
+import { setFlagsFromString } from 'node:v8';
+
+const WORKER_FLAGS = [
+  '--max-inlined-bytecode-size=200',
+  '--max-inlined-bytecode-size-cumulative=400',
+  '--min-semi-space-size=16',
+  '--initial-old-space-size=128',
+  // The other cores run workers too.
+  '--single-threaded-gc',
+];
+
+const SINGLE_RUN_FLAGS = ['--max-inlined-bytecode-size=60', '--max-inlined-bytecode-size-cumulative=60'];
+
+/** Node's options for a worker: those of this process come last and win, but not its `--eval` script. */
+export function workerExecArgv(own: readonly string[] = process.execArgv): string[] {
+  const isEval = (option = '') => /^(-e|-p|-pe|--eval|--print)(=|$)/.test(option);
+  const isScript = (i: number) => isEval(own[i - 1]) && !own[i - 1]!.includes('=');
+  return [...WORKER_FLAGS, ...own.filter((option, i) => !isEval(option) && !isScript(i))];
+}
+
+/**
+ * For a process that ends after a run or two. Call it as late as possible: once a flag has changed, Node can
+ * no longer use the code cache of its own modules.
+ */
+export function tuneForSingleRun(): void {
+  for (const flag of SINGLE_RUN_FLAGS) setFlagsFromString(flag);
+}
