@@ -28,6 +28,8 @@ const KINDS: Readonly<Record<string, string>> = {
 const DOUBLINGS = 23;
 /** Strobes jump by up to 2^15 ms, about half a minute. */
 const STROBE_DOUBLINGS = 15;
+/** Beyond most timeouts and leases. */
+const TRIGGERED_OFFSETS_MS = [-3_600_000, -10_000, -1000, 1000, 10_000, 3_600_000] as const;
 const PERIODS_MS = [10, 50, 200, 1000] as const;
 const DRIFT_RATIOS = [-0.5, -0.1, -0.01, -0.001, 0.001, 0.01, 0.1, 1, 5] as const;
 
@@ -78,6 +80,7 @@ const clock: Nemesis = {
     periodMs: 'milliseconds between two jumps of a strobe',
     ratio: 'drift rate; 0.01 makes the clock run one percent fast',
   },
+  triggered: (_, random) => ({ offsetMs: random.pick(TRIGGERED_OFFSETS_MS) }),
   generator: ({ intervalMs, targets }) => aboutEvery(intervalMs, next(targets)),
   finalGenerator: () => END,
   invoke(op, cluster) {

@@ -23,7 +23,7 @@ export interface FaultRecord {
 }
 
 /** The part of a nemesis that is needed to derive its faults. */
-export type FaultSource = Pick<Nemesis, 'name' | 'faults'>;
+export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether'>;
 
 type Evidence = Record<string, unknown>;
 
@@ -60,11 +60,11 @@ const NS_PER_MS = 1e6;
  * heal that ends several faults proves all of them.
  */
 export function faultsOf(history: History, nemeses: readonly FaultSource[]): FaultRecord[] {
-  const beginnings = new Map<string, string>();
+  const beginnings = new Map<string, FaultSource>();
   const endings = new Map<string, Set<string>>();
   for (const nemesis of nemeses) {
     for (const { begin, end } of nemesis.faults) {
-      beginnings.set(begin, nemesis.name);
+      beginnings.set(begin, nemesis);
       endings.set(end, (endings.get(end) ?? new Set()).add(begin));
     }
   }
@@ -83,14 +83,19 @@ export function faultsOf(history: History, nemeses: readonly FaultSource[]): Fau
   return drafts.map(({ left: _, isHealedByName: __, ...record }) => record);
 }
 
-function injected(history: History, invocation: number, nemesis: string): Draft {
+/** False if the heal of a triggered fault with this value ends all faults of its nemesis. */
+export function isHealedByName({ endsTogether }: FaultSource, value: object): boolean {
+  return endsTogether !== true && !('links' in value);
+}
+
+function injected(history: History, invocation: number, nemesis: FaultSource): Draft {
   const completion = history.pairOf(invocation);
   const outcome = outcomeOf(history.valueAt(completion === NONE ? invocation : completion));
   const error = completion === NONE ? undefined : history.errorAt(completion);
   const value = recordOf(history.valueAt(invocation));
   return {
-    nemesis,
-    isHealedByName: 'trigger' in value && !('links' in value),
+    nemesis: nemesis.name,
+    isHealedByName: 'trigger' in value && isHealedByName(nemesis, value),
     f: history.fAt(invocation),
     nodes: outcome.nodes,
     left: new Set(outcome.nodes),

@@ -63,7 +63,7 @@ export interface Nemesis {
   aimedAt?(nodes: readonly NodeId[], cluster: ClusterView): Readonly<Record<string, unknown>>;
   /**
    * Lets triggers inject the first of its `faults`, at any time and on any nodes. Returns further fields
-   * of the operation's value. If they include `links`, the heal names no nodes.
+   * of the operation's value. With `links` among them, or with `endsTogether`, the heal names no nodes.
    */
   triggered?(aim: TriggerAim, random: Random): Readonly<Record<string, unknown>>;
   /** The values that `NemesisOptions.targets` may contain, each with a one-line description. */

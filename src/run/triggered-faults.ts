@@ -4,6 +4,7 @@
  */
 import type { Link } from '../core/cluster.ts';
 import type { Context } from '../core/context.ts';
+import { isHealedByName } from '../core/faults.ts';
 import type { Asked, Generator, GeneratorLike } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { History } from '../core/history.ts';
@@ -16,6 +17,12 @@ import { eligibleNodes } from '../core/victims.ts';
 
 /** From a restart that nobody notices to an outage that outlasts common timeouts. */
 const DURATIONS_MS = [2, 20, 150, 400, 900, 2000] as const;
+/**
+ * This share of the triggers injects a second kind of fault soon after the first, on the same nodes: a slow
+ * disk and then a power failure, or a partition and then a clock jump. Independent nemeses seldom coincide
+ * so.
+ */
+const COMPOUND_RATIO = 0.4;
 
 /**
  * An operation may cause the event, as a restart does. A replay starts all operations of an instant before
@@ -23,7 +30,7 @@ const DURATIONS_MS = [2, 20, 150, 400, 900, 2000] as const;
  */
 const DELAY_NS = 1;
 
-interface Heal {
+interface Scheduled {
   readonly timeNs: number;
   readonly op: Invocation;
 }
@@ -31,8 +38,8 @@ interface Heal {
 interface State {
   readonly source: TriggerSource;
   readonly nemeses: readonly Nemesis[];
-  /** In time order. */
-  readonly heals: readonly Heal[];
+  /** Heals, and the second faults of compound ones, in time order. */
+  readonly scheduled: readonly Scheduled[];
   readonly handled: Trigger | null;
 }
 
@@ -44,7 +51,7 @@ class TriggeredFaults implements Generator {
   }
 
   op(context: Context): Asked {
-    const { source, heals, handled } = this.#state;
+    const { source, scheduled, handled } = this.#state;
     const { latest } = source;
     if (latest !== null && latest !== handled) {
       const dueNs = latest.timeNs + DELAY_NS;
@@ -52,10 +59,10 @@ class TriggeredFaults implements Generator {
       // Otherwise it fired while the nemesis was busy, and has missed its moment.
       if (dueNs === context.timeNs) return this.#inject(latest, context);
     }
-    const [first] = heals;
+    const [first] = scheduled;
     if (first === undefined) return 'pending';
     if (first.timeNs > context.timeNs) return first.timeNs;
-    return this.#then(first.op, context, { heals: heals.slice(1) });
+    return this.#then(first.op, context, { scheduled: scheduled.slice(1) });
   }
 
   update(): Generator {
@@ -65,22 +72,26 @@ class TriggeredFaults implements Generator {
   #inject(trigger: Trigger, context: Context): Asked {
     const { random, cluster, timeNs } = context;
     const eligible = eligibleNodes(cluster).map(({ id }) => id);
-    const nemesis = random.pick(this.#state.nemeses);
-    const nodes = victimsOf(trigger, eligible, random);
     const all = cluster.nodes.map(({ id }) => id);
-    const fields = nemesis.triggered!(
-      { nodes, node: trigger.node, links: linksOf(trigger, all, random) },
-      random,
-    );
-    const value: FaultValue = { nodes, ...fields, trigger: trigger.event };
-    const { begin, end } = nemesis.faults[0]!;
-    const heal = {
-      timeNs: timeNs + Math.round(random.pick(DURATIONS_MS) * (0.5 + random.unit()) * 1e6),
-      // Faults of links all end together.
-      op: { f: end, value: { nodes: 'links' in fields ? [] : value.nodes } },
-    };
-    const heals = [...this.#state.heals, heal].sort((a, b) => a.timeNs - b.timeNs);
-    return this.#then({ f: begin, value }, context, { heals, handled: trigger });
+    const { node, event } = trigger;
+    const aim = { nodes: victimsOf(trigger, eligible, random), node, links: linksOf(trigger, all, random) };
+    const count = random.chance(COMPOUND_RATIO) ? 2 : 1;
+    const endNs = timeNs + Math.round(random.pick(DURATIONS_MS) * (0.5 + random.unit()) * 1e6);
+    const [first, ...later] = random
+      .shuffle(this.#state.nemeses)
+      .slice(0, count)
+      .flatMap((nemesis, index): Scheduled[] => {
+        const fields = nemesis.triggered!(aim, random);
+        const value: FaultValue = { nodes: aim.nodes, ...fields, trigger: event };
+        const { begin, end } = nemesis.faults[0]!;
+        const healed = { nodes: isHealedByName(nemesis, value) ? value.nodes : [] };
+        return [
+          { timeNs: timeNs + index * random.int(Math.ceil((endNs - timeNs) / 4)), op: { f: begin, value } },
+          { timeNs: endNs, op: { f: end, value: healed } },
+        ];
+      });
+    const scheduled = [...this.#state.scheduled, ...later].sort((a, b) => a.timeNs - b.timeNs);
+    return this.#then(first!.op, context, { scheduled, handled: trigger });
   }
 
   #then(op: Invocation, context: Context, changes: Partial<State>): Asked {
@@ -112,7 +123,9 @@ function linksOf({ node, peer }: Trigger, all: readonly NodeId[], random: Random
 export function triggeredFaults(source: TriggerSource, nemeses: readonly Nemesis[]): GeneratorLike {
   source.start();
   const able = nemeses.filter(({ triggered }) => triggered !== undefined);
-  return able.length === 0 ? null : new TriggeredFaults({ source, nemeses: able, heals: [], handled: null });
+  return able.length === 0
+    ? null
+    : new TriggeredFaults({ source, nemeses: able, scheduled: [], handled: null });
 }
 
 /** The triggers that the user named, and that injected no fault. A misspelled event name is among them. */

@@ -3,8 +3,6 @@
  * CPU second: heavy runs are short, the recovery period has little load, and faults are aimed by triggers.
  */
 import type { Catalog } from '../../catalog.ts';
-import type { Capability } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { ANY_TRIGGER } from '../../core/trigger.ts';
@@ -12,6 +10,7 @@ import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/ser
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
+import { mixNemeses } from './nemesis-mix.ts';
 
 interface Load {
   readonly rate: number;
@@ -28,20 +27,13 @@ const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 /** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
 const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
-const RECOVERY_RATE = 50;
+const RECOVERY_RATE = 25;
 /** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
 const SERVER_RATE_MAX = 400;
-const NEMESIS_COUNTS = [1, 2, 2, 2, 3, 3, 4, 6];
-/** Partitions and crashes expose the most bugs. Other faults have the weight 1. */
-const WEIGHTS: Partial<Record<Capability, number>> = {
-  'net.partition': 5,
-  'process.kill': 3,
-  'disk.power-failure': 3,
-  'process.pause': 2,
-  'net.shape': 2,
-  'clock.skew': 2,
-};
-const TRIGGERED_RATIO = 0.65;
+/** Triggered faults are brief and end the regular ones early, so the other seeds supply the long outages. */
+const TRIGGERED_RATIO = 0.5;
+/** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
+const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
 
 /** Explicit inputs are kept; the rest is sampled from the seed. */
 export async function sampleScenario(
@@ -55,28 +47,24 @@ export async function sampleScenario(
   const workload = input.workload === ALL ? inTurn(served, seed) : input.workload;
   // A load is sampled as a whole: the rate of a short run would make a long one expensive.
   const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  const load = isLoadOpen && sampleLoad(target, workload ?? served[0]!, random);
-  const scenario = await swarm(
-    { ...load, ...input, ...(workload && { workload }) },
-    seed,
-    catalog,
-    fewNemeses,
-  );
+  const load = isLoadOpen ? sampleLoad(target, workload ?? served[0]!, random) : {};
   // Triggers choose their own victims and times.
   const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
   const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
+  const pace = areFaultsOpen && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
+  const scenario = await swarm(
+    { ...load, ...pace, ...input, ...(workload && { workload }) },
+    seed,
+    catalog,
+    mixNemeses,
+  );
   if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
 
-/**
- * Each nemesis keeps a fault active about half of the time. Under many at once the system is mostly down, and
- * a system that does nothing shows no anomaly.
- */
-function fewNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
-  const weightOf = ({ needs }: Nemesis) => (needs.length === 1 ? (WEIGHTS[needs[0]!] ?? 1) : 1);
-  const tickets = possible.flatMap((nemesis) => Array<Nemesis>(weightOf(nemesis)).fill(nemesis));
-  return [...new Set(random.shuffle(tickets))].slice(0, random.pick(NEMESIS_COUNTS));
+/** A short run still gets a few faults. */
+function sampleIntervalS({ timeLimitS = Infinity }: Partial<ScenarioInput>, random: Random): number {
+  return random.pick(UNTRIGGERED_INTERVALS_S.filter((intervalS) => 2.5 * intervalS <= timeLimitS));
 }
 
 function areOpen(...options: readonly unknown[]): boolean {

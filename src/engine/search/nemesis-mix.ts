@@ -1,0 +1,37 @@
+/**
+ * Chooses the nemeses of a guided seed. Each nemesis keeps a fault active about half of the time. Under many
+ * kinds of outage at once the system is mostly down, and a system that does nothing shows no anomaly. Faults
+ * that only distort time leave it running and widen its races, so they are added independently.
+ */
+import type { Capability } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import type { Random } from '../../core/random.ts';
+
+const OUTAGE_COUNTS = [1, 1, 1, 1, 2, 2, 2, 3, 5];
+/** Partitions and crashes expose the most bugs. Other outages have the weight 1. */
+const OUTAGE_WEIGHTS: Partial<Record<Capability, number>> = {
+  'net.partition': 7,
+  'process.kill': 3,
+  'disk.power-failure': 4,
+  'process.pause': 2,
+};
+/** The share of the seeds that have each distortion. */
+const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {
+  'clock.skew': 0.5,
+  'net.shape': 0.4,
+  'disk.slow': 0.25,
+};
+
+function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis): number | undefined {
+  return needs.length === 1 ? table[needs[0]!] : undefined;
+}
+
+export function mixNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
+  const tickets = possible
+    .filter((nemesis) => lookUp(DISTORTION_RATIOS, nemesis) === undefined)
+    .flatMap((nemesis) => Array<Nemesis>(lookUp(OUTAGE_WEIGHTS, nemesis) ?? 1).fill(nemesis));
+  const outages = [...new Set(random.shuffle(tickets))].slice(0, random.pick(OUTAGE_COUNTS));
+  const distortions = possible.filter((nemesis) => random.chance(lookUp(DISTORTION_RATIOS, nemesis) ?? 0));
+  const chosen = [...outages, ...distortions];
+  return chosen.length > 0 ? chosen : [random.pick(possible)];
+}
