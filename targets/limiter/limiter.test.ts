@@ -86,3 +86,13 @@ it('drops its record of a query whose response never arrives', async () => {
   await sim.advance(1100);
   expect(sim.status('n2').pendingQueries).toBe(0);
 });
+
+it('keeps a session when the first report of the previous one is settled after it', () => {
+  const coordinator = new Coordinator({ leaseMs: 200, driftRatio: 0, windowBuckets: 0 }, -1000);
+  const uses = [
+    { key: 'k', limit: { kind: 'bucket', ...BUCKET } as const, spent: 0, returned: 0, wanted: 5 },
+  ];
+  expect(coordinator.lease('n2', { session: 8, number: 8, uses }, 200)?.granted).toEqual([5]);
+  expect(coordinator.lease('n2', { session: 7, number: 7, uses }, 0)).toBeNull();
+  expect(coordinator.lease('n2', { session: 8, number: 9, uses }, 250)).not.toBeNull();
+});

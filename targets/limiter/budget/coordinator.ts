@@ -71,6 +71,9 @@ export class Coordinator {
   /** Settles a report and renews the lease. Null if the session has ended; the gate times out on its own. */
   lease(gate: NodeId, { session, number, uses }: Report, nowMs: number): LeaseGrant | null {
     let known = this.#sessions.get(gate);
+    // A report that waited for a confirmation of leadership can be overtaken by the gate's next session. It
+    // must not end that one, whose permits the gate is spending.
+    if (known !== undefined && nowMs < known.renewedMs) return null;
     if (session === number && known?.number !== session) {
       if (known !== undefined) this.onLeaseExpired(known, nowMs);
       known = { number: session, renewedMs: nowMs, report: 0, held: new Map() };
