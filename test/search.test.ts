@@ -39,9 +39,15 @@ describe('a trigger', () => {
   it('injects a fault right after its event, and a plan replays it', async () => {
     const outcome = await test({ nemeses: ['partition', 'kill'], triggers: ['log:became-leader'] });
     const { triggered, logs, scenario } = outcome;
+    const eventAt = (timeNs: number) =>
+      logs.find((line) => line.timeNs === timeNs - 1 && line.text.startsWith('became-leader'));
     expect(triggered.length).toBeGreaterThan(0);
-    for (const { timeNs, nodes, trigger } of triggered) {
-      const event = logs.find((line) => line.timeNs === timeNs - 1 && line.text.startsWith('became-leader'));
+    for (const [index, { f, timeNs, nodes, trigger }] of triggered.entries()) {
+      // The second fault of a pair is of another kind, and comes within 0.75 s.
+      const first = triggered
+        .slice(0, index)
+        .findLast((other) => other.f !== f && nodes.includes(eventAt(other.timeNs)?.node ?? ''));
+      const event = eventAt(timeNs) ?? (timeNs - first!.timeNs < 0.75e9 ? eventAt(first!.timeNs) : undefined);
       expect(nodes).toContain(event?.node);
       expect(trigger).toBe('log:became-leader');
     }
@@ -49,6 +55,21 @@ describe('a trigger', () => {
     expect(outcome.faults.every(({ untilMs }) => untilMs !== null)).toBe(true);
     const replay = await run({ scenario, plan: planOfRun(outcome, scenario) });
     expect(replay.trace!.hash).toBe(outcome.trace!.hash);
+  });
+
+  it('may add a clock jump to a partition of the same node, and both are recorded as healed', async () => {
+    const outcome = await test({ nemeses: ['partition', 'clock'], triggers: ['send'], timeLimitS: 12 });
+    const { triggered, faults, ops, scenario, trace } = outcome;
+    const isPair = ({ f, trigger, nodes }: (typeof triggered)[number], index: number) => {
+      const next = triggered[index + 1];
+      return next?.f !== f && next?.trigger === trigger && next?.nodes.includes(nodes[0]!);
+    };
+    expect(triggered.filter(isPair).length).toBeGreaterThan(1);
+    // A reset ends the skew of every clock, whichever fault it was scheduled for.
+    const resetsMs = ops.filter(({ f }) => f === 'reset-clocks').map(({ timeNs }) => timeNs / 1e6);
+    for (const { atMs, untilMs } of faults.filter(({ nemesis }) => nemesis === 'clock'))
+      expect(untilMs).toBe(resetsMs.find((ms) => ms >= atMs));
+    expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
   });
 
   it('replays if its event is caused by another fault at the same instant', async () => {
@@ -169,7 +190,7 @@ it('a soak says how it searched, and which workloads it left out', async () => {
 it.each([
   ['test raft --nemesis kill --trigger lgo', /trigger "lgo".*log/s],
   ['test raft --nemesis kill --trigger start:now', /write "start" without a name/],
-  ['test raft --nemesis clock --trigger any', /--trigger needs a fault to inject; add one of .*kill/],
+  ['test raft --nemesis disk-full --trigger any', /--trigger needs a fault to inject; add one of .*kill/],
   ['test raft --nemesis kill --trigger any --on local', /--trigger works only in the simulator/],
   ['test raft --branch 5', /--branch must be a time in seconds and a seed/],
   ['test raft --branch 5:1,2:2', /ascending order/],
