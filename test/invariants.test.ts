@@ -92,3 +92,37 @@ describe('the invariants of raft', () => {
     expect(await violations(null)).toEqual([]);
   });
 });
+
+describe('the invariants of leases and acknowledgements', () => {
+  const fault = (atS: number, name: string, on: string[], settings = {}, forS = 1.3) =>
+    ({ fault: name, on, atS, forS, settings, line: 1 }) as const;
+  const killEach = ['n1', 'n2', 'n3'].map((node, i) => fault(3 + 3 * i, 'kill', [node], {}, 0.1));
+  const hot = { hotPerS: 1, decisions: 'nodes' };
+
+  it.each([
+    ['cache', 'no-grace-period', 'lease-exclusion', { leaseMs: 2000 }, killEach.slice(0, 1)],
+    ['cache', 'ack-before-invalidation', 'coherence', { writes: 'through' }, [fault(1, 'pause', ['n3'])]],
+    ['kv', 'ack-before-sync', 'durable-acks', {}, [fault(1, 'pause', ['n3'])]],
+    ['limiter', 'leased-tokens-leak', 'lease-accounting', hot, killEach],
+    ['limiter', 'no-grace-period', 'token-exclusion', { ...hot, leaseMs: 2000 }, killEach],
+    [
+      'scheduler',
+      'lease-by-wall-clock',
+      'worker-lease-exclusion',
+      { leaseMs: 500 },
+      [fault(1, 'partition', ['n3']), fault(1, 'clock', ['n3', 'bump'], { offsetMs: -60_000 })],
+    ],
+  ])('in %s catch %s as %s, and pass without it', async (target, bug, invariant, settings, faults) => {
+    const violations = async (planted: string | null) => {
+      const scenario = await compiled.resolveScenario({
+        ...{ target, bug: planted, settings, schedule: { file: 'faults.yaml', faults } },
+        ...(target === 'kv' && { workload: 'set' }),
+        ...{ nodes: 3, rate: 50, timeLimitS: faults.at(-1)!.atS + 2, recoveryS: 1, seed: 1 },
+      });
+      const { results } = await compiled.run({ scenario });
+      return results.find(({ checker }) => checker === 'invariants')!.anomalies.map(({ type }) => type);
+    };
+    expect(await violations(bug)).toContain(invariant);
+    expect(await violations(null)).toEqual([]);
+  });
+});

@@ -1,10 +1,13 @@
 /** The `cache` target: a distributed cache in front of a backing store. See README.md. */
-import type { Target } from '../../src/index.ts';
+import type { ObservedCluster, Target } from '../../src/index.ts';
+import type { Cache } from './caching/cache.ts';
 import { HotReadsClient } from './clients/hot-reads.ts';
 import { RegisterClient } from './clients/register.ts';
+import { CacheInvariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { programOf } from './node.ts';
 import { SETTINGS } from './settings.ts';
+import type { BackingStore } from './store/backing-store.ts';
 
 const cache: Target<Message> = {
   name: 'cache',
@@ -14,6 +17,7 @@ const cache: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => programOf(env),
+  invariants: (cluster: ObservedCluster<Cache | BackingStore>) => new CacheInvariants(cluster),
   settings: SETTINGS,
   clients: {
     register: (env) => new RegisterClient(env),

@@ -68,6 +68,11 @@ export class KvNode implements NodeProgram<Message> {
     return this.#ring.group;
   }
 
+  /** For invariants. */
+  get replica(): Replica {
+    return this.#eventual;
+  }
+
   /** For invariants. Undefined until this node is known to be a member. */
   shard(number: number): StoreServer | undefined {
     return this.#strong.server(number);

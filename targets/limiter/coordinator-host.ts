@@ -87,6 +87,10 @@ export class CoordinatorHost {
     this.#waiting = [];
   }
 
+  get coordinator(): Coordinator | null {
+    return this.#coordinator;
+  }
+
   get status(): { readonly keys: number; readonly gates: number } {
     return this.#coordinator?.status ?? { keys: 0, gates: 0 };
   }

@@ -1,11 +1,11 @@
 /** The `limiter` target: a distributed rate limiter whose nodes share one global budget. See README.md. */
 
-import type { ObservedCluster, Target } from '../../src/index.ts';
-import { RaftInvariants } from '../raft/index.ts';
+import type { Target } from '../../src/index.ts';
 import { GoodputClient } from './clients/goodput.ts';
 import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
 import { UsageClient } from './clients/usage.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { LimiterNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -16,12 +16,7 @@ const limiter: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new LimiterNode(env),
-  invariants: (cluster: ObservedCluster<LimiterNode>) =>
-    new RaftInvariants(cluster, {
-      groupOf: (node) => node.server.group,
-      messageOf: (sent: Message) => (sent.kind === 'raft' ? sent.message : undefined),
-      stateOf: (node) => node.server.replicatedState(),
-    }),
+  invariants,
   settings: SETTINGS,
   clients: {
     permits: (env, node) => new PermitsClient(env, node),

@@ -190,6 +190,16 @@ export class LimiterNode implements NodeProgram<Message> {
     return this.#raft;
   }
 
+  /** For invariants. Null unless this node is the leader. */
+  get coordinator(): Coordinator | null {
+    return this.#host.coordinator;
+  }
+
+  /** For invariants: the session whose tokens the gate can spend now, if it has any. */
+  spendingSession(): number | null {
+    return this.#gate.spendingSession();
+  }
+
   role(): string {
     return this.#raft.role() === 'leader' ? 'coordinator' : 'gate';
   }

@@ -1,12 +1,12 @@
 /** The `scheduler` target: a distributed, multi-tenant job scheduler. See README.md. */
 
-import type { ObservedCluster, Target } from '../../src/index.ts';
-import { RaftInvariants } from '../raft/index.ts';
+import type { Target } from '../../src/index.ts';
 import { EffectsClient } from './clients/effects.ts';
 import { FairShareClient } from './clients/fair-share.ts';
 import { JobsClient } from './clients/jobs.ts';
 import { OperatorClient } from './clients/operator.ts';
 import { SchedulesClient } from './clients/schedules.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { SchedulerNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -17,12 +17,7 @@ const scheduler: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new SchedulerNode(env),
-  invariants: (cluster: ObservedCluster<SchedulerNode>) =>
-    new RaftInvariants(cluster, {
-      groupOf: (node) => node.server.group,
-      messageOf: (sent: Message) => (sent.kind === 'raft' ? sent.message : undefined),
-      stateOf: (node) => node.server.replicatedState(),
-    }),
+  invariants,
   // The final read needs every effect, and the ledger retains 100,000 entries by default.
   defaultRateMax: { effects: 1000 },
   settings: SETTINGS,

@@ -60,6 +60,11 @@ export class SchedulerNode implements NodeProgram<Message> {
     return this.#coordinator;
   }
 
+  /** For invariants. */
+  get worker(): Worker {
+    return this.#worker;
+  }
+
   role(): string {
     return this.#coordinator.role();
   }

@@ -250,6 +250,19 @@ export class Cache implements NodeProgram<Message> {
       this.#env.send(other, { kind: 'gossip', members });
   }
 
+  /** For invariants: the session in which this cache holds a valid lease from the store, if any. */
+  leasedSession(store: NodeId): number | null {
+    return this.#stores.leasedSession(this.#stores.indexOf(store));
+  }
+
+  /** For invariants: the version that a linearizable read of the key would get from memory, if any. */
+  leasedVersion(key: string): number | null {
+    const entries = this.#entries;
+    const slot = entries.find(key);
+    const isHit = slot !== NONE && entries.isUsable(slot, 0, this.#env.monotonic());
+    return isHit ? entries.memory.versionOf(slot) : null;
+  }
+
   role(): string {
     return 'cache';
   }

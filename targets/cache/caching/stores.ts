@@ -95,6 +95,10 @@ export class Stores {
     return this.#env.monotonic() < this.leaseEndMs(this.#leases[store]!);
   }
 
+  leasedSession(store: number): number | null {
+    return this.isLeased(store) ? this.#links[store]!.session : null;
+  }
+
   get areAllLeased(): boolean {
     return this.#links.every((_, store) => this.isLeased(store));
   }

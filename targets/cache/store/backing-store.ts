@@ -161,7 +161,26 @@ export class BackingStore implements NodeProgram<Message> {
 
   onTurnEnd(): void {
     this.#records.flush();
-    if (this.#isRunning && !this.#isNew) this.#links.flush();
+    if (this.isServing) this.#links.flush();
+  }
+
+  get isServing(): boolean {
+    return this.#isRunning && !this.#isNew;
+  }
+
+  /** For invariants. */
+  get records(): Pick<Records, 'latest' | 'position' | 'durable'> {
+    return this.#records;
+  }
+
+  /** For invariants. */
+  incarnationOf(cache: number): number {
+    return this.#links.incarnationOf(cache);
+  }
+
+  /** For invariants: the id of the cache's current session, if any. */
+  sessionOf(cache: number): number | undefined {
+    return this.#sessions.current(cache)?.number;
   }
 
   role(): string {

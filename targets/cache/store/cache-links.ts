@@ -37,6 +37,10 @@ export class CacheLinks {
     return true;
   }
 
+  incarnationOf(cache: number): number {
+    return this.#links[cache]!.incarnation;
+  }
+
   /** Records the message number, and returns false for a duplicate. */
   accept(cache: number, number: number): boolean {
     const link = this.#links[cache]!;

@@ -3,7 +3,9 @@
  * messages and events. The node calls `endTurn` at the end of each event-loop turn, which batches the
  * messages and the fsync of that turn.
  */
+
 import { assert, type Env, type NodeId, type Reader } from '../../../src/index.ts';
+import type { JournalPositions } from '../../shared/durable-progress.ts';
 import type { Message } from '../messages.ts';
 import type { Request } from '../requests.ts';
 import { HEARTBEAT_MS } from '../settings.ts';
@@ -12,6 +14,7 @@ import { BoundedStaleness } from './bounded-staleness.ts';
 import { ReplicaCore, type Requester } from './core.ts';
 import { RECORD } from './durable.ts';
 import { Handoff } from './handoff.ts';
+import type { InboundStream } from './inbound-stream.ts';
 import type { Heartbeat, PeerItem } from './messages.ts';
 import { Reads } from './reads.ts';
 import type { Ring, RingState } from './ring.ts';
@@ -231,6 +234,11 @@ export class Replica {
   /** The membership step that this node is ready to propose, if any. */
   nextStep(): RingStep | null {
     return this.#handoff.nextStep();
+  }
+
+  /** For invariants: the journal and the streams that it records. Null while the replica is not running. */
+  get received(): { readonly journal: JournalPositions; readonly streams: readonly InboundStream[] } | null {
+    return this.core.isRunning ? { journal: this.core.journal, streams: this.#streams.inbound } : null;
   }
 
   get ringState(): RingState {

@@ -120,6 +120,16 @@ export class Coordinator {
     for (const [key, spent] of held) this.budgets.known(key)?.settle({ spent, returned: 0 }, nowMs);
   }
 
+  /** For invariants. */
+  get sessions(): ReadonlyMap<NodeId, Readonly<Session>> {
+    return this.#sessions;
+  }
+
+  /** For invariants: how many permits of each key the budgets count as leased. */
+  *leasedPermits(): Iterable<readonly [key: string, permits: number]> {
+    for (const [key, { leased }] of this.budgets) yield [key, leased];
+  }
+
   get status(): { readonly keys: number; readonly gates: number } {
     return { keys: this.budgets.size, gates: this.#sessions.size };
   }

@@ -197,6 +197,10 @@ export class Gate {
     pending.done({ id: pending.request.id, outcome: decision.outcome, retryMs: decision.retryMs });
   }
 
+  spendingSession(): number | null {
+    return this.tokens.spendingSession(this.#env.monotonic());
+  }
+
   get status(): { readonly hotKeys: number; readonly isAlone: boolean } {
     return { ...this.tokens.status, isAlone: this.#isIsolated };
   }

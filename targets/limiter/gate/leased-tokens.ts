@@ -193,6 +193,13 @@ export class LeasedTokens {
     }
   }
 
+  /** The current session, if its lease is valid and has tokens left. */
+  spendingSession(nowMs: number): number | null {
+    if (!this.isValid(nowMs)) return null;
+    for (const { remaining } of this.#byKey.values()) if (remaining > 0) return this.#session;
+    return null;
+  }
+
   get status(): { readonly hotKeys: number } {
     return { hotKeys: this.#byKey.size };
   }

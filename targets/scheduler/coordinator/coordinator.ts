@@ -118,6 +118,11 @@ export class Coordinator extends RaftServer {
 
   // ---- workers ----------------------------------------------------------------------------------
 
+  /** For invariants. Nodes are numbered from 1. */
+  registrationOf(node: number): number | undefined {
+    return this.machine.tables.workers.get(node)?.registration;
+  }
+
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */
   onHeartbeat(from: NodeId, heartbeat: Heartbeat): void {
     if (!this.group.isLeader) return;

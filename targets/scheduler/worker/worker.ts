@@ -54,6 +54,11 @@ export class Worker {
     return this.#runs.size;
   }
 
+  /** The registration under which this worker may run jobs now, if any. */
+  get leasedRegistration(): number | null {
+    return this.#registration !== 0 && this.clockMs() < this.#leaseUntilMs ? this.#registration : null;
+  }
+
   /** Starts a new incarnation, discarding all running jobs and unacknowledged reports. */
   #reincarnate(): void {
     for (const run of this.#runs.values()) run.stop();

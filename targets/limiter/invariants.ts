@@ -1,0 +1,68 @@
+/** The invariants of Raft for the ledger, and those of leased tokens. README.md lists them. */
+import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../src/index.ts';
+import { RaftInvariants } from '../raft/index.ts';
+import type { Coordinator } from './budget/coordinator.ts';
+import type { Message } from './messages.ts';
+import type { LimiterNode } from './node.ts';
+
+type Cluster = ObservedCluster<LimiterNode>;
+type Monitor = InvariantMonitor<LimiterNode, Message>;
+
+export function invariants(cluster: Cluster): Monitor[] {
+  const ledger = new RaftInvariants<LimiterNode, Message>(cluster, {
+    groupOf: (node) => node.server.group,
+    messageOf: (sent) => (sent.kind === 'raft' ? sent.message : undefined),
+    stateOf: (node) => node.server.replicatedState(),
+  });
+  return [ledger, new LeaseInvariants(cluster)];
+}
+
+class LeaseInvariants implements Monitor {
+  readonly #cluster: Cluster;
+  /** By session id, the term of the coordinator that opened the session. */
+  readonly #terms = new Map<number, number>();
+  /** The sessions that each coordinator had after its previous turn. */
+  readonly #sessionCounts = new WeakMap<Coordinator, number>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  afterTurn({ id, program: { coordinator } }: RunningNode<LimiterNode>): void {
+    if (coordinator === null || this.#sessionCounts.get(coordinator) === coordinator.sessions.size) return;
+    this.#sessionCounts.set(coordinator, coordinator.sessions.size);
+    const held = new Map<string, number>();
+    for (const session of coordinator.sessions.values())
+      for (const [key, permits] of session.held) held.set(key, (held.get(key) ?? 0) + permits);
+    for (const [key, leased] of coordinator.leasedPermits()) {
+      if (leased === (held.get(key) ?? 0)) continue;
+      const message = `${id} counts ${leased} permits of key ${key} as leased, but its gates hold ${held.get(key) ?? 0}`;
+      this.#cluster.fail({ invariant: 'lease-accounting', message });
+    }
+  }
+
+  onSend({ id, program }: RunningNode<LimiterNode>, to: NodeId, message: Message): void {
+    const { coordinator } = program;
+    if (coordinator === null) return;
+    const { term } = program.server.group.inspect();
+    if (message.kind === 'grant') this.#terms.set(coordinator.sessions.get(to)!.number, term);
+    if (grantsPermits(message)) this.#checkGates(id, coordinator, term);
+  }
+
+  /** A coordinator may grant permits only if it accounts for all that gates can still spend. */
+  #checkGates(coordinatorId: NodeId, { sessions }: Coordinator, term: number): void {
+    for (const { id, program } of this.#cluster.nodes) {
+      const session = program?.spendingSession() ?? null;
+      // A coordinator that was paused decides for a time before its successor's sessions.
+      if (session === null || sessions.get(id)?.number === session || this.#terms.get(session)! > term)
+        continue;
+      const message = `${coordinatorId} granted permits while ${id} could still spend tokens of a lease that it does not count`;
+      this.#cluster.fail({ invariant: 'token-exclusion', message, nodes: [id, coordinatorId] });
+    }
+  }
+}
+
+function grantsPermits(message: Message): boolean {
+  if (message.kind === 'grant') return message.grant.granted.some((permits) => permits > 0);
+  return message.kind === 'decided' && message.items.some(({ outcome }) => outcome === 'granted');
+}
