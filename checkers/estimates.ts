@@ -137,7 +137,7 @@ class Scan {
     this.findings.add(isLow ? 'too-low' : 'too-high', () => ({
       message:
         `${describeOp(history, index)} returned ${value}, and ${isLow ? 'at least' : 'at most'} ` +
-        `${Math.round(isLow ? least : most)} was expected`,
+        `${isLow ? Math.ceil(least) : Math.floor(most)} was expected`,
       ops: [index],
       detail: { value, least, most },
     }));

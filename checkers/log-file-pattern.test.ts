@@ -33,6 +33,7 @@ describe('log-file-pattern', () => {
         type: 'log-pattern',
         message: 'n2 logged at 3.200 s: panic: runtime error: index out of range',
         ops: [],
+        atNs: 3.2e9,
         detail: { node: 'n2', timeMs: 3200, matched: 'panic' },
       },
     ]);

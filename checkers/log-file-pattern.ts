@@ -106,6 +106,7 @@ function anomalyOf({ node, timeNs, text }: LogLine, match: RegExpExecArray) {
   return {
     message: `${node} logged at ${(timeNs / 1e9).toFixed(3)} s: ${shown}`,
     ops: [],
+    atNs: timeNs,
     detail: { node, timeMs: msOf(timeNs), matched: match[0].slice(0, SHOWN_CHARS_MAX) },
   };
 }

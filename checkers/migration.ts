@@ -101,13 +101,14 @@ function* violationsOf(
   if (scan.version < before.version)
     yield ['version-gone', `was served after the migration to ${before.version} was complete`];
   const rows = new Map([...[...before.counts.keys()].map((id) => [id, 0] as const), ...scan.rows]);
+  const returned = new Set(scan.rows.map(([id]) => id));
   for (const [id, found] of rows) {
     const [least, most] = [before.counts.get(id) ?? 0, tried.get(id) ?? 0];
     if (found === null) yield ['half-migrated', `found row ${id} without its column`];
     else if (!Number.isInteger(found) || found < least || found > most)
       yield [
         'wrong-count',
-        `found ${found} in row ${id}, after ${counted(least, 'increment')} had succeeded and ${most} were tried`,
+        `found ${returned.has(id) ? `${found} in` : 'no'} row ${id}, after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
       ];
   }
 }

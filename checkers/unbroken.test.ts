@@ -27,7 +27,7 @@ describe('unbroken', () => {
     expect(result.valid).toBe(false);
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({ type: 'interrupted', ops: [2] });
-    expect(result.anomalies[0]!.message).toMatch(/failed.* met no faults other than partition$/);
+    expect(result.anomalies[0]!.message).toMatch(/failed.* overlapped no faults other than partition$/);
   });
 
   it('treats a missing response as a failure', () => {

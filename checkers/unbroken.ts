@@ -86,7 +86,7 @@ function explain(history: History, op: ClientOp, tolerated: readonly string[]) {
   return {
     message:
       `${describeOp(history, op.index)} ${how}${error === undefined ? '' : ` (${error})`}, ` +
-      `and met no faults ${beside(tolerated)}`,
+      `although it overlapped no faults ${beside(tolerated)}`,
     ops: [op.index],
   };
 }

@@ -86,7 +86,7 @@ function check(history: History, strict: boolean): CheckResult {
   const stats = { operations, unhandled, kinds: byCount.length, groups: byCount.slice(0, GROUPS_MAX) };
   const summary = summaryOf(operations, byCount);
   if (strict && unhandled > 0) {
-    const anomalies = byCount.slice(0, GROUPS_MAX).map(anomalyOf);
+    const anomalies = byCount.slice(0, GROUPS_MAX).map((group) => anomalyOf(history, group));
     return { checker: NAME, valid: false, summary, anomalies, stats };
   }
   const succeeded = history.columns().type.includes(TYPE.ok);
@@ -106,8 +106,9 @@ function text({ f, error, count }: Group): string {
   return `${f} with "${error}" (${count})`;
 }
 
-function anomalyOf(group: Group): Anomaly {
+function anomalyOf(history: History, group: Group): Anomaly {
   const { f, error, count, ops } = group;
+  const isIndeterminate = ops.every((op) => history.outcomeOf(op) === 'info');
   const which = count === 1 ? 'ended' : 'operations ended';
   return {
     type: 'unhandled-exception',
@@ -115,8 +116,10 @@ function anomalyOf(group: Group): Anomaly {
     steps: [
       error === THROWN
         ? 'The client threw an error instead of completing the operation.'
-        : `The code "${error}" is not in the list of operation errors, so the outcome of the operation is unknown.`,
-      'Each of them counts as indeterminate: it may take effect at any later time, or never.',
+        : `The code "${error}" is not in the list of operation errors.`,
+      ...(isIndeterminate
+        ? ['Such an operation counts as indeterminate: it may take effect at any later time, or never.']
+        : []),
     ],
     ops,
     detail: { f, error, count },

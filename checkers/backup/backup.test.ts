@@ -55,7 +55,7 @@ describe('backup', () => {
       [4],
       'which had not been written',
     ],
-    ['split-history', [state('backup', 3, [3, 0, 11], [3, 1, 12])], [2, 4], 'at revision 3, and operation 2'],
+    ['split-history', [state('backup', 3, [3, 0, 11], [3, 1, 12])], [2, 4], 'at revision 3, but operation 2'],
     ['revision-order', [state('backup', 4, ...ITEMS), write(3, [3, 15])], [4, 6], 'had seen revision 4'],
     [
       'wrong-restore',

@@ -131,7 +131,7 @@ function quotas(leases: readonly LeaseRow[], known: ReadonlyMap<string, Quota>, 
     if (sign < 0 || quota === undefined) continue;
     const over = (['cpu', 'memory', 'slots'] as const).find((part) => sum[part] > quota[part]);
     if (over === undefined) continue;
-    const message = `tenant ${tenant} had ${sum[over]} of ${over}, above its quota of ${quota[over]}`;
+    const message = `tenant ${tenant} exceeded its ${over} quota of ${quota[over]}, using ${sum[over]}`;
     add('over-quota', lease, message, [describeLease(lease)]);
   }
 }
@@ -147,7 +147,7 @@ function accounts({ leases, charged }: Ledger, add: Add): void {
     const charge = charged[name] ?? { cpuMs: 0, memoryMs: 0 };
     const wrong = (['cpuMs', 'memoryMs'] as const).find((part) => sum[part] !== charge[part]);
     if (wrong === undefined) continue;
-    const message = `tenant ${name} was charged ${charge[wrong]} of ${wrong}, and its jobs used ${sum[wrong]}`;
+    const message = `tenant ${name} was charged ${charge[wrong]} ${wrong}, but its jobs used ${sum[wrong]}`;
     add('wrong-account', undefined, message);
   }
 }

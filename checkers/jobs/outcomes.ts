@@ -4,7 +4,9 @@ import { describeOp, inOrder } from '../shared/describe-op.ts';
 import type { Findings } from '../shared/findings.ts';
 import { counted } from '../shared/wording.ts';
 import { ENDS, type JobRow, type LeaseRow, type Ledger } from './ledger.ts';
-import type { Requests, Submission } from './requests.ts';
+import type { Attempts, Requests, Submission } from './requests.ts';
+
+const OUTCOMES = { ok: 'succeeded', fail: 'failed', info: 'is indeterminate' } as const;
 
 export interface OutcomeCheckerInput {
   readonly history: History;
@@ -60,7 +62,11 @@ export class OutcomeChecker {
     this.acknowledged++;
     const isLost = row === undefined || (state === 'done' && effects.length === 0);
     if (isLost)
-      this.#add('lost-job', subject, `job ${id} was acknowledged but has no effect: it is ${state}`);
+      this.#add(
+        'lost-job',
+        subject,
+        `job ${id} was acknowledged, but ${row === undefined ? 'the ledger does not list it' : 'is done without any effect'}`,
+      );
     else if (!ENDS.includes(state)) this.#checkOpen(subject, state);
     else if (!this.#mayEndAs(state, submission))
       this.#add('wrong-end', subject, `job ${id} ended as ${state} without a cause`);
@@ -100,12 +106,19 @@ export class OutcomeChecker {
   #add(type: string, { id, submission, effects }: Subject, message: string): void {
     const { history, requests, read, findings } = this.#input;
     findings.add(type, () => {
-      const ops = [submission?.any, requests.cancels.get(id)?.any, read.op];
+      const ops = [decisiveOf(submission), decisiveOf(requests.cancels.get(id)), read.op];
       const known = inOrder(ops.filter((op): op is number => op !== undefined && op !== NONE));
-      const asked = known.filter((op) => op !== read.op);
-      const steps = asked.map((op) => `${describeOp(history, op)} ended as ${history.outcomeOf(op)}.`);
+      const attempts = known.filter((op) => op !== read.op);
+      const steps = attempts.map((op) => `${describeOp(history, op)} ${OUTCOMES[history.outcomeOf(op)]}.`);
       const done = effects.map(({ token, node }) => `It took effect on worker ${node} with token ${token}.`);
       return { message, steps: [...steps, ...done], ops: known, detail: { job: id } };
     });
   }
+}
+
+/**
+ * The attempt that a witness shows: a failed one would not support the claim that a request was acknowledged.
+ */
+function decisiveOf(attempts: Attempts | undefined): number | undefined {
+  return [attempts?.ok, attempts?.possible, attempts?.any].find((op) => op !== NONE);
 }

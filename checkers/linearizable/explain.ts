@@ -143,16 +143,23 @@ class Explainer {
   #noSetterAfter({ allSetters, unable, needs }: Returned): string {
     const nouns = new Set(allSetters.map((setter) => this.#wording(setter).noun));
     const [noun] = nouns;
-    if (nouns.size === 1 && unable.length === 0) return `no ${noun} came after it`;
-    return `nothing could lead to ${this.#state(needs)} after it`;
+    const when = this.#laterSetter(needs) === undefined ? 'after it' : 'in between';
+    if (nouns.size === 1 && unable.length === 0) return `no ${noun} came ${when}`;
+    return `nothing could lead to ${this.#state(needs)} ${when}`;
+  }
+
+  /** A call that sets the state, but began only after the last call had completed. */
+  #laterSetter(state: number): Call | undefined {
+    return this.#input.part.calls.find(
+      (call) => call.call > this.#witness.last.ret && this.#semantics.setsOf(call.cls) === state,
+    );
   }
 
   /** Why the state was never set: the write failed, came later, or was never invoked. */
   #neverSet(needs: number): string {
-    const state = this.#state(needs);
-    const later = this.#input.part.calls.find(
-      (call) => call.call > this.#witness.last.ret && this.#semantics.setsOf(call.cls) === needs,
-    );
+    // Some models describe their state in words.
+    const state = this.#state(needs).replace(/^(?!null|true|false)(?=[a-z])/, 'the state to ');
+    const later = this.#laterSetter(needs);
     const failed = this.#failedSetter(needs);
     if (failed !== undefined) return `nothing had set ${state}: ${failed}`;
     if (!later) return `no operation ever set ${state}`;
@@ -242,13 +249,15 @@ class Explainer {
     const needed = this.#state(shape.needs);
     const first = fromStart ? 'At the start' : `Right after ${this.#whose(away[0]!)}`;
     const proof = away.at(-1)!;
+    const period =
+      this.#laterSetter(shape.needs) === undefined ? 'from then on' : `until ${this.#lastCall()} completed`;
     const visits = back.map((call, i) => {
       const until = away[i + (fromStart ? 0 : 1)]!;
       const replaced = until === call ? 'and consumed it' : `and ${this.#whose(until)} that it was replaced`;
       return `Then ${this.#whose(call)} shows that it was ${needed}, ${replaced}.`;
     });
     return [
-      `${first} the state was not ${needed}, and ${this.#couldSet(setters)} from then on.`,
+      `${first} the state was not ${needed}, and ${this.#couldSet(setters)} ${period}.`,
       ...unable.map((call) => `${this.#whose(call)} was still pending, but nothing could set what it needs.`),
       ...visits,
       `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began at ${this.#began(this.#witness.last)}.`,

@@ -20,6 +20,8 @@ export class Precedence {
   readonly #next: Map<number, number>[] = [];
   /** By code: the last read that contained it. */
   readonly #observedBy: number[] = [];
+  /** Reads that contain an element twice. Their order is not transitive. */
+  readonly #withDuplicates = new Set<number>();
 
   get size(): number {
     return this.#codes.size;
@@ -38,6 +40,7 @@ export class Precedence {
         this.#next[before]!.set(code, read);
       before = code;
     }
+    if (twice !== undefined) this.#withDuplicates.add(read);
     return twice;
   }
 
@@ -104,7 +107,8 @@ export class Precedence {
     const steps: Before[] = [];
     for (const each of path) {
       const last = steps.at(-1);
-      if (last?.read === each.read) steps[steps.length - 1] = { ...last, second: each.second };
+      if (last?.read === each.read && !this.#withDuplicates.has(each.read))
+        steps[steps.length - 1] = { ...last, second: each.second };
       else steps.push(each);
     }
     return steps;

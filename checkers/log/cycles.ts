@@ -6,6 +6,7 @@
  * is shared with the transaction checkers.
  */
 import type { AnomalyEdge } from '../../src/index.ts';
+import { boundaryOf } from '../transactions/consistency-models.ts';
 import type { Cycle, CycleStep } from '../transactions/cycle-kinds.ts';
 import { findCycles } from '../transactions/cycles.ts';
 import { EDGE, edgeName } from '../transactions/edge-types.ts';
@@ -18,7 +19,7 @@ export function checkCycles(subject: Subject, options: { readonly stepsMax: numb
   for (const cycle of cycles) subject.findings.add(cycle.kind, () => explain(subject, cycle));
 }
 
-function explain(subject: Subject, { steps }: Cycle) {
+function explain(subject: Subject, { kind, steps }: Cycle) {
   const { explainer, table } = subject;
   const edges = steps.map((step) => edgeOf(subject, step));
   const ops = steps.map(({ from }) => from);
@@ -29,7 +30,7 @@ function explain(subject: Subject, { steps }: Cycle) {
       message: messageOf(subject, steps.find(({ type }) => type === EDGE.wr)!),
       claim: `operations ${[...indices, indices[0]].join(' -> ')} form a dependency cycle`,
       steps: edges.map(({ why }) => why),
-      rulesOut: ['read-committed'],
+      rulesOut: boundaryOf([kind]).not,
       detail: { cycle: indices },
     }),
     edges,

@@ -51,7 +51,7 @@ export function explainPair(subject: Subject, pair: WrongPair) {
       `In the log, ${explainer.value(first)} is at position ${from}, and ${explainer.value(second)} at position ${to}.`,
       ...(between === undefined
         ? []
-        : [`Between them is ${explainer.value(between.message)}, as ${observedBy} shows.`]),
+        : [`Between them is ${explainer.value(between.message)}, according to ${observedBy}.`]),
       rows === table.polls
         ? 'A consumer must continue with the message after the last one that it polled.'
         : 'The log must contain the messages of a producer in the order in which they were sent.',

@@ -129,7 +129,7 @@ describe('losses', () => {
       },
     ]);
     expect(result.anomalies[0]!.steps).toEqual([
-      '"a" was committed, and is at position 0, as operation 0 shows.',
+      '"a" was committed, and is at position 0, according to operation 0.',
       'Message "b" is at position 1, and was polled.',
       'Consumers poll in order, yet no successful poll shows this message.',
     ]);

@@ -47,7 +47,7 @@ function explainLost(subject: Subject, message: number, row: number) {
       `${explainer.op(table.writerOf(message))} sent ${explainer.value(message)}, which was never polled, although ` +
       `${explainer.operation(reader)} polled ${explainer.at(polls, row)}, which follows it`,
     steps: [
-      `${explainer.value(message)} was committed, and is at position ${positions.last[message]}, as ${observedBy} shows.`,
+      `${explainer.value(message)} was committed, and is at position ${positions.last[message]}, according to ${observedBy}.`,
       `Message ${explainer.value(polls.message.at(row))} is at position ${positions.ofRow(polls, row)}, and was polled.`,
       'Consumers poll in order, yet no successful poll shows this message.',
     ],

@@ -161,7 +161,11 @@ function describe(op: ModelOp) {
   const writes = txn && txn.writes.size > 0 ? described(txn.writes) : '';
   const nouns = [reads && `read of ${reads}`, writes && `write of ${writes}`].filter((part) => part !== '');
   const dids = [reads && `read ${reads}`, writes && `wrote ${writes}`].filter((part) => part !== '');
-  return { noun: `${op.f}: ${nouns.join(' and ') || 'nothing'}`, did: dids.join(' and ') || 'did nothing' };
+  const noun = nouns.join(' and ') || 'nothing';
+  return {
+    noun: noun.startsWith(`${op.f} `) ? noun : `${op.f}: ${noun}`,
+    did: dids.join(' and ') || 'did nothing',
+  };
 }
 
 function fromCells(init: unknown): Model | undefined {

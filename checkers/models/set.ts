@@ -116,7 +116,7 @@ function memberModel(text: string): Model {
       return effect.sets === undefined ? state : effect.sets;
     },
     effect: meaning,
-    describeState: (state) => (state ? `that ${text} is in the set` : `that ${text} is not in the set`),
+    describeState: (state) => `a set ${state ? 'with' : 'without'} ${text}`,
   };
 }
 

@@ -20,16 +20,16 @@ export function explainOverGrant({ requests, bound }: Limiter, found: OverGrant)
   const ops = found.requests.map((i) => requests.invoke[i]!);
   const span = `${amount((toNs - fromNs) / 1e6)} ms`;
   const prefix = keyPrefix(requests.key);
+  const permits = counted(Number(amount(granted)), 'permit');
   return {
     type: 'over-granted',
     message:
-      `${prefix}${amount(granted)} permits were granted within ${span}, from ${secondsText(fromNs)} to ` +
+      `${prefix}${permits} ${granted === 1 ? 'was' : 'were'} granted within ${span}, from ${secondsText(fromNs)} to ` +
       `${secondsText(toNs)}, and the bound of ${boundText(bound)} allows ${amount(allowed)}`,
     steps: [
-      `${counted(ops.length, 'request')} began and ended within these ${span}, and so were granted in them: ` +
-        `${amount(granted)} permits together.`,
+      `${counted(ops.length, 'request')} began and ended within these ${span}, and received ${permits} in total.`,
       bound.kind === 'bucket'
-        ? `A full bucket holds ${bound.burst} tokens and refills at ${bound.ratePerS} per second: ${amount(allowed)}.`
+        ? `A full bucket holds ${counted(bound.burst, 'token')} and refills at ${bound.ratePerS} per second: ${amount(allowed)}.`
         : `No span shorter than ${bound.windowMs} ms may have more than ${bound.limit}: ${amount(allowed)} with the tolerance.`,
     ],
     ops,
@@ -47,10 +47,10 @@ export function explainDenial(history: History, { requests, bound }: Limiter, fo
     type: 'wrongly-denied',
     message:
       `${keyPrefix(requests.key)}${describeOp(history, index)} asked for ${wanted} and got ${got}, ` +
-      `though ${amount(left)} were left at least`,
+      `although at least ${amount(left)} remained`,
     steps: [
-      'Count for each request that had not ended long before, and had begun by then, the most that it can have been granted.',
-      `Even so the bound of ${boundText(bound)} leaves ${amount(left)} from the moment when this one began.`,
+      'Assume that every recent or concurrent request was granted as much as it can have been.',
+      `Even then, the bound of ${boundText(bound)} leaves ${amount(left)} throughout this request.`,
     ],
     ops: [index],
     ...(requests.key === undefined ? {} : { key: requests.key }),

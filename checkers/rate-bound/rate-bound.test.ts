@@ -40,7 +40,7 @@ describe('a token bucket', () => {
           '3 permits were granted within 21 ms, from 0.000 s to 0.021 s, ' +
           'and the bound of 10 per second with a burst of 2 allows 2.21',
         steps: [
-          '3 requests began and ended within these 21 ms, and so were granted in them: 3 permits together.',
+          '3 requests began and ended within these 21 ms, and received 3 permits in total.',
           'A full bucket holds 2 tokens and refills at 10 per second: 2.21.',
         ],
         ops: [0, 2, 4],
@@ -108,7 +108,7 @@ describe('an exact limiter', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'wrongly-denied',
-      message: "process 500's take, operation 6, asked for 1 and got none, though 2 were left at least",
+      message: "process 500's take, operation 6, asked for 1 and got none, although at least 2 remained",
       ops: [6],
     });
     expect(check([...specs, take(500, false)]).valid).toBe(true);
@@ -119,7 +119,7 @@ describe('an exact limiter', () => {
     expect(check([take(0, true, { value: 0 }), lost, take(10, false)], exact).valid).toBe(true);
     expect(check([take(0, true, { value: 0 }), take(10, false)], exact).valid).toBe(false);
     const partly = check([take(10, 1, { value: 2 })], { ...WINDOW, exact: true });
-    expect(partly.anomalies[0]!.message).toMatch(/asked for 2 and got only 1, though 2 were left at least$/);
+    expect(partly.anomalies[0]!.message).toMatch(/asked for 2 and got only 1, although at least 2 remained$/);
   });
 
   it('may deny a request larger than its capacity', () => {

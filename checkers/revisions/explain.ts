@@ -29,7 +29,8 @@ export class Explainer {
   split(known: Known, change: Change, by: Completed): Evidence {
     const [revision] = known.change;
     const other = revision === change[0] ? describeChange(known.change) : `the same at revision ${revision}`;
-    const text = `shows ${describeChange(change)}, and operation ${known.by.index} ${other}`;
+    // An operation that shows one key of a write implies the other keys.
+    const text = `implies ${describeChange(change)}, but operation ${known.by.index} implies ${other}`;
     return this.evidence(by, text, known.by.index);
   }
 

@@ -51,7 +51,7 @@ export class ActionChecker {
       this.#find(
         'two-operators',
         step,
-        `${by} acts (${did} ${member}), though the lease is with ${this.#leader ?? 'nobody'}`,
+        `${by} acted (${did} ${member}) while ${this.#leader ?? 'no operator'} held the lease`,
       );
     this.#actions.add(`${did} ${member}`);
     const claimed = { 'say-added': 'add', 'say-removed': 'remove' }[did as string];
@@ -91,11 +91,11 @@ export class ActionChecker {
     // Removing a non-voter or a failing member is harmless, and a single voter leaves no majority anyway.
     const isMissed = !isRetired && !step.isFailing && voters.length > 1 && by.startsWith('operator');
     if (!isMissed || 2 * ready.length > voters.length) return;
-    const left = ready.length === 0 ? 'none of the others was' : `only ${listed(ready)} of the others were`;
+    const left = ready.length === 0 ? 'none' : `only ${listed(ready)}`;
     this.#find(
       'below-quorum',
       step,
-      `${by} removed ${member}, and ${left} ready, of ${voters.length} members`,
+      `${by} removed ${member}, which left ${left} of ${voters.length} voters ready`,
     );
   }
 

@@ -1,4 +1,5 @@
 /** A point-in-time snapshot of a cluster, as returned by `observe`. */
+import { counted } from '../shared/wording.ts';
 
 /** A member's name, version and readiness. */
 export type SeenMember = readonly [member: string, version: string, isReady: boolean];
@@ -21,24 +22,16 @@ export interface Observation {
 export const BROKEN = '-broken';
 
 /** Whether the operator reports that it has finished reconciling. */
-export function claimsDone({ said: summaryText, generation }: Observation): boolean {
-  return (
-    (summaryText.isReady || summaryText.rolledBackTo !== undefined) && summaryText.generation === generation
-  );
+export function claimsDone({ said: status, generation }: Observation): boolean {
+  return (status.isReady || status.rolledBackTo !== undefined) && status.generation === generation;
 }
 
 /** Undefined if the value is not an observation. */
 export function observationOf(value: unknown): Observation | undefined {
-  const {
-    wanted,
-    said: summaryText,
-    members,
-    volumes,
-    migrations = [],
-  } = (value ?? {}) as Partial<Observation>;
+  const { wanted, said: status, members, volumes, migrations = [] } = (value ?? {}) as Partial<Observation>;
   const isOne =
     typeof wanted?.size === 'number' &&
-    typeof summaryText?.isReady === 'boolean' &&
+    typeof status?.isReady === 'boolean' &&
     Array.isArray(members) &&
     members.every((member) => Array.isArray(member)) &&
     Array.isArray(volumes) &&
@@ -54,7 +47,8 @@ export function gapOf(seen: Observation): string | undefined {
   if (other !== undefined) return other;
   const unready = members.find(([, , isReady]) => !isReady);
   if (unready !== undefined) return `${unready[0]} is not ready`;
-  if (volumes.length !== wanted.size) return `${volumes.length} volumes exist for ${wanted.size} members`;
+  if (volumes.length !== wanted.size)
+    return `the cluster has ${counted(volumes.length, 'volume')} for ${counted(wanted.size, 'member')}`;
   const open = migrations.find(([, isComplete]) => !isComplete);
   if (open !== undefined) return `the migration to version ${open[0]} is not complete`;
   if (!claimsDone(seen)) return 'the status does not report the cluster as reconciled';
@@ -64,19 +58,19 @@ export function gapOf(seen: Observation): string | undefined {
 /** Describes a false claim in the operator's status; undefined if there is none. */
 export function falseClaimOf(seen: Observation): string | undefined {
   if (!claimsDone(seen)) return undefined;
-  const { wanted, said: summaryText } = seen;
-  if (summaryText.rolledBackTo === wanted.version)
+  const { wanted, said: status } = seen;
+  if (status.rolledBackTo === wanted.version)
     return `version ${wanted.version} is reported both as rolled back and as running`;
   const gap = memberGapOf(seen);
   return gap === undefined ? undefined : `the cluster is reported as reconciled, but ${gap}`;
 }
 
 /** The part of `gapOf` that covers membership and versions. */
-function memberGapOf({ wanted, members, said: summaryText }: Observation): string | undefined {
+function memberGapOf({ wanted, members, said: status }: Observation): string | undefined {
   if (new Set(members.map(([member]) => member)).size < members.length) return 'a member is listed twice';
   if (members.length !== wanted.size)
-    return `${members.length} members exist, but the spec has ${wanted.size}`;
-  const due = (String(wanted.version).endsWith(BROKEN) && summaryText.rolledBackTo) || wanted.version;
+    return `the cluster has ${counted(members.length, 'member')} instead of ${wanted.size}`;
+  const due = (String(wanted.version).endsWith(BROKEN) && status.rolledBackTo) || wanted.version;
   const old = members.find(([, version]) => version !== due);
   return old === undefined ? undefined : `${old[0]} has version ${old[1]} instead of ${due}`;
 }

@@ -99,12 +99,16 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
     const endNs = history.timeNsAt(history.pairOf(read.op));
     const early = read.output.runs.find((atS) => atS > clock(endNs) + EARLY_S);
     if (early !== undefined && endNs < wrong.fromNs)
-      add('early-run', `ran ${Math.round(early - clock(endNs))} s before its time`);
+      add('early-run', `ran about ${Math.round(early - clock(endNs))} s before its time, or earlier`);
     const beginNs = history.timeNsAt(read.op);
     if (beginNs < settledNs) continue;
     lateReads++;
     const lateS = clock(beginNs) - read.output.untilS;
-    if (lateS > BOUND_S) add('late-run', `lacks a run that was due ${Math.round(lateS)} s ago`);
+    if (lateS > BOUND_S)
+      add(
+        'late-run',
+        `is ${Math.round(lateS)} s behind: its runs are complete only up to ${read.output.untilS}`,
+      );
   }
   const scope = `${counted(parsed.reads.length, 'read')} of ${counted(parsed.plans.size, 'schedule')}`;
   const stats = { schedules: parsed.plans.size, reads: parsed.reads.length, runsMax: count };
@@ -137,7 +141,11 @@ function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): voi
     const isAgain = i > 0 && (everyS === null || atS === runs[i - 1]);
     if (isAgain) add('doubled-run', `ran again at ${atS}, after ${runs[i - 1]}`, atS);
     else if (atS < firstS || (everyS !== null && (atS - firstS) % everyS !== 0))
-      add('unplanned-run', `ran at ${atS}, and was to run from ${firstS} on`, atS);
+      add(
+        'unplanned-run',
+        `ran at ${atS}, but is due ${everyS === null ? 'at' : `every ${everyS} s from`} ${firstS}`,
+        atS,
+      );
   }
   const known = new Set(runs);
   const stepS = everyS ?? Infinity;

@@ -42,7 +42,7 @@ export class Explainer {
   }
 
   resurrected(read: Read, { index, value }: Change, by: number): Evidence {
-    const text = `shows ${formatValue(value)}, which was replaced before: operation ${by} is proof of that`;
+    const text = `shows ${formatValue(value)}, which had already been replaced, as operation ${by} proves`;
     return this.#evidence(read, [index, by], text, value);
   }
 

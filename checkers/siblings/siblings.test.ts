@@ -71,7 +71,7 @@ describe('siblings', () => {
         ['r', 1],
       ],
       [0, 2, 4],
-      'shows 1, which was replaced before',
+      'shows 1, which had already been replaced',
     ],
   ])('finds %s', (type, steps, ops, text) => {
     const { valid, anomalies } = check(steps);

@@ -48,7 +48,7 @@ export class Explainer {
     const behind = `${msOf(lagNs)} ms and ${counted(versionsBehind, 'version')}`;
     return {
       message:
-        `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} began at ${at(index)} and gave ` +
+        `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} began at ${at(index)} and returned ` +
         `${this.#value(old)}, though the newer ${this.#value(newer)} was there at ${at(there)}: ` +
         `it was ${behind} behind, and the bound is ${bound}`,
       steps: [

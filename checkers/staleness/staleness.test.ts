@@ -45,7 +45,7 @@ describe('staleness', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'stale-read',
       message:
-        "process 1's read, operation 4, began at 0.08 s and gave 1, though the newer 2 was there at 0.03 s: " +
+        "process 1's read, operation 4, began at 0.08 s and returned 1, though the newer 2 was there at 0.03 s: " +
         'it was 50 ms and 1 version behind, and the bound is 49 ms',
       steps: [
         '1 was there when its write (operation 0) completed, and the write of 2 (operation 2) began only at 0.02 s, so it is newer.',
@@ -64,7 +64,7 @@ describe('staleness', () => {
       [2, 'read null', 90, 100],
     ];
     expect(check(list, { boundMs: 60 }).anomalies[0]!.message).toMatch(
-      /began at 0\.09 s and gave null, though the newer 1 was there at 0\.02 s: it was 70 ms/,
+      /began at 0\.09 s and returned null, though the newer 1 was there at 0\.02 s: it was 70 ms/,
     );
   });
 

@@ -1,5 +1,6 @@
 /** Compares the harness's record with the ground truth from the system under test. */
 import type { NewOp } from '../../src/index.ts';
+import { counted } from '../shared/wording.ts';
 import { CUT, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 
 /** A discrepancy between the two records. */
@@ -47,7 +48,7 @@ function requestsAgainst(history: readonly NewOp[], requests: readonly SeenReque
 }
 
 function describeRequest({ process, f, key, askedNs }: SeenRequest): string {
-  return `the ${f} of key ${key} that process ${process} asked for at ${ms(askedNs)}`;
+  return `the ${f} of key ${key} that process ${process} sent at ${ms(askedNs)}`;
 }
 
 function missing(request: SeenRequest): Contradiction {
@@ -61,7 +62,7 @@ function mismatch(op: NewOp, request: SeenRequest): Contradiction | null {
   const isSame = op.f === request.f && op.key === request.key && same(op.value, request.value);
   if (!isSame) return missing(request);
   if (op.process !== request.process) {
-    const message = `${describeRequest(request)} is recorded under process ${op.process}, which had ended before`;
+    const message = `${describeRequest(request)} is recorded under process ${op.process}`;
     return { type: 'process-reused', message };
   }
   if (op.timeNs === request.askedNs) return null;
@@ -74,16 +75,18 @@ function ending(history: readonly NewOp[], at: number, request: SeenRequest): Co
   const wrong = (what: string) => ({ type: 'wrong-outcome', message: `${describeRequest(request)} ${what}` });
   if (end === undefined) {
     if (request.answeredNs === null) return null;
-    return { type: 'unrecorded', message: `the history lacks the answer to ${describeRequest(request)}` };
+    return { type: 'unrecorded', message: `the history lacks the response to ${describeRequest(request)}` };
   }
-  if (end.type === 'fail') return request.isDone ? wrong('is recorded as failed, and took effect') : null;
+  if (end.type === 'fail') return request.isDone ? wrong('is recorded as failed, but took effect') : null;
   if (end.type !== 'ok') return null;
-  if (request.answeredNs === null) return wrong('is recorded as done, and was never answered');
+  if (request.answeredNs === null) return wrong('is recorded as successful, but got no response');
   if (request.f === 'read' && !same(end.value, request.answer))
-    return wrong(`returned ${JSON.stringify(request.answer)}, and not ${JSON.stringify(end.value)}`);
+    return wrong(
+      `returned ${JSON.stringify(request.answer)}, but is recorded with ${JSON.stringify(end.value)}`,
+    );
   if (end.timeNs >= request.answeredNs) return null;
-  const times = `at ${ms(end.timeNs)}, and was at ${ms(request.answeredNs)}`;
-  const message = `${describeRequest(request)} is recorded as answered ${times}`;
+  const times = `at ${ms(end.timeNs)}, but its response arrived at ${ms(request.answeredNs)}`;
+  const message = `${describeRequest(request)} is recorded as completed ${times}`;
   return { type: 'wrong-time', message };
 }
 
@@ -130,13 +133,13 @@ function faultsAgainst(history: readonly NewOp[], felt: readonly ObservedFault[]
     if (untilNs !== null && other.untilNs! < untilNs)
       return wrong(`is recorded as lasting until ${ms(untilNs)}, and was over at ${ms(other.untilNs!)}`);
     if (effect !== other.lost)
-      return wrong(`is recorded as dropping ${effect} messages, but dropped ${other.lost}`);
+      return wrong(`is recorded as dropping ${counted(effect, 'message')}, but dropped ${other.lost}`);
   }
   return [];
 }
 
 function verdictAgainst({ verdict }: Report, isFaulty: boolean): Contradiction[] {
   if (verdict === !isFaulty) return [];
-  const what = isFaulty ? 'gave a stale answer' : 'did nothing wrong';
-  return [{ type: 'wrong-verdict', message: `the system under test ${what}, and the verdict is ${verdict}` }];
+  const what = isFaulty ? 'returned a stale value' : 'did nothing wrong';
+  return [{ type: 'wrong-verdict', message: `the system under test ${what}, but the verdict is ${verdict}` }];
 }

@@ -108,6 +108,6 @@ function check(history: History): CheckResult {
   const scope = counted(count, 'experiment');
   const stats = { experiments: count, recalled };
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  const summary = `${scope}: both accounts agree, and ${counted(recalled, 'report')} were still there later`;
+  const summary = `${scope}: both accounts agree, and ${counted(recalled, 'report')} could be read again later`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

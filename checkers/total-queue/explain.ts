@@ -53,12 +53,15 @@ export function explainLosses(history: History, { part, losses }: Lost): Explain
   const never = `${keyPrefix(part.key)}${listed(values)} were enqueued and never dequeued`;
   const named = listed(takers.slice(0, NAMED_MAX).map(String));
   const who = `operations ${named}${takers.length > NAMED_MAX ? ' and so on' : ''}`;
+  const isOne = takers.length === 1;
   return {
-    message: `${never}, and only ${unknown} can have taken one each: ${least}`,
+    message: `${never}, and only ${unknown} can have taken one${isOne ? '' : ' each'}: ${least}`,
     steps: [
       `${counted(missing.length, 'value')} had been enqueued when operation ${finalRead} began, ` +
         'which saw the queue empty; nothing was dequeued after it.',
-      `The results of ${who} are unknown, but each took at most one value.`,
+      isOne
+        ? `The result of operation ${named} is unknown, but it took at most one value.`
+        : `The results of ${who} are unknown, but each took at most one value.`,
     ],
     ops: inOrder([...shownMissing, ...takers, finalRead]),
     ...(part.key === undefined ? {} : { key: part.key }),

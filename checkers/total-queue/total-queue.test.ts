@@ -103,7 +103,7 @@ describe('total-queue', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'lost',
       message:
-        '1 and 2 were enqueued and never dequeued, and only 1 dequeue of unknown outcome can have taken one each: at least 1 is lost',
+        '1 and 2 were enqueued and never dequeued, and only 1 dequeue of unknown outcome can have taken one: at least 1 is lost',
       ops: [0, 1, 4, 6],
       detail: { lost: 1, missing: 2, unknownDequeues: 1 },
     });

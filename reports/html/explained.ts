@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Anomaly, CheckResult, History } from '../../src/index.ts';
-import { typeHeadline } from './format.ts';
+import { typeHeadline } from './headlines.ts';
 import type { Picture } from './picture.ts';
 
 export interface Evidence {

@@ -133,11 +133,6 @@ export function capitalised(sentence: string): string {
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
 
-/** An anomaly type as a headline: `Lost job`. */
-export function typeHeadline(type: string): string {
-  return capitalised(type.replaceAll('-', ' '));
-}
-
 /** A command in pieces between which a line may break: at spaces, and after the commas of a list. */
 export function commandPieces(command: string): { text: string; isWordEnd: boolean }[] {
   return command

@@ -10,7 +10,7 @@ import { openPad } from './charts/pad.ts';
 import { plotsOf } from './charts/plot.ts';
 import { rateChart, stepText } from './charts/rate.ts';
 import { loadViews } from './explained.ts';
-import { countText } from './format.ts';
+import { countText, plural } from './format.ts';
 import { pageOf } from './page.ts';
 import { assertionsOf } from './views/assertions.ts';
 import { bandsOf, colourOf, endOf, nemesesOf } from './views/bands.ts';
@@ -50,6 +50,9 @@ export {
   plainText,
   plural,
 } from './format.ts';
+
+import { exitOf } from './views/node-end.ts';
+
 export { scenarioFacts } from './views/facts.ts';
 export { type VerdictLabel, verdictLabel } from './views/hero.ts';
 
@@ -62,7 +65,8 @@ async function render(input: ReportInput): Promise<string> {
   const witnesses = ranked(result, checks);
   const witness = witnesses[0] ?? null;
   const rates = ratesOf(history, endMs);
-  const nodeSpans = nodeSpansOf({ logs, faults: result.faults, endMs });
+  const exits = result.results.flatMap(({ anomalies }) => anomalies.flatMap((each) => exitOf(each) ?? []));
+  const nodeSpans = nodeSpansOf({ history, logs, faults: result.faults, exits, endMs });
   const timeline = timelineOf({ result, history, logs, nodeSpans, bands, rates, witnesses, endMs });
   const view = {
     title: titleOf(input),
@@ -116,7 +120,7 @@ async function chartsOf({ history }: ReportInput, rates: Rates, chart: ChartTime
   const pad = await openPad();
   return {
     latency: latencyPanels(pad, latencies, chart),
-    endless: latencies.endlessCount === 0 ? null : countText(latencies.endlessCount),
+    endless: latencies.endlessCount === 0 ? null : plural(latencies.endlessCount, 'operation'),
     rate: rateChart(pad, rates, chart),
     step: stepText(rates),
   };

@@ -1,72 +1,32 @@
 /**
- * Every statement of a witness view follows from the history. The histories come from the checkers' fuzzers,
- * with serving nodes and faults added; `test/true-witnesses.nightly.test.ts` does the same for the planted
- * bugs.
+ * Every statement of a witness view follows from the history, for every type of anomaly that a checker
+ * declares. The histories are generated, with serving nodes and faults added;
+ * `test/true-witnesses.nightly.test.ts` does the same for the planted bugs.
  */
-import fc from 'fast-check';
-import { beforeAll, expect, it } from 'vitest';
-import type { Fuzzer } from '../../checkers/testing/fuzzer.ts';
-import { contextOf, faultOf } from '../../checkers/testing/history.ts';
-import { type CheckerOptions, type CheckerPlugin, History } from '../../src/index.ts';
+import { expect, it } from 'vitest';
+import { contextOf } from '../../checkers/testing/history.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { KeyedRandom } from '../../src/core/random.ts';
+import { type FaultRecord, History, type Random } from '../../src/index.ts';
 import { scaled } from '../../test/tiers.ts';
+import { headlinesOnlyOf } from '../testing/claims/all.ts';
 import { ORACLE_NAMES } from '../testing/picture-oracles.ts';
 import { PlainOps } from '../testing/plain-ops.ts';
+import { sourcesOf } from '../testing/sources/all.ts';
+import { times } from '../testing/sources/source.ts';
 import { expectTrueWitness } from '../testing/true-witness.ts';
-import { type Explain, loadViews } from './explained.ts';
+import { loadViews } from './explained.ts';
 import { witnessOf } from './views/witness.ts';
 
-type Sample = Readonly<Record<string, never>>;
+/** Cases per source. More are drawn, up to the maximum, until every type has been seen. */
+const CASES_MIN = scaled(20, 1000);
+const CASES_MAX = 3000;
+/** Witnesses that are checked per type and headline, so that the common types do not take all the time. */
+const WITNESSES_MAX = scaled(8, 300);
 
-interface Source {
-  readonly checker: string;
-  /** Default: the name of the checker. */
-  readonly fuzzer?: string;
-  /** Cases in the quick tier; more where anomalies are rare. */
-  readonly runs?: number;
-  readonly options?: (sample: Sample) => CheckerOptions;
-}
-
-const SOURCES: readonly Source[] = [
-  ...['backup', 'causal-reverse', 'counter', 'exactly-once', 'jobs', 'list-append', 'log', 'long-fork'].map(
-    (checker) => ({ checker }),
-  ),
-  ...['predicate', 'read-atomic', 'read-committed', 'sessions', 'set', 'total-queue', 'unique-ids'].map(
-    (checker) => ({ checker }),
-  ),
-  { checker: 'bank', options: () => ({ total: 30, accounts: ['0', '1', '2'] }) },
-  { checker: 'causal' },
-  { checker: 'causal', fuzzer: 'causal-cm', options: () => ({ level: 'cm' }) },
-  { checker: 'crdt', options: ({ type }) => ({ type, convergenceMs: 3 }) },
-  {
-    checker: 'linearizable',
-    fuzzer: 'verdict',
-    options: ({ model }) => ({ model: Reflect.get(model!, 'name') }),
-  },
-  { checker: 'monotonic', options: ({ order }) => ({ order }) },
-  { checker: 'mutual-exclusion', options: ({ kind }) => kind!, runs: 300 },
-  { checker: 'queue', options: () => ({ order: 'fifo' }) },
-  {
-    checker: 'rate-bound',
-    options: ({ bound }) => ({
-      ...Object.fromEntries(Object.entries(bound!).filter(([name]) => name !== 'kind')),
-      exact: true,
-    }),
-  },
-  { checker: 'rw-register', options: ({ options }) => options! },
-  { checker: 'set-full', options: () => ({ linearizable: true }) },
-  { checker: 'siblings', options: () => ({ fresh: true }) },
-  { checker: 'staleness', options: ({ boundMs }) => ({ boundMs, versions: 1 }) },
-  { checker: 'watch', options: () => ({ convergenceMs: 3 }) },
-];
-
-/** More than a witness lists, and one that never heals. */
-const FAULTS = [...[0, 2, 5, 9, 14, 20, 27].map((atMs) => faultOf(atMs, atMs + 2)), faultOf(35, null)];
-
-let explain: Explain;
+const explain = await loadViews();
+const checkers = await new Catalog().all('checker');
 const usedOracles = new Set<string>();
-beforeAll(async () => {
-  explain = await loadViews();
-});
 
 function withNodes(history: History): History {
   return History.of(
@@ -76,29 +36,57 @@ function withNodes(history: History): History {
   );
 }
 
-it.each(SOURCES)(
-  'the witnesses of $checker are true',
-  async ({ checker, fuzzer = checker, options, runs = 60 }) => {
-    const plugin: CheckerPlugin = (await import(`../../checkers/${checker}/index.ts`)).default;
-    const source: Fuzzer<Sample> = (await import(`../../checkers/${checker}/testing/${fuzzer}.fuzz.ts`))
-      .default;
-    const types = new Set<string>();
-    const property = fc.property(source.cases, (sample) => {
-      const history = withNodes(source.history!(sample));
-      const check = plugin.create(options?.(sample) ?? {}).check(history, contextOf());
-      const ops = new PlainOps(history);
+/** Sometimes more than a witness lists, or one that never heals. */
+function randomFaults(random: Random, history: History): FaultRecord[] {
+  const endMs = history.timeNsAt(history.length - 1) / 1e6;
+  const faults = times(random.int(9), () => {
+    const atMs = endMs * random.unit();
+    return {
+      ...{ nemesis: random.pick(['kill', 'partition']), f: 'start', atMs, evidence: {} },
+      nodes: random.shuffle(['n0', 'n1', 'n2']).slice(random.int(4)),
+      untilMs: random.chance(0.1) ? null : atMs + random.exponential(endMs / 8),
+      effectCount: random.int(4),
+    };
+  });
+  return faults.sort((a, b) => a.atMs - b.atMs);
+}
+
+it.each(checkers)('the witnesses of $name are true, for every type', async ({ name, anomalies, create }) => {
+  const sources = await sourcesOf(name);
+  const unseen = new Set([...Object.keys(anomalies), ...headlinesOnlyOf(name)]);
+  const checked = new Map<string, number>();
+  for (let seed = 0; seed < (unseen.size > 0 ? CASES_MAX : CASES_MIN); seed++) {
+    for (const [i, source] of sources.entries()) {
+      const random = new KeyedRandom(seed, `source ${i}`);
+      const { options = {}, logs = [], ...given } = source(random);
+      const check = create(options).check(given.history, contextOf({ faults: given.faults ?? [], logs }));
       // One of each type; the others of a history are much alike.
       for (const anomaly of new Map(check.anomalies.map((each) => [each.type, each])).values()) {
-        const witness = witnessOf(anomaly, { history, faults: FAULTS, logs: [], check, explain });
-        for (const name of expectTrueWitness(witness, { anomaly, ops, faults: FAULTS }))
-          usedOracles.add(name);
-        types.add(anomaly.type);
+        expect(anomalies).toHaveProperty([anomaly.type]);
+        const { headline } = explain({ anomaly, check, history: given.history });
+        const kind = `${i} ${anomaly.type} ${headline}`;
+        checked.set(kind, (checked.get(kind) ?? 0) + 1);
+        if (checked.get(kind)! > WITNESSES_MAX) continue;
+        const history = withNodes(given.history);
+        const { faults = randomFaults(random, history) } = given;
+        const witness = witnessOf(anomaly, { history, faults, logs, check, explain });
+        const ops = new PlainOps(history);
+        try {
+          for (const oracle of expectTrueWitness(witness, { checker: name, anomaly, ops, faults, logs }))
+            usedOracles.add(oracle);
+        } catch (cause) {
+          const listing = ops.all.map(({ index, end, process, f, key, value, outcome, output }) =>
+            JSON.stringify([index, end, process, f, key, value, outcome, output]),
+          );
+          throw new Error(`${anomaly.type}, seed ${seed} of source ${i}:\n${listing.join('\n')}`, { cause });
+        }
+        unseen.delete(anomaly.type);
+        unseen.delete(headline);
       }
-    });
-    fc.assert(property, { numRuns: scaled(runs, 1500) });
-    expect(types.size).toBeGreaterThan(0);
-  },
-);
+    }
+  }
+  expect([...unseen], 'add a source to reports/testing/sources that reaches these').toEqual([]);
+});
 
 it('covers every kind of picture', () => {
   expect([...usedOracles].sort()).toEqual([...ORACLE_NAMES].sort());

@@ -121,7 +121,7 @@ function submissions({ picture, rows, ops, onKey }: Shown): void {
   const more = picture.note?.replace(/And|\./g, '') ?? '';
   expectListed(
     rows.join(' ') + more,
-    onKey.filter(({ f, value }) => f === 'submit' && value === id),
+    onKey.filter(({ f, value }) => f === 'submit' && effectsOf([value])[0] === id),
     ops,
   );
   for (const [reference, outcome] of rows)
@@ -213,7 +213,7 @@ function holds({ rows, ops, onKey }: Shown): void {
 }
 
 function grants({ picture, rows, ops }: Shown): void {
-  const [granted, allowed] = /([\d.]+) were granted, and ([\d.]+)/.exec(picture.note!)!.slice(1).map(Number);
+  const [granted, allowed] = /([\d.]+) granted, ([\d.]+)/.exec(picture.note!)!.slice(1).map(Number);
   for (const [i, [reference, permits, total]] of rows.entries()) {
     const { value, output } = ops.referredTo(reference!)[0]!;
     const requested =

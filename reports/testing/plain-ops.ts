@@ -12,6 +12,9 @@ export interface PlainOp {
   readonly outcome: string;
   /** Undefined unless it succeeded. */
   readonly output: unknown;
+  /** The value of its completion, whatever the outcome. */
+  readonly result: unknown;
+  readonly error: string | undefined;
   readonly node: string | undefined;
   readonly fromS: number;
   readonly toS: number | undefined;
@@ -32,6 +35,8 @@ export class PlainOps {
         end: end?.index ?? Infinity,
         outcome: end?.type ?? 'info',
         output: end?.type === 'ok' ? end.value : undefined,
+        result: end?.value,
+        error: end?.error,
         node: end?.node,
         toS: end && end.timeNs / 1e9,
       };

@@ -1,25 +1,31 @@
 /** Checks each statement of a witness view against the history and the faults of the run. */
 import { expect } from 'vitest';
-import type { Anomaly, FaultRecord } from '../../src/index.ts';
+import type { FaultRecord } from '../../src/index.ts';
 import type { Witness } from '../html/views/witness.ts';
+import { claimOf } from './claims/all.ts';
+import { type Facts, subjectOf } from './claims/claim.ts';
 import { effectsOf, expectTruePicture, messagesOf, replicaValue } from './picture-oracles.ts';
-import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';
-
-export interface Facts {
-  readonly anomaly: Anomaly;
-  readonly ops: PlainOps;
-  readonly faults: readonly FaultRecord[];
-}
+import { isTime, type PlainOp } from './plain-ops.ts';
+import { expectGrammatical, expectTrueSentence } from './sentence-oracle.ts';
 
 /** Throws at the first false statement. Returns the names of the picture oracles that it used. */
 export function expectTrueWitness(witness: Witness, facts: Facts): string[] {
+  const { checker, anomaly, ops } = facts;
+  if (!claimOf(checker, witness.headline)(subjectOf(facts)))
+    throw new Error(`"${witness.headline}: ${anomaly.message}" is false`);
   expectTrueRows(witness, facts);
   expectTrueFaults(witness, facts);
-  for (const sentence of [witness.message, ...witness.steps]) expectTrueSentence(sentence, facts.ops);
-  return witness.pictures.map((picture) => expectTruePicture(picture, facts.anomaly, facts.ops));
+  const steps = anomaly.steps ?? [];
+  const introductions = steps.map((step) => /^(T\d+) is .*?operation (\d+)/.exec(step));
+  const labels = new Map(introductions.flatMap((match) => (match === null ? [] : [[match[1]!, match[2]!]])));
+  for (const sentence of [anomaly.message, ...steps]) expectTrueSentence(sentence, ops, labels);
+  for (const { text } of witness.rows) expectGrammatical(text);
+  return witness.pictures.map((picture) => expectTruePicture(picture, anomaly, ops));
 }
 
-function expectTrueRows({ rows, hiddenRowCount }: Witness, { anomaly, ops }: Facts): void {
+function expectTrueRows({ rows, hiddenRowCount, servedBy }: Witness, { anomaly, ops }: Facts): void {
+  const nodes = new Set(anomaly.ops.flatMap((op) => ops.at(op).node ?? []));
+  if (!servedBy.endsWith(' more')) expect(servedBy).toBe([...nodes].sort().join(', '));
   expect(rows.length + hiddenRowCount).toBe(new Set(anomaly.ops).size);
   for (const row of rows) {
     const op = ops.at(row.index);
@@ -69,7 +75,7 @@ function expectTrueSummary(text: string, op: PlainOp): void {
       ),
       messages.length === 0 ? 'no messages' : `polled ${polled.length} messages${range}`,
     ]).toEqual(expect.arrayContaining(log[2]!.split(', ').filter((part) => !part.endsWith('…'))));
-  } else if (!/→ (total|[\d,]+ (changes|keys))|: read \d|^(write|remove) .*values?$/.test(text)) {
+  } else if (!/→ (total|[\d,]+ (changes?|keys?))|: read \d|^(write|remove) .*values?$/.test(text)) {
     // Everything else quotes the operation, so it may contain no number that the operation lacks.
     const numbers = (from: string) => from.replace(/\d*….*?( →|$)/g, '').match(/\d+/g) ?? [];
     expect(numbers(JSON.stringify([op.f, op.value, op.output]))).toEqual(
@@ -78,53 +84,47 @@ function expectTrueSummary(text: string, op: PlainOp): void {
   }
 }
 
-function expectTrueFaults({ faults: texts, period, nodeEnd }: Witness, { faults }: Facts): void {
+function expectTrueFaults(witness: Witness, { faults, anomaly, ops }: Facts): void {
+  const { faults: texts, period, earlierFault, nodeEnd } = witness;
   if (period === null || nodeEnd !== null) return;
   const [fromMs, untilMs] = period.match(/[\d.]+/g)!.map((seconds) => 1000 * Number(seconds)) as [
     number,
     number,
   ];
+  // The period is rounded to milliseconds.
+  const ROUNDING_MS = 0.51;
+  const ends = anomaly.ops.map((op) => 1000 * (ops.at(op).toS ?? ops.at(op).fromS));
+  if (ends.length > 0) expect(untilMs).toBeLessThanOrEqual(Math.max(...ends) + ROUNDING_MS);
   const during = (slackMs: number) =>
     faults.filter(
       (fault) => fault.atMs <= untilMs + slackMs && (fault.untilMs ?? Infinity) >= fromMs - slackMs,
     );
   const others = Number(/^(\d+) other/.exec(texts.at(-1) ?? '')?.[1] ?? 0);
   const listed = others === 0 ? texts : texts.slice(0, -1);
-  // The period is rounded to milliseconds.
-  expect(listed.length + others).toBeGreaterThanOrEqual(during(-0.51).length);
-  expect(listed.length + others).toBeLessThanOrEqual(during(0.51).length);
-  for (const text of listed) {
-    const [, nemesis, from, healed] = /^(\S+) .*?from ([\d.]+) s, (?:healed at ([\d.]+)|never)/.exec(text)!;
-    const matches = (fault: FaultRecord) =>
-      fault.nemesis === nemesis &&
-      isTime(from!, fault.atMs / 1000) &&
-      (fault.untilMs === null ? healed === undefined : isTime(healed!, fault.untilMs / 1000));
-    expect(during(0.51).some(matches), text).toBe(true);
-  }
+  expect(listed.length + others).toBeGreaterThanOrEqual(during(-ROUNDING_MS).length);
+  expect(listed.length + others).toBeLessThanOrEqual(during(ROUNDING_MS).length);
+  for (const text of listed)
+    expect(
+      during(ROUNDING_MS).some((fault) => describes(text, fault)),
+      text,
+    ).toBe(true);
+  if (earlierFault === null) return;
+  const healed = faults.filter((fault) => (fault.untilMs ?? Infinity) < fromMs + ROUNDING_MS);
+  const lastMs = Math.max(...healed.map((fault) => fault.untilMs!));
+  expect(texts).toEqual([]);
+  expect(
+    healed.some((fault) => fault.untilMs! >= lastMs - 2 * ROUNDING_MS && describes(earlierFault, fault)),
+  ).toBe(true);
 }
 
-/** The operations, processes and times that a checker's sentence names. */
-function expectTrueSentence(sentence: string, ops: PlainOps): void {
-  const each = (pattern: RegExp) =>
-    [...sentence.matchAll(pattern)].map((match) => match.slice(1) as string[]);
-  for (const [index] of each(/\boperation (\d+)\b(?!…)/gi)) ops.at(index!);
-  // A read-only transaction may be called a read.
-  for (const [process, f, index] of each(/process (\d+)'s ([\w-]+), operation (\d+),/gi))
-    expect([ops.at(index!).process, ops.at(index!).f], sentence).toEqual([
-      Number(process),
-      expect.toBeOneOf([f, 'txn']),
-    ]);
-  for (const [index, process] of each(/operation (\d+) of process (\d+)/gi))
-    expect(ops.at(index!).process, sentence).toBe(Number(process));
-  const timed =
-    /operation (\d+)(?:, (?:(?!operation)[^.;])*?,|,)? (began|completed|succeeded) (?:only )?at ([\d.]+) s/gi;
-  for (const [index, verb, time] of each(timed))
-    expect(isTime(time!, verb === 'began' ? ops.at(index!).fromS : ops.at(index!).toS), sentence).toBe(true);
-  for (const [process, from, to] of each(
-    /^process (\d+)'s .* began at ([\d.]+) s and completed at ([\d.]+) s/gi,
-  ))
-    expect(
-      ops.all.some((op) => op.process === Number(process) && isTime(from!, op.fromS) && isTime(to!, op.toS)),
-      sentence,
-    ).toBe(true);
+function describes(text: string, { nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): boolean {
+  const [, name, of = '', from, healed] =
+    /^(\S+)(?: of (.*))? from ([\d.]+) s, (?:healed at ([\d.]+)|never)/.exec(text)!;
+  return (
+    name === nemesis &&
+    (of === nodes.join(', ') || of.endsWith(' more')) &&
+    isTime(from!, atMs / 1000) &&
+    (untilMs === null ? healed === undefined : isTime(healed!, untilMs / 1000)) &&
+    text.endsWith('(no proven effect)') === (effectCount === 0)
+  );
 }

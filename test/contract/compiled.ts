@@ -23,4 +23,4 @@ export const { planOfRun } = load('./run/plan-of-run.js') as typeof plans;
 export const { resolveScenario } = load('./run/resolve.js') as typeof resolve;
 export const { run } = load('./run.js') as typeof runs;
 export const { verify } = load('./verify.js') as typeof verification;
-export const { failureWithoutBug, soakedBug } = load('../mutants/planted.js') as typeof planted;
+export const { failureWithoutBug, scenariosOf, soakedBug } = load('../mutants/planted.js') as typeof planted;

@@ -1,14 +1,15 @@
 /** CRDT anomalies: the reads of the replicas side by side, beside the updates that they may reflect. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { opText, plural, typeHeadline, valueText } from '../format.ts';
+import { opText, plural, valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { isSame, occurrences, opReference, opReferences, opsOnKey, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'unwritten-value': 'Garbage read: a value that no update had written',
   'lost-update': 'Lost update on a replica',
-  resurrected: 'Resurrected element',
+  resurrected: 'Resurrected value',
   'counter-out-of-bounds': 'Counter out of bounds',
   'non-monotonic-read': 'Non-monotonic read',
   divergent: 'Replicas did not converge',

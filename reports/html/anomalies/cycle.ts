@@ -1,7 +1,8 @@
 /** Dependency cycles between transactions: what each did, and why it precedes the next. */
 import type { Anomaly, AnomalyEdge } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { clip, opText, plural, typeHeadline } from '../format.ts';
+import { clip, opText, plural } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { opReference } from '../operations.ts';
 import { type CycleStep, cycle } from '../picture.ts';
 
@@ -20,20 +21,15 @@ const MEANINGS: Readonly<Record<string, string>> = {
 
 const IN_A_ROW = new Set(['so', 'process']);
 
-/** Headlines for Adya's anomalies. */
-const HEADLINES: readonly (readonly [RegExp, string])[] = [
-  [/^G-single.*-realtime/, 'G-single-realtime: one anti-dependency against real-time order'],
-  [/^G-single.*-process/, "G-single-process: one anti-dependency against a client's order"],
-  [/^G0/, 'G0: write cycle'],
-  [/^G1a/, 'G1a: aborted read'],
-  [/^G1b/, 'G1b: intermediate read'],
-  [/^G1c/, 'G1c: circular information flow'],
-  [/^G-single/, 'G-single: read skew'],
-  [/^G-nonadjacent/, 'G-nonadjacent: incompatible snapshots'],
-  [/^G2/, 'G2: anti-dependency cycle (write skew)'],
-  [/^causal-violation/, 'Causal violation: a read returned an overwritten value'],
-  [/lost-update/, 'Lost update: two transactions overwrote the same version'],
-];
+/** Adya's cycles, without the suffixes of their names. */
+const SHAPES: Readonly<Record<string, string>> = {
+  G0: 'write cycle',
+  G1c: 'circular information flow',
+  'G-single': 'cycle with one anti-dependency',
+  'G-nonadjacent': 'cycle with non-adjacent anti-dependencies',
+  G2: 'cycle with adjacent anti-dependencies',
+};
+const ORDERS: Readonly<Record<string, string>> = { '-process': 'process', '-realtime': 'real-time' };
 
 const view: AnomalyView = {
   checkers: [],
@@ -82,8 +78,14 @@ function joined(steps: readonly CycleStep[]): CycleStep[] {
   return kept;
 }
 
-function headlineOf({ type }: Anomaly): string {
-  return HEADLINES.find(([pattern]) => pattern.test(type))?.[1] ?? typeHeadline(type);
+/** The suffix matters: a serializable system may have a G2-item-realtime cycle, but no G2-item cycle. */
+function headlineOf({ type, edges = [] }: Anomaly): string {
+  const [, shape = '', suffix = ''] = /^(.*?)(?:-item)?(-process|-realtime)?$/.exec(type) ?? [];
+  if (!Object.hasOwn(SHAPES, shape)) return typeHeadline(type);
+  // A cycle that rests on an inferred version order is named after the weaker anomaly that it proves.
+  const isInferred = shape === 'G-single' && !edges.some((edge) => edge.type === 'rw');
+  const given = suffix === '' ? '' : `, given ${ORDERS[suffix]} order`;
+  return `${type}: ${isInferred ? 'cycle in the inferred version order' : SHAPES[shape]}${given}`;
 }
 
 function isCycle(edges: readonly AnomalyEdge[]): boolean {

@@ -1,7 +1,8 @@
 /** Lost, stale and duplicated elements of sets and queues: which operations added and returned each. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView, Evidence } from '../explained.ts';
-import { plural, typeHeadline, valueText } from '../format.ts';
+import { plural, valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { isSame, occurrences, opReferences, opsOnKey, responseOf } from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 

@@ -1,7 +1,8 @@
 /** Lost, duplicated and unexpected effects: every attempt of the request, and its entries in the ledger. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { countText, plural, typeHeadline, valueText } from '../format.ts';
+import { countText, plural, valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { opReference, opsOnKey, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 
@@ -53,10 +54,15 @@ function summaryOf(history: History, op: number, id: unknown): string {
     : `${size}, with ${plural(effectCount(entries, id), 'effect')} of ${valueText(id)}`;
 }
 
+/** The argument is an id, or an object with one. */
+function submittedId(value: unknown): unknown {
+  return typeof value === 'object' && value !== null && 'id' in value ? value.id : value;
+}
+
 /** Every attempt of the request; a client retries when it gets no response. */
 function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
   const ops = opsOnKey(history, key).filter(
-    (op) => history.fAt(op) === 'submit' && history.valueAt(op) === id,
+    (op) => history.fAt(op) === 'submit' && submittedId(history.valueAt(op)) === id,
   );
   const rows = ops
     .slice(0, ROWS_MAX)

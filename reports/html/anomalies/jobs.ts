@@ -1,6 +1,7 @@
 /** Scheduler anomalies. A ledger is too long to quote, and the argument names the rows that matter. */
 import type { AnomalyView } from '../explained.ts';
-import { plural, typeHeadline } from '../format.ts';
+import { plural } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { responseOf } from '../operations.ts';
 
 const view: AnomalyView = {

@@ -4,20 +4,21 @@
  */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { clip, plural, typeHeadline, valueText } from '../format.ts';
+import { clip, plural, valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { isSame, opReference, opsOnKey, responseOf } from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
+import cycleView from './cycle.ts';
 
 const HEADLINES: readonly (readonly [RegExp, string])[] = [
   [/^(lost-write|unseen)$/, 'Lost message: committed but never delivered'],
   [/poll-skip$/, 'A consumer skipped a message'],
-  [/nonmonotonic-poll$/, 'A consumer went backwards in the log'],
-  [/nonmonotonic-send$/, 'Messages of one producer are out of order'],
+  [/nonmonotonic-poll$/, 'Non-monotonic poll: the position of a consumer did not advance'],
+  [/nonmonotonic-send$/, 'Non-monotonic send: the offsets of a producer did not increase'],
   [/send-skip$/, 'Messages of one operation are not contiguous'],
   [/^duplicate$/, 'Duplicate message in the log'],
   [/^inconsistent-offsets$/, 'Inconsistent offsets: two messages at one offset'],
   [/^G1a$/, 'G1a: a message whose send failed was delivered'],
-  [/^G1c/, 'G1c: circular information flow'],
   [/^precommitted-read$/, 'A transaction polled its own uncommitted message'],
   [/^unwritten-message$/, 'Garbage read: a message that had not been sent'],
 ];
@@ -43,11 +44,11 @@ interface Activity {
 
 const view: AnomalyView = {
   checkers: ['log'],
-  explain({ anomaly, history }) {
+  explain({ anomaly, check, history }) {
+    // A cycle spans several keys.
+    if (anomaly.edges !== undefined) return cycleView.explain({ anomaly, history, check });
     const headline =
       HEADLINES.find(([pattern]) => pattern.test(anomaly.type))?.[1] ?? typeHeadline(anomaly.type);
-    // A cycle spans several keys.
-    if (anomaly.edges !== undefined) return { headline, pictures: [] };
     const activityOf = (op: number) => ({ op, messages: messagesOf(history, op, anomaly.key) });
     const named = anomaly.ops.map(activityOf);
     const hasMessages = ({ op, messages }: Activity) =>

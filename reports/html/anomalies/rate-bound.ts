@@ -46,7 +46,7 @@ function windowOf({ ops, detail }: Anomaly, history: History): Picture {
   });
   const rows = all.slice(-ROWS_MAX);
   const before = all.length - rows.length;
-  const note = `In ${durationText(toMs - fromMs)} ${round(granted)} were granted, and ${round(allowed)} are allowed.`;
+  const note = `Permits in ${durationText(toMs - fromMs)}: ${round(granted)} granted, ${round(allowed)} allowed.`;
   return table({
     title: 'The window that overflowed',
     columns: ['request', 'granted', 'total', 'timeline'],

@@ -4,7 +4,7 @@
  */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { countText, opText, plural, valueText } from '../format.ts';
+import { opText, plural, valueText } from '../format.ts';
 import { isSame, opReference, opsOnKey, responseOf } from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
 
@@ -24,7 +24,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
 };
 /** Of a read or a backup. */
 const OF_STATES: Readonly<Record<string, string>> = {
-  'stale-state': 'is stale: it lacks acknowledged changes',
+  'stale-state': 'is stale: a later revision had been seen before',
   'wrong-state': 'shows a state that the store never had',
 };
 /** Agreeing changes that are shown before and after one that differs. */
@@ -214,9 +214,9 @@ function describeResponses({ ops }: Anomaly, history: History): ReadonlyMap<numb
     const { events, next, items, revision } = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
     const request = opText(history, op).split(' → ')[0]!;
     if (events !== undefined)
-      summaries.set(op, `${request} → ${countText(events.length)} changes, next revision ${next}`);
+      summaries.set(op, `${request} → ${plural(events.length, 'change')}, next revision ${next}`);
     if (items !== undefined)
-      summaries.set(op, `${request} → ${countText(items.length)} keys at revision ${revision}`);
+      summaries.set(op, `${request} → ${plural(items.length, 'key')} at revision ${revision}`);
   }
   return summaries;
 }

@@ -4,7 +4,8 @@
  */
 import type { Anomaly, History, ProcessId } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { plural, typeHeadline, valueText } from '../format.ts';
+import { plural, valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { isSame, occurrences, opReference, opReferences, opsOnKey, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 

@@ -1,7 +1,8 @@
 /** Numbers that do not add up: balances whose sum has changed, and counters beyond their bounds. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView, Explanation } from '../explained.ts';
-import { typeHeadline, valueText } from '../format.ts';
+import { valueText } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { opReference, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 

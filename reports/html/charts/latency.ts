@@ -3,7 +3,7 @@
  * by outcome, and lines for median and 99th percentile.
  */
 import type { Scale, Selection } from 'd3-node';
-import { countText, durationText } from '../format.ts';
+import { durationText, plural } from '../format.ts';
 import { type Latencies, type LatencyPanel, OUTCOMES, type QuantilePoint } from '../views/latency.ts';
 import { type ChartTime, chartHeight, drawFrame, INNER_WIDTH, spanText } from './frame.ts';
 import type { Pad } from './pad.ts';
@@ -28,7 +28,7 @@ export function latencyPanels(pad: Pad, latencies: Latencies, chart: ChartTime):
   const time = pad.d3.scaleLinear().domain([0, chart.endMs]).range([0, INNER_WIDTH]);
   return latencies.panels.map((panel) => ({
     title: panel.f,
-    note: `${countText(panel.count)} operations`,
+    note: plural(panel.count, 'operation'),
     decades: latency.domain().join(' '),
     svg: pad.draw(
       { height: chartHeight(HEIGHT), label: `latency of ${panel.f} ${spanText(chart.endMs)}` },

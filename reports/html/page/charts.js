@@ -57,7 +57,7 @@
       chart.svg.replaceChildren(...(isWhole() ? chart.whole : drawn(chart, { from, until, shown })));
       if (chart.note === null) continue;
       const count = timeline.countOf(shown).toLocaleString('en');
-      const total = `${timeline.isSampled ? 'about ' : ''}${count} operations`;
+      const total = `${timeline.isSampled ? 'about ' : ''}${count} operation${count === '1' ? '' : 's'}`;
       chart.note.textContent = isWhole() ? chart.wholeNote : total;
     }
     for (const each of said) each.textContent = isWhole() ? '' : textOf(from, until);

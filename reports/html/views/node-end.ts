@@ -22,15 +22,21 @@ interface Sources {
 }
 
 /** Null for all other anomalies. */
-export function nodeEndOf({ type, detail }: Anomaly, { faults, logs }: Sources): NodeEnd | null {
+export function exitOf({ type, detail }: Anomaly): Pick<NodeEnd, 'node' | 'atMs'> | null {
   const { node, atMs } = (detail ?? {}) as Partial<NodeEnd>;
-  if (type !== 'node-exit' || node === undefined || atMs === undefined) return null;
+  return type !== 'node-exit' || node === undefined || atMs === undefined ? null : { node, atMs };
+}
+
+export function nodeEndOf(anomaly: Anomaly, { faults, logs }: Sources): NodeEnd | null {
+  const exit = exitOf(anomaly);
+  if (exit === null) return null;
+  const { node, atMs } = exit;
   const injected = faults.filter((fault) => fault.nodes.includes(node) && fault.atMs <= atMs);
-  const said = logs.filter((line) => line.node === node && line.timeNs <= atMs * 1e6);
+  const logged = logs.filter((line) => line.node === node && line.timeNs <= atMs * 1e6);
   return {
     node,
     atMs,
     faults: injected.slice(-FAULTS_MAX).map(faultText),
-    lines: logText(said.slice(-LINES_MAX)),
+    lines: logText(logged.slice(-LINES_MAX)),
   };
 }

@@ -1,6 +1,6 @@
 /** What the nodes logged: the last lines of each, and those around the witness. */
 import type { LogLine } from '../../../src/index.ts';
-import { countText, logText } from '../format.ts';
+import { logText, plural } from '../format.ts';
 import type { Witness } from './witness.ts';
 
 const LAST_LINES = 200;
@@ -34,7 +34,7 @@ function nodeOf(node: string, lines: readonly LogLine[], witness: Witness | null
   if (near.length > 0) parts.push({ title: 'around the witness', text: logText(near) });
   const title = last.length < lines.length ? `the last ${last.length} lines` : 'all lines';
   parts.push({ title, text: logText(last) });
-  return { node, count: countText(lines.length), parts };
+  return { node, count: plural(lines.length, 'line'), parts };
 }
 
 function linesAround(lines: readonly LogLine[], window: NonNullable<Witness['window']>): LogLine[] {

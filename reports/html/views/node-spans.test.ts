@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { History, type NewOp } from '../../../src/index.ts';
 import { nodeSpansOf } from './node-spans.ts';
 
 const fault = (atMs: number, untilMs: number, evidence: Record<string, unknown>) => ({
@@ -11,8 +12,20 @@ const fault = (atMs: number, untilMs: number, evidence: Record<string, unknown>)
   evidence,
 });
 
-const spansOf = (...faults: ReturnType<typeof fault>[]) =>
-  nodeSpansOf({ logs: [], faults, endMs: 100 }).map(({ label, fromMs, untilMs }) => [label, fromMs, untilMs]);
+/** The history has the heal of each fault. */
+function spansOf(...faults: ReturnType<typeof fault>[]) {
+  const heals = faults
+    .toSorted((a, b) => a.untilMs - b.untilMs)
+    .flatMap(({ untilMs, evidence }): NewOp[] => {
+      const heal = { process: 'nemesis', f: 'heal', timeNs: untilMs * 1e6 } as const;
+      return [
+        { ...heal, type: 'invoke', value: null },
+        { ...heal, type: 'info', value: { effect: { evidence } } },
+      ];
+    });
+  const spans = nodeSpansOf({ history: History.of(heals), logs: [], faults, endMs: 100 });
+  return spans.map(({ label, fromMs, untilMs }) => [label, fromMs, untilMs]);
+}
 
 it('a node is not down while it waits for a crash point', () => {
   expect(spansOf(fault(1, 9, { crashed: [], crashedLate: ['n1'] }))).toEqual([]);
@@ -26,7 +39,25 @@ it('a pause or an outage ends when another fault restarts or kills the node', ()
     [
       ['paused', 2, 5],
       ['down', 5, 8],
-      ['down', 6, 8],
     ],
   );
+});
+
+it('a node runs on after its disk was corrupted, and cannot be paused while it is down', () => {
+  expect(spansOf(fault(1, 9, { damaged: { n1: {} } }), fault(2, 3, { paused: [] }))).toEqual([]);
+});
+
+it('a leader that exits by itself leads no longer', () => {
+  const logs = [{ node: 'n1', timeNs: 1e6, text: 'became-leader {"term":2}' }];
+  const spans = nodeSpansOf({
+    history: new History(),
+    logs,
+    faults: [],
+    exits: [{ node: 'n1', atMs: 7 }],
+    endMs: 100,
+  });
+  expect(spans.map(({ label, untilMs }) => [label, untilMs])).toEqual([
+    ['leader term 2', 7],
+    ['down', 100],
+  ]);
 });

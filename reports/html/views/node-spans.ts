@@ -3,7 +3,7 @@
  * events such as `became-leader {"term":3}`, and the rest from the evidence of faults. A role ends with the
  * node's next role, or when it goes down.
  */
-import type { FaultRecord, LogLine } from '../../../src/index.ts';
+import { type FaultRecord, type History, type LogLine, NONE } from '../../../src/index.ts';
 import { downsample } from '../downsample.ts';
 import { clip } from '../format.ts';
 
@@ -22,61 +22,146 @@ const LABEL_CHARS_MAX = 60;
 const BECAME = /^became-(\w+)(?: (.*))?$/s;
 /** A vote for another node, or a restart, ends any role. */
 const ENDS_ROLE = /^(voted|recovered|journal-recovered)\b/;
-/** Evidence that names nodes which were down from then on, or did not run. */
-const DOWN = ['killed', 'cut', 'damaged'] as const;
-/** Evidence that names nodes which the heal has restarted. */
-const RESTARTED = ['started', 'crashed', 'crashedLate'] as const;
 
 export interface NodeSources {
+  readonly history: History;
   readonly logs: readonly LogLine[];
   readonly faults: readonly FaultRecord[];
+  /** Nodes that exited by themselves. */
+  readonly exits?: readonly { readonly node: string; readonly atMs: number }[];
   readonly endMs: number;
 }
 
-export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
-  const spans = sources.faults
-    .flatMap((fault) => faultSpans(fault, sources.endMs))
-    .map((span) => untilRestart(span, sources.faults));
-  const downs = spans.filter(({ kind }) => kind === 'down');
-  const faults = spans.map((span) => (span.kind === 'paused' ? cutShort(span, downs) : span));
-  const roles = rolesOf(sources).map((role) => cutShort(role, downs));
-  const all = [...roles, ...faults].sort((a, b) => a.fromMs - b.fromMs);
-  return [...downsample(all, SPANS_MAX)];
+type NemesisEffect = Pick<FaultRecord, 'atMs' | 'evidence'>;
+
+/** What happened to the process of a node. */
+interface Transition {
+  readonly node: string;
+  readonly atMs: number;
+  readonly to: 'down' | 'wiped' | 'started' | 'paused' | 'resumed' | 'healed';
 }
 
-function faultSpans(fault: FaultRecord, endMs: number): NodeSpan[] {
-  const { evidence, atMs, untilMs, nodes } = fault;
-  const time = { fromMs: atMs, untilMs: untilMs ?? endMs };
-  // A crash point is armed first, and the history does not say when it was reached.
-  if (Array.isArray(evidence.crashed))
-    return evidence.crashed.map((node) => ({ node, ...time, kind: 'down', label: 'crashed at some point' }));
-  if (DOWN.some((name) => evidence[name] !== undefined))
-    return nodes.map((node) => ({ node, ...time, kind: 'down', label: 'down' }));
-  if (isSome(evidence.wiped))
-    return nodes.map((node) => ({ node, ...time, kind: 'down', label: 'down, its disk wiped' }));
-  if (evidence.paused !== undefined)
-    return nodes.map((node) => ({ node, ...time, kind: 'paused', label: 'paused' }));
-  if (typeof evidence.skewsMs !== 'object' || evidence.skewsMs === null) return [];
-  return Object.entries(evidence.skewsMs).map(([node, skewMs]) => {
-    const seconds = Number(skewMs) / 1000;
-    const label = `clock ${seconds > 0 ? '+' : ''}${seconds} s`;
-    return { node, ...time, kind: 'clock', label: clip(label, LABEL_CHARS_MAX) };
+/** The fields of a heal's evidence that name nodes. */
+const HEALS = [
+  ...['started', 'crashed', 'crashedLate', 'repaired', 'endedThemselves'].map(
+    (field) => [field, 'started'] as const,
+  ),
+  ['resumed', 'resumed'],
+] as const;
+
+const OUTAGES = {
+  down: { kind: 'down', label: 'down' },
+  wiped: { kind: 'down', label: 'down, its disk wiped' },
+  paused: { kind: 'paused', label: 'paused' },
+} as const;
+
+/** The transitions that do not change a node in this state. */
+const IGNORED: Partial<Record<NodeSpanKind, readonly Transition['to'][]>> = {
+  down: ['down', 'paused', 'resumed'],
+  paused: ['paused', 'healed'],
+};
+
+export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
+  const { history, faults, exits = [], endMs } = sources;
+  const effects = nemesisEffectsOf(history);
+  const transitions = [
+    ...faults.flatMap(transitionsOf),
+    ...effects.flatMap(healsOf),
+    ...exits.map((exit): Transition => ({ ...exit, to: 'down' })),
+  ].sort((a, b) => a.atMs - b.atMs);
+  const deaths = transitions.filter(({ to }) => to === 'down' || to === 'wiped' || to === 'started');
+  const crashes = effects.flatMap((effect) => crashSpans(effect, faults));
+  const roles = rolesOf(sources).map((role) => untilCrash(untilDeath(role, deaths), crashes, sources.logs));
+  const all = [
+    ...roles,
+    ...outagesOf(transitions, endMs),
+    ...crashes,
+    ...faults.flatMap((fault) => clockSpans(fault, endMs)),
+  ];
+  return [
+    ...downsample(
+      all.sort((a, b) => a.fromMs - b.fromMs),
+      SPANS_MAX,
+    ),
+  ];
+}
+
+function transitionsOf({ evidence, nodes, atMs, untilMs }: FaultRecord): Transition[] {
+  const at = (ms: number | null, to: Transition['to'], which: readonly string[]) =>
+    ms === null ? [] : which.map((node) => ({ node, atMs: ms, to }));
+  const isDown = evidence.killed !== undefined || evidence.cut !== undefined;
+  const isWiped = nodesIn(evidence.wiped).length > 0 || evidence.wiped === true;
+  return [
+    ...at(atMs, isWiped ? 'wiped' : 'down', isDown || isWiped ? nodes : []),
+    // Corrupting a disk restarts its node at once, and so does the repair.
+    ...at(atMs, 'started', evidence.damaged === undefined ? [] : nodes),
+    // A node that is down cannot be paused.
+    ...at(
+      atMs,
+      'paused',
+      Array.isArray(evidence.paused) ? nodesIn(evidence.paused) : evidence.paused ? nodes : [],
+    ),
+    ...at(untilMs, 'resumed', evidence.paused === undefined ? [] : nodes),
+    ...at(untilMs, 'healed', isDown || isWiped ? nodes : []),
+  ];
+}
+
+/** A fault's record has only its last heal, but any earlier one may restart or resume some of its nodes. */
+function nemesisEffectsOf(history: History): NemesisEffect[] {
+  const effects: NemesisEffect[] = [];
+  for (let i = 0; i < history.length; i++) {
+    if (history.isClient(i) || history.typeAt(i) === 'invoke' || history.pairOf(i) === NONE) continue;
+    const { effect } = (history.valueAt(i) ?? {}) as { effect?: Partial<NemesisEffect> };
+    effects.push({ atMs: history.timeNsAt(history.pairOf(i)) / 1e6, evidence: effect?.evidence ?? {} });
+  }
+  return effects;
+}
+
+function healsOf({ atMs, evidence }: NemesisEffect): Transition[] {
+  return HEALS.flatMap(([field, to]) => nodesIn(evidence[field]).map((node) => ({ node, atMs, to })));
+}
+
+/** Evidence lists nodes, or has a field for each. */
+function nodesIn(evidence: unknown): string[] {
+  if (Array.isArray(evidence)) return evidence.map(String);
+  return typeof evidence === 'object' && evidence !== null ? Object.keys(evidence) : [];
+}
+
+/** Faults overlap, and the heal of any of them may restart or resume a node. */
+function outagesOf(transitions: readonly Transition[], endMs: number): NodeSpan[] {
+  const open = new Map<string, NodeSpan>();
+  const spans: NodeSpan[] = [];
+  for (const { node, atMs, to } of transitions) {
+    const current = open.get(node);
+    if (current !== undefined && IGNORED[current.kind]!.includes(to)) continue;
+    if (current !== undefined) spans.push({ ...current, untilMs: atMs });
+    if (to === 'down' || to === 'wiped' || to === 'paused')
+      open.set(node, { node, fromMs: atMs, untilMs: endMs, ...OUTAGES[to] });
+    else open.delete(node);
+  }
+  return [...spans, ...open.values()];
+}
+
+/** A crash point is armed first, and the history does not say when it was reached. */
+function crashSpans({ atMs: untilMs, evidence }: NemesisEffect, faults: readonly FaultRecord[]): NodeSpan[] {
+  return nodesIn(evidence.crashed).flatMap((node) => {
+    const armed = faults.find(
+      (fault) =>
+        'crashed' in fault.evidence && fault.nodes.includes(node) && (fault.untilMs ?? Infinity) >= untilMs,
+    );
+    return armed === undefined
+      ? []
+      : { node, fromMs: armed.atMs, untilMs, kind: 'down', label: 'crashed at some point' };
   });
 }
 
-/** Faults overlap, and the heal of any of them may restart the node. */
-function untilRestart(span: NodeSpan, faults: readonly FaultRecord[]): NodeSpan {
-  if (span.kind === 'clock') return span;
-  let { untilMs } = span;
-  for (const { evidence, untilMs: healedMs } of faults) {
-    if (healedMs === null || healedMs <= span.fromMs || healedMs >= untilMs) continue;
-    if (RESTARTED.some((name) => [evidence[name]].flat().includes(span.node))) untilMs = healedMs;
-  }
-  return { ...span, untilMs };
-}
-
-function isSome(evidence: unknown): boolean {
-  return Array.isArray(evidence) ? evidence.length > 0 : Boolean(evidence);
+function clockSpans({ evidence, atMs, untilMs }: FaultRecord, endMs: number): NodeSpan[] {
+  if (typeof evidence.skewsMs !== 'object' || evidence.skewsMs === null) return [];
+  return Object.entries(evidence.skewsMs).map(([node, skewMs]) => {
+    const seconds = Number(skewMs) / 1000;
+    const label = clip(`clock ${seconds > 0 ? '+' : ''}${seconds} s`, LABEL_CHARS_MAX);
+    return { node, fromMs: atMs, untilMs: untilMs ?? endMs, kind: 'clock', label };
+  });
 }
 
 /** Where a node runs several groups, each has roles of its own. */
@@ -115,9 +200,18 @@ function endCandidates(
   return lost.map(([, span]) => ({ ...span, untilMs: atMs }));
 }
 
-function cutShort(role: NodeSpan, downs: readonly NodeSpan[]): NodeSpan {
-  const ends = downs.filter(
-    ({ node, fromMs }) => node === role.node && fromMs > role.fromMs && fromMs < role.untilMs,
+/** A restart ends a role too. A role that begins at that instant belongs to the new process. */
+function untilDeath(role: NodeSpan, deaths: readonly Transition[]): NodeSpan {
+  const death = deaths.find(({ node, atMs }) => node === role.node && atMs > role.fromMs);
+  return { ...role, untilMs: Math.min(role.untilMs, death?.atMs ?? Infinity) };
+}
+
+/** Once a crash point is armed, only its log proves that a node is still running. */
+function untilCrash(role: NodeSpan, crashes: readonly NodeSpan[], logs: readonly LogLine[]): NodeSpan {
+  const crash = crashes.find(
+    ({ node, fromMs, untilMs }) => node === role.node && fromMs < role.untilMs && untilMs > role.fromMs,
   );
-  return { ...role, untilMs: Math.min(role.untilMs, ...ends.map(({ fromMs }) => fromMs)) };
+  if (crash === undefined) return role;
+  const last = logs.findLast(({ node, timeNs }) => node === role.node && timeNs / 1e6 < role.untilMs);
+  return { ...role, untilMs: Math.max(role.fromMs, crash.fromMs, (last?.timeNs ?? 0) / 1e6) };
 }

@@ -55,7 +55,7 @@ function overlapOf(spans: readonly NodeSpan[], window: Window): string | null {
       const fromMs = Math.max(a.fromMs, b.fromMs, window.fromMs);
       const untilMs = Math.min(a.untilMs, b.untilMs, window.untilMs);
       if (a.node === b.node || groupOf(a) !== groupOf(b) || fromMs >= untilMs) continue;
-      const both = [a, b].map((span) => `${span.node} (${termOf(span)})`).join(' and ');
+      const both = [a, b].map((span) => `${span.node} (${termOf(span) || 'term unknown'})`).join(' and ');
       return `Two leaders from ${momentText(fromMs)}: ${both}`;
     }
   }

@@ -42,6 +42,7 @@
   }
   body.replaceChildren(...selected.map(({ row }) => row));
   if (selected.length < rows.length) {
-    document.querySelector('#runs h2').textContent = `${selected.length} of ${rows.length} runs`;
+    document.querySelector('#runs h2').textContent =
+      `${selected.length} of ${rows.length} run${rows.length === 1 ? '' : 's'}`;
   }
 })();

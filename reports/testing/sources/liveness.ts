@@ -1,0 +1,104 @@
+/** Histories for the checkers of liveness, load and timing. */
+import { faultOf, historyOf } from '../../../checkers/testing/history.ts';
+import { History, type NewOp } from '../../../src/index.ts';
+import { type Draft, type Sources, scheduled, times, unreliable } from './source.ts';
+
+const TIMEOUT = { outcome: 'info', error: 'timeout' } as const;
+
+export const LIVENESS: Sources = {
+  answered: (random) => ({
+    history: scheduled(
+      random,
+      times(30, () => unreliable(random, { f: random.pick(['read', 'write']) }, 0.7)),
+    ),
+    faults: [],
+  }),
+
+  availability(random) {
+    const [hung, from] = [random.pick([['read'], ['read', 'write']]), 4 + random.int(20)];
+    const drafts = times(60, (i): Draft => {
+      const f = random.pick(['read', 'write']);
+      return { f, ...(i >= from && hung.includes(f) && TIMEOUT) };
+    });
+    const faults = random.chance(0.5) ? [faultOf(15, 20 + random.int(300))] : [];
+    return { history: scheduled(random, drafts), faults, options: { boundMs: 150 } };
+  },
+
+  'clock-plot'(random) {
+    const events = times(3, (i): NewOp[] => {
+      const offsetsMs = { n1: random.int(4000) - 2000, n2: random.int(600) };
+      return [
+        { type: 'invoke', process: 'nemesis', f: 'measure', value: null, timeNs: i * 20e6 },
+        { type: 'info', process: 'nemesis', f: 'measure', value: { offsetsMs }, timeNs: i * 20e6 + 5e6 },
+      ];
+    });
+    return { history: History.of(events.flat()), faults: [faultOf(1, 9), faultOf(3, 5 + random.int(50))] };
+  },
+
+  echo: (random) => ({
+    history: scheduled(
+      random,
+      times(4, (i) => unreliable(random, { f: 'echo', value: i, output: i + random.int(2) })),
+    ),
+    faults: [],
+  }),
+
+  'fair-share'(random) {
+    const drafts = times(12, () => {
+      const share = random.pick([0.1, 0.1, 0.2, 0.2, 0.5]);
+      const [red, blue] = [
+        { name: 'red', weight: 1, share, next: 0.1 },
+        { name: 'blue', weight: 1, share: 1 - share, next: 0 },
+      ];
+      return { f: 'shares', output: [red, blue] };
+    });
+    return { history: scheduled(random, drafts, 100), faults: [], options: { boundMs: 300 } };
+  },
+
+  goodput(random) {
+    const isShedding = random.chance(0.5);
+    let served = 0;
+    const drafts = times(260, (i): Draft => {
+      const value = { priority: i % 2, alone: random.chance(0.01) };
+      if (random.chance(isShedding && value.priority === 0 ? 0.9 : 0.1))
+        return { f: 'query', value, outcome: 'fail', error: 'unavailable' };
+      served++;
+      if (random.chance(0.6)) return { f: 'query', value, ...TIMEOUT };
+      return { f: 'query', value, output: { life: 1, served } };
+    });
+    return { history: scheduled(random, drafts), faults: [] };
+  },
+
+  'shared-loads'(random) {
+    const isConcurrent = random.chance(0.5);
+    const specs = times(isConcurrent ? 4 + random.int(4) : 32 + random.int(5), (i) => ({
+      process: i,
+      f: 'read',
+      key: 7,
+      output: { value: 5, node: 'n1', load: isConcurrent ? random.int(20) : i },
+      fromMs: 10 * i,
+      toMs: 10 * i + (isConcurrent ? 30 + random.int(60) : 5),
+    }));
+    return { history: historyOf(specs) };
+  },
+
+  thresholds(random) {
+    const lag = 1 + random.int(4);
+    const drafts = times(16, (i) =>
+      i % 2 === 0
+        ? unreliable(random, { f: 'add', value: i / 2 })
+        : { f: 'read', output: times(Math.max(0, (i + 1) / 2 - lag), (element) => element) },
+    );
+    const options = { availability: 0.9, medianLatencyMs: 20, maxLatencyMs: 30 };
+    return { history: scheduled(random, drafts), options };
+  },
+
+  unbroken: (random) => ({
+    history: scheduled(
+      random,
+      times(12, () => unreliable(random, { f: 'read' })),
+    ),
+    faults: [faultOf(30, 40), { ...faultOf(50, 90), nemesis: 'kill' }],
+    options: { graceMs: 5, ...(random.chance(0.5) && { faults: ['kill'] }) },
+  }),
+};
