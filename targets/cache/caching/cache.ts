@@ -136,7 +136,7 @@ export class Cache implements NodeProgram<Message> {
       const id = from.varint();
       this.#key.start = from.skipBytes();
       this.#key.end = from.offset;
-      if (f === F.get) this.#get(client, { id, staleMs: from.varint(), nowMs });
+      if (f === F.get) this.#get(client, id, from.varint(), nowMs);
       else if (f === F.trace) this.#trace({ client, id, isTraced: true }, from.varint(), nowMs);
       else this.#change(client, f, id);
     }
@@ -151,8 +151,7 @@ export class Cache implements NodeProgram<Message> {
     return true;
   }
 
-  #get(client: NodeId, get: { id: number; staleMs: number; nowMs: number }): void {
-    const { id, staleMs, nowMs } = get;
+  #get(client: NodeId, id: number, staleMs: number, nowMs: number): void {
     const { memory } = this.#entries;
     const slot = memory.find(this.#key);
     if (slot === NONE || !this.#entries.isUsable(slot, staleMs, nowMs)) {

@@ -111,7 +111,7 @@ export class Blocks {
   }
 
   /** Writes `length` bytes of the chain, starting at `offset`. */
-  writeTo(to: Writer, { first, offset, length }: { first: number; offset: number; length: number }): void {
+  writeTo(to: Writer, first: number, offset: number, length: number): void {
     let block = first;
     let at = offset;
     for (; at >= BLOCK_BYTES; at -= BLOCK_BYTES) block = this.#next[block]!;

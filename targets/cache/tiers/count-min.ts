@@ -23,7 +23,7 @@ export class CountMin {
     const count = this.count(hash);
     if (count === this.#max) return count;
     const step = stepOf(hash);
-    for (let row = 0, at = hash; row < ROWS; row++, at += step) {
+    for (let row = 0, at = hash; row < ROWS; row++, at = (at + step) | 0) {
       const index = row * this.#width + (at & (this.#width - 1));
       if (counts[index] === count) counts[index] = count + 1;
     }
@@ -33,7 +33,7 @@ export class CountMin {
   count(hash: number): number {
     const step = stepOf(hash);
     let count = 0xffff;
-    for (let row = 0, at = hash; row < ROWS; row++, at += step) {
+    for (let row = 0, at = hash; row < ROWS; row++, at = (at + step) | 0) {
       const other = this.#counts[row * this.#width + (at & (this.#width - 1))]!;
       if (other < count) count = other;
     }

@@ -126,11 +126,8 @@ export class MemoryTier {
   writeValue(slot: number, to: Writer): void {
     const length = this.#ints[slot * INTS + INT.valueBytes]!;
     to.varint(length);
-    this.#blocks.writeTo(to, {
-      first: this.#ints[slot * INTS + INT.block]!,
-      offset: this.#ints[slot * INTS + INT.keyBytes]!,
-      length,
-    });
+    const first = this.#ints[slot * INTS + INT.block]!;
+    this.#blocks.writeTo(to, first, this.#ints[slot * INTS + INT.keyBytes]!, length);
   }
 
   /** Updates the entry's metadata. */
@@ -220,7 +217,7 @@ export class MemoryTier {
 
 /** FNV-1a with a final mixing step. */
 export function hashBytes({ bytes, start, end }: Range): number {
-  let hash = 0x811c9dc5;
+  let hash = 0x811c9dc5 | 0;
   for (let i = start; i < end; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   return hash ^ (hash >>> 13);
