@@ -26,7 +26,7 @@ function pipeline(): (number: number) => void {
   const messages = Array.from({ length: KEYS }, (_, i) => recordOf('', amountOf(i, KEYS)));
   const reader = new Reader(new Uint8Array(0));
   const output = new OutputBuffer(counter);
-  const part = new StagePart(counter.stages[0]!, { onEmit: (event) => output.add(event) });
+  const part = new StagePart(counter.stages[0]!, { onEmit: (event, hint) => output.add(event, hint) });
   const gate = new Gate([1], {
     onEvent: (event) => part.onEvent(event),
     onWatermark: (timeMs) => part.onWatermark(timeMs),

@@ -3,6 +3,7 @@
  * incremental.
  */
 import type { Operator } from '../api/job.ts';
+import type { OutputHint } from './output-buffer.ts';
 import { Timers } from './timers.ts';
 
 /** A key's persisted form. `version` is the schema version of the operator that wrote it. */
@@ -21,7 +22,7 @@ export interface KeyChange {
 /** Shared by all keys without timers. */
 const NO_TIMERS: readonly number[] = [];
 
-interface Entry {
+interface Entry extends OutputHint {
   readonly key: string;
   state: unknown;
   timers: readonly number[];
@@ -66,7 +67,7 @@ export class KeyedState {
       return;
     }
     const state = this.#migrated(key, stored);
-    this.#entries.set(key, { key, state, timers: stored.timers, hasChanged: false });
+    this.#entries.set(key, { key, state, timers: stored.timers, hasChanged: false, outputAt: 0 });
     for (const timeMs of stored.timers) this.#timers.add(timeMs, key);
   }
 
@@ -87,6 +88,11 @@ export class KeyedState {
     this.#markDirty(key).state = state;
   }
 
+  /** Undefined for a key without state or timers. */
+  outputHintOf(key: string): OutputHint | undefined {
+    return this.#find(key);
+  }
+
   #find(key: string): Entry | undefined {
     if (this.#latestKey === key) return this.#latest;
     this.#latestKey = key;
@@ -98,7 +104,7 @@ export class KeyedState {
   #markDirty(key: string): Entry {
     let entry = this.#find(key);
     if (entry === undefined) {
-      entry = { key, state: undefined, timers: NO_TIMERS, hasChanged: false };
+      entry = { key, state: undefined, timers: NO_TIMERS, hasChanged: false, outputAt: 0 };
       this.#entries.set(key, entry);
       this.#latest = entry;
     }

@@ -1,10 +1,11 @@
 /** One stage on one worker: its operator and the state of its keys. */
 import type { KeyContext, Operator, StreamEvent } from '../api/job.ts';
 import { KeyedState } from './keyed-state.ts';
+import type { OutputHint } from './output-buffer.ts';
 
 export interface StagePartOwner {
   /** Emits to the next stage or the output. */
-  onEmit(event: StreamEvent): void;
+  onEmit(event: StreamEvent, hint?: OutputHint): void;
 }
 
 export class StagePart implements KeyContext<unknown> {
@@ -45,7 +46,7 @@ export class StagePart implements KeyContext<unknown> {
   }
 
   emit(event: StreamEvent): void {
-    this.#owner.onEmit(event);
+    this.#owner.onEmit(event, this.keys.outputHintOf(this.key));
   }
 
   at(timeMs: number): void {

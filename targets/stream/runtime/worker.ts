@@ -9,7 +9,7 @@ import { settingsOf } from '../settings.ts';
 import { Gate } from './gate.ts';
 import type { Item } from './item.ts';
 import { type KeyChange, StateVersionError, type StoredKey } from './keyed-state.ts';
-import { OutputBuffer } from './output-buffer.ts';
+import { OutputBuffer, type OutputHint } from './output-buffer.ts';
 import { OutputChannel } from './output-channel.ts';
 import type { Placement } from './placement.ts';
 import { restoreState } from './restore.ts';
@@ -88,7 +88,7 @@ export class Worker {
 
   #newStage(stage: number): Stage {
     const { attempt, job, link, self, placement, send } = this.options;
-    const part = new StagePart(job.stages[stage]!, { onEmit: (event) => this.#emit(stage + 1, event) });
+    const part = new StagePart(job.stages[stage]!, { onEmit: (event, hint) => this.#emit(stage + 1, event, hint) });
     const gate = this.newGate(placement.workers, {
       onEvent: (event) => part.onEvent(event),
       onWatermark: (timeMs) => {
@@ -165,10 +165,10 @@ export class Worker {
 
   // ---- events -----------------------------------------------------------------------------------
 
-  #emit(stage: number, event: StreamEvent): void {
+  #emit(stage: number, event: StreamEvent, hint?: OutputHint): void {
     const next = this.#stages[stage];
     if (next === undefined) {
-      this.#output.add(event);
+      this.#output.add(event, hint);
       return;
     }
     const { self, placement } = this.options;
