@@ -41,6 +41,8 @@ export class Cells {
   readonly #free = new Map<number, number>();
   /** Total size of all pages. */
   bytes = 0;
+  /** Depends on what `prefetch` read, so that the compiler cannot drop the loads. */
+  touched = 0;
 
   /** Allocates a cell for a record of `length` bytes. */
   allocate(length: number): number {
@@ -87,6 +89,28 @@ export class Cells {
     let to = this.startOf(cell);
     for (; from + 4 <= end; from += 4, to += 4) page.setInt32(to, view.getInt32(from, true), true);
     for (; from < end; from++, to++) page.setUint8(to, view.getUint8(from));
+  }
+
+  /**
+   * Loads these cells into the processor's cache: first their headers, then their short records. No branch
+   * depends on a load of the same loop, so the misses overlap.
+   */
+  prefetch(cells: readonly number[], count: number): void {
+    const pages = this.#pages;
+    let sum = 0;
+    for (let i = 0; i < count; i++) {
+      const page = pages[cells[i]! >>> OFFSET_BITS]!;
+      const at = offsetOf(cells[i]!);
+      sum ^= page[at]! ^ page[at + HEADER_BYTES]!;
+    }
+    for (let i = 0; i < count; i++) {
+      const page = pages[cells[i]! >>> OFFSET_BITS]!;
+      const start = offsetOf(cells[i]!) + HEADER_BYTES;
+      // The lowest byte of the length: enough for a short record, and within a long one.
+      const length = page[start - HEADER_BYTES + FIELD.length]!;
+      sum ^= page[start + (length >> 1)]! ^ page[start + length - 1]!;
+    }
+    this.touched = sum & 1;
   }
 
   get(cell: number, field: Field): number {

@@ -11,6 +11,7 @@ import { FAILURE_TIMEOUT_MS, type KvSettings, settingsOf } from '../settings.ts'
 import { RECORD, ReplicaStorage, type StorageOwner } from './durable.ts';
 import { type KeyState, merged, UNWRITTEN } from './key-state.ts';
 import type { PeerItem } from './messages.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { RecordView, writeRecord } from './records.ts';
 import { NO_RING, Ring, type RingState, ringState } from './ring.ts';
 import type { Store } from './store.ts';
@@ -40,6 +41,7 @@ export class ReplicaCore implements StorageOwner {
   readonly settings: KvSettings;
   readonly storage: ReplicaStorage;
   readonly store: Store;
+  readonly readAhead: ReadAhead;
   readonly journal: DurableState;
   /** This node's index in `env.nodes`. */
   readonly self: number;
@@ -63,6 +65,7 @@ export class ReplicaCore implements StorageOwner {
     this.settings = settingsOf(env);
     this.storage = new ReplicaStorage(env, this);
     this.store = this.storage.store;
+    this.readAhead = new ReadAhead(this.store);
     this.journal = this.storage.journal;
     this.#events = events;
     this.#lastId = env.random.int(ID_RANGE);
@@ -170,8 +173,10 @@ export class ReplicaCore implements StorageOwner {
 
   mergeRecords(records: Uint8Array, position: number): void {
     const record = this.#record;
-    for (let start = 0; start < records.length; start = record.end)
+    for (let start = 0, prefetchedTo = 0; start < records.length; start = record.end) {
+      if (start >= prefetchedTo) prefetchedTo = this.readAhead.records(records, start);
       this.#mergeRecord(record.at(records, start), position);
+    }
   }
 
   // ---- peers ------------------------------------------------------------------------------------

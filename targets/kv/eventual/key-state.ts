@@ -103,3 +103,18 @@ export function readState(from: Reader): KeyState {
     };
   return { seen, siblings };
 }
+
+/** Like `readState`, but allocates nothing. */
+export function skipState(from: Reader): void {
+  skipVector(from);
+  for (let siblings = from.varint(); siblings > 0; siblings--) {
+    from.varint();
+    from.varint();
+    from.skipBytes();
+    skipVector(from);
+  }
+}
+
+function skipVector(from: Reader): void {
+  for (let nodes = from.varint(); nodes > 0; nodes--) from.varint();
+}

@@ -11,6 +11,8 @@ const LEAF_BITS = 8;
 /** A power of two, much larger than the node count, so that the load is spread evenly. */
 export const PARTITIONS = 1 << PARTITION_BITS;
 export const LEAVES = 1 << LEAF_BITS;
+/** A leaf of this many chains is worth prefetching. */
+const PREFETCH_CHAINS_MIN = 8;
 
 /** A 64-bit digest or sum of digests, in two halves. */
 export interface Sum {
@@ -120,10 +122,26 @@ export class MerkleTree {
   cellsAt(leaf: number): number[] {
     const table = this.#tableOf(leaf);
     const width = table.length / LEAVES;
+    if (width >= PREFETCH_CHAINS_MIN) this.#prefetch(table.subarray(leaf * width, (leaf + 1) * width));
     const all: number[] = [];
     for (let chain = leaf * width; chain < (leaf + 1) * width; chain++)
       for (let cell = table[chain]!; cell !== NO_CELL; cell = this.#cells.get(cell, FIELD.next))
         all.push(cell);
     return all;
+  }
+
+  /** Walks the chains side by side, so that their cache misses overlap. */
+  #prefetch(chains: Int32Array): void {
+    const current: number[] = [];
+    for (let i = 0; i < chains.length; i++) if (chains[i] !== NO_CELL) current.push(chains[i]!);
+    for (let left = current.length; left > 0; ) {
+      this.#cells.prefetch(current, left);
+      let kept = 0;
+      for (let i = 0; i < left; i++) {
+        const next = this.#cells.get(current[i]!, FIELD.next);
+        if (next !== NO_CELL) current[kept++] = next;
+      }
+      left = kept;
+    }
   }
 }

@@ -122,7 +122,10 @@ export class Replica {
   onRequests(client: NodeId, requests: readonly Request[]): void {
     if (!this.core.isRunning) return;
     const requester = { client, via: this.core.self };
-    for (const request of requests) this.#onRequest(requester, request);
+    for (let i = 0, prefetchedTo = 0; i < requests.length; i++) {
+      if (i >= prefetchedTo) prefetchedTo = this.core.readAhead.requests(requests, i);
+      this.#onRequest(requester, requests[i]!);
+    }
   }
 
   /** Only an owner of the key can coordinate a request. */

@@ -41,6 +41,7 @@ export class Store {
   readonly #keyBytes = new KeyBytes();
   /** Counts cell allocations and removals, to invalidate cached lookups. */
   #moves = 0;
+  readonly #prefetched: number[] = [];
 
   /** Memory allocated for keys and values. */
   get bytes(): number {
@@ -89,6 +90,27 @@ export class Store {
   markOnQuorum(key: string): void {
     const cell = this.#find(this.#bytesOf(key));
     if (cell !== NO_CELL) this.#cells.set(cell, FIELD.isOnQuorum, 1);
+  }
+
+  /** Loads the chains of these hashes into the processor's cache, up to the key. Overwrites `hashes`. */
+  prefetch(hashes: number[], count: number): void {
+    const cells = this.#cells;
+    const current = this.#prefetched;
+    for (let i = 0; i < count; i++)
+      current[i] = this.#trees[partitionOfHash(hashes[i]!)]?.chainOf(hashes[i]!) ?? NO_CELL;
+    for (let left = count; left > 0; ) {
+      let kept = 0;
+      for (let i = 0; i < left; i++) {
+        if (current[i] === NO_CELL) continue;
+        current[kept] = current[i]!;
+        hashes[kept++] = hashes[i]!;
+      }
+      left = kept;
+      cells.prefetch(current, left);
+      for (let i = 0; i < left; i++)
+        current[i] =
+          cells.get(current[i]!, FIELD.hash) === hashes[i] ? NO_CELL : cells.get(current[i]!, FIELD.next);
+    }
   }
 
   /** Replaces the key's state with the record. */
