@@ -99,13 +99,13 @@ export class Progress {
 }
 
 /** The fields over which quorums are computed. */
-type ProgressField = 'match' | 'round' | 'lastContactMs';
+export type ProgressField = 'match' | 'round' | 'lastContactMs';
 
 /** The highest value that a majority has reached. Groups are small, so a quadratic scan replaces sorting. */
 export function majorityValue(of: readonly Progress[], field: ProgressField): number {
   let best = Number.NEGATIVE_INFINITY;
-  for (const each of of) {
-    const value = each[field];
+  for (let i = 0; i < of.length; i++) {
+    const value = fieldOf(of[i]!, field);
     if (value > best && 2 * countOf(of, field, value) > of.length) best = value;
   }
   return best;
@@ -113,6 +113,12 @@ export function majorityValue(of: readonly Progress[], field: ProgressField): nu
 
 function countOf(of: readonly Progress[], field: ProgressField, min: number): number {
   let count = 0;
-  for (const each of of) if (each[field] >= min) count++;
+  for (let i = 0; i < of.length; i++) if (fieldOf(of[i]!, field) >= min) count++;
   return count;
+}
+
+/** `progress[field]` would be a megamorphic lookup. */
+function fieldOf(progress: Progress, field: ProgressField): number {
+  if (field === 'match') return progress.match;
+  return field === 'round' ? progress.round : progress.lastContactMs;
 }

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../../src/index.ts';
 import type { RaftCore } from './core.ts';
 import { allMembers } from './members.ts';
-import { majorityValue, Progress } from './progress.ts';
+import { majorityValue, Progress, type ProgressField } from './progress.ts';
 
 export class ProgressTracker {
   /** Whether the next flush must send a heartbeat even without new entries. */
@@ -124,7 +124,7 @@ export class ProgressTracker {
   }
 
   /** The highest value that a majority has reached, in both voter sets if the configuration is joint. */
-  #quorumValue(field: 'match' | 'round' | 'lastContactMs'): number {
+  #quorumValue(field: ProgressField): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const voters of this.#voterSets) lowest = Math.min(lowest, majorityValue(voters, field));
     return lowest;

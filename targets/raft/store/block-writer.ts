@@ -20,7 +20,7 @@ export class BlockWriter {
   add(key: Slice, body: Slice, to: Writer): void {
     if (this.#entries.length + key.length + body.length > this.#blockBytes) this.flush(to);
     this.#entries.u8(key.length).u8(key.length >>> 8);
-    this.#entries.raw(key.bytes, key.start, key.end).raw(body.bytes, body.start, body.end);
+    body.appendTo(key.appendTo(this.#entries));
     this.#ends.varint(this.#entries.length);
     this.#count++;
   }

@@ -78,3 +78,27 @@ it('orders keys with a numeric suffix by their text first', () => {
     }),
   );
 });
+
+it('returns its memory as it empties, and reuses it when it is used as a queue', () => {
+  const map = new ByteMap(1024);
+  const composite = new CompositeKey();
+  const value = slice('x'.repeat(100));
+  let added = 0;
+  const add = (count: number) => {
+    for (let i = 0; i < count; i++) {
+      const next = composite.numberFirst(added++);
+      map.findLast(next);
+      map.insert(next, value);
+    }
+  };
+  add(5000);
+  expect(map.reservedBytes).toBeLessThan(2 * map.bytes);
+  for (let round = 0; round < 100; round++) {
+    map.removeFirst(200);
+    add(200);
+  }
+  const full = map.reservedBytes;
+  expect(full).toBeLessThan(2 * map.bytes);
+  map.removeFirst(map.size);
+  expect(map.reservedBytes).toBeLessThan(full / 2);
+});

@@ -1,17 +1,19 @@
 /**
  * An ordered map from bytes to bytes, implemented as a B+-tree of blocks (Comer, "The Ubiquitous B-Tree",
- * 1979). Ten million entries take a few hundred thousand arrays instead of ten million objects, which keeps
- * garbage collection cheap.
+ * 1979). The entries are in slabs, outside the garbage collector's view, with one object per block.
  *
  * The map has one cursor. A search positions it, and the entry under it can then be read, updated or stepped
  * over. Any update invalidates the cursor.
  */
 import { Block, type BlockOptions } from './block.ts';
+import { Pages } from './pages.ts';
 import { compareBytes, Slice } from './slice.ts';
 
 /** A leaf below `SPARSE_RATIO` merges with the next one if the result stays within `MERGED_RATIO`. */
 const SPARSE_RATIO = 0.25;
 const MERGED_RATIO = 0.75;
+/** A page also holds its index, and the entry that overflows it until the split. */
+const PAGE_RATIO = 1.125;
 
 class Node extends Block {
   parent: Node | null = null;
@@ -25,20 +27,21 @@ class Node extends Block {
 export class ByteMap {
   /** A block splits when it exceeds this size. */
   readonly #blockBytes: number;
-  readonly #options: BlockOptions;
+  #options: BlockOptions;
   #root: Node;
   #last: Node;
   #leaf: Node;
   #slot = 0;
   #size = 0;
+  /** Depends on what `prefetch` read, so that the compiler cannot drop the loads. */
+  touched = 0;
   #bytes = 0;
   readonly #key = new Slice();
   readonly #empty = new Slice();
 
   constructor(blockBytes: number, tail = 0) {
     this.#blockBytes = blockBytes;
-    // Leave headroom: the entry that overflows a block is inserted before the split.
-    this.#options = { typicalBytes: Math.ceil(1.1 * blockBytes), suffixBytes: tail };
+    this.#options = { pages: new Pages(PAGE_RATIO * blockBytes), suffixBytes: tail };
     this.#root = this.#newNode();
     this.#last = this.#root;
     this.#leaf = this.#root;
@@ -58,7 +61,13 @@ export class ByteMap {
     return this.#bytes;
   }
 
+  /** The memory that is reserved for blocks of ordinary size. */
+  get reservedBytes(): number {
+    return this.#options.pages.bytes;
+  }
+
   clear(): void {
+    this.#options = { ...this.#options, pages: new Pages(PAGE_RATIO * this.#blockBytes) };
     this.#root = this.#newNode();
     this.#last = this.#root;
     this.#leaf = this.#root;
@@ -89,6 +98,26 @@ export class ByteMap {
     this.#leaf = last;
     this.#slot = last.count;
     return false;
+  }
+
+  /**
+   * Loads the paths to these keys into the processor's cache, without changing the map. `bounds` holds the
+   * start and end of each key in `bytes`. One search of a large tree is a chain of cache misses.
+   * Taking each step for all keys in a tight loop lets the processor overlap them.
+   */
+  prefetch(bytes: Uint8Array, bounds: Int32Array, count: number): void {
+    const nodes = new Array<Node>(count).fill(this.#root);
+    const slots = new Array<number>(count).fill(0);
+    let sum = 0;
+    for (;;) {
+      for (let i = 0; i < count; i++) sum += nodes[i]!.count;
+      for (let i = 0; i < count; i++) sum += nodes[i]!.touchIndex();
+      for (let i = 0; i < count; i++) slots[i] = nodes[i]!.guess(bytes, bounds[2 * i]!, bounds[2 * i + 1]!);
+      for (let i = 0; i < count; i++) sum += nodes[i]!.touchEntry(slots[i]!);
+      if (nodes[0]!.children === null) break;
+      for (let i = 0; i < count; i++) nodes[i] = nodes[i]!.children![slots[i]!]!;
+    }
+    this.touched = sum;
   }
 
   /** Moves the cursor to the first entry. */
@@ -145,16 +174,15 @@ export class ByteMap {
     if (leaf.size > this.#blockBytes && leaf.count > 1) this.#split(leaf, this.#slot);
   }
 
-  /**
-   * Bulk-loads a block whose keys are greater than all others; see `block.ts` for the format. The map takes
-   * ownership of both arrays.
-   */
-  appendBlock(entries: Uint8Array<ArrayBuffer>, ends: readonly number[]): void {
+  /** Bulk-loads a block whose keys are greater than all others; see `block.ts` for the format. */
+  appendBlock(entries: Slice, ends: readonly number[]): void {
     const node = this.#newNode();
     node.fill(entries, ends);
     const last = this.#last;
-    if (this.#size === 0) this.#root = node;
-    else {
+    if (this.#size === 0) {
+      this.#root.release();
+      this.#root = node;
+    } else {
       this.#link(last, node);
       this.#insertIntoParent(last, node);
     }
@@ -206,8 +234,8 @@ export class ByteMap {
   #split(node: Node, changed: number): void {
     const cut = changed === node.count - 1 ? changed : node.middle();
     const right = this.#newNode();
+    right.reserveFullPage();
     node.moveTo(right, cut);
-    if (cut === changed) right.reserve(node);
     if (node.children === null) this.#link(node, right);
     else {
       right.children = node.children.splice(cut);
@@ -266,6 +294,7 @@ export class ByteMap {
     else leaf.next.previous = leaf.previous;
     this.#removeFromParent(leaf);
     while (this.#root.children?.length === 1) {
+      this.#root.release();
       this.#root = this.#root.children[0]!;
       this.#root.parent = null;
     }
@@ -276,6 +305,7 @@ export class ByteMap {
     const slot = parent.children!.indexOf(node);
     parent.children!.splice(slot, 1);
     parent.remove(slot);
+    node.release();
     if (parent.count === 0) this.#removeFromParent(parent);
   }
 }

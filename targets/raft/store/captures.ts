@@ -71,7 +71,7 @@ export class Captures {
 
   #restoreBlock(reader: RequestReader): void {
     const ends = Array.from({ length: reader.varint() }, () => reader.varint());
-    this.#versions.load(reader.sized(this.#body).toBytes(), ends);
+    this.#versions.load(reader.sized(this.#body), ends);
   }
 
   #restoreChange(reader: RequestReader): void {

@@ -23,9 +23,10 @@ function writeNumber(value: number, to: Writer): Writer {
 
 /** Decodes the number at offset `at`. */
 export function numberAt(bytes: Uint8Array, at: number): number {
-  let value = 0;
-  for (let i = 0; i < NUMBER_BYTES; i++) value = value * 256 + bytes[at + i]!;
-  return value;
+  const high = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
+  const low =
+    ((bytes[at + 3]! << 24) | (bytes[at + 4]! << 16) | (bytes[at + 5]! << 8) | bytes[at + 6]!) >>> 0;
+  return high === 0 ? low : high * TWO_TO_32 + low;
 }
 
 /** Builds keys in a reused buffer. Each result is valid until the next call. */

@@ -9,6 +9,8 @@ export interface StoreConfig {
   readonly blockBytes: number;
   /** Compacted changes are garbage-collected in batches of this size, which saves a lookup for each. */
   readonly sweepChanges: number;
+  /** If more compacted revisions than this await garbage collection, they are not indexed. */
+  readonly backlogRevisions: number;
   /** Target size of one part of a capture. */
   readonly partBytes: number;
   /**
@@ -16,12 +18,16 @@ export interface StoreConfig {
    * would not be much smaller than a full capture.
    */
   readonly changesRatio: number;
+  /** From this many keys, the tree outgrows the processor's caches, and batches prefetch their keys. */
+  readonly prefetchKeys: number;
 }
 
 export const STORE_CONFIG: StoreConfig = {
   retainedRevisions: 10_000,
   blockBytes: 4096,
   sweepChanges: 128,
+  backlogRevisions: 50_000,
   partBytes: 16_384,
   changesRatio: 0.25,
+  prefetchKeys: 32_768,
 };

@@ -65,7 +65,7 @@ export class Feed {
     const exists = this.#versions.reader.findAt(Math.max(revision, since), key, version);
     if (exists && this.#modified(version) !== revision) return;
     to.varint(revision).varint(key.length).raw(key.bytes, key.start, key.end).bool(exists);
-    if (exists) to.varint(version.length).raw(version.bytes, version.start, version.end);
+    if (exists) version.appendTo(to.varint(version.length));
   }
 
   #modified({ bytes, start, end }: Slice): number {

@@ -61,6 +61,19 @@ export class History {
     return this.#past;
   }
 
+  /** The revision of the oldest change that has not been purged; without one, that of the latest change. */
+  get oldest(): number {
+    this.#changes.first();
+    if (!this.#changes.isOnEntry()) return this.#latest;
+    const { bytes, start } = this.#changes.key(this.#key);
+    return numberAt(bytes, start);
+  }
+
+  /** Leaves the changes up to `revision` out of the index. Nothing may read before that revision again. */
+  skipIndexing(revision: number): void {
+    this.#indexed = Math.max(this.#indexed, Math.min(revision, this.#latest));
+  }
+
   /** Indexes about `max` changes, in whole revisions. Returns true if the index is complete. */
   indexSome(max: number): boolean {
     if (this.#indexed === this.#latest) return true;

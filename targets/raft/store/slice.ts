@@ -2,9 +2,17 @@
  * A mutable view of part of a byte array. Keys and versions are read in place, in a command or a block, by
  * repointing a reused slice. This avoids copies and allocations.
  */
+import type { Writer } from '../../../src/index.ts';
 
-/** Up to this length, a loop is faster than `TypedArray.set`. */
-const SHORT_BYTES = 48;
+/** Up to these lengths, a loop over bytes or words is faster than `subarray` and `set`. */
+const BYTE_LOOP_MAX = 48;
+const WORD_LOOP_MAX = 256;
+
+/** Two views of the same memory, with the same offsets. */
+export interface Memory {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+}
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -12,12 +20,24 @@ export class Slice {
   bytes: Uint8Array = NO_BYTES;
   start = 0;
   end = 0;
+  /** A view of `bytes`, if their owner has one. */
+  #view: DataView | null = null;
 
   /** Repoints the slice. */
   set(bytes: Uint8Array, start = 0, end = bytes.length): this {
     this.bytes = bytes;
     this.start = start;
     this.end = end;
+    this.#view = null;
+    return this;
+  }
+
+  /** The same for memory that can be copied by words. */
+  setIn({ bytes, view }: Memory, start: number, end: number): this {
+    this.bytes = bytes;
+    this.start = start;
+    this.end = end;
+    this.#view = view;
     return this;
   }
 
@@ -30,13 +50,24 @@ export class Slice {
     return this.set(bytes, start, end);
   }
 
-  writeTo(bytes: Uint8Array, at: number): void {
-    if (this.length > SHORT_BYTES) {
-      bytes.set(this.bytes.subarray(this.start, this.end), at);
+  writeTo({ bytes, view }: Memory, at: number): void {
+    const { bytes: source, end, length } = this;
+    const words = this.#view;
+    let from = this.start;
+    if (length > (words === null ? BYTE_LOOP_MAX : WORD_LOOP_MAX)) {
+      bytes.set(source.subarray(from, end), at);
       return;
     }
-    const from = this.bytes;
-    for (let i = this.start, to = at; i < this.end; i++, to++) bytes[to] = from[i]!;
+    let to = at;
+    if (words !== null)
+      for (; from + 4 <= end; from += 4, to += 4) view.setInt32(to, words.getInt32(from, true), true);
+    for (; from < end; from++, to++) bytes[to] = source[from]!;
+  }
+
+  /** Writes the bytes without their length. */
+  appendTo(to: Writer): Writer {
+    if (this.#view === null || this.length > WORD_LOOP_MAX) return to.raw(this.bytes, this.start, this.end);
+    return to.rawWords(this.#view, this.start, this.end);
   }
 
   /** Returns a copy of the bytes. */

@@ -10,7 +10,15 @@ import { arbitrary } from './testing/arbitrary.ts';
 import { ReferenceStore } from './testing/reference-store.ts';
 
 /** Small enough to exercise block splits, compaction and multi-part captures. */
-const CONFIG = { retainedRevisions: 12, blockBytes: 80, sweepChanges: 4, partBytes: 100, changesRatio: 100 };
+const CONFIG = {
+  retainedRevisions: 12,
+  blockBytes: 80,
+  sweepChanges: 4,
+  partBytes: 100,
+  changesRatio: 100,
+  backlogRevisions: 2,
+  prefetchKeys: 0,
+};
 
 function partsOf(capture: Capture): Uint8Array[] {
   const parts: Uint8Array[] = [];
@@ -153,7 +161,8 @@ it('matches the reference implementation across captures, restores and compactio
 });
 
 it('rejects the remainder of a malformed batch', () => {
-  const store = new Store();
+  const store = new Store(CONFIG);
+  store.apply(transaction({ do: [{ f: 'put', key: 'b', value: 1 }] }));
   const whole = batch([transaction({ do: [{ f: 'put', key: 'a', value: 1 }] }), compaction(1)]);
   const statuses = splitBatch(store.apply(whole.subarray(0, -1))).map((each) => readResponse(each).status);
   expect(statuses).toEqual(['ok', 'malformed']);

@@ -8,6 +8,7 @@ import { Feed } from './feed.ts';
 import { Leases } from './leases.ts';
 import { Operations } from './operations.ts';
 import { REQUEST, STATUSES, type Status, TransactionAborted } from './protocol.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { RequestReader } from './request-reader.ts';
 import { Slice } from './slice.ts';
 import { Versions } from './versions.ts';
@@ -20,6 +21,7 @@ export class Store implements StateMachine {
   readonly #captures: Captures;
   readonly #conditions: Conditions;
   readonly #operations: Operations;
+  readonly #readAhead: ReadAhead;
   readonly #request = new RequestReader();
   readonly #then = new Slice();
   readonly #else = new Slice();
@@ -34,6 +36,7 @@ export class Store implements StateMachine {
     const merged = { ...STORE_CONFIG, ...config };
     this.#retainedRevisions = merged.retainedRevisions;
     this.#versions = new Versions(merged);
+    this.#readAhead = new ReadAhead(this.#versions, merged.prefetchKeys);
     this.feed = new Feed(this.#versions);
     this.leases = new Leases(this.#versions);
     this.#captures = new Captures(this.#versions, this.feed, merged);
@@ -69,7 +72,8 @@ export class Store implements StateMachine {
     const responses = this.#responses.clear();
     const add = ({ buffer, length }: Writer) => responses.varint(length).raw(buffer, 0, length);
     try {
-      while (batch.remaining > 0) {
+      for (let prefetchedTo = 0; batch.remaining > 0; ) {
+        if (batch.offset >= prefetchedTo) prefetchedTo = this.#readAhead.from(bytes, batch.offset);
         const start = batch.skipBytes();
         add(this.#respondToOne(this.#request.reset(bytes, start, batch.offset), isCommand));
       }

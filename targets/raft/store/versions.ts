@@ -38,6 +38,7 @@ export class Versions {
   /** The number of changes made by the running transaction. */
   #changed = 0;
   readonly #sweepChanges: number;
+  readonly #backlogRevisions: number;
   #sweepsDue = 0;
 
   readonly #version = new Version();
@@ -47,7 +48,8 @@ export class Versions {
   readonly #reader = new Reader(new Uint8Array(0));
   readonly #writer = new Writer();
 
-  constructor({ blockBytes, sweepChanges }: StoreConfig) {
+  constructor({ blockBytes, sweepChanges, backlogRevisions }: StoreConfig) {
+    this.#backlogRevisions = backlogRevisions;
     this.#sweepChanges = sweepChanges;
     this.#live = new ByteMap(blockBytes);
     this.#history = new History(blockBytes);
@@ -79,6 +81,11 @@ export class Versions {
     this.revision = 0;
     this.compacted = 0;
     this.holds.clear();
+  }
+
+  /** See `ByteMap.prefetch`. */
+  prefetch(bytes: Uint8Array, bounds: Int32Array, count: number): void {
+    this.#live.prefetch(bytes, bounds, count);
   }
 
   // ---- writes -----------------------------------------------------------------------------------
@@ -116,7 +123,7 @@ export class Versions {
   }
 
   /** Bulk-loads one block of a capture. Blocks arrive in key order. */
-  load(entries: Uint8Array<ArrayBuffer>, ends: readonly number[]): void {
+  load(entries: Slice, ends: readonly number[]): void {
     const live = this.#live;
     live.appendBlock(entries, ends);
     for (let i = 0; i < ends.length; i++, live.advance()) {
@@ -221,6 +228,8 @@ export class Versions {
   #sweep(): void {
     let newest = this.compacted;
     for (const { revision } of this.holds) newest = Math.min(newest, revision);
+    // After a long hold the purge lags far behind, and a capture would index all that waits for it.
+    if (newest - this.#history.oldest > this.#backlogRevisions) this.#history.skipIndexing(newest);
     this.#history.purge(newest, this.#sweepsDue);
     this.#sweepsDue = 0;
   }

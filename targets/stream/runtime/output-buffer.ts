@@ -31,7 +31,8 @@ export class OutputBuffer {
 
   #positionOf(key: string, hint: OutputHint | undefined): number {
     const keys = this.#keys;
-    if (hint !== undefined && hint.outputAt < keys.length && keys[hint.outputAt] === key) return hint.outputAt;
+    if (hint !== undefined && hint.outputAt < keys.length && keys[hint.outputAt] === key)
+      return hint.outputAt;
     let at = this.#positions.get(key);
     if (at === undefined) {
       at = keys.push(key) - 1;

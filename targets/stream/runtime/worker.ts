@@ -88,7 +88,9 @@ export class Worker {
 
   #newStage(stage: number): Stage {
     const { attempt, job, link, self, placement, send } = this.options;
-    const part = new StagePart(job.stages[stage]!, { onEmit: (event, hint) => this.#emit(stage + 1, event, hint) });
+    const part = new StagePart(job.stages[stage]!, {
+      onEmit: (event, hint) => this.#emit(stage + 1, event, hint),
+    });
     const gate = this.newGate(placement.workers, {
       onEvent: (event) => part.onEvent(event),
       onWatermark: (timeMs) => {
