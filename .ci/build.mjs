@@ -13,7 +13,14 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const CONFIG = 'tsconfig.build.json';
 const BUNDLER = '.ci/bundle.mjs';
-const SETTINGS = [CONFIG, BUNDLER, 'tsconfig.json', 'package.json', 'package-lock.json'];
+const SETTINGS = [
+  CONFIG,
+  BUNDLER,
+  '.ci/bundle-libraries.mjs',
+  'tsconfig.json',
+  'package.json',
+  'package-lock.json',
+];
 const STAMP = '.cache/build-stamp.json';
 const BUILD_INFO = '.cache/build.tsbuildinfo';
 const NOT_COMPILED = /\.test\.ts$|[\\/]testing[\\/]/;

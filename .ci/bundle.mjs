@@ -1,19 +1,21 @@
 /**
  * Bundles `faultline check` with all checkers into `dist/bundle`. Loading its 600 modules one by one takes
  * several times as long as checking a typical history. Everything else stays unbundled, because user modules
- * must share one copy of the SDK with it; src/cli/standalone.ts decides which copy runs.
+ * must share one copy of the SDK with it; src/cli/standalone.ts decides which copy runs. The libraries and
+ * the manifest for `faultline list` go into the same directory.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { bundleLibraries, licencesOf } from './bundle-libraries.mjs';
 
 const ENTRY = 'src/cli/standalone.js';
 const PRELOADED = 'src/catalog/preloaded.js';
 /** Other dynamic imports, such as the remaining commands, are left to load the unbundled files. */
 const BUNDLED_IMPORTS = ['src/cli/parse.js', 'src/cli/check.js'];
-/** The libraries that every check loads. Any other stays external. */
-const LIBRARIES = ['valibot', 'yargs', 'yargs-parser', 'y18n', 'escalade', 'get-caller-file'];
-/** yargs needs these only to lay out its own help, which is never shown; they take long to initialize. */
-const LAYOUT_LIBRARIES = ['cliui', 'string-width'];
+/** Every check loads it. Any other library stays external. */
+const INLINED_LIBRARY = 'valibot';
+const MANIFEST_WRITER = 'src/cli/listing.js';
 
 async function bundle(root) {
   const dist = path.join(root, 'dist');
@@ -21,26 +23,29 @@ async function bundle(root) {
   rmSync(outdir, { recursive: true, force: true });
   if (!existsSync(path.join(dist, ENTRY))) return;
   const { build } = await import('esbuild');
-  await build({
-    entryPoints: [path.join(dist, ENTRY)],
+  const options = {
     absWorkingDir: root,
-    outdir,
     bundle: true,
-    splitting: true,
     format: 'esm',
     platform: 'node',
     target: 'node20',
     minify: true,
     lineLimit: 500,
     logLevel: 'error',
+    metafile: true,
+  };
+  const inputs = await bundleLibraries(build, options);
+  const { metafile } = await build({
+    ...options,
+    entryPoints: [path.join(dist, ENTRY)],
+    outdir,
+    splitting: true,
     plugins: [ownModules(dist)],
   });
-  const licences = LIBRARIES.map((name) => {
-    const directory = path.join(root, 'node_modules', name);
-    const file = readdirSync(directory).find((each) => /^licen[sc]e/i.test(each));
-    return `${name}\n\n${readFileSync(path.join(directory, file), 'utf8')}`;
-  });
-  writeFileSync(path.join(outdir, 'LICENSES.txt'), licences.join('\n\n'));
+  const licences = licencesOf(root, [...inputs, ...Object.keys(metafile.inputs)]);
+  writeFileSync(path.join(outdir, 'LICENSES.txt'), licences);
+  const { writeManifest } = await import(pathToFileURL(path.join(dist, MANIFEST_WRITER)).href);
+  await writeManifest();
 }
 
 function ownModules(dist) {
@@ -49,17 +54,14 @@ function ownModules(dist) {
     name: 'own-modules',
     setup(build) {
       build.onResolve({ filter: /^[^./]/ }, ({ path: name, kind }) => {
-        if (kind === 'entry-point' || LIBRARIES.includes(name.split('/')[0])) return undefined;
-        if (LAYOUT_LIBRARIES.includes(name)) return { path: name, namespace: 'unused' };
+        if (kind === 'entry-point' || name === INLINED_LIBRARY) return undefined;
         return { path: name, external: true, sideEffects: false };
       });
-      build.onLoad({ filter: /./, namespace: 'unused' }, ({ path: name }) => ({
-        contents: `export default () => { throw new Error('${name} is not in the bundle'); };`,
-      }));
       build.onResolve({ filter: /^\./ }, ({ path: specifier, resolveDir, kind }) => {
         const file = path.join(resolveDir, specifier);
         if (nameOf(file).startsWith('../')) return undefined;
-        if (kind === 'dynamic-import' && !BUNDLED_IMPORTS.includes(nameOf(file)))
+        const isLeftOut = kind === 'dynamic-import' && !BUNDLED_IMPORTS.includes(nameOf(file));
+        if (isLeftOut || nameOf(file).startsWith('bundle/'))
           return { path: `../${nameOf(file)}`, external: true };
         // Lets the bundle drop the parts of the SDK that no checker uses.
         return { path: file, sideEffects: false };

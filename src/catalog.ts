@@ -76,6 +76,10 @@ function entries(folder: string): Map<string, string> {
   return found;
 }
 
+function nameInPackage(file: string): string {
+  return file.slice(ROOT.length).replaceAll(path.sep, '/');
+}
+
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
@@ -99,6 +103,14 @@ export class Catalog {
     return [...this.#entries(path.join(ROOT, DIRECTORIES[kind])).keys()];
   }
 
+  /** The files of all bundled plug-ins and planted bugs, relative to the package. Imports none of them. */
+  files(): string[] {
+    const filesIn = (directory: string) => [...this.#entries(directory).values()];
+    const plugins = Object.values(DIRECTORIES).flatMap((directory) => filesIn(path.join(ROOT, directory)));
+    const bugs = plugins.flatMap((file) => filesIn(path.join(path.dirname(file), 'bugs')));
+    return [...plugins, ...bugs].map(nameInPackage);
+  }
+
   /** Finds a plug-in by name or by module path. Throws `BadInputError` with the nearest known name. */
   async find<K extends Exclude<Kind, 'bug'>>(kind: K, name: string): Promise<Found<Kinds[K]>> {
     if (isPath(name)) return this.#fromPath(kind, path.resolve(name));
@@ -106,7 +118,7 @@ export class Catalog {
     const file = known.get(name);
     if (file === undefined)
       throw new BadInputError('unknown-name', unknownName(kind, name, [...known.keys()]));
-    const preloaded = PRELOADED.get(file.slice(ROOT.length).replaceAll(path.sep, '/'));
+    const preloaded = PRELOADED.get(nameInPackage(file));
     const plugin = (preloaded ?? (await importOwn(file)).default) as Kinds[K] | undefined;
     assert(plugin?.name === name, `the default export of ${file} must have the name "${name}"`);
     return {

@@ -4,27 +4,21 @@ import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { describeSettings, settingDefault } from '../core/setting.ts';
 import { EXIT } from '../core/verdict.ts';
 import { listRuns } from '../store/run-list.ts';
 import { labelled, plural, verdictWord } from '../text/format.ts';
 import type { Command } from './command.ts';
 import { runsDirOf } from './inputs.ts';
+import { type Entry, entriesOf } from './listing.ts';
 import type { Terminal } from './terminal.ts';
-
-/** An entry as JSON and as console lines. */
-interface Entry {
-  readonly json: Readonly<Record<string, unknown>> & { readonly name: string; readonly summary?: string };
-  readonly lines: readonly string[];
-}
 
 type Lister = (catalog: Catalog, runsDir: string) => Entry[] | Promise<Entry[]>;
 
 const LISTERS: Readonly<Record<string, Lister>> = {
-  targets: listTargets,
-  workloads: listWorkloads,
-  nemeses: listNemeses,
-  checkers: listCheckers,
+  targets: (catalog) => entriesOf('targets', catalog),
+  workloads: (catalog) => entriesOf('workloads', catalog),
+  nemeses: (catalog) => entriesOf('nemeses', catalog),
+  checkers: (catalog) => entriesOf('checkers', catalog),
   deployments: listDeployments,
   runs: (_, runsDir) => listStored(runsDir),
 };
@@ -57,73 +51,6 @@ function print(kind: string, entries: readonly Entry[], terminal: Terminal): voi
     terminal.out(`  ${paint.in(json.name.padEnd(12), 'cyan')}  ${json.summary ?? ''}`);
     for (const line of lines) terminal.out(`      ${line}`);
   }
-}
-
-async function listTargets(catalog: Catalog): Promise<Entry[]> {
-  return Promise.all(
-    [...catalog.names('target'), ...catalog.names('server')].map(async (name) => {
-      const found = await catalog.target(name);
-      const { summary, nodeCount, clients, settings = {} } = found.plugin;
-      const names = catalog.bugNames(found);
-      const bugs = await Promise.all(names.map(async (bug) => (await catalog.findBug(found, bug)).plugin));
-      const workloads = Object.keys(clients);
-      const lines = [
-        labelled('workloads', workloads.join(', ')),
-        ...Object.entries(settings).map(([key, setting]) =>
-          labelled('setting', `${key} (${settingDefault(key, setting)}): ${setting.doc}`),
-        ),
-        ...bugs.map((bug) =>
-          labelled('bug', `${bug.name} (${bug.caughtBy}, ${bug.seeds} seeds): ${bug.summary}`),
-        ),
-      ];
-      const known = bugs.map(({ name, formerName, summary, caughtBy, seeds, incident }) => ({
-        name,
-        ...(formerName === undefined ? {} : { formerName }),
-        summary,
-        caughtBy,
-        seeds,
-        incident,
-      }));
-      return {
-        json: {
-          name,
-          summary,
-          nodes: nodeCount,
-          workloads,
-          settings: describeSettings(settings),
-          bugs: known,
-        },
-        lines,
-      };
-    }),
-  );
-}
-
-async function listWorkloads(catalog: Catalog): Promise<Entry[]> {
-  const all = await catalog.all('workload');
-  return all.map(({ name, summary, operations }) => ({
-    json: { name, summary, operations },
-    lines: operations.map((each) => labelled(each.f, `${each.takes} → ${each.gives}: ${each.doc}`)),
-  }));
-}
-
-async function listNemeses(catalog: Catalog): Promise<Entry[]> {
-  const all = await catalog.all('nemesis');
-  return all.map(({ name, summary, needs, targets }) => ({
-    json: { name, summary, needs, targets },
-    lines: [
-      labelled('needs', needs.join(', ')),
-      ...Object.entries(targets).map(([word, doc]) => labelled(`target`, `${word}: ${doc}`)),
-    ],
-  }));
-}
-
-async function listCheckers(catalog: Catalog): Promise<Entry[]> {
-  const all = await catalog.all('checker');
-  return all.map(({ name, summary, anomalies }) => ({
-    json: { name, summary, anomalies },
-    lines: Object.entries(anomalies).map(([type, doc]) => labelled('finds', `${type}: ${doc}`)),
-  }));
 }
 
 async function listDeployments(catalog: Catalog): Promise<Entry[]> {

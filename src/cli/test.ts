@@ -17,7 +17,6 @@ import { contextOf } from './context.ts';
 import { HOST_OPTIONS } from './host-options.ts';
 import { recordingOf } from './inputs.ts';
 import type { Options } from './option.ts';
-import { RunMetrics } from './run-metrics.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, scenarioInput, TARGET_OPTIONS } from './scenario-options.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -28,7 +27,8 @@ export const test: Command = async (options, session) => {
   const { terminal } = session;
   const subject = await subjectOf(options, terminal);
   const address = options.text('metrics');
-  const metrics = address === undefined ? null : await RunMetrics.serve(address);
+  const metrics =
+    address === undefined ? null : await (await import('./run-metrics.ts')).RunMetrics.serve(address);
   const { trackRun } = contextOf(session).observer;
   return testSubject(subject, options, session, {
     runStored: (run) => terminal.print(runLines(run, terminal.paint)),

@@ -1,6 +1,8 @@
 /** Records the versions, platform and commit of a run, so that it can be reproduced years later. */
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { promisify } from 'node:util';
 import type { Provenance } from '../core/run-result.ts';
 import { faultlineVersion } from './version.ts';
 
@@ -18,7 +20,7 @@ export async function provenanceOf(startedAt: Date): Promise<Provenance> {
 
 /** Commit of the working directory; null outside of a repository, or without git. */
 async function commit(): Promise<string | null> {
-  // Loading execa is a noticeable part of a short run, so it is skipped where git would fail anyway.
+  // No process is started where git would fail anyway.
   if (process.env.GIT_DIR === undefined && !isInRepository(process.cwd())) return null;
   try {
     const head = await git('rev-parse', 'HEAD');
@@ -33,7 +35,8 @@ function isInRepository(dir: string): boolean {
   return existsSync(path.join(dir, '.git')) || (parent !== dir && isInRepository(parent));
 }
 
+/** Not execa: loading that would be a noticeable part of a short run. */
 async function git(...args: readonly string[]): Promise<string> {
-  const { execa } = await import('execa');
-  return (await execa('git', args, { timeout: GIT_TIMEOUT_MS, stdin: 'ignore' })).stdout;
+  const { stdout } = await promisify(execFile)('git', args, { timeout: GIT_TIMEOUT_MS, maxBuffer: Infinity });
+  return stdout.trimEnd();
 }

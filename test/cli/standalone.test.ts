@@ -8,6 +8,23 @@ import { COMMAND, User } from './user.ts';
 
 const STALE = path.join(import.meta.dirname, '../fixtures/histories/csv/history.csv');
 
+/** The URLs of the ES modules that a command loads. */
+async function loadedBy(args: readonly string[], exitCode: number): Promise<string[]> {
+  const hooks = `import { appendFileSync } from 'node:fs';
+      export const load = (url, context, next) =>
+        (appendFileSync('loaded', url + '\\n'), next(url, context));`;
+  const user = new User({
+    'hooks.mjs': hooks,
+    'register.mjs': "import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);",
+  });
+  const argv = ['--import', './register.mjs', COMMAND, ...args];
+  expect((await execa(process.execPath, argv, { cwd: user.dir, reject: false })).exitCode).toBe(exitCode);
+  return user
+    .read('loaded')
+    .split('\n')
+    .filter((url) => url.startsWith('file:'));
+}
+
 describe('the bundle', () => {
   it('gives the same result and report; --debug runs without it', async () => {
     const user = new User();
@@ -17,20 +34,19 @@ describe('the bundle', () => {
   });
 
   it('loads no module from outside itself', async () => {
-    const hooks = `import { appendFileSync } from 'node:fs';
-      export const load = (url, context, next) =>
-        (appendFileSync('loaded', url + '\\n'), next(url, context));`;
-    const user = new User({
-      'hooks.mjs': hooks,
-      'register.mjs': "import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);",
-    });
-    const argv = ['--import', './register.mjs', COMMAND, 'check', STALE, '--no-report'];
-    expect((await execa(process.execPath, argv, { cwd: user.dir, reject: false })).exitCode).toBe(1);
-    const files = user
-      .read('loaded')
-      .split('\n')
-      .filter((url) => url.startsWith('file:'));
+    const files = await loadedBy(['check', STALE, '--no-report'], 1);
     expect(files.filter((url) => !url.includes('/dist/bundle/'))).toEqual([pathToFileURL(COMMAND).href]);
+  });
+
+  it('holds the libraries of a report', async () => {
+    const files = await loadedBy(['check', STALE, '--debug'], 1);
+    expect(files.filter((url) => /\/bundle\/(yargs|d3-node)\.js$/.test(url))).toHaveLength(2);
+    expect(files.filter((url) => /node_modules\/(yargs|d3)/.test(url))).toEqual([]);
+  });
+
+  it('lets `list` describe the targets without loading one', async () => {
+    const files = await loadedBy(['list', 'targets'], 0);
+    expect(files.filter((url) => /dist\/(targets|workloads|checkers)\//.test(url))).toEqual([]);
   });
 
   it("is not used where a user's module may be loaded", async () => {

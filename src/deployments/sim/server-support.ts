@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
+import { addressOf } from '../../env/node/net/addresses.ts';
 import { parseNodeCommand } from '../../env/node/node-command.ts';
 import { layoutOf, type ServerTarget } from '../../env/server-target.ts';
 
@@ -11,7 +12,10 @@ export function whyNotSimulated(target: ServerTarget): string | undefined {
   const installFolder = from === undefined ? '' : path.resolve(from);
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return `install.from must be a directory, and ${from} is not`;
-  const nodes = layoutOf(target, target.nodeCount).map((node, i) => ({ ...node, host: `10.0.0.${i + 1}` }));
+  const nodes = layoutOf(target, target.nodeCount).map((node, index) => ({
+    ...node,
+    host: addressOf({ index }),
+  }));
   const settings = settingsInForce(target.settings, {});
   for (const node of nodes) {
     const { run, beside = [], prepare = [] } = target.command({ ...node, nodes, settings, installFolder });

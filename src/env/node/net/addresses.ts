@@ -14,7 +14,7 @@ export const MAPPED_PREFIX = '::ffff:';
 const HOSTS_PER_OCTET = 254;
 
 /** 10.0.0.1 for the first machine, 10.0.0.2 for the second, and so on. */
-export function addressOf({ index }: Machine): string {
+export function addressOf({ index }: Pick<Machine, 'index'>): string {
   return `10.0.${Math.floor(index / HOSTS_PER_OCTET)}.${(index % HOSTS_PER_OCTET) + 1}`;
 }
 

@@ -1,0 +1,83 @@
+/**
+ * Bundles the libraries that consist of many ES modules, each into one file in `dist/bundle`, and points the
+ * compiled code at those files. Node takes about a millisecond per module, and d3 alone has more than 500.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+/** yargs needs these only to lay out its own help, which is never shown; they take long to initialize. */
+const unused = (name) => `export default () => { throw new Error('${name} is not in the bundle'); };`;
+
+const LIBRARIES = {
+  yargs: {
+    importer: 'src/cli/parse.js',
+    exports: 'default',
+    replaced: { cliui: unused('cliui'), 'string-width': unused('string-width') },
+  },
+  'd3-node': {
+    importer: 'reports/html/charts/pad.js',
+    exports: 'D3Node',
+    replaced: {
+      // The parts that reports/html/d3-node.d.ts declares.
+      d3: "export * from 'd3-scale'; export * from 'd3-selection'; export * from 'd3-shape';",
+      // Too large to ship twice. It is d3-node's dependency, so it is resolved from there.
+      jsdom: `import { createRequire } from 'node:module';
+        export const { JSDOM } = createRequire(createRequire(import.meta.url).resolve('d3-node'))('jsdom');`,
+    },
+  },
+};
+
+/** Returns the bundled source files. `options` are those of esbuild. */
+export async function bundleLibraries(build, options) {
+  const inputs = [];
+  for (const [name, { importer, exports, replaced }] of Object.entries(LIBRARIES)) {
+    const resolveDir = options.absWorkingDir;
+    const outfile = path.join(resolveDir, 'dist/bundle', `${name}.js`);
+    const stdin = { contents: `export { ${exports} } from '${name}';`, resolveDir };
+    const { metafile } = await build({ ...options, stdin, outfile, plugins: [replacing(replaced)] });
+    inputs.push(...Object.keys(metafile.inputs));
+    redirect(path.join(resolveDir, 'dist', importer), name, outfile);
+  }
+  return inputs;
+}
+
+function replacing(replaced) {
+  return {
+    name: 'replaced-modules',
+    setup(build) {
+      build.onResolve({ filter: /^[^./]/ }, ({ path: name, resolveDir }) =>
+        name in replaced ? { path: name, namespace: 'replaced', pluginData: resolveDir } : undefined,
+      );
+      build.onLoad({ filter: /./, namespace: 'replaced' }, ({ path: name, pluginData }) => ({
+        contents: replaced[name],
+        resolveDir: pluginData,
+      }));
+    },
+  };
+}
+
+/** The compiler is incremental, so the importer may have been redirected by an earlier build. */
+function redirect(importer, name, outfile) {
+  const specifier = `'${path.relative(path.dirname(importer), outfile).split(path.sep).join('/')}'`;
+  const text = readFileSync(importer, 'utf8').replaceAll(`'${name}'`, specifier);
+  if (!text.includes(specifier)) throw new Error(`${importer} no longer imports ${name}`);
+  writeFileSync(importer, text);
+}
+
+/** The licences of the packages that these files belong to. */
+export function licencesOf(root, inputs) {
+  const directories = inputs.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []);
+  return [...new Set(directories)]
+    .sort()
+    .map((each) => {
+      const directory = path.resolve(root, each);
+      const { name, license, author } = JSON.parse(
+        readFileSync(path.join(directory, 'package.json'), 'utf8'),
+      );
+      const file = readdirSync(directory).find((entry) => /^licen[sc]e/i.test(entry));
+      const text =
+        file === undefined ? `${license}, by ${author}\n` : readFileSync(path.join(directory, file));
+      return `${name}\n\n${text}`;
+    })
+    .join('\n\n');
+}

@@ -1,0 +1,121 @@
+/**
+ * What `faultline list` says about the bundled plug-ins. Importing them all takes about a second, so the
+ * build stores the entries in a manifest, which is used as long as the directories hold the same plug-ins.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { Catalog } from '../catalog.ts';
+import { describeSettings, settingDefault } from '../core/setting.ts';
+import { labelled } from '../text/format.ts';
+
+/** An entry as JSON and as console lines. */
+export interface Entry {
+  readonly json: Readonly<Record<string, unknown>> & { readonly name: string; readonly summary?: string };
+  readonly lines: readonly string[];
+}
+
+const LISTERS = {
+  targets: listTargets,
+  workloads: listWorkloads,
+  nemeses: listNemeses,
+  checkers: listCheckers,
+} as const;
+
+/** The kinds whose entries are the same on every machine. */
+export type ListedKind = keyof typeof LISTERS;
+
+interface Manifest {
+  readonly files: readonly string[];
+  readonly entries: Readonly<Record<string, Entry[]>>;
+}
+
+const MANIFEST = new URL('../../bundle/manifest.json.gz', import.meta.url);
+
+export async function entriesOf(kind: ListedKind, catalog: Catalog, file = MANIFEST): Promise<Entry[]> {
+  const manifest = readManifest(file);
+  const isCurrent = manifest?.files.join() === catalog.files().join();
+  return isCurrent ? manifest!.entries[kind]! : LISTERS[kind](catalog);
+}
+
+/** For the build. */
+export async function writeManifest(catalog = new Catalog(), file = MANIFEST): Promise<void> {
+  const entries: Record<string, Entry[]> = {};
+  for (const [kind, list] of Object.entries(LISTERS)) entries[kind] = await list(catalog);
+  writeFileSync(file, gzipSync(JSON.stringify({ files: catalog.files(), entries } satisfies Manifest)));
+}
+
+/** There is none when the sources are run directly. */
+function readManifest(file: URL): Manifest | undefined {
+  try {
+    return JSON.parse(gunzipSync(readFileSync(file)).toString()) as Manifest;
+  } catch {
+    return undefined;
+  }
+}
+
+async function listTargets(catalog: Catalog): Promise<Entry[]> {
+  return Promise.all(
+    [...catalog.names('target'), ...catalog.names('server')].map(async (name) => {
+      const found = await catalog.target(name);
+      const { summary, nodeCount, clients, settings = {} } = found.plugin;
+      const names = catalog.bugNames(found);
+      const bugs = await Promise.all(names.map(async (bug) => (await catalog.findBug(found, bug)).plugin));
+      const workloads = Object.keys(clients);
+      const lines = [
+        labelled('workloads', workloads.join(', ')),
+        ...Object.entries(settings).map(([key, setting]) =>
+          labelled('setting', `${key} (${settingDefault(key, setting)}): ${setting.doc}`),
+        ),
+        ...bugs.map((bug) =>
+          labelled('bug', `${bug.name} (${bug.caughtBy}, ${bug.seeds} seeds): ${bug.summary}`),
+        ),
+      ];
+      const known = bugs.map(({ name, formerName, summary, caughtBy, seeds, incident }) => ({
+        name,
+        ...(formerName === undefined ? {} : { formerName }),
+        summary,
+        caughtBy,
+        seeds,
+        incident,
+      }));
+      return {
+        json: {
+          name,
+          summary,
+          nodes: nodeCount,
+          workloads,
+          settings: describeSettings(settings),
+          bugs: known,
+        },
+        lines,
+      };
+    }),
+  );
+}
+
+async function listWorkloads(catalog: Catalog): Promise<Entry[]> {
+  const all = await catalog.all('workload');
+  return all.map(({ name, summary, operations }) => ({
+    json: { name, summary, operations },
+    lines: operations.map((each) => labelled(each.f, `${each.takes} → ${each.gives}: ${each.doc}`)),
+  }));
+}
+
+async function listNemeses(catalog: Catalog): Promise<Entry[]> {
+  const all = await catalog.all('nemesis');
+  return all.map(({ name, summary, needs, targets }) => ({
+    json: { name, summary, needs, targets },
+    lines: [
+      labelled('needs', needs.join(', ')),
+      ...Object.entries(targets).map(([word, doc]) => labelled(`target`, `${word}: ${doc}`)),
+    ],
+  }));
+}
+
+async function listCheckers(catalog: Catalog): Promise<Entry[]> {
+  const all = await catalog.all('checker');
+  return all.map(({ name, summary, anomalies }) => ({
+    json: { name, summary, anomalies },
+    lines: Object.entries(anomalies).map(([type, doc]) => labelled('finds', `${type}: ${doc}`)),
+  }));
+}
