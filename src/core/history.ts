@@ -8,6 +8,7 @@ import { Interner } from './interner.ts';
 import type { Key, Op, OpType, ProcessId } from './op.ts';
 import { PollPacker } from './packed-polls.ts';
 import { type PackedTxns, TxnPacker } from './packed-txns.ts';
+import { ProcessTable } from './process-table.ts';
 
 /** What `append` takes: an operation without its index. */
 export type NewOp = Omit<Op, 'index'>;
@@ -19,6 +20,12 @@ export const TYPE = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
 export const NEMESIS_PROCESS = -1;
 /** No completion, no key, no error, in the columns that hold indices. */
 export const NONE = -1;
+
+/** The code of a process in the `process` column. */
+export function processNumber(process: ProcessId): number {
+  // Comparing a number with a string would be a call into the runtime.
+  return typeof process === 'string' && process === 'nemesis' ? NEMESIS_PROCESS : process;
+}
 
 type Column = Uint8Array | Int32Array | Float64Array;
 
@@ -40,7 +47,7 @@ export class History {
   #timeNs = new Float64Array(256);
   #packedAt = new Int32Array(256);
   #polledAt = new Int32Array(256);
-  /** Undefined if the value is packed. */
+  /** Undefined if the value is packed; it ends with the last one that is not. */
   readonly #values: unknown[] = [];
   readonly #packer = new TxnPacker();
   readonly #polls = new PollPacker();
@@ -48,8 +55,8 @@ export class History {
   readonly #keys = new Interner<Key>();
   readonly #errors = new Interner<string>();
   readonly #nodes = new Interner<string>();
-  /** The pending invocation of each process, or `NONE`: deleting entries would make the map rehash. */
-  readonly #open = new Map<number, number>();
+  /** The pending invocation of each process, or `NONE`. */
+  readonly #open = new ProcessTable(NONE);
 
   static of(ops: Iterable<NewOp>): History {
     const history = new History();
@@ -65,8 +72,8 @@ export class History {
   append(op: NewOp): number {
     const index = this.#length;
     if (index === this.#type.length) this.#grow();
-    const process = op.process === 'nemesis' ? NEMESIS_PROCESS : op.process;
-    this.#type[index] = TYPE[op.type];
+    const process = processNumber(op.process);
+    this.#type[index] = op.type === 'invoke' ? TYPE.invoke : op.type === 'ok' ? TYPE.ok : TYPE[op.type];
     this.#process[index] = process;
     this.#f[index] = this.#fs.code(op.f);
     this.#key[index] = op.key === undefined ? NONE : this.#keys.code(op.key);
@@ -77,14 +84,19 @@ export class History {
     this.#packedAt[index] = packedAt;
     const polledAt = packedAt === NONE ? this.#polls.pack(op.value) : NONE;
     this.#polledAt[index] = polledAt;
-    this.#values.push(packedAt === NONE && polledAt === NONE ? op.value : undefined);
+    if (packedAt === NONE && polledAt === NONE) this.#keep(index, op.value);
     this.#pairUp(index, process, op);
     this.#length = index + 1;
     return index;
   }
 
+  #keep(index: number, value: unknown): void {
+    while (this.#values.length < index) this.#values.push(undefined);
+    this.#values[index] = value;
+  }
+
   #pairUp(index: number, process: number, op: NewOp): void {
-    const open = this.#open.get(process) ?? NONE;
+    const open = this.#open.get(process);
     this.#pair[index] = NONE;
     if (op.type === 'invoke') {
       if (open !== NONE)

@@ -58,6 +58,37 @@ it('reads what the general reader reads, in chunks of any size', () => {
   );
 });
 
+it('reads maps whose keys differ from those of the map before', () => {
+  const extra = fc.subarray([
+    ':key 1',
+    ':keys 2',
+    ':ke 3',
+    ':node"n1"',
+    ':node "n2"',
+    ':error :e',
+    ':f :read',
+  ]);
+  const blank = fc.constantFrom(' ', ', ', ',', '\n        ');
+  const map = fc.tuple(
+    extra.chain((more) => {
+      const fields = [':type :invoke', ':f :write', ':value 1', ...more];
+      return fc.shuffledSubarray(fields, { minLength: fields.length });
+    }),
+    blank,
+    fc.constantFrom('}', ' }'),
+  );
+  fc.assert(
+    fc.property(fc.array(map, { minLength: 2, maxLength: 4 }), (maps) => {
+      const lines = [...maps, ...maps].map(
+        ([fields, gap, end], i) => `{${[`:process ${i}`, ...fields].join(gap)}${end}\n`,
+      );
+      const general = lines.map((line) => line.replace('{', '{#_0 '));
+      expect(outcome(lines.join(''), 4096)).toEqual(outcome(general.join(''), 4096));
+    }),
+    { numRuns: cases(300) },
+  );
+});
+
 it('reads a transaction that is larger than its buffer', () => {
   const list = Array.from({ length: 20_000 }, (_, i) => i);
   const line = (type: string, read: string) =>

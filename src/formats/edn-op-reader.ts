@@ -29,6 +29,7 @@ const STOP = 127;
 /** Every integer with this many digits is exact. */
 const DIGITS_MAX = 15;
 const DEPTH_MAX = 8;
+const OP_CHARS_USUAL = 4096;
 const NAME_SLOTS = 1024;
 /** V8 copies a slice up to this length; a longer one would keep the whole window alive. */
 const COPIED_CHARS_MAX = 12;
@@ -44,6 +45,9 @@ const CLASSES = new Uint8Array(256).map((_, code) => {
 
 const FIELDS = ['index', 'type', 'process', 'f', 'value', 'time', 'key', 'error', 'node'] as const;
 const [PROCESS, F, VALUE] = [2, 3, 4];
+const END_OF_MAP = FIELDS.length;
+const KEY_BYTES_MAX = 12;
+const KEY_WORDS = 8;
 const TAG = Buffer.from('#jepsen.history.Op');
 
 export class EdnOpReader {
@@ -51,6 +55,12 @@ export class EdnOpReader {
   /** The text that `#bytes` holds. */
   #text = '';
   #bytes = Buffer.of(STOP);
+  #view = new DataView(this.#bytes.buffer, 0, 0);
+  /**
+   * For each position in a map, the key that was last seen there: three words of its text, each with its
+   * mask, then its length and its index in `FIELDS`.
+   */
+  readonly #keys = new Int32Array((FIELDS.length + 1) * KEY_WORDS).fill(-1);
   #at = 0;
   /**
    * Recent names by hash, with their bytes packed into numbers for comparison, and their place in `FIELDS`.
@@ -68,9 +78,14 @@ export class EdnOpReader {
     this.#window = window;
   }
 
-  /** Passes the next operation to the sink and advances the window; or returns false and does neither. */
+  /** Passes the next operation to the sink and advances the window; or returns false and consumes nothing. */
   readInto(sink: RecordSink): boolean {
-    const op = this.#read(sink.takesTxnBuffers);
+    const window = this.#window;
+    const mayPack = sink.takesTxnBuffers;
+    let op = this.#read(mayPack);
+    // The end of the window has probably cut the operation.
+    if (op === undefined && window.text.length - window.at < OP_CHARS_USUAL && window.more())
+      op = this.#read(mayPack);
     if (op !== undefined) sink.addStandard(op);
     return op !== undefined;
   }
@@ -82,18 +97,16 @@ export class EdnOpReader {
     let at = window.at;
     while (CLASSES[bytes[at]!] === BLANK) at++;
     const start = at;
-    if (bytes[at] === TAG[0] && TAG.every((code, i) => bytes[start + i] === code)) at += TAG.length;
+    if (bytes[at] !== OPEN_MAP && isTag(bytes, at)) at += TAG.length;
     if (bytes[at++] !== OPEN_MAP) return undefined;
     const fields = this.#fields;
     for (let i = 0; i < fields.length; i++) fields[i] = undefined;
-    for (;;) {
-      while (CLASSES[bytes[at]!] === BLANK) at++;
-      if (bytes[at] === CLOSE_MAP) break;
-      if (bytes[at] !== COLON || this.#keyword(bytes, at + 1) === undefined || this.#slot < 0)
-        return undefined;
-      const field = this.#fieldOf[this.#slot]!;
-      if (field < 0 || fields[field] !== undefined) return undefined;
+    for (let position = 0; bytes[at] !== CLOSE_MAP; position++) {
+      let field = this.#expectedField(at, position);
+      if (field < 0) field = this.#field(bytes, at, position);
       at = this.#at;
+      if (field === END_OF_MAP) break;
+      if (field < 0 || fields[field] !== undefined) return undefined;
       while (CLASSES[bytes[at]!] === BLANK) at++;
       const isPacked = field === VALUE && mayPack && fields[F] === 'txn' && this.#readTxn(bytes, at);
       const value = isPacked ? this.#txn : this.#value(bytes, at, 0);
@@ -118,9 +131,50 @@ export class EdnOpReader {
     };
   }
 
+  /**
+   * Consecutive operations have the same fields in the same order, so the text between two values, such as
+   * `, :type `, is compared with that of the previous map. Sets `#at` to its end; -1 if it differs.
+   */
+  #expectedField(at: number, position: number): number {
+    const view = this.#view;
+    const keys = this.#keys;
+    const key = position * KEY_WORDS;
+    const difference =
+      ((view.getInt32(at, true) ^ keys[key]!) & keys[key + 1]!) |
+      ((view.getInt32(at + 4, true) ^ keys[key + 2]!) & keys[key + 3]!) |
+      ((view.getInt32(at + 8, true) ^ keys[key + 4]!) & keys[key + 5]!);
+    this.#at = at + keys[key + 6]!;
+    return difference === 0 ? keys[key + 7]! : -1;
+  }
+
+  /** The index in `FIELDS` of the next key, with `#at` set to its end; `END_OF_MAP`; or -1 to give up. */
+  #field(bytes: Buffer, from: number, position: number): number {
+    let at = from;
+    while (CLASSES[bytes[at]!] === BLANK) at++;
+    this.#at = at;
+    if (bytes[at] === CLOSE_MAP) return END_OF_MAP;
+    if (bytes[at] !== COLON || this.#keyword(bytes, at + 1) === undefined || this.#slot < 0) return -1;
+    const field = this.#fieldOf[this.#slot]!;
+    // With the blank that ends it, or it would match the start of a longer key.
+    const length = this.#at + 1 - from;
+    if (length > KEY_BYTES_MAX || CLASSES[bytes[this.#at]!] !== BLANK) return field;
+    const key = position * KEY_WORDS;
+    for (let word = 0; word < KEY_BYTES_MAX / 4; word++) {
+      const count = length - 4 * word;
+      this.#keys[key + 2 * word] = this.#view.getInt32(from + 4 * word, true);
+      this.#keys[key + 2 * word + 1] = count >= 4 ? -1 : (1 << (8 * Math.max(0, count))) - 1;
+    }
+    this.#keys[key + 6] = length;
+    this.#keys[key + 7] = field;
+    return field;
+  }
+
   /** One byte per character, so that offsets are those of the text. */
   #load(text: string): void {
-    if (this.#bytes.length <= text.length) this.#bytes = Buffer.allocUnsafeSlow(2 * text.length + 1);
+    if (this.#bytes.length < text.length + KEY_BYTES_MAX) {
+      this.#bytes = Buffer.allocUnsafeSlow(2 * text.length + KEY_BYTES_MAX);
+      this.#view = new DataView(this.#bytes.buffer);
+    }
     const isAscii = Buffer.byteLength(text) === text.length;
     this.#bytes.write(isAscii ? text : text.replace(/[\u0080-\uffff]/g, '\x7F'), 'latin1');
     this.#bytes[text.length] = STOP;
@@ -145,9 +199,12 @@ export class EdnOpReader {
 
   #natural(bytes: Buffer, from: number): number | undefined {
     let at = from;
-    let number = 0;
-    for (let digit = bytes[at]! - ZERO; digit >>> 0 < 10; digit = bytes[++at]! - ZERO)
-      number = number * 10 + digit;
+    let digit = bytes[at]! - ZERO;
+    // Nine digits need no floating point.
+    let small = 0;
+    for (; digit >>> 0 < 10 && at - from < 9; digit = bytes[++at]! - ZERO) small = (small * 10 + digit) | 0;
+    let number = small;
+    for (; digit >>> 0 < 10; digit = bytes[++at]! - ZERO) number = number * 10 + digit;
     const digits = at - from;
     if (digits === 0 || digits > DIGITS_MAX || !endsToken(bytes[at]!)) return undefined;
     this.#at = at;
@@ -262,6 +319,11 @@ function readWord(bytes: Buffer, from: number, words: Int32Array, index: number)
   words[index] = number;
   const digits = at - from;
   return digits === 1 || (digits > 1 && digits <= 9 && bytes[from] !== ZERO) ? at : -1;
+}
+
+function isTag(bytes: Buffer, at: number): boolean {
+  for (let i = 0; i < TAG.length; i++) if (bytes[at + i] !== TAG[i]) return false;
+  return true;
 }
 
 function isNil(bytes: Buffer, at: number): boolean {

@@ -7,9 +7,9 @@ import type { History } from '../core/history.ts';
 import type { Op, ProcessId } from '../core/op.ts';
 import { HistoryBuilder } from '../store/history-builder.ts';
 import {
-  keyFields,
+  keyField,
   nameField,
-  nodeFields,
+  nodeField,
   type ParsedOp,
   processField,
   timeField,
@@ -70,8 +70,8 @@ export class Intake {
     const value = Array.isArray(given) && (fields.f ?? 'txn') === 'txn' ? withFullReads(given) : given;
     const f = nameField(fields.f ?? this.#impliedName(type, process, value));
     const timeNs = this.#timeOf(fields.time);
-    const { key } = keyFields(fields.key ?? this.#impliedKey(type, process));
-    const { node } = nodeFields(fields.node);
+    const key = keyField(fields.key ?? this.#impliedKey(type, process));
+    const node = nodeField(fields.node);
     // Absent fields are undefined: spreading them in would cost as much as parsing the line.
     const op = {
       index: undefined,
@@ -84,7 +84,7 @@ export class Intake {
       error: errorOf(fields.error),
       node,
     } as ParsedOp;
-    if (process === 'nemesis') this.#addFault(op);
+    if (typeof process !== 'number') this.#addFault(op);
     else this.#builder.add(this.#tuples.seen(op, this.#builder));
   }
 

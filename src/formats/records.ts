@@ -141,7 +141,8 @@ export class Records implements RecordSink {
     if (fields.process === undefined && this.#shape !== undefined && !this.#processes.areAbsent)
       throw missingField('process', 'a number or a name', record ?? fields);
     const process = this.#processes.idOf(fields.process, type);
-    const f = process === 'nemesis' ? faultName(fields.f) : functionOf(fields.f);
+    const isClient = typeof process === 'number';
+    const f = isClient ? functionOf(fields.f) : faultName(fields.f);
     const event: Event = {
       type,
       process,
@@ -153,7 +154,7 @@ export class Records implements RecordSink {
       time: this.#timeOf(fields.time),
       isFinal: record?.['final?'] === true || this.#isFinalPhase,
     };
-    if (process !== 'nemesis') this.#inspect(event, fields, record);
+    if (isClient) this.#inspect(event, fields, record);
     if (this.#options.order === 'times') {
       event.line = this.#options.line();
       this.#unsorted.push(event);
@@ -203,7 +204,8 @@ export class Records implements RecordSink {
 
   #addInLineOrder(event: Event): void {
     const { type, process, time } = event;
-    if (this.#shape === 'completions' && process !== 'nemesis') {
+    const isClient = typeof process === 'number';
+    if (this.#shape === 'completions' && isClient) {
       // Without invocations, times order nothing.
       const own = this.#processes.areAbsent ? this.#processes.fresh() : process;
       const whole = { ...event, process: own, time: Number.NaN };
@@ -212,8 +214,8 @@ export class Records implements RecordSink {
       return;
     }
     if (this.#hasTimes) {
-      if (process !== 'nemesis') this.#order.addClientEvent(process, type !== 'invoke', time);
-      event.time = this.#order.monotonic(time, process !== 'nemesis' && type !== 'invoke');
+      if (isClient) this.#order.addClientEvent(process, type !== 'invoke', time);
+      event.time = this.#order.monotonic(time, isClient && type !== 'invoke');
     }
     this.#accept(event);
   }

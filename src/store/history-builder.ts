@@ -2,8 +2,9 @@
  * Builds a history, validating each operation against the preceding ones. Every input format goes through it.
  * It is strict, because a verdict on a misread history is worse than none.
  */
-import { History } from '../core/history.ts';
+import { History, NEMESIS_PROCESS, processNumber } from '../core/history.ts';
 import type { OpType, ProcessId } from '../core/op.ts';
+import { ProcessTable } from '../core/process-table.ts';
 import { LineError } from './line-error.ts';
 import type { ParsedOp } from './op-parser.ts';
 
@@ -14,26 +15,27 @@ const CRASHED = -2;
 export class HistoryBuilder {
   readonly history = new History();
   /** The state of each process: the index of its pending invocation, `IDLE` or `CRASHED`. */
-  readonly #states = new Map<ProcessId, number>();
+  readonly #states = new ProcessTable(IDLE);
   #lastIndex = -1;
   #lastTimeNs = 0;
 
   /** Index of the process's pending invocation, if any. */
   underWay(process: ProcessId): number | undefined {
-    const at = this.#states.get(process);
-    return at === undefined || at < 0 ? undefined : at;
+    const at = this.#states.get(processNumber(process));
+    return at < 0 ? undefined : at;
   }
 
   add(op: ParsedOp): void {
-    const at = this.#states.get(op.process) ?? IDLE;
+    const process = processNumber(op.process);
+    const at = this.#states.get(process);
     const type = typeOf(op, at);
     this.#checkOrder(op);
     if (type === 'invoke') {
       this.#checkInvocation(op, at);
-      this.#states.set(op.process, this.history.length);
+      this.#states.set(process, this.history.length);
     } else {
       this.#checkCompletion(op, at);
-      this.#states.set(op.process, type === 'info' && op.process !== 'nemesis' ? CRASHED : IDLE);
+      this.#states.set(process, type === 'info' && process !== NEMESIS_PROCESS ? CRASHED : IDLE);
     }
     this.history.append(type === op.type ? op : { ...op, type });
   }
@@ -74,5 +76,5 @@ export class HistoryBuilder {
 
 /** Other tools record the start of a fault as `info` too. */
 function typeOf({ process, type }: ParsedOp, at: number): OpType {
-  return process === 'nemesis' && type === 'info' && at < 0 ? 'invoke' : type;
+  return type === 'info' && process === 'nemesis' && at < 0 ? 'invoke' : type;
 }

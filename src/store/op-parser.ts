@@ -25,6 +25,8 @@ export function parseOpLine(text: string): ParsedOp {
 /** Converts a record that has the field names of the JSON Lines format. */
 export function opOf(fields: OpFields): ParsedOp {
   const { error } = fields;
+  const key = keyField(fields.key);
+  const node = nodeField(fields.node);
   return {
     index: indexField(fields.index),
     type: typeField(fields.type),
@@ -32,9 +34,9 @@ export function opOf(fields: OpFields): ParsedOp {
     f: nameField(fields.f),
     value: fields.value ?? null,
     timeNs: timeField(fields.time),
-    ...keyFields(fields.key),
+    ...(key === undefined ? {} : { key }),
     ...(error === undefined || error === null ? {} : { error: errorField(error) }),
-    ...nodeFields(fields.node),
+    ...(node === undefined ? {} : { node }),
   };
 }
 
@@ -65,7 +67,8 @@ export function typeField(type: unknown): OpType {
 }
 
 export function processField(process: unknown): ProcessId {
-  return process === 'nemesis' ? process : countField('process', process, PROCESS_MAX, ' or "nemesis"');
+  if (typeof process === 'string' && process === 'nemesis') return process;
+  return countField('process', process, PROCESS_MAX, ' or "nemesis"');
 }
 
 function countField(name: string, value: unknown, max: number, or = ''): number {
@@ -88,15 +91,15 @@ export function timeField(time: unknown): number {
   throw wrong('time', time, 'nanoseconds since the run began');
 }
 
-export function keyFields(key: unknown): { readonly key?: Key } {
-  if (key === undefined || key === null) return {};
-  if (typeof key === 'string' || typeof key === 'number') return { key };
+export function keyField(key: unknown): Key | undefined {
+  if (key === undefined || key === null) return undefined;
+  if (typeof key === 'string' || typeof key === 'number') return key;
   throw wrong('key', key, 'a string or a number');
 }
 
 /** Other tools use this field freely, so anything but a name is ignored. */
-export function nodeFields(node: unknown): { readonly node?: string } {
-  return typeof node === 'string' ? { node } : {};
+export function nodeField(node: unknown): string | undefined {
+  return typeof node === 'string' ? node : undefined;
 }
 
 function errorField(error: unknown): string {
