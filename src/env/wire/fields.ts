@@ -82,16 +82,15 @@ export function list<T>(item: Codec<T>): Codec<readonly T[]> {
 
 type Fields<T> = { readonly [Name in keyof T]: Codec<T[Name]> };
 
-const FIELDS_OF = new WeakMap<object, Fields<object>>();
+/** Under this key, the codec of a record has its fields. */
+const FIELDS = Symbol('fields');
 
 /**
  * Fields are encoded in the order given, without names. Each record gets its own generated code, built only
  * from these names, because a shared loop would do a hash lookup per field.
  */
 export function record<T extends object>(fields: Fields<T>): Codec<T> {
-  const codec = generated(fields);
-  FIELDS_OF.set(codec, fields);
-  return codec;
+  return Object.assign(generated(fields), { [FIELDS]: fields });
 }
 
 /** With `kind`, decoded records have that field too, although it is not encoded. */
@@ -128,8 +127,11 @@ export function union<T extends { readonly kind: string }>(kinds: Kinds<T>): Cod
 }
 
 /** A record is generated again, because adding a field to a finished object takes a second allocation. */
-function withKind(codec: Codec<object>, kind: string): Codec<object> {
-  const fields = FIELDS_OF.get(codec);
+function withKind(
+  codec: Codec<object> & { readonly [FIELDS]?: Fields<object> },
+  kind: string,
+): Codec<object> {
+  const fields = codec[FIELDS];
   if (fields !== undefined) return generated(fields, kind);
   return {
     encode: (value, to) => codec.encode(value, to),
