@@ -34,14 +34,22 @@ install_browser() {
   echo '!!! NO CHROMIUM: pages are NOT TESTED in a browser'
 }
 
-# Debian has no MongoDB. The prefix goes last in PATH, so that its libraries' tools shadow nothing.
-install_mongodb() {
-  local prefix=$PWD/.cache/mongodb
+# install_from_conda PROGRAM PACKAGE USE, for programs that Debian lacks or links dynamically. The prefix goes last
+# in PATH, so that its libraries' tools shadow nothing.
+install_from_conda() {
+  local prefix=$PWD/.cache/$2
   export PATH=$PATH:$prefix/bin
-  if command -v mongod >/dev/null; then return; fi
+  if command -v "$1" >/dev/null; then return; fi
   if command -v micromamba >/dev/null &&
-    micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge mongodb >/dev/null; then return; fi
-  echo '!!! NO MONGOD, and micromamba did not install it: the mongodb target is NOT TESTED'
+    micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "$2" >/dev/null; then return; fi
+  echo "!!! NO $1, and micromamba did not install it: $3 is NOT TESTED"
+}
+
+install_nightly_programs() {
+  install_from_conda prometheus prometheus "the clusters' monitoring"
+  install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'
+  if command -v etcd >/dev/null || { can_install && install_packages etcd-server; }; then return; fi
+  echo '!!! NO ETCD: the operator on a real API server is NOT TESTED'
 }
 
 # The plug-in of the docker command is used where it exists. Debian 12 has only Compose 1, which is too old.

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePorts } from '../bench/shared/free-ports.ts';
-import type { ClusterFile } from '../src/host/operate.ts';
+import type { ClusterFile } from '../src/host/cluster-file.ts';
 import type { Settings } from '../src/index.ts';
 
 const HOST = path.resolve('dist/src/host.js');

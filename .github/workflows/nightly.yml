@@ -24,10 +24,12 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      # .ci/run installs MongoDB with it.
+      # .ci/run installs MongoDB and the Kubernetes control plane with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      # The tests pull no images.
+      - run: SYSTEM=raft docker compose --file docker/cluster/compose.yaml pull prometheus grafana
       # Runs `npm run test:all`. Without root, the tests of namespaces and third-party servers would be skipped.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all
       - uses: actions/upload-artifact@v7

@@ -63,6 +63,13 @@ services:
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_AUTH_ANONYMOUS_ORG_ROLE: Admin
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/faultline.json
+      # Grafana contacts nothing but Prometheus.
+      GF_ANALYTICS_REPORTING_ENABLED: 'false'
+      GF_ANALYTICS_CHECK_FOR_UPDATES: 'false'
+      GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: 'false'
+      GF_PLUGINS_PREINSTALL_DISABLED: 'true'
+      GF_PLUGINS_PUBLIC_KEY_RETRIEVAL_DISABLED: 'true'
+      GF_NEWS_NEWS_FEED_ENABLED: 'false'
     volumes:
       - ./grafana/datasource.yaml:/etc/grafana/provisioning/datasources/faultline.yaml:ro
       - ./grafana/folder.yaml:/etc/grafana/provisioning/dashboards/faultline.yaml:ro

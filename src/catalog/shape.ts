@@ -47,6 +47,7 @@ const TARGET_FIELDS = pluginFields(
     failpoints: v.optional(object),
     survivesLostDisks: v.optional(v.boolean()),
     operator: v.optional(fn),
+    isReady: v.optional(fn),
     gateway: v.optional(fn),
     settings: v.optional(object),
   } satisfies Record<keyof Target, v.GenericSchema>,

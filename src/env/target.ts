@@ -76,10 +76,12 @@ export interface Target<M = any> {
   /** A minority of the nodes may restart with an empty disk without losing acknowledged data. */
   readonly survivesLostDisks?: boolean;
   /**
-   * Administrative commands for a real cluster (see `host/operate.ts`); the value is the argument list. It
-   * throws `BadInputError` with a message for the operator.
+   * The command-line client of a real cluster (see `host/operate.ts`); the value is the argument list. It
+   * throws `BadInputError` with a message for the user.
    */
   readonly operator?: ClientFactory<M>;
+  /** Whether a real node with this `role` and `status()` can serve requests, for its `/ready` endpoint. */
+  readonly isReady?: (status: Readonly<Record<string, unknown>>) => boolean;
   /** An HTTP gateway to a real cluster; see `host/gateway.ts`. */
   readonly gateway?: GatewayFactory<M>;
   /** Tunables; nodes and clients read their values from `Env.settings`. */

@@ -1,27 +1,17 @@
 /**
- * The entry point of a gateway: `node gateway.js CLUSTER PORT` serves a running cluster over HTTP, on
- * loopback only. CLUSTER is a JSON `ClusterFile`; see `operate.ts`.
+ * The entry point of a gateway: `node gateway.js CLUSTER PORT [HOST]` serves a running cluster over HTTP. It
+ * has no authentication, so it listens on loopback by default.
  */
 
-import { readFile } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { importOwn } from '../catalog/module.ts';
 import { FaultlineError, messageOf } from '../core/errors.ts';
-import { withSettingAliases } from '../core/setting.ts';
 import type { Gateway, HttpRequest, HttpResponse } from '../env/http.ts';
 import { RealEnv } from '../env/real/real-env.ts';
-import type { Target } from '../env/target.ts';
-import type { ClusterFile } from './operate.ts';
+import { homeNode, loadCluster } from './cluster-file.ts';
+import { exitWith } from './exit.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const BODY_BYTES_MAX = 8 << 20;
-
-function end(error: unknown): never {
-  process.stderr.write(`${messageOf(error)}\n`);
-  process.exit(1);
-}
 
 async function bodyOf(request: IncomingMessage): Promise<string> {
   const parts: Buffer[] = [];
@@ -57,23 +47,21 @@ function responseFor(response: ServerResponse): HttpResponse {
   };
 }
 
-async function main([file, port]: readonly string[]): Promise<void> {
-  if (file === undefined || port === undefined)
-    throw new FaultlineError('bad-argument', 'usage: gateway.js CLUSTER.json PORT');
-  const cluster = JSON.parse(await readFile(file, 'utf8')) as ClusterFile;
-  const target = (await importOwn(resolve(ROOT, cluster.targetPath))).default as Target<unknown>;
+async function main([source, port, host = '127.0.0.1']: readonly string[]): Promise<void> {
+  if (source === undefined || port === undefined)
+    throw new FaultlineError('bad-argument', 'usage: gateway.js CLUSTER.json PORT [HOST]');
+  const { cluster, target } = await loadCluster(source);
   if (target.gateway === undefined)
     throw new FaultlineError('not-supported', `${target.name} has no gateway for HTTP`);
   const env = new RealEnv<unknown>({
     ...cluster,
-    settings: withSettingAliases(target.settings, cluster.settings),
-    id: `gateway.${process.pid}`,
+    id: `gateway.${randomBytes(6).toString('hex')}`,
     protocol: target.protocol,
     addressOf: (id) => cluster.addresses[id],
     onLog: () => {},
-    onCrash: end,
+    onCrash: exitWith,
   });
-  const gateway: Gateway<unknown> = target.gateway(env, cluster.nodes[0]!);
+  const gateway: Gateway<unknown> = target.gateway(env, homeNode(cluster));
   env.attach(gateway);
   const server = createServer((request, response) => {
     requestOf(request).then(
@@ -81,7 +69,7 @@ async function main([file, port]: readonly string[]): Promise<void> {
       (error: unknown) => response.writeHead(400).end(`${messageOf(error)}\n`),
     );
   });
-  server.on('error', end).listen(Number(port), '127.0.0.1');
+  server.on('error', exitWith).listen(Number(port), host);
 }
 
-main(process.argv.slice(2)).catch(end);
+main(process.argv.slice(2)).catch(exitWith);

@@ -15,6 +15,7 @@ import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
+import { resolveSettings } from '../env/resolve-settings.ts';
 import {
   type AnyTarget,
   clientNodesOf,
@@ -27,7 +28,6 @@ import { checkDeployment } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';
 import { resolveSearch } from './resolve-search.ts';
-import { resolveSettings } from './resolve-settings.ts';
 
 /** A scenario as given: only the target is required. */
 export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings'>> & {

@@ -3,6 +3,7 @@ import type { ObservedCluster, Target } from '../../src/index.ts';
 import type { Cache } from './caching/cache.ts';
 import { HotReadsClient } from './clients/hot-reads.ts';
 import { RegisterClient } from './clients/register.ts';
+import { commands } from './commands.ts';
 import { CacheInvariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { programOf } from './node.ts';
@@ -19,6 +20,7 @@ const cache: Target<Message> = {
   program: (env) => programOf(env),
   invariants: (cluster: ObservedCluster<Cache | BackingStore>) => new CacheInvariants(cluster),
   settings: SETTINGS,
+  operator: commands,
   clients: {
     register: (env) => new RegisterClient(env),
     table: (env) => new RegisterClient(env),

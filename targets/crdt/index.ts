@@ -6,6 +6,7 @@ import { CrdtClient } from './clients/crdt.ts';
 import { MembershipClient } from './clients/membership.ts';
 import { MonotonicClient } from './clients/monotonic.ts';
 import { SequenceClient } from './clients/sequence.ts';
+import { commands } from './commands.ts';
 import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { CrdtNode } from './node.ts';
@@ -22,6 +23,8 @@ const crdt: Target<Message> = {
   membership: (env) => new MembershipClient(env),
   distanceMs,
   settings: SETTINGS,
+  operator: commands,
+  isReady: ({ serving }) => serving === true,
   clients: {
     crdt: (env, node) => new CrdtClient(env, node),
     causal: (env, node) => new CausalClient(env, node),

@@ -7,6 +7,7 @@ import { SetClient } from './clients/set.ts';
 import { SiblingsClient } from './clients/siblings.ts';
 import { StalenessClient } from './clients/staleness.ts';
 import { WeakClient } from './clients/weak.ts';
+import { commands } from './commands.ts';
 import { MAJORITY } from './eventual/quorum.ts';
 import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
@@ -33,6 +34,8 @@ const kv: Target<Message> = {
   invariants,
   membership: (env) => new MembershipClient(env),
   settings: { ...raft.settings, ...SETTINGS },
+  operator: commands,
+  isReady: ({ role }) => role !== 'starting',
   clients: {
     register: orWeaker((env, node) => new ShardedClient(env, node, raft.clients.register!)),
     append: (env, node) => new ShardedClient(env, node, raft.clients.append!),

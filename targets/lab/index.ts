@@ -1,6 +1,7 @@
 /** The `lab` target: faultline itself as the system under test. See README.md. */
 import type { Target } from '../../src/index.ts';
 import { LabClient } from './client.ts';
+import { commands } from './commands.ts';
 import { type Message, protocol } from './messages.ts';
 import { LabNode } from './node.ts';
 
@@ -10,6 +11,7 @@ const lab: Target<Message> = {
   protocol,
   nodeCount: 3,
   program: (env) => new LabNode(env),
+  operator: commands,
   clients: { experiments: (env, node) => new LabClient(env, node) },
 };
 

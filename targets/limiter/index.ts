@@ -5,6 +5,7 @@ import { GoodputClient } from './clients/goodput.ts';
 import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
 import { UsageClient } from './clients/usage.ts';
+import { commands } from './commands.ts';
 import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { LimiterNode } from './node.ts';
@@ -18,6 +19,8 @@ const limiter: Target<Message> = {
   program: (env) => new LimiterNode(env),
   invariants,
   settings: SETTINGS,
+  operator: commands,
+  isReady: ({ leader }) => leader !== null,
   clients: {
     permits: (env, node) => new PermitsClient(env, node),
     goodput: (env, node) => new GoodputClient(env, node),

@@ -6,6 +6,7 @@ import { LogClient } from './clients/log.ts';
 import { QueueClient } from './clients/queue.ts';
 import { SetClient } from './clients/set.ts';
 import { TableClient } from './clients/table.ts';
+import { commands } from './commands.ts';
 import { logInvariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { LogNode } from './node.ts';
@@ -23,6 +24,8 @@ const log: Target<Message> = {
   // A set read scans its whole partition, which may have a thousand small segments. All bank clients queue
   // for one lock.
   slowestOpS: { set: 5, bank: 3 },
+  operator: commands,
+  isReady: ({ controller }) => controller !== null,
   clients: {
     log: (env, node) => new LogClient(env, node),
     set: (env, node) => new SetClient(env, node),

@@ -22,6 +22,7 @@ const operator: Target<Message> = {
   gateway: (env, node) => new KubeGateway(env, node),
   failpoints: { names: FAILPOINTS, client: (env) => new FailpointClient(env) },
   settings: SETTINGS,
+  isReady: ({ leader }) => leader !== null,
   clients: {
     rollout: (env, node) => new RolloutClient(env, node, raft.clients.effects!),
     migration: (env, node) => new RolloutClient(env, node, tableClient),

@@ -6,7 +6,6 @@ import { counterClient } from './clients/counter.ts';
 import { effectsClient } from './clients/effects.ts';
 import { lockClient } from './clients/lock.ts';
 import { MembershipClient } from './clients/membership.ts';
-import { OperatorClient } from './clients/operator.ts';
 import { predicateClient } from './clients/predicate.ts';
 import { queueClient } from './clients/queue.ts';
 import { registerClient } from './clients/register.ts';
@@ -14,6 +13,7 @@ import { setClient } from './clients/set.ts';
 import { transactionClient } from './clients/transactions.ts';
 import { uniqueIdsClient } from './clients/unique-ids.ts';
 import { WatchClient } from './clients/watch.ts';
+import { commands } from './commands.ts';
 import { RaftInvariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { SETTINGS } from './settings.ts';
@@ -32,9 +32,10 @@ const raft: Target<Message> = {
       stateOf: (server) => server.replicatedState(),
     }),
   membership: (env, node) => new MembershipClient(env, node),
-  operator: (env, node) => new OperatorClient(env, node),
   survivesLostDisks: true,
   settings: SETTINGS,
+  operator: commands,
+  isReady: ({ leader, role }) => leader !== null && role !== 'stopped',
   clients: {
     register: registerClient,
     append: transactionClient,
@@ -59,6 +60,7 @@ export type { BackupSink } from './backup/backup-client.ts';
 export { BackupReader } from './backup/backup-file.ts';
 export { BackupOpener, type OpenedBackup, Operator as BackupOperator } from './backup/operator.ts';
 export { Caller, laneOf } from './caller.ts';
+export { keyValueClient } from './clients/key-value.ts';
 export {
   allItems,
   commandStep,

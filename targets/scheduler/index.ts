@@ -22,6 +22,7 @@ const scheduler: Target<Message> = {
   defaultRateMax: { effects: 1000 },
   settings: SETTINGS,
   operator: (env, node) => new OperatorClient(env, node),
+  isReady: ({ leader }) => leader !== null,
   clients: {
     jobs: (env, node) => new JobsClient(env, node),
     effects: (env, node) => new EffectsClient(env, node),

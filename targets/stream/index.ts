@@ -5,9 +5,9 @@ import { LOG_SETTINGS, logInvariants } from '../log/index.ts';
 import { BankClient } from './clients/bank.ts';
 import { CounterClient } from './clients/counter.ts';
 import { EffectsClient } from './clients/effects.ts';
+import { commands } from './commands.ts';
 import { type Message, protocol } from './messages.ts';
 import { StreamNode } from './node.ts';
-import { Operator } from './operator.ts';
 import { SETTINGS } from './settings.ts';
 
 const stream: Target<Message> = {
@@ -21,7 +21,7 @@ const stream: Target<Message> = {
       brokerOf: (node) => node.broker,
       messageOf: (sent: Message) => (sent.kind === 'log' ? sent.message : undefined),
     }),
-  operator: (env, node) => new Operator(env, node),
+  operator: commands,
   settings: {
     ...LOG_SETTINGS,
     // The workers are the log's only users, so quotas are not simulated.
@@ -33,6 +33,7 @@ const stream: Target<Message> = {
   // The two halves of a join each wait for a checkpoint.
   // Every workload reads the job's output, and so waits for a checkpoint.
   slowestOpS: { effects: 3, counter: 3, bank: 3 },
+  isReady: ({ controller }) => controller !== null,
   clients: {
     effects: (env, node) => new EffectsClient(env, node),
     counter: (env, node) => new CounterClient(env, node),

@@ -1,6 +1,6 @@
 /**
- * The operator's command-line operations; see `src/host/operate.ts`. `savepoint JOB NAME` requests a
- * savepoint and returns once it exists.
+ * The client behind the command `savepoint JOB NAME`, which requests a savepoint and returns once it
+ * exists.
  */
 import {
   BadInputError,

@@ -8,7 +8,7 @@ import { edgesFrom } from './imports.ts';
 import type { Project, Source, Violation } from './project.ts';
 
 const ENTRIES = [
-  /^src\/(cli|api\/[^/]+|host|host\/operate|host\/gateway|index)\.ts$/,
+  /^src\/(cli|api\/[^/]+|host|host\/(operate|gateway|standalone)|index)\.ts$/,
   /^(targets|workloads|nemeses|checkers|reports(\/sites)?|src\/deployments)\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /^targets\/external\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /^targets\/operator\/kubernetes\/(member|operator)-process\.ts$/,
@@ -28,7 +28,7 @@ const BY_TEXT = /\.mjs$|\/fixtures\/|^reports\/.*\.js$/;
 /** Files that tools look for by name. */
 const BY_NAME = [
   /^((README|CONTRIBUTING)\.md|LICENSE|package(-lock)?\.json|(tsconfig|biome)[^/]*\.json)$/,
-  /^(\.[^/]+|\.github\/.*|suites\/regressions\/.*|\.ci\/run)$/,
+  /^(\.[^/]+|\.github\/.*|suites\/regressions\/.*|docker\/cluster\/dashboards\/.*|\.ci\/run)$/,
 ];
 
 /** Test-only code belongs in `test` or in a `testing` directory; everything else is the product. */

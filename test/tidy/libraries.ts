@@ -61,6 +61,9 @@ const STARTS = ['src/cli.ts', 'src/run.ts', 'src/host.ts'];
 const ON_NODES = [
   'src/index.ts',
   'src/host.ts',
+  'src/host/gateway.ts',
+  'src/host/operate.ts',
+  'src/host/standalone.ts',
   'src/deployments/linux/agent.ts',
   'src/deployments/linux/reaper.ts',
   'src/deployments/compose/sidecar.ts',

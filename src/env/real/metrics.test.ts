@@ -26,12 +26,14 @@ test('metrics use the Prometheus text format', () => {
 
 test('metrics are served with a health check, which returns 503 if unhealthy', async () => {
   let isHealthy = true;
-  const monitored = { metrics: () => METRICS, health: () => ({ isHealthy, details: { role: 'leader' } }) };
+  const health = () => ({ isHealthy, isReady: false, details: { role: 'leader' } });
+  const monitored = { metrics: () => METRICS, health };
   const port = await serveMetrics({ host: '127.0.0.1', port: 0 }, monitored);
   const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`);
   expect(await (await get('/metrics')).text()).toBe(TEXT);
   const healthy = await get('/health');
   expect([healthy.status, await healthy.json()]).toEqual([200, { role: 'leader' }]);
+  expect((await get('/ready')).status).toBe(503);
   isHealthy = false;
   expect((await get('/health')).status).toBe(503);
   expect((await get('/')).status).toBe(404);

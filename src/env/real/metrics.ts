@@ -19,21 +19,31 @@ export interface Metric {
   readonly samples: readonly Sample[];
 }
 
+/** True gives status 200, and false 503. */
+export interface Health {
+  /** For `/health`: the program is running. */
+  readonly isHealthy: boolean;
+  /** For `/ready`: it can also serve requests. Defaults to `isHealthy`. */
+  readonly isReady?: boolean;
+  /** The body of both, as JSON. */
+  readonly details: unknown;
+}
+
 /** A source of metrics and health. */
 export interface Monitored {
   metrics(): readonly Metric[];
-  /** Healthy gives status 200, otherwise 503. The details are JSON for a person. */
-  health(): { readonly isHealthy: boolean; readonly details: unknown };
+  health(): Health;
 }
 
-/** Serves `/metrics` and `/health`; resolves to the port when it is open. */
+/** Serves `/metrics`, `/health` and `/ready`; resolves to the port when it is open. */
 export function serveMetrics(address: Address, monitored: Monitored): Promise<number> {
   const server = createServer((request, response) => {
     if (request.url === '/metrics') send(response, 200, exposition(monitored.metrics()));
-    else if (request.url === '/health') {
-      const { isHealthy, details } = monitored.health();
-      send(response, isHealthy ? 200 : 503, `${JSON.stringify(details)}\n`);
-    } else send(response, 404, 'there are /metrics and /health\n');
+    else if (request.url === '/health' || request.url === '/ready') {
+      const { isHealthy, isReady = isHealthy, details } = monitored.health();
+      const isOk = request.url === '/ready' ? isReady : isHealthy;
+      send(response, isOk ? 200 : 503, `${JSON.stringify(details)}\n`);
+    } else send(response, 404, 'the paths are /metrics, /health and /ready\n');
   });
   server.unref();
   return new Promise((resolve, reject) => {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { RealEnv } from '../../../src/env/real/real-env.ts';
-import type { ClusterFile } from '../../../src/host/operate.ts';
+import type { ClusterFile } from '../../../src/host/cluster-file.ts';
 import { BadInputError, messageOf } from '../../../src/index.ts';
 import { Informer } from '../api/informer.ts';
 import { Candidate } from '../controller/candidate.ts';

@@ -11,7 +11,7 @@ import {
   settingDefault,
   withSettingAliases,
 } from '../core/setting.ts';
-import type { AnyTarget } from '../env/server-target.ts';
+import type { AnyTarget } from './server-target.ts';
 
 export interface SettingInput {
   readonly given: Settings;

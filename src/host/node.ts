@@ -1,0 +1,79 @@
+/** Runs a target's program in this process, with the real environment. Its log goes to standard output. */
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { importOwn } from '../catalog/module.ts';
+import { FaultlineError, messageOf } from '../core/errors.ts';
+import { withSettingAliases } from '../core/setting.ts';
+import type { LogEvent, NodeProgram } from '../env/env.ts';
+import type { HostSpec } from '../env/real/host-protocol.ts';
+import { serveMetrics } from '../env/real/metrics.ts';
+import { drawSeed, RealEnv } from '../env/real/real-env.ts';
+import type { Bug, Target } from '../env/target.ts';
+import { NodeMonitor } from './node-monitor.ts';
+
+/** The package root, against which module paths are resolved. */
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+
+export interface RunningNode {
+  readonly port: number;
+  /** Null if it has crashed while starting. */
+  readonly program: NodeProgram<unknown> | null;
+}
+
+export function log(event: object): void {
+  process.stdout.write(`${JSON.stringify({ t: Date.now(), ...event })}\n`);
+}
+
+/** A bug of the program, or of ours: the process dies of it, as any server would. */
+export function crash(error: unknown): never {
+  const stack = error instanceof Error ? error.stack : undefined;
+  log({ name: 'crashed', error: messageOf(error), stack });
+  process.exit(1);
+}
+
+/** The default export of a target's or a bug's module. */
+export async function loadModule<T extends { program: unknown }>(path: string): Promise<T> {
+  const file = resolve(ROOT, path);
+  const module = await importOwn(file);
+  const loaded = module.default as T | undefined;
+  if (typeof loaded?.program !== 'function')
+    throw new FaultlineError('module-failed', `the default export of ${file} has no program`);
+  return loaded;
+}
+
+/** `onTurn` is called after each turn of the event loop in which the program ran. */
+export async function startNode(spec: HostSpec, onTurn?: () => void): Promise<RunningNode> {
+  const target = await loadModule<Target<unknown>>(spec.targetPath);
+  const factory = (spec.bugPath === undefined ? target : await loadModule<Bug<unknown>>(spec.bugPath))
+    .program;
+  const seed = spec.seed ?? drawSeed();
+  const monitor = new NodeMonitor(target);
+  const env = new RealEnv<unknown>({
+    id: spec.id,
+    nodes: spec.nodes,
+    protocol: target.protocol,
+    cluster: spec.cluster,
+    addressOf: (id) => spec.addresses[id],
+    dataDirectory: spec.dataDirectory,
+    seed,
+    settings: withSettingAliases(target.settings, spec.settings),
+    findDeadLines: spec.findDeadLines ?? false,
+    onLog(event: LogEvent) {
+      monitor.onLog(event);
+      log(event);
+    },
+    onCrash: crash,
+    ...(onTurn !== undefined && { onTurn }),
+  });
+  log({ name: 'starting', node: spec.id, target: target.name, pid: process.pid, seed });
+  const port = await env.listen(spec.listen);
+  if (spec.monitor !== undefined) await serveMetrics(spec.monitor, monitor);
+  let program: NodeProgram<unknown> | null = null;
+  env.enter(() => {
+    program = factory(env);
+    monitor.watch(program, env.counters);
+    env.attach(program);
+    program.onStart();
+  });
+  return { port, program };
+}

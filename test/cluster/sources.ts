@@ -1,0 +1,48 @@
+/** The files that describe a stand-alone cluster: the READMEs' sessions and the dashboards. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+export const DIRECTORY = path.join(ROOT, 'docker/cluster');
+
+export interface Step {
+  readonly command: string;
+  /** Matches the output that the README shows, in which `…` stands for any text. */
+  readonly output: RegExp;
+}
+
+/** The session in the section "Running it". */
+export function sessionOf(system: string): Step[] {
+  const readme = readFileSync(path.join(ROOT, 'targets', system, 'README.md'), 'utf8');
+  const [, block = ''] = /^## Running it\n[^#]*?^```console\n(.*?)^```/ms.exec(readme) ?? [];
+  return block
+    .split(/^\$ /m)
+    .slice(1)
+    .map((step) => {
+      const [command, ...lines] = step.trim().split('\n');
+      const literal = lines.join('\n').replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      return {
+        command: command!,
+        output: new RegExp(lines.length === 0 ? '' : `^${literal.replaceAll('…', '.*')}$`),
+      };
+    });
+}
+
+export interface Dashboard {
+  readonly uid: string;
+  readonly panels: readonly { readonly id: number; readonly targets: readonly { readonly expr: string }[] }[];
+}
+
+/** The dashboards that Grafana gets for this system. */
+export function dashboardsOf(system: string): Dashboard[] {
+  return ['nodes', system].map((name) =>
+    JSON.parse(readFileSync(path.join(DIRECTORY, 'dashboards', `${name}.json`), 'utf8')),
+  );
+}
+
+export function queriesOf(system: string): string[] {
+  return dashboardsOf(system).flatMap(({ panels }) =>
+    panels.flatMap(({ targets }) => targets.map(({ expr }) => expr)),
+  );
+}
