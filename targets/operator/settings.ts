@@ -28,6 +28,13 @@ const OWN = {
     simulated: [500, 2000],
     min: 100,
   },
+  clientTimeoutMs: {
+    doc: 'how long a client outside the cluster waits for an API server, before it tries the next or gives up',
+    default: 2000,
+    formerDefault: 500,
+    simulated: [2000, 500],
+    min: 1,
+  },
   podStartMs: {
     doc: 'pod startup delay, which models the image pull',
     default: 1000,

@@ -4,6 +4,7 @@
  */
 import { type Env, type NodeId, scopedEnv, type Timer } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
+import { settingsOf } from '../settings.ts';
 import type { ApiMessage } from './messages.ts';
 import {
   type Api,
@@ -19,7 +20,7 @@ import { WATCH_MS } from './server.ts';
 
 type ClientEnv = Pick<Env<ApiMessage>, 'id' | 'nodes' | 'random' | 'monotonic' | 'send' | 'after'>;
 
-/** Timeout for one attempt. */
+/** Default timeout for one attempt. It is short, because a lease must be renewed in time. */
 const ATTEMPT_MS = 500;
 /** Delay before trying the next server when there is no leader hint. */
 const BACKOFF_MS = 40;
@@ -34,9 +35,16 @@ interface Pending {
   timer: Timer | null;
 }
 
+interface ClientOptions {
+  readonly node: NodeId;
+  readonly by: string;
+  readonly attemptMs?: number;
+}
+
 export class ApiClient implements Api {
   readonly #env: ClientEnv;
   readonly #by: string;
+  readonly #attemptMs: number;
   /** The server to try first: normally the last one that responded. */
   #node: NodeId;
   /**
@@ -45,10 +53,11 @@ export class ApiClient implements Api {
   #id: number;
   readonly #pending = new Map<number, Pending>();
 
-  constructor(env: ClientEnv, options: { readonly node: NodeId; readonly by: string }) {
+  constructor(env: ClientEnv, options: ClientOptions) {
     this.#env = env;
     this.#node = options.node;
     this.#by = options.by;
+    this.#attemptMs = options.attemptMs ?? ATTEMPT_MS;
     this.#id = env.random.int(ID_RANGE);
   }
 
@@ -69,7 +78,7 @@ export class ApiClient implements Api {
     const { call } = pending;
     this.#pending.set(id, pending);
     const waitMs = call.kind === 'query' && call.query.kind === 'watch' ? WATCH_MS : 0;
-    pending.timer = this.#env.after(waitMs + ATTEMPT_MS, () => this.#onTimeout(id, pending));
+    pending.timer = this.#env.after(waitMs + this.#attemptMs, () => this.#onTimeout(id, pending));
     this.#env.send(this.#node, { kind: 'call', id, call });
   }
 
@@ -112,5 +121,9 @@ export class ApiClient implements Api {
 /** A client outside the cluster, identified by its own id. It tries `node` first. */
 export function apiClientOf(env: Env<Message>, node: NodeId): ApiClient {
   const wrap = (message: ApiMessage): Message => ({ kind: 'api', message });
-  return new ApiClient(scopedEnv(env, { files: '', wrap }), { node, by: env.id });
+  return new ApiClient(scopedEnv(env, { files: '', wrap }), {
+    node,
+    by: env.id,
+    attemptMs: settingsOf(env).clientTimeoutMs,
+  });
 }
