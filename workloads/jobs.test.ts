@@ -77,3 +77,17 @@ it.each([
   });
   expect(reads).toBe(expected);
 });
+
+it('creates a tenant again until it exists, but does not repeat a later update', () => {
+  const created: string[] = [];
+  const schedule = new Schedule();
+  runAgainst(jobs, (op) => {
+    if (op.f !== 'tenant') return schedule.respond(op);
+    const { name } = op.value as { name: string };
+    created.push(name);
+    const isThird = created.filter((each) => each === name).length === 3;
+    return name !== 'blue' || isThird ? { type: 'ok', value: op.value } : { type: 'info', error: 'timeout' };
+  });
+  expect(created.slice(2, 5)).toEqual(['blue', 'blue', 'blue']);
+  expect(created.length).toBeLessThan(100);
+});

@@ -6,12 +6,14 @@
 import { jobs as jobsChecker } from '../checkers/jobs/index.ts';
 import {
   type Asked,
+  afterEvent,
   type Context,
   delay,
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
   type Invocation,
+  nextOp,
   nextOpThen,
   type Random,
   type Workload,
@@ -114,6 +116,41 @@ class Load implements Generator {
   }
 }
 
+/**
+ * Repeats the creation of a tenant until it succeeds. Otherwise all jobs that need the tenant are rejected.
+ */
+class UntilTenantsExist implements Generator {
+  readonly #load: GeneratorLike;
+  readonly #missing: readonly string[];
+  readonly #retries: readonly Invocation[];
+
+  constructor(load: GeneratorLike, missing: readonly string[], retries: readonly Invocation[] = []) {
+    this.#load = load;
+    this.#missing = missing;
+    this.#retries = retries;
+  }
+
+  op(context: Context): Asked {
+    const [retry, ...later] = this.#retries;
+    if (retry !== undefined)
+      return nextOpThen(retry, context, new UntilTenantsExist(this.#load, this.#missing, later));
+    const step = nextOp(this.#load, context);
+    return Array.isArray(step) ? [step[0], new UntilTenantsExist(step[1], this.#missing)] : step;
+  }
+
+  update(context: Context, event: GeneratorEvent): GeneratorLike {
+    const load = afterEvent(this.#load, context, event);
+    const { f, type, value } = event.op;
+    const name = f === 'tenant' && type !== 'invoke' ? (value as { name?: string } | null)?.name : undefined;
+    const tenant = TENANTS.find((each) => each.name === name && this.#missing.includes(name));
+    if (tenant === undefined) return new UntilTenantsExist(load, this.#missing, this.#retries);
+    if (type !== 'ok')
+      return new UntilTenantsExist(load, this.#missing, [...this.#retries, { f, value: tenant }]);
+    const missing = this.#missing.filter((each) => each !== name);
+    return missing.length === 0 ? load : new UntilTenantsExist(load, missing, this.#retries);
+  }
+}
+
 /** Reads the ledger until all jobs have finished, or their number has stopped falling. */
 class UntilEnded implements Generator {
   readonly #readsLeft: number;
@@ -184,7 +221,11 @@ const jobsWorkload: Workload = {
         'See `checkers/jobs/ledger.ts` for all fields.',
     },
   ],
-  generator: () => [...TENANTS.map((value) => ({ f: 'tenant', value })), delay(GAP_NS, new Load(0))],
+  generator: () =>
+    new UntilTenantsExist(
+      [...TENANTS.map((value) => ({ f: 'tenant', value })), delay(GAP_NS, new Load(0))],
+      TENANTS.map(({ name }) => name),
+    ),
   finalGenerator: () => delay(READ_GAP_NS, new UntilEnded()),
   checkers: (options) => [jobsChecker(), ...standardCheckers(options)],
 };
