@@ -218,3 +218,18 @@ it('a soak of stream samples no timeout that is shorter than a checkpoint', asyn
     expect(scenario.opTimeoutS).toBeGreaterThanOrEqual(3);
   }
 });
+
+// The cluster is down for most of the run, and each later cancel finds its job finished.
+it('a seed records that its only gap is a function that was served but always rejected', async () => {
+  const { runSeed } = await import('../src/engine/seeds/seed.ts');
+  const scenario = await resolveScenario({
+    ...{ target: 'scheduler', workload: 'jobs', nodes: 5, concurrency: '15', rate: 10, timeLimitS: 30 },
+    nemeses: ['disk-full', 'kill', 'partition', 'pause', 'power'],
+    nemesisTargets: ['bridge', 'follower', 'followers', 'leader', 'majorities-ring', 'majority', 'minority'],
+    ...{ nemesisIntervalS: 0.25, triggers: ['any'], seed: 196 },
+  });
+  expect(await runSeed({ scenario }, { catalog: new Catalog() })).toMatchObject({
+    isOnlyRejected: true,
+    reasons: [expect.stringMatching(/^stats: cancel never succeeded/)],
+  });
+});

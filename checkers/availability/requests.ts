@@ -1,15 +1,7 @@
 /** The client operations of a history and its fault-free periods, as the liveness checks need them. */
-import { type FaultRecord, type History, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
+import { type FaultRecord, type History, isRejection, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
 
 export const NS_PER_MS = 1e6;
-
-/** Failures that count as responses: the system evaluated the request against its state and rejected it. */
-const REJECTIONS: readonly string[] = [
-  'precondition-failed',
-  'key-does-not-exist',
-  'key-already-exists',
-  'txn-conflict',
-];
 
 export interface Request {
   /** Index of the invocation in the history. */
@@ -40,7 +32,7 @@ export function requestsOf(history: History): Request[] {
       f: history.fAt(i),
       outcome,
       error,
-      isServed: outcome === 'ok' || (error !== undefined && REJECTIONS.includes(error)),
+      isServed: outcome === 'ok' || (error !== undefined && isRejection(error)),
       invokedNs: timeNs[i]!,
       completedNs: completion === NONE ? Number.POSITIVE_INFINITY : timeNs[completion]!,
     });

@@ -40,6 +40,18 @@ export function isDefinite(code: string | undefined): boolean {
   return code !== undefined && OPERATION_ERRORS[code]?.definite === true;
 }
 
+const REJECTIONS: readonly (string | undefined)[] = [
+  'precondition-failed',
+  'key-does-not-exist',
+  'key-already-exists',
+  'txn-conflict',
+];
+
+/** Whether the code means that the system evaluated the request against its state and rejected it. */
+export function isRejection(code: string | undefined): boolean {
+  return REJECTIONS.includes(code);
+}
+
 /** Something that faultline could not do: a stable code, a message for the user, and the cause. */
 export class FaultlineError extends Error {
   override readonly name = 'FaultlineError';

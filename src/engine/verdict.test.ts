@@ -37,6 +37,17 @@ it('a sampled nemesis may miss now and then, but not always', () => {
   ]);
 });
 
+it('a function may be always rejected in a few seeds of a soak, but not in most or in a single run', () => {
+  const valid = seed(['kill']);
+  const unknown = { ...(valid as object), valid: 'unknown', reasons: ['cas never succeeded'] } as never;
+  const rejected = { ...(unknown as object), isOnlyRejected: true } as never;
+  const soakOf = (results: never[]) => verdictOf({ results, campaign: results, planned: null });
+  expect(soakOf([valid, valid, rejected])).toMatchObject({ valid: true, skippedSeeds: [7] });
+  expect(soakOf([valid, valid, unknown]).valid).toBe('unknown');
+  expect(soakOf([valid, rejected]).valid).toBe('unknown');
+  expect(reasonsOf([valid, valid, rejected])).toEqual(['cas never succeeded']);
+});
+
 it('incomplete work is unknown', () => {
   expect(reasonsOf([seed(['kill'])], 3)).toEqual(['1 of 3 seeds finished']);
   expect(reasonsOf([], null)).toEqual(['0 of 1 seed finished']);

@@ -7,6 +7,9 @@
  * a single fault that hits nothing. Such a seed does not count, and a sampled nemesis is held against the
  * set only if it misses again and again.
  *
+ * Chance may also let the system reject every request of a rare function, such as a compare-and-set. In a
+ * campaign, such a seed does not count either, as long as most seeds of its workload are valid.
+ *
  * An assertion that must hold at least once, such as `sometimes`, must do so in some seed of the whole soak
  * or suite. A single run is not held to that.
  */
@@ -35,7 +38,7 @@ export interface SeedSet {
 export function verdictOf(set: SeedSet): SeedsVerdict {
   const { results, errors = [] } = set;
   const isSampled = new Set(results.map(({ scenario }) => scenario.nemeses.join())).size > 1;
-  const skipped = new Set(isSampled ? results.filter(isOnlyIdle) : []);
+  const skipped = new Set(results.filter((each) => (isSampled && isOnlyIdle(each)) || isUnlucky(each, set)));
   const skippedSeeds = [...skipped].map(({ seed }) => seed);
   const invalid = results.find(({ valid }) => valid === false);
   if (invalid !== undefined) return { valid: false, reasons: invalid.reasons, gaps: [], skippedSeeds };
@@ -97,6 +100,12 @@ function isOnlyIdle({ valid, idleNemeses, idleTriggers = [], scenario, reasons }
     length === scenario.nemeses.length &&
     reasons.length === length + idleTriggers.length
   );
+}
+
+function isUnlucky({ isOnlyRejected, scenario }: CheckedSeed, { results, campaign }: SeedSet): boolean {
+  if (isOnlyRejected !== true || campaign === undefined) return false;
+  const peers = results.filter((each) => each.scenario.workload === scenario.workload);
+  return 2 * peers.filter(({ valid }) => valid === true).length > peers.length;
 }
 
 function attemptsOf(name: string, results: readonly CheckedSeed[]): number {

@@ -23,7 +23,6 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { counts, faults, ownMs } = totals;
   const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
-  const skipped = `  ${plural(skippedSeeds.length, 'seed')} not counted: the sampled faults had no effect`;
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${on === 'sim' ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
@@ -33,7 +32,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     `${paint.verdict(verdictWord(valid), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
-    ...(skippedSeeds.length === 0 ? [] : [skipped]),
+    ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
     ...gaps.map((gap) => `  ${gap}`),
     ...(bug !== null && totals.invalid === 0 ? [missed] : []),
     ...(subject.otherWorkloads > 0 && totals.invalid === 0 ? [untested] : []),
@@ -115,4 +114,14 @@ function seedJson(result: SeedResult): JsonObject {
   const { seed, valid, reasons, traceHash, verified, counts, faultCount, anomalies, durationMs, reproduce } =
     result;
   return { seed, valid, reasons, traceHash, verified, counts, faultCount, anomalies, durationMs, reproduce };
+}
+
+function skippedLines(skipped: readonly SeedResult[]): string[] {
+  const rejected = skipped.filter(({ isOnlyRejected }) => isOnlyRejected).length;
+  const line = (count: number, why: string) =>
+    count === 0 ? [] : [`  ${plural(count, 'seed')} not counted: ${why}`];
+  return [
+    ...line(skipped.length - rejected, 'the sampled faults had no effect'),
+    ...line(rejected, 'the system rejected every request of a function that succeeded in other seeds'),
+  ];
 }

@@ -27,6 +27,8 @@ export interface SeedResult {
   readonly idleNemeses: readonly string[];
   /** Named triggers that injected no fault; omitted if there are none. Decided over all seeds too. */
   readonly idleTriggers?: readonly string[];
+  /** It is unknown only because some function was served but never succeeded. Decided over all seeds too. */
+  readonly isOnlyRejected?: true;
   readonly reasons: readonly string[];
   readonly scenario: Scenario;
   readonly traceHash: string | null;
@@ -67,7 +69,7 @@ export interface SeedsVerdict {
   readonly reasons: readonly string[];
   /** The reasons that concern the set as a whole and no single seed. */
   readonly gaps: readonly string[];
-  /** Seeds that do not count, because the faults that were sampled for them had no effect. */
+  /** Seeds that do not count, because their sampled faults had no effect, or for `isOnlyRejected`. */
   readonly skippedSeeds: readonly number[];
 }
 

@@ -1,5 +1,6 @@
 /** Runs one seed without storing it, and summarizes a run as a seed. */
 import type { Catalog } from '../../catalog.ts';
+import { isRejection } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../reproduce.ts';
@@ -77,6 +78,9 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     ...afterReplay({ valid, reasons }, replayed),
     idleNemeses,
     ...(idleTriggers && { idleTriggers }),
+    ...(valid === 'unknown' &&
+      replayed?.same !== false &&
+      isOnlyRejected(outcome) && { isOnlyRejected: true }),
     scenario,
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
@@ -88,4 +92,16 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     verified: replayed?.same === true,
     reproduce: reproduceCommand(scenario),
   };
+}
+
+/**
+ * The sole gap is a function that never succeeded, although the system evaluated and rejected its requests.
+ */
+function isOnlyRejected({ results, reasons, idleNemeses, idleTriggers = [] }: RunOutcome): boolean {
+  const [open, ...others] = results.filter(({ valid }) => valid !== true);
+  const reasonCount = reasons.length - idleNemeses.length - idleTriggers.length;
+  if (open?.checker !== 'stats' || others.length > 0 || reasonCount !== 1) return false;
+  const { byF } = open.stats as { byF: Record<string, { ok: number; errors: Record<string, number> }> };
+  const never = Object.values(byF).filter(({ ok }) => ok === 0);
+  return never.length > 0 && never.every(({ errors }) => Object.keys(errors).some(isRejection));
 }
