@@ -23,6 +23,7 @@ class Fixture {
 
   /** Responds to all sent requests and returns their number. */
   respondToAll(): number {
+    this.env.advance(0);
     const { sent } = this.env;
     this.env.sent = [];
     for (const { message } of sent) {
@@ -35,9 +36,12 @@ class Fixture {
   }
 }
 
-it('sends a request immediately when idle, and batches those that arrive meanwhile', () => {
+it('sends the requests of a turn together, and batches all that arrive while both lanes are busy', () => {
   const fixture = new Fixture();
-  for (let i = 0; i < 100; i++) fixture.add();
+  for (let turn = 0; turn < 10; turn++) {
+    for (let i = 0; i < 10; i++) fixture.add();
+    fixture.env.advance(0);
+  }
   expect(fixture.respondToAll()).toBe(2);
   expect(fixture.respondToAll()).toBe(1);
   expect(fixture.counted).toEqual(Array.from({ length: 100 }, (_, i) => i + 1));
@@ -47,10 +51,9 @@ it('batches the requests issued from the callbacks of one batch', () => {
   const fixture = new Fixture();
   for (let i = 0; i < 14; i++) fixture.add(() => fixture.add());
   fixture.respondToAll();
-  expect(fixture.counted).toHaveLength(2);
-  // The twelve queued requests, plus one follow-up for each of the first two.
-  expect(fixture.respondToAll()).toBe(2);
-  expect(fixture.counted).toHaveLength(16);
+  expect(fixture.counted).toHaveLength(14);
+  expect(fixture.respondToAll()).toBe(1);
+  expect(fixture.counted).toHaveLength(28);
 });
 
 it('returns a separate status for each request of a batch', () => {
@@ -62,7 +65,6 @@ it('returns a separate status for each request of a batch', () => {
   query(reads([{ f: 'get', key: 'x', revision: 7 }]));
   query(Uint8Array.of(99));
   query(reads([{ f: 'get', key: 'x' }]));
-  fixture.respondToAll();
   fixture.respondToAll();
   expect(statuses).toEqual(['ok', 'ok', 'ok', 'ok', 'ok', 'future', 'malformed', 'ok']);
 });

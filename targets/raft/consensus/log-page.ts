@@ -9,18 +9,22 @@ const ENTRIES_MAX = 1024;
 const FIRST_BYTES = 1024;
 /** A page is full at this size. Compaction frees whole pages only. */
 const FULL_BYTES = 256 << 10;
+const SPARE_RATIO = 0.125;
 
 export class LogPage {
   /** Log index of the first entry. */
   readonly first: number;
   #count = 0;
-  #bytes = new Uint8Array(FIRST_BYTES);
+  #bytes: Uint8Array;
   readonly #ends = new Float64Array(ENTRIES_MAX);
   readonly #terms = new Float64Array(ENTRIES_MAX);
   readonly #kinds = new Uint8Array(ENTRIES_MAX);
 
-  constructor(first: number) {
+  /** Starts with room for a page like the previous one, so that a steady load never reallocates. */
+  constructor(first: number, previous?: LogPage) {
     this.first = first;
+    const expectedBytes = Math.min(previous?.size ?? 0, FULL_BYTES);
+    this.#bytes = new Uint8Array(Math.max(FIRST_BYTES, Math.ceil(expectedBytes * (1 + SPARE_RATIO))));
   }
 
   get last(): number {
@@ -49,9 +53,9 @@ export class LogPage {
     this.#kinds[this.#count++] = kind;
   }
 
-  /** Seals the page and releases its spare capacity. */
+  /** Seals the page and releases its spare capacity, unless that is small. */
   close(): void {
-    this.#reallocate(this.size, this.size);
+    if (this.#bytes.length > this.size * (1 + 2 * SPARE_RATIO)) this.#reallocate(this.size, this.size);
   }
 
   #reallocate(used: number, capacity: number): void {

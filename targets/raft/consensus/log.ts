@@ -70,7 +70,7 @@ export class Log {
     let page = this.#pages.at(-1);
     if (page === undefined || page.isFull) {
       page?.close();
-      page = new LogPage(this.#lastIndex + 1);
+      page = new LogPage(this.#lastIndex + 1, page);
       this.#pages.push(page);
     }
     page.append(entry);

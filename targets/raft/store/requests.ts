@@ -17,6 +17,9 @@ const utf8 = new TextEncoder();
 /** Reserved lease codes: no lease, and this transaction's lease. Other leases are encoded as id + 1. */
 const NO_LEASE = 0;
 const GRANTED = 1;
+/** Up to this size, V8 allocates a typed array on its own heap, which is cheap. */
+const ON_HEAP_BYTES = 64;
+const VARINT_BYTES_MAX = 8;
 
 /** A command that executes a conditional transaction. */
 export function transaction({
@@ -24,13 +27,14 @@ export function transaction({
   do: operations,
   else: fallback = [],
 }: Transaction): Uint8Array {
-  const to = new Writer(64).u8(REQUEST.transaction).varint(conditions.length);
+  const to = new Writer(ON_HEAP_BYTES).u8(REQUEST.transaction).varint(conditions.length);
   for (const condition of conditions) writeComparison(condition, to);
   for (const branch of [operations, fallback])
     to.sized(() => {
       for (const operation of branch) writeOperation(operation, to);
     });
-  return to.bytesCopy();
+  // A view would force a short array off the heap, and a copy of a long one costs a second buffer.
+  return to.length > ON_HEAP_BYTES ? to.bytesView() : to.bytesCopy();
 }
 
 /** A command that discards the history before `revision`. */
@@ -71,9 +75,10 @@ export function keepAlive(lease: number): Uint8Array {
  * response.
  */
 export function batch(requests: readonly Uint8Array[]): Uint8Array {
-  const to = new Writer(1024).u8(REQUEST.batch);
+  const bytes = requests.reduce((sum, { length }) => sum + VARINT_BYTES_MAX + length, 1);
+  const to = new Writer(bytes).u8(REQUEST.batch);
   for (const request of requests) to.bytes(request);
-  return to.bytesCopy();
+  return to.bytesView();
 }
 
 function writeComparison({ key, what, is, to: operand }: Comparison, to: Writer): void {

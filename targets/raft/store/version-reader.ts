@@ -24,6 +24,7 @@ export class VersionReader {
   readonly #liveBody = new Slice();
   readonly #pastKey = new Slice();
   readonly #pastBody = new Slice();
+  readonly #nextKey = new Slice();
   readonly #seekKey = new CompositeKey();
   readonly #reader = new Reader(new Uint8Array(0));
 
@@ -80,7 +81,7 @@ export class VersionReader {
         hasLive = this.#isLiveAt(revision, to);
       } else {
         if (!visit(this.#pastKey, this.#pastBody)) return;
-        this.#past.find(this.#seekKey.numberLast(this.#pastKey, Number.MAX_SAFE_INTEGER));
+        this.#skipPast(this.#pastKey);
         hasPast = this.#wasLiveAt(revision, to);
       }
     }
@@ -104,13 +105,22 @@ export class VersionReader {
       if (compareBytes(key, to) >= 0) return false;
       const isReplaced = numberAt(key.bytes, key.end) <= revision;
       if (!isReplaced && this.#modified(past.body(this.#pastBody)) <= revision) return true;
-      past.find(this.#seekKey.numberLast(key, isReplaced ? revision + 1 : Number.MAX_SAFE_INTEGER));
+      if (isReplaced) past.find(this.#seekKey.numberLast(key, revision + 1));
+      else this.#skipPast(key);
     }
     return false;
   }
 
-  #pastUserKey(): Slice {
-    const key = this.#past.key(this.#pastKey);
+  /** Skips the remaining replaced versions of the key under the cursor. Most keys have only one. */
+  #skipPast(key: Slice): void {
+    const past = this.#past;
+    past.advance();
+    if (past.isOnEntry() && compareBytes(this.#pastUserKey(this.#nextKey), key) === 0)
+      past.find(this.#seekKey.numberLast(key, Number.MAX_SAFE_INTEGER));
+  }
+
+  #pastUserKey(into = this.#pastKey): Slice {
+    const key = this.#past.key(into);
     key.end -= NUMBER_BYTES;
     return key;
   }
