@@ -11,6 +11,7 @@ import { type Drive, drive, type Issue, medianPace, type Pace } from './shared/c
 import { Nodes } from './shared/nodes.ts';
 import { steady } from './shared/open-loop.ts';
 import { keyOf, VALUE } from './shared/put-load.ts';
+import { measureParts } from './shared/system-bench.ts';
 import { isInstalled, MEMCACHED, REDIS, TextPeer } from './shared/text-peer.ts';
 import { zipf } from './shared/zipf.ts';
 
@@ -59,7 +60,7 @@ async function row(loads: readonly Load[], window: number, reads = 1): Promise<R
   const rows = loads.map(({ name }, at) => ({ what: `${name}, window ${window}`, figures: medians[at]! }));
   const ratios = loads.slice(1).map(({ name }, at) => {
     const ratio = medians[0]!.opsPerS / medians[at + 1]!.opsPerS;
-    return { what: `cache : ${name}, window ${window}`, figures: { opsPerS: ratio } };
+    return { what: `cache : ${name}, window ${window}`, figures: { times: ratio } };
   });
   return [...rows, ...ratios];
 }
@@ -90,33 +91,35 @@ async function hotRow(nodes: Nodes<Message>): Promise<Row> {
   return { what: 'until a key is known to be hot', figures: { ms: performance.now() - startMs, reads } };
 }
 
+async function reads(): Promise<Row[]> {
+  const nodes = await Nodes.start({ target: cache, targetPath: 'dist/targets/cache/index.js', count: 3 });
+  const peers: TextPeer[] = [];
+  try {
+    const load = nodes.client((env) => new CacheLoad(env, keys, order));
+    await load.fill(new TextEncoder().encode(VALUE));
+    for (const server of [REDIS, MEMCACHED].filter(isInstalled))
+      peers.push(await TextPeer.start(server, { keys, value: VALUE, order }));
+    const loads: Load[] = [
+      { name: 'cache', issue: load.get, cpuMs: nodes.cpuMs },
+      ...peers.map((peer) => ({ name: peer.name, issue: peer.get, cpuMs: peer.cpuMs })),
+    ];
+    for (const each of loads) await drive({ ...each, ...WARM_UP });
+    const rows: Row[] = [];
+    for (const window of WINDOWS) rows.push(...(await row(loads, window)));
+    const groups = loads.map(inGroups);
+    for (const window of GROUP_WINDOWS) rows.push(...(await row(groups, window, GROUP)));
+    return [...rows, ...(await steadyRows(groups)), await hotRow(nodes)];
+  } finally {
+    for (const peer of peers) await peer.close();
+    await nodes.close();
+  }
+}
+
 const bench: Bench = {
   about:
     `Reads of ${KEYS} Zipfian keys (s = ${EXPONENT}), 16 + 100 bytes, all in memory; one client, two caches or one peer, ` +
     `${SECONDS} s each, medians of ${REPEATS}. The window is the number of requests in flight, sent as one batch.`,
-  async measure() {
-    const nodes = await Nodes.start({ target: cache, targetPath: 'dist/targets/cache/index.js', count: 3 });
-    const peers: TextPeer[] = [];
-    try {
-      const load = nodes.client((env) => new CacheLoad(env, keys, order));
-      await load.fill(new TextEncoder().encode(VALUE));
-      for (const server of [REDIS, MEMCACHED].filter(isInstalled))
-        peers.push(await TextPeer.start(server, { keys, value: VALUE, order }));
-      const loads: Load[] = [
-        { name: 'cache', issue: load.get, cpuMs: nodes.cpuMs },
-        ...peers.map((peer) => ({ name: peer.name, issue: peer.get, cpuMs: peer.cpuMs })),
-      ];
-      for (const each of loads) await drive({ ...each, ...WARM_UP });
-      const rows: Row[] = [];
-      for (const window of WINDOWS) rows.push(...(await row(loads, window)));
-      const groups = loads.map(inGroups);
-      for (const window of GROUP_WINDOWS) rows.push(...(await row(groups, window, GROUP)));
-      return [...rows, ...(await steadyRows(groups)), await hotRow(nodes)];
-    } finally {
-      for (const peer of peers) await peer.close();
-      await nodes.close();
-    }
-  },
+  measure: () => measureParts({ reads }),
 };
 
 export default bench;

@@ -3,10 +3,11 @@
  * same run. Messages have 100 bytes.
  */
 import { type Bench, median, type Row } from './main.ts';
-import { type Drive, drive, medianPace, type Pace } from './shared/closed-loop.ts';
+import { type Drive, drive, driveAll, medianPace, type Pace } from './shared/closed-loop.ts';
 import { type LogLoad, oneTopic } from './shared/log-load.ts';
 import { NatsStream, natsVersion } from './shared/nats.ts';
 import { steady } from './shared/open-loop.ts';
+import { measureParts } from './shared/system-bench.ts';
 
 const REPEATS = 3;
 const SECONDS = 2;
@@ -14,6 +15,7 @@ const BATCH = 600;
 const WARM_UP_SECONDS = 3;
 /** Batches of 100 messages. */
 const STEADY = { perS: 1000, inFlightMax: 4, seconds: 6 };
+const CONSUMED_MESSAGES = 6e6;
 const RESTART_MESSAGES = [1e5, 1e6, 1e7];
 
 interface Case {
@@ -24,9 +26,12 @@ interface Case {
   readonly batch: number;
 }
 
-const CASES: readonly Case[] = [
+const PAGE_CACHE: readonly Case[] = [
   { what: 'one node, page cache', nodes: 1, flush: 'background', window: 4, batch: BATCH },
   { what: 'one node, page cache, large batches', nodes: 1, flush: 'background', window: 5, batch: 4000 },
+];
+
+const OTHER_MODES: readonly Case[] = [
   {
     what: 'one node, page cache, one batch at a time',
     nodes: 1,
@@ -52,13 +57,28 @@ async function paceOf(load: Omit<Drive, 'seconds'>): Promise<Pace> {
   return medianPace(paces);
 }
 
-async function measured({ batch, flush, nodes: count, what, window }: Case): Promise<Row[]> {
+async function measured({ batch, flush, nodes: count, what, window }: Case): Promise<Row> {
   const { nodes, load } = await oneTopic({ count, batch, settings: { flush } });
   try {
     const pace = await paceOf({ issue: load.send, window, cpuMs: nodes.cpuMs });
     const batches = batch === 1 ? '' : ` in batches of ${batch}`;
-    const written = { what: `${what}: ${window}${batches} in flight`, figures: inMessages(pace, batch) };
-    return what === CASES[0]!.what ? [written, await consumed(load, nodes.cpuMs)] : [written];
+    return { what: `${what}: ${window}${batches} in flight`, figures: inMessages(pace, batch) };
+  } finally {
+    await nodes.close();
+  }
+}
+
+async function allOf(cases: readonly Case[]): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const each of cases) rows.push(await measured(each));
+  return rows;
+}
+
+async function consumer(): Promise<Row[]> {
+  const { nodes, load } = await oneTopic({ count: 1, batch: BATCH, settings: { flush: 'background' } });
+  try {
+    await driveAll(load.send, { count: CONSUMED_MESSAGES / BATCH, window: 4 });
+    return [await consumed(load, nodes.cpuMs)];
   } finally {
     await nodes.close();
   }
@@ -74,7 +94,7 @@ async function consumed(load: LogLoad, cpuMs: () => number): Promise<Row> {
     perCpu.push((count * 1000) / (cpuMs() - startCpuMs));
   }
   const figures = { messagesPerS: median(rates), messagesPerCpuS: median(perCpu) };
-  return { what: 'a consumer reads all of that from the beginning', figures };
+  return { what: `a consumer reads ${CONSUMED_MESSAGES} messages from the beginning`, figures };
 }
 
 /** Latencies count from when a batch is sent, because timers have a resolution of one millisecond. */
@@ -150,17 +170,32 @@ async function peer(version: string): Promise<Row[]> {
   }
 }
 
+async function pageCache(): Promise<Row[]> {
+  const own = await allOf(PAGE_CACHE);
+  const version = natsVersion();
+  if (version === null) {
+    console.error('nats-server is not installed: no peer to compare with');
+    return own;
+  }
+  const peers = await peer(version);
+  const peerPerS = Math.max(...peers.map(({ figures }) => figures.messagesPerS!));
+  const ratios = own.map(({ what, figures }) => ({
+    what: `${what} : JetStream`,
+    figures: { times: figures.messagesPerS! / peerPerS },
+  }));
+  return [...own, ...peers, ...ratios];
+}
+
 const bench: Bench = {
   about: `Messages of 100 bytes, acknowledged by all replicas; ${SECONDS} s each, medians of ${REPEATS}, client included.`,
-  async measure() {
-    const rows: Row[] = [];
-    for (const each of CASES) rows.push(...(await measured(each)));
-    rows.push(await atFixedRate(), ...(await restarts()), await failover());
-    const version = natsVersion();
-    if (version === null) console.log('nats-server is not installed: no peer to compare with');
-    else rows.push(...(await peer(version)));
-    return rows;
-  },
+  measure: () =>
+    measureParts({
+      'page-cache': pageCache,
+      modes: () => allOf(OTHER_MODES),
+      consumer,
+      latency: async () => [await atFixedRate()],
+      recovery: async () => [...(await restarts()), await failover()],
+    }),
 };
 
 export default bench;

@@ -2,7 +2,7 @@
  * Throughput and accuracy of `limiter`, beside Redis with the common GCRA script, which decides on one
  * machine what the limiter decides for a cluster.
  */
-import type { Env } from '../src/index.ts';
+import type { Env, NodeId } from '../src/index.ts';
 import { LimiterClient } from '../targets/limiter/client/limiter-client.ts';
 import { LocalLimiter } from '../targets/limiter/client/local-limiter.ts';
 import limiter from '../targets/limiter/index.ts';
@@ -13,6 +13,7 @@ import { drive, type Issue, medianPace, type Pace } from './shared/closed-loop.t
 import { GcraPeer } from './shared/gcra-peer.ts';
 import { accuracy, localPace, memoryOf, rebalance } from './shared/limiter-measures.ts';
 import { Nodes } from './shared/nodes.ts';
+import { measureParts } from './shared/system-bench.ts';
 import { isInstalled, REDIS } from './shared/text-peer.ts';
 
 const REPEATS = 3;
@@ -67,43 +68,47 @@ async function redisRows(): Promise<Row[]> {
   }
 }
 
-async function limiterRows(): Promise<Row[]> {
+async function withNodes(
+  measure: (nodes: Nodes<Message>, coordinator: NodeId) => Promise<Row[]>,
+): Promise<Row[]> {
   const nodes = await Nodes.start({ target: limiter, targetPath: 'dist/targets/limiter/index.js' });
   try {
-    const coordinator = await nodes.withRole('coordinator');
+    return await measure(nodes, await nodes.withRole('coordinator'));
+  } finally {
+    await nodes.close();
+  }
+}
+
+async function decisions(): Promise<Row[]> {
+  const own = await withNodes(async (nodes, coordinator) => {
     const local = nodes.client((env) => new LocalLimiter(env, coordinator));
     return [
       { what: 'hot keys, decided by the client', figures: await localPace(local, nodes.cpuMs) },
       await row('hot keys, decided by three nodes', byNodes(nodes, HOT_KEYS)),
       await row('a million keys, decided by three nodes', byNodes(nodes, COLD_KEYS)),
-      { what: 'a bucket of 5,000/s, asked for 20,000/s', figures: await accuracy(nodes) },
-      { what: 'demand that moves to another node', figures: await rebalance(nodes) },
-      { what: 'a million buckets in use', figures: memoryOf(COLD_KEYS) },
     ];
-  } finally {
-    await nodes.close();
-  }
+  });
+  const peer = await redisRows();
+  if (peer.length === 0) return own;
+  const ratio = (ownAt: number, peerAt: number) =>
+    own[ownAt]!.figures.opsPerS! / peer[peerAt]!.figures.opsPerS!;
+  const figures = { clientHot: ratio(0, 0), nodesHot: ratio(1, 0), nodesMillion: ratio(2, 1) };
+  return [...own, ...peer, { what: 'limiter / Redis, times', figures }];
+}
+
+function budgets(): Promise<Row[]> {
+  return withNodes(async (nodes) => [
+    { what: 'a bucket of 5,000/s, asked for 20,000/s', figures: await accuracy(nodes) },
+    { what: 'demand that moves to another node', figures: await rebalance(nodes) },
+    { what: 'a million buckets in use', figures: memoryOf(COLD_KEYS) },
+  ]);
 }
 
 const bench: Bench = {
   about:
     `Requests for one permit each, ${WINDOW} of them in flight, batched on arrival, client included; medians of ` +
     `${REPEATS} times ${SECONDS} s. Three nodes on this machine, which all share; Redis keeps nothing on the disk.`,
-  async measure() {
-    const own = await limiterRows();
-    const peer = await redisRows();
-    const paceOf = (rows: readonly Row[], i: number) => rows[i]?.figures.opsPerS ?? Number.NaN;
-    const ratios = {
-      clientHot: paceOf(own, 0) / paceOf(peer, 0),
-      nodesHot: paceOf(own, 1) / paceOf(peer, 0),
-      nodesMillion: paceOf(own, 2) / paceOf(peer, 1),
-    };
-    return [
-      ...own,
-      ...peer,
-      ...(peer.length > 0 ? [{ what: 'limiter / Redis, times', figures: ratios }] : []),
-    ];
-  },
+  measure: () => measureParts({ decisions, budgets }),
 };
 
 export default bench;

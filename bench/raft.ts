@@ -11,12 +11,15 @@ import { Nodes } from './shared/nodes.ts';
 import { steady } from './shared/open-loop.ts';
 import { keyOf, VALUE } from './shared/put-load.ts';
 import { BatchedLoad, RaftLoad } from './shared/raft-load.ts';
+import { measureParts } from './shared/system-bench.ts';
 
 const REPEATS = 3;
-const SECONDS = 3;
+const SECONDS = 2;
 const WINDOWS = [1, 48, 256, 1024];
 /** The rate of the open-loop load. */
 const STEADY = { perS: 10_000, inFlightMax: 2048, seconds: 10 };
+/** A store that reaches less than this share of the rate has fallen behind, and is not measured again. */
+const BEHIND_RATIO = 0.8;
 /** Warm-up for the JIT compiler. */
 const WARM_UP = { window: 256, seconds: 5 };
 
@@ -57,7 +60,7 @@ async function steadyRows(of: readonly Store[]): Promise<Row[]> {
   const rows: Row[] = [];
   for (const store of of) {
     const paces: Pace[] = [];
-    for (let i = 0; i < REPEATS; i++)
+    while (paces.length < REPEATS && paces.every(({ opsPerS }) => opsPerS > BEHIND_RATIO * STEADY.perS))
       paces.push(await steady({ ...store.load(STEADY.inFlightMax), ...STEADY }));
     rows.push({ what: `${store.name}, ${STEADY.perS} writes due each second`, figures: medianPace(paces) });
   }
@@ -75,8 +78,14 @@ async function rows(of: readonly Store[], window: number): Promise<Row[]> {
   const [own, , other] = medians;
   if (other === undefined) return found;
   const ratio = (figure: keyof Pace) => own![figure] / other[figure];
-  const figures = { opsPerS: ratio('opsPerS'), p50Ms: ratio('p50Ms'), p99Ms: ratio('p99Ms') };
+  const figures = { times: ratio('opsPerS'), p50Times: ratio('p50Ms'), p99Times: ratio('p99Ms') };
   return [...found, { what: `raft : etcd, window ${window}`, figures }];
+}
+
+async function windowRows(of: readonly Store[]): Promise<Row[]> {
+  const found: Row[] = [];
+  for (const window of WINDOWS) found.push(...(await rows(of, window)));
+  return found;
 }
 
 const bench: Bench = {
@@ -93,9 +102,7 @@ const bench: Bench = {
     try {
       if (version !== null) all.push(await etcdStore(version));
       for (const store of all) await drive({ ...store.load(WARM_UP.window), ...WARM_UP });
-      const found: Row[] = [];
-      for (const window of WINDOWS) found.push(...(await rows(all, window)));
-      return [...found, ...(await steadyRows(all))];
+      return await measureParts({ 'closed-loop': () => windowRows(all), 'open-loop': () => steadyRows(all) });
     } finally {
       for (const store of all) await store.close();
     }

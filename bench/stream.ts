@@ -12,6 +12,7 @@ import { TransactionWriter } from '../targets/stream/runtime/transaction-writer.
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { amountOf, countingJob } from './shared/job-load.ts';
 import { steady } from './shared/open-loop.ts';
+import { measureParts } from './shared/system-bench.ts';
 
 const REPEATS = 3;
 const KEYS = 10_000;
@@ -142,15 +143,13 @@ async function recovery(role: string): Promise<Row> {
 
 const bench: Bench = {
   about: `${EVENTS} events of ${KEYS} keys, counted by key, the log in the page cache; medians of ${REPEATS}, the load included.`,
-  measure: async () => [
-    ...(await inProcess()),
-    await overLog(1),
-    await overLog(3),
-    await untilCommitted(),
-    ...(await checkpoints()),
-    await recovery('worker'),
-    await recovery('manager'),
-  ],
+  measure: () =>
+    measureParts({
+      'in-process': inProcess,
+      'log-to-log': async () => [await overLog(1), await overLog(3), await untilCommitted()],
+      checkpoints,
+      recovery: async () => [await recovery('worker'), await recovery('manager')],
+    }),
 };
 
 export default bench;

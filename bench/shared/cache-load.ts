@@ -25,7 +25,7 @@ export class CacheLoad {
   readonly #order: Uint32Array;
   readonly #writers: readonly Writer[];
   readonly #reader = new Reader(new Uint8Array(0));
-  readonly #waiting: ((status: number) => void)[] = new Array(IDS);
+  readonly #waiting = new Array<((status: number) => void) | null>(IDS).fill(null);
   #isReady = false;
   #ring: number;
   #isSending = false;
@@ -107,7 +107,10 @@ export class CacheLoad {
       if (status !== STATUS.ok && this.#isReady) throw new Error(`the cache answered with status ${status}`);
       this.replicas = from.u8();
       if (from.bool()) from.skipBytes();
-      this.#waiting[id]!(status);
+      const done = this.#waiting[id]!;
+      // Otherwise every garbage collection would copy the callbacks of completed reads.
+      this.#waiting[id] = null;
+      done(status);
     }
   }
 }

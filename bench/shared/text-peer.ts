@@ -44,7 +44,7 @@ export const MEMCACHED: TextServer = {
   found: (key, value) => `VALUE ${key} 0 ${value.length}\r\n${value}\r\nEND\r\n`,
 };
 
-export function isInstalled({ command }: TextServer): boolean {
+export function isInstalled({ command }: Pick<TextServer, 'command'>): boolean {
   return spawnSync(command, ['--version']).error === undefined;
 }
 
