@@ -13,6 +13,7 @@ const RANKS: readonly (RegExp | null)[] = [LOSS, null, DUPLICATION, INTERNAL, LI
 /** Operations of one witness whose nodes are recorded in the result. */
 const SERVED_MAX = 30;
 
+/** Whether an anomaly of this type is a lack of progress, such as `unavailable`, and not a wrong result. */
 export function isLiveness(type: string): boolean {
   return LIVENESS.test(type);
 }

@@ -81,7 +81,7 @@ it('declares every package that its code imports', () => {
   const imported = [...packed]
     .filter((file) => /^dist\/.*\.js$/.test(file))
     .flatMap((file) => [...read(file).matchAll(specifier)].map(([, name]) => name!));
-  expect(imported).toContain('yargs');
+  expect(imported).toContain('valibot');
   expect([...new Set(imported)].filter((name) => name !== 'faultline' && !declared.includes(name))).toEqual(
     [],
   );
