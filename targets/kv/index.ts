@@ -1,6 +1,6 @@
 /** The `kv` target: a key-value store with tunable consistency per operation. See README.md. */
 import type { ClientFactory, Target } from '../../src/index.ts';
-import raft from '../raft/index.ts';
+import raft, { RAFT_SETTINGS } from '../raft/index.ts';
 import { CausalClient } from './clients/causal.ts';
 import { MembershipClient } from './clients/membership.ts';
 import { SetClient } from './clients/set.ts';
@@ -33,7 +33,7 @@ const kv: Target<Message> = {
   program: (env) => new KvNode(env),
   invariants,
   membership: (env) => new MembershipClient(env),
-  settings: { ...raft.settings, ...SETTINGS },
+  settings: { ...RAFT_SETTINGS, ...SETTINGS },
   operator: commands,
   isReady: ({ role }) => role !== 'starting',
   clients: {

@@ -1,7 +1,8 @@
 /** Slow brokers and long lines reduce throughput, but must not stop progress. */
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type Completion, type Env, PlayTime, type Settings, settingsInForce } from '../../src/index.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
+import { Topics } from './broker/topics.ts';
 import { BrokerClient } from './client/broker-client.ts';
 import { Standbys } from './coordinators/standbys.ts';
 import log from './index.ts';
@@ -48,6 +49,19 @@ it('lengthens the timeout for a broker that replies late', () => {
 
 it('keeps the timeout short for a silent broker', () => {
   expect(requestTo(60_000).attemptsMs.slice(0, 5)).toEqual([0, 400, 800, 1200, 1600]);
+});
+
+it('proposes a topic once per interval, however many clients request it', () => {
+  let nowMs = 0;
+  const quorum = { state: { topics: [] }, submit: vi.fn() };
+  const options = { minIsr: 1, createIntervalMs: 200 };
+  const topics = new Topics({ monotonic: () => nowMs, nodes: ['n1'] }, quorum as never, options);
+  const create = { partitions: 1, replicationFactor: 1, cleanup: 'delete' } as const;
+  for (; nowMs <= 200; nowMs += 2) {
+    topics.find({ kind: 'topics', names: ['orders'], create }, () => {});
+    topics.endTurn();
+  }
+  expect(quorum.submit).toHaveBeenCalledTimes(2);
 });
 
 it('delays a member that is far back in line, until it nears the front or the delay has passed', () => {

@@ -79,6 +79,12 @@ export const SETTINGS = {
     simulated: [3200, 400],
     min: 400,
   },
+  createIntervalMs: {
+    doc: "minimum interval between a broker's proposals to create the same topic",
+    default: 200,
+    formerDefault: 0,
+    simulated: [200, 0],
+  },
   standbyDelayMs: {
     doc: 'how long a group coordinator delays its response to a member that is far back in line for a partition',
     default: 250,

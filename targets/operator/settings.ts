@@ -1,6 +1,6 @@
 /** Tunable settings. Simulated runs use fast pod starts and short watch histories. */
 import type { Env, Setting } from '../../src/index.ts';
-import raft from '../raft/index.ts';
+import { RAFT_SETTINGS } from '../raft/index.ts';
 
 const OWN = {
   watchCacheSize: {
@@ -44,7 +44,7 @@ const OWN = {
 
 /** The databases are `raft` clusters and take that target's settings. */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
-  ...raft.settings,
+  ...RAFT_SETTINGS,
   ...OWN,
   operators: {
     doc: 'whether the nodes run operators; turn it off to use an external one',

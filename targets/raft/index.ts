@@ -16,7 +16,7 @@ import { WatchClient } from './clients/watch.ts';
 import { commands } from './commands.ts';
 import { RaftInvariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
-import { SETTINGS } from './settings.ts';
+import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
 import { StoreServer } from './store-server.ts';
 
 const raft: Target<Message> = {
@@ -33,7 +33,7 @@ const raft: Target<Message> = {
     }),
   membership: (env, node) => new MembershipClient(env, node),
   survivesLostDisks: true,
-  settings: SETTINGS,
+  settings: { ...SETTINGS, ...CLIENT_SETTINGS },
   operator: commands,
   isReady: ({ leader, role }) => leader !== null && role !== 'stopped',
   clients: {

@@ -59,6 +59,17 @@ export const SETTINGS = {
   },
 } as const satisfies Record<string, Setting>;
 
+/** Settings of the workload clients only. Targets that embed Raft do not include them. */
+export const CLIENT_SETTINGS = {
+  dequeueChoices: {
+    doc: 'how many of the first values a queue client may choose from after a conflict',
+    default: 64,
+    formerDefault: 1,
+    simulated: [64, 1],
+    min: 1,
+  },
+} as const satisfies Readonly<Record<string, Setting>>;
+
 /** Overrides the fields of `config` that have a setting. Targets that embed Raft may declare only some. */
 function withOverrides<C extends object>(settings: Settings, config: C): C {
   return { ...config, ...Object.fromEntries(Object.entries(settings).filter(([name]) => name in config)) };

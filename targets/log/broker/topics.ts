@@ -20,15 +20,21 @@ export class Topics {
   readonly #env: Pick<Env<never>, 'monotonic' | 'nodes'>;
   readonly #quorum: MetadataQuorum;
   readonly #minIsr: number;
+  readonly #createIntervalMs: number;
   #pending: Pending[] = [];
+  /**
+   * When each missing topic was last proposed. Many clients request one at once, and a proposal serves all.
+   */
+  readonly #proposedMs = new Map<string, number>();
 
   constructor(
     env: Pick<Env<never>, 'monotonic' | 'nodes'>,
     quorum: MetadataQuorum,
-    options: { readonly minIsr: number },
+    options: { readonly minIsr: number; readonly createIntervalMs: number },
   ) {
     this.#env = env;
     this.#minIsr = options.minIsr;
+    this.#createIntervalMs = options.createIntervalMs;
     this.#quorum = quorum;
   }
 
@@ -38,7 +44,9 @@ export class Topics {
   }
 
   endTurn(): void {
-    if (this.#pending.length > 0) this.#pending = this.#pending.filter((each) => !this.#attempt(each));
+    if (this.#pending.length === 0) return;
+    this.#pending = this.#pending.filter((each) => !this.#attempt(each));
+    if (this.#pending.length === 0) this.#proposedMs.clear();
   }
 
   #attempt(pending: Pending): boolean {
@@ -58,8 +66,11 @@ export class Topics {
     if (nowMs < pending.retryAtMs) return false;
     pending.retryAtMs = nowMs + RETRY_MS;
     const given = { nodes: this.#env.nodes.length, minIsr: this.#minIsr };
-    for (const topic of request.names)
+    for (const topic of request.names) {
+      if (nowMs - (this.#proposedMs.get(topic) ?? -Infinity) < this.#createIntervalMs) continue;
+      this.#proposedMs.set(topic, nowMs);
       this.#quorum.submit({ kind: 'create', topic, ...given, ...request.create });
+    }
     return false;
   }
 }
