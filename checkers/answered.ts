@@ -46,20 +46,20 @@ function check(history: History, { faults }: CheckContext): CheckResult {
     stats: {},
   });
   let succeeded = 0;
-  const byF = new Map<string, { asked: number; readonly silent: number[] }>();
+  const byF = new Map<string, { requested: number; readonly silent: number[] }>();
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (outcome === 'ok') succeeded++;
-    const own = byF.get(history.fAt(index)) ?? { asked: 0, silent: [] };
+    const own = byF.get(history.fAt(index)) ?? { requested: 0, silent: [] };
     byF.set(history.fAt(index), own);
-    own.asked++;
+    own.requested++;
     if (completion !== NONE && history.errorAt(completion) === 'timeout') own.silent.push(index);
   });
   if (succeeded === 0) return unknownResult(NAME, 'no operation succeeded');
   if (faults.length > 0) return passed('timeouts are expected under faults');
   const findings = new Findings();
-  for (const [f, { asked, silent }] of byF) {
-    if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * asked) continue;
-    const message = `without any fault, ${f} timed out in ${silent.length} of ${asked} operations`;
+  for (const [f, { requested, silent }] of byF) {
+    if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * requested) continue;
+    const message = `without any fault, ${f} timed out in ${silent.length} of ${requested} operations`;
     findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
   }
   if (findings.count === 0) return passed('few or no operations timed out');

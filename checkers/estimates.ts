@@ -92,7 +92,7 @@ class Scan {
   readonly #bounds: Required<EstimatesOptions>;
   readonly #certain = new Sums();
   readonly #possible = new Sums();
-  readonly #asked = new Map<number, RequestArgs>();
+  readonly #requested = new Map<number, RequestArgs>();
 
   constructor(history: History, bounds: Required<EstimatesOptions>) {
     this.#history = history;
@@ -105,8 +105,9 @@ class Scan {
     const { key, amount } = fieldsOf(history.valueAt(index));
     if (f === 'count' && key !== undefined && amount !== undefined) {
       if (history.outcomeOf(index) !== 'fail') this.#possible.add(key, amount);
-    } else if (f === 'distinct') this.#asked.set(index, { least: this.#certain.keys });
-    else if (f === 'estimate' && key !== undefined) this.#asked.set(index, { least: this.#certain.of(key) });
+    } else if (f === 'distinct') this.#requested.set(index, { least: this.#certain.keys });
+    else if (f === 'estimate' && key !== undefined)
+      this.#requested.set(index, { least: this.#certain.of(key) });
     else
       this.inputError ??= malformed(
         { index, f },
@@ -122,8 +123,8 @@ class Scan {
       return;
     }
     const value = history.valueAt(completion);
-    const asked = this.#asked.get(index);
-    if (typeof value !== 'number' || asked === undefined) {
+    const requested = this.#requested.get(index);
+    if (typeof value !== 'number' || requested === undefined) {
       this.inputError ??= malformed(
         { index, f: history.fAt(index) },
         `returned ${formatValue(value)}, which is not a number`,
@@ -131,7 +132,8 @@ class Scan {
       return;
     }
     this.scope++;
-    const { least, most } = history.fAt(index) === 'distinct' ? this.#keys(asked) : this.#count(key, asked);
+    const { least, most } =
+      history.fAt(index) === 'distinct' ? this.#keys(requested) : this.#count(key, requested);
     if (value >= least && value <= most) return;
     const isLow = value < least;
     this.findings.add(isLow ? 'too-low' : 'too-high', () => ({

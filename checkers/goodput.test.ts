@@ -25,7 +25,7 @@ describe('goodput', () => {
     const result = check([{ served: 1 }, { served: 2 }, { ...SHED, priority: 2 }]);
     expect(result.valid, result.summary).toBe(true);
     expect(result.stats).toMatchObject({ done: 2, answered: 2, shed: 1 });
-    expect(result.plots![0]!.lines.map(({ name }) => name)).toContain('answered in time');
+    expect(result.plots![0]!.lines.map(({ name }) => name)).toContain('goodput');
   });
 
   it('work-in-vain: is invalid when most work is wasted', () => {

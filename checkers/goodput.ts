@@ -151,7 +151,7 @@ class Tally {
     return {
       title: 'Goodput, throughput and offered load per second',
       unit: '/s',
-      lines: [answered.line('answered in time'), done.line('done by the database'), asked.line('asked for')],
+      lines: [answered.line('goodput'), done.line('throughput'), asked.line('offered load')],
     };
   }
 }
@@ -177,7 +177,7 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
       tally.heldUp++;
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  if (tally.answered === 0) return unknownResult(NAME, 'no query was answered, so there is nothing to check');
+  if (tally.answered === 0) return unknownResult(NAME, 'no query succeeded, so there is nothing to check');
   const { done, answered } = tally;
   const anomalies = [
     ...wastedWork(tally, vainRatio),

@@ -24,7 +24,7 @@ interface Event {
 }
 
 function isTrueState(state: string, eventsOf: (node: string) => readonly Event[]): boolean {
-  const [, node = '', what = '', from, to] = /^(\S+) (.*) from ([\d.]+) s to ([\d.]+) s$/.exec(state)!;
+  const [, node = '', what = '', from, to] = /^(\S+): (.*) from ([\d.]+) s to ([\d.]+) s$/.exec(state)!;
   const [fromS, toS] = [Number(from) + SLACK_S, Number(to) - SLACK_S];
   if (fromS >= toS) return true;
   const events = eventsOf(node);
@@ -36,7 +36,7 @@ function isTrueState(state: string, eventsOf: (node: string) => readonly Event[]
     return events.some(
       ({ atS, what: each }) => each === 'killed' && atS >= fromS - 2 * SLACK_S && atS <= toS + 2 * SLACK_S,
     );
-  return [before, ...during].every((each) => showsLeader(each, /^leader term (\d+)$/.exec(what)![1]!));
+  return [before, ...during].every((each) => showsLeader(each, /^leader in term (\d+)$/.exec(what)![1]!));
 }
 
 function showsLeader(line: string, term: string): boolean {
@@ -63,7 +63,7 @@ function areTwoLeaders(text: string, eventsOf: (node: string) => readonly Event[
 
 it('every state and pair of leaders that a report names is real', async () => {
   const catalog = new Catalog();
-  let unseen = ['leaders from', 'leaders in', 'crashed', 'down from', 'wiped', 'leader term', 'paused'];
+  let unseen = ['leaders from', 'leaders in', 'crashed', 'down from', 'wiped', 'leader in term', 'paused'];
   for (let seed = 1; seed <= scaled(3, 40); seed++) {
     const input = {
       target,
@@ -97,7 +97,8 @@ it('every state and pair of leaders that a report names is real', async () => {
     const [states, pairs] = [new Set<string>(), new Set<string>()];
     for (let fromMs = 0; fromMs < 1000 * TIME_LIMIT_S; fromMs += 100) {
       const line = nodeStatesOf(spans, { fromMs, untilMs: fromMs + 150, focusMs: fromMs });
-      for (const state of line.states) states.add(state);
+      for (const [nodes, state] of line.states.map((text) => text.split(': ')))
+        if (state !== undefined) for (const node of nodes!.split(', ')) states.add(`${node}: ${state}`);
       if (line.twoLeaders !== null) pairs.add(line.twoLeaders);
     }
     const eventsOf = (node: string) => events.get(node)!;

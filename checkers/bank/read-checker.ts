@@ -152,7 +152,7 @@ export class ReadChecker {
     const each = listed(overdrawn.map(([account, balance]) => `account ${account} is at ${balance}`));
     this.#add(read, 'negative-balance', {
       ops: [read.index],
-      says: `shows negative balances: ${each}`,
+      description: `shows negative balances: ${each}`,
       accounts: overdrawn,
     });
   }
@@ -160,13 +160,13 @@ export class ReadChecker {
   #missing({ bank, index }: Read, missing: readonly string[]) {
     const { ops, source } = this.#expectation(bank, index);
     const text = `lacks ${accountsText(missing)}, although ${source}`;
-    return { ops, says: text, accounts: missing };
+    return { ops, description: text, accounts: missing };
   }
 
   #unexpected({ bank, index }: Read, unexpected: readonly string[]) {
     const { ops, source } = this.#expectation(bank, index);
     const text = `shows ${accountsText(unexpected)} too, although ${source}, and no transfer names it`;
-    return { ops, says: text, accounts: unexpected };
+    return { ops, description: text, accounts: unexpected };
   }
 
   /** The source of the expected accounts. */
@@ -176,9 +176,13 @@ export class ReadChecker {
     return { ops: [bank.first, index], source: `the first read, operation ${bank.first}, showed ${all}` };
   }
 
-  #add(read: Read, type: string, found: { ops: readonly number[]; says: string; accounts: unknown }): void {
+  #add(
+    read: Read,
+    type: string,
+    found: { ops: readonly number[]; description: string; accounts: unknown },
+  ): void {
     this.findings.add(type, () => ({
-      message: readText(this.#history, read.index, found.says),
+      message: readText(this.#history, read.index, found.description),
       ops: found.ops,
       ...(read.bank.key === undefined ? {} : { key: read.bank.key }),
       detail: { balances: Object.fromEntries(read.balances), accounts: found.accounts },

@@ -23,15 +23,15 @@ export class Sums {
   #certainUp = 0;
   #certainDown = 0;
   #certainCount = 0;
-  #begunUp = 0;
-  #begunDown = 0;
+  #invokedUp = 0;
+  #invokedDown = 0;
   #isWhole = true;
 
   /** Records the invocation of an add that does not fail. */
   begin(change: number): void {
     if (!Number.isInteger(change)) this.#isWhole = false;
-    if (change > 0) this.#begunUp += change;
-    else this.#begunDown += change;
+    if (change > 0) this.#invokedUp += change;
+    else this.#invokedDown += change;
   }
 
   /** Records its success. */
@@ -47,12 +47,12 @@ export class Sums {
 
   /** The bounds of a read that completes now. */
   boundsSince({ up, down }: Certain): Bounds {
-    return { low: up + this.#begunDown, high: down + this.#begunUp };
+    return { low: up + this.#invokedDown, high: down + this.#invokedUp };
   }
 
   /** The maximum rounding error of the sums. */
   rounding(): number {
-    const span = this.#begunUp - this.#begunDown;
+    const span = this.#invokedUp - this.#invokedDown;
     return this.#isWhole && span <= Number.MAX_SAFE_INTEGER ? 0 : ROUNDING * span;
   }
 }

@@ -111,9 +111,9 @@ function shortStretches(samples: readonly Sample[], faults: readonly FaultRecord
       if (richerThan(name, sample) === undefined) open.delete(name);
       else if (stretch !== undefined) stretch.last = sample;
       else {
-        const begun = { name, first: sample, last: sample };
-        open.set(name, begun);
-        found.push(begun);
+        const started = { name, first: sample, last: sample };
+        open.set(name, started);
+        found.push(started);
       }
     }
   }

@@ -94,11 +94,11 @@ function stillSinceNs(history: History, { reads }: Requests, healedNs: number, b
  * If a retry is rejected, the client would assume that its job does not exist and resubmit it under a new id.
  */
 function checkRepeats(history: History, { submissions }: Requests, findings: Findings): void {
-  for (const [job, { ok, refused }] of submissions) {
-    if (ok === NONE || refused < history.pairOf(ok)) continue;
+  for (const [job, { ok, rejected }] of submissions) {
+    if (ok === NONE || rejected < history.pairOf(ok)) continue;
     findings.add('refused-again', () => ({
       message: `job ${job} was acknowledged, but rejected when it was resubmitted`,
-      ops: [ok, refused],
+      ops: [ok, rejected],
       detail: { job },
     }));
   }

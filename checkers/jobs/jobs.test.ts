@@ -94,10 +94,10 @@ describe('jobs', () => {
 
   it('finds unexpected effects', () => {
     expect(typesOf({ leases: [lease('a', 5, 6), lease('a', 7, 8)] })).toEqual(['double-effect']);
-    const refused = submit('b', {}, { outcome: 'fail' });
+    const rejected = submit('b', {}, { outcome: 'fail' });
     const both = { a: 'done', b: 'done' };
     const leases = [lease('a', 5, 6), lease('b', 7, 8)];
-    expect(typesOf({ specs: [submit('a'), refused], states: both, leases })).toEqual(['unasked-job']);
+    expect(typesOf({ specs: [submit('a'), rejected], states: both, leases })).toEqual(['unasked-job']);
     expect(typesOf({ specs: [submit('a'), cancel('a')] })).toEqual(['unwanted-effect']);
   });
 

@@ -83,17 +83,17 @@ function priorities(leases: readonly LeaseRow[], { ledger, requests }: Known, ad
   const arrivals = waitable.sort((a, b) => a.number - b.number);
   /** Waiting jobs, by tenant and priority. */
   const waiting = new Map<string, Map<number, Set<string>>>();
-  const begun = new Set<string>();
+  const started = new Set<string>();
   let next = 0;
   for (const lease of leases) {
     for (; next < arrivals.length && arrivals[next]!.number < lease.token; next++) {
       const { id, tenant, priority } = specOf(arrivals[next]!.id)!;
-      if (begun.has(id)) continue;
+      if (started.has(id)) continue;
       const queues = waiting.get(tenant) ?? new Map<number, Set<string>>();
       waiting.set(tenant, queues);
       queues.set(priority, (queues.get(priority) ?? new Set()).add(id));
     }
-    begun.add(lease.job);
+    started.add(lease.job);
     const spec = specOf(lease.job);
     if (spec === undefined) continue;
     const queues = waiting.get(spec.tenant) ?? new Map<number, Set<string>>();

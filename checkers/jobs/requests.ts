@@ -38,7 +38,7 @@ export interface Attempts {
 export interface Submission extends Attempts {
   readonly spec: JobSpec;
   /** The last rejected attempt with an identical spec. */
-  refused: number;
+  rejected: number;
 }
 
 export interface Requests {
@@ -70,11 +70,12 @@ export function requestsOf(history: History): Requests | string {
     };
     if (f === 'submit') {
       if (!isJobSpec(value)) return reject(`takes ${formatValue(value)}, which is not a job`);
-      const submission = submissions.get(value.id) ?? { spec: value, refused: NONE, ...NO_ATTEMPTS };
+      const submission = submissions.get(value.id) ?? { spec: value, rejected: NONE, ...NO_ATTEMPTS };
       submissions.set(value.id, submission);
       count(submission, { history, index, outcome });
-      const isRefused = outcome === 'fail' && history.errorAt(completion) === 'precondition-failed';
-      if (isRefused && JSON.stringify(value) === JSON.stringify(submission.spec)) submission.refused = index;
+      const isRejected = outcome === 'fail' && history.errorAt(completion) === 'precondition-failed';
+      if (isRejected && JSON.stringify(value) === JSON.stringify(submission.spec))
+        submission.rejected = index;
     } else if (f === 'cancel') {
       if (typeof value !== 'string') return reject(`takes ${formatValue(value)}, which is not a job id`);
       count(attemptsAt(cancels, value), { history, index, outcome });

@@ -34,7 +34,7 @@ function check(model: Model, history: History, failObserves: boolean): Compariso
   return { engine: outcome, reference };
 }
 
-/** The same model without its shortcut, so that the search has to ask `step`. */
+/** The same model without its shortcut, so that the search has to call `step`. */
 function withoutEffects(model: Model): Model {
   const { effect: _, ...rest } = model;
   return rest;

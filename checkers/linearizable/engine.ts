@@ -54,7 +54,7 @@ class Search {
   readonly used: Int32Array;
   readonly usedGroups: number[] = [];
   readonly #inSlot: Int32Array;
-  readonly #begun: Int32Array;
+  readonly #started: Int32Array;
   /** Calls in linearization order; `~call` marks one that was hidden earlier. */
   readonly #applied: number[] = [];
   #unseen = false;
@@ -86,7 +86,7 @@ class Search {
     const slotWords = strictWords + blindWords + pureWords;
     this.words = new Int32Array(slotWords + freeWords);
     this.used = new Int32Array(problem.groups.length);
-    this.#begun = new Int32Array(problem.groups.length);
+    this.#started = new Int32Array(problem.groups.length);
     this.#inSlot = new Int32Array(32 * slotWords).fill(-1);
     this.#stride = WORDS + this.words.length;
     this.#frames = new Int32Array(64 * this.#stride);
@@ -159,7 +159,7 @@ class Search {
       const call = event < 0 ? ~event : event;
       const bit = slot[call]!;
       if (bit === NO_SLOT) {
-        this.#begun[group[call]!]!++;
+        this.#started[group[call]!]!++;
       } else if (event >= 0) {
         this.#inSlot[bit] = call;
         if (bit >= this.#mutatorBits) this.#absorb(bit);
@@ -272,7 +272,7 @@ class Search {
     while (this.at > to) {
       const event = events[--this.at]!;
       const call = event < 0 ? ~event : event;
-      if (slot[call] === NO_SLOT) this.#begun[group[call]!]!--;
+      if (slot[call] === NO_SLOT) this.#started[group[call]!]!--;
       else this.#inSlot[slot[call]!] = event < 0 ? call : -1;
     }
   }
@@ -317,7 +317,7 @@ class Search {
     }
     let deadBy = false;
     for (let group = 0; group < groups.length; group++) {
-      if (this.used[group]! >= this.#begun[group]!) continue;
+      if (this.used[group]! >= this.#started[group]!) continue;
       const groupClass = cls[groups[group]![0]!]!;
       const next = this.#next(groupClass);
       if (next === ILLEGAL || next === this.state) continue;

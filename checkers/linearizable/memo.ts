@@ -143,9 +143,9 @@ export class Memo {
     const start = worse + WORDS + this.#length;
     const end = start + 2 * arena[worse + GROUPS]!;
     for (let position = start; position < end; position += 2) used[arena[position]!] = arena[position + 1]!;
-    const answer = this.#usedNoMore(better, used);
+    const result = this.#usedNoMore(better, used);
     for (let position = start; position < end; position += 2) used[arena[position]!] = 0;
-    return answer;
+    return result;
   }
 
   /** `used` is per group, for the possibly dominated configuration. */
@@ -174,14 +174,14 @@ export class Memo {
       if (standIn === group) owed[group]! += arena[position + 1]!;
       else if (arena[position + 1]! > used[group]!) owed[standIn]! += arena[position + 1]! - used[group]!;
     }
-    let answer = true;
+    let result = true;
     for (let position = start; position < end; position += 2) {
       const standIn = standIns[arena[position]!]!;
       if (standIn === NO_GROUP) continue;
-      answer &&= owed[standIn]! <= used[standIn]!;
+      result &&= owed[standIn]! <= used[standIn]!;
       owed[standIn] = 0;
     }
-    return answer;
+    return result;
   }
 
   #headOf(hash: number): number {

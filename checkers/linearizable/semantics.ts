@@ -76,13 +76,13 @@ export class Semantics {
 
   step(state: number, cls: number): number {
     const needs = this.#needs[cls]!;
-    if (needs === ASK_MODEL) return this.#askedStep(state, cls);
+    if (needs === ASK_MODEL) return this.#modelStep(state, cls);
     if ((needs !== ANY && needs !== state) || this.#denies[cls] === state) return ILLEGAL;
     const sets = this.#sets[cls]!;
     return sets === ANY ? state : sets;
   }
 
-  #askedStep(state: number, cls: number): number {
+  #modelStep(state: number, cls: number): number {
     let steps = this.#steps.get(cls);
     if (!steps) {
       steps = new Map();

@@ -37,7 +37,7 @@ export function suggestedModel(history: History): CheckerOptions | undefined {
   // A read that is invoked with a value in its map names a key there; the map is not one of registers.
   if (seen.mapsRegisters && seen.readsByRecord) return undefined;
   if (seen.mapsRegisters) return { model: 'multi-register' };
-  return { model: kind.model, ...(seen.hasRefusals ? { failObserves: true } : {}) };
+  return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
 }
 
 function looked(history: History) {
@@ -46,7 +46,7 @@ function looked(history: History) {
     mapsRegisters: false,
     readsByRecord: false,
     hasTokens: false,
-    hasRefusals: false,
+    hasRejections: false,
   };
   const end = Math.min(history.length, LOOKED_AT_MAX);
   for (let i = 0; i < end; i++) {
@@ -60,7 +60,7 @@ function looked(history: History) {
     if (f === 'write' && isMap(value)) seen.mapsRegisters = true;
     if (f === 'acquire' && type === 'ok' && (typeof value === 'number' || isMap(value)))
       seen.hasTokens = true;
-    if (type === 'fail' && history.errorAt(i) === 'precondition-failed') seen.hasRefusals = true;
+    if (type === 'fail' && history.errorAt(i) === 'precondition-failed') seen.hasRejections = true;
   }
   return seen;
 }

@@ -33,7 +33,7 @@ export interface WindowOptions {
 /** Undefined if the window would hold all calls, or if their effects do not distinguish states. */
 export function windowBefore(options: WindowOptions, size: number): Window | undefined {
   const { semantics, calls, last } = options;
-  const end = firstBegunAfter(calls, last.ret);
+  const end = firstInvokedAfter(calls, last.ret);
   if (end <= size) return undefined;
   const since = calls[end - size]!.call;
   const inside: Call[] = [];
@@ -48,7 +48,7 @@ export function windowBefore(options: WindowOptions, size: number): Window | und
   return { calls: inside, states: statesOf(semantics, inside), since };
 }
 
-function firstBegunAfter(calls: readonly Call[], index: number): number {
+function firstInvokedAfter(calls: readonly Call[], index: number): number {
   let low = 0;
   let high = calls.length;
   while (low < high) {

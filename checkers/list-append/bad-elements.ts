@@ -1,6 +1,6 @@
 /**
  * Finds elements that must not appear in a list: aborted reads (G1a), elements that were never appended, and
- * duplicates. The version order flags the irregular keys, so the usual history, which has none, needs no
+ * duplicates. The version order flags the irregular keys, so a typical history, which has none, needs no
  * scan.
  */
 import { NONE, TYPE } from '../../src/index.ts';

@@ -48,15 +48,15 @@ interface Reading extends LogOp {
 
 function readOp({ history, table, index, outcome }: Reading): string | undefined {
   const f = history.fAt(index);
-  const asked = history.valueAt(index);
+  const requested = history.valueAt(index);
   const isUnrecorded =
     outcome === 'ok' && f === 'poll' && lacksResult(history.valueAt(history.pairOf(index)));
   table.beginOp({ index, outcome: isUnrecorded ? 'info' : outcome, isTxn: f === 'txn' });
   if (ASSIGNING_FS.has(f)) {
-    const keys = isKeyList(asked) ? asked : (asked as { keys?: unknown } | null)?.keys;
+    const keys = isKeyList(requested) ? requested : (requested as { keys?: unknown } | null)?.keys;
     if (!isKeyList(keys))
-      return `takes ${formatValue(asked)}, which is neither a list of keys nor {keys, seek}`;
-    const { seek } = asked as { readonly seek?: unknown };
+      return `takes ${formatValue(requested)}, which is neither a list of keys nor {keys, seek}`;
+    const { seek } = requested as { readonly seek?: unknown };
     const keyCodes = new Set(keys.map((key) => table.messages.keyCode(key)));
     table.assign({ keyCodes, isSubscription: f === 'subscribe', isFromBeginning: seek === 'beginning' });
     return undefined;
@@ -64,7 +64,7 @@ function readOp({ history, table, index, outcome }: Reading): string | undefined
   const completion = history.pairOf(index);
   const output = completion === NONE ? null : history.valueAt(completion);
   // Failed and indeterminate operations often complete with no value.
-  return eachMicroOp(outcome === 'ok' || Array.isArray(output) ? output : asked, table);
+  return eachMicroOp(outcome === 'ok' || Array.isArray(output) ? output : requested, table);
 }
 
 /** A poll that completes as `["poll"]` may have received anything; an empty one is `["poll", {}]`. */

@@ -6,7 +6,7 @@ import { sameValue } from '../shared/canonical.ts';
 import {
   type Effect,
   formatValue,
-  isRefusal,
+  isRejection,
   kindOfEffect,
   type Model,
   type ModelOp,
@@ -50,7 +50,7 @@ export const casRegister: Model = {
     const effect = effectOf(op);
     return effect && stepByEffect(state, effect);
   },
-  observesFailure: (op) => op.f === 'cas' && isRefusal(op),
+  observesFailure: (op) => op.f === 'cas' && isRejection(op),
   describe(op) {
     const cas = casOf(op);
     if (!cas) return register.describe(op);

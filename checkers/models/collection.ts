@@ -6,7 +6,7 @@ import { sameValue } from '../shared/canonical.ts';
 import {
   type Discipline,
   formatValue,
-  isRefusal,
+  isRejection,
   type Model,
   type ModelOp,
   type OpKind,
@@ -58,7 +58,7 @@ export function collectionModel(parts: CollectionParts): Model {
       return did && stepOf(parts, state as State, did);
     },
     effect: (op) => (role(op)?.does === 'find-empty' ? { needs: [] } : undefined),
-    observesFailure: (op) => op.f === remove.f && isRefusal(op),
+    observesFailure: (op) => op.f === remove.f && isRejection(op),
     collection: { discipline, role },
     describe(op) {
       if (op.f === insert.f) {

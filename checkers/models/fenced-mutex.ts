@@ -2,7 +2,7 @@
  * A lock whose every acquire returns a fencing token greater than all earlier tokens. The owner is the
  * process. The lock never expires, so a crashed process holds it forever.
  */
-import { formatValue, isRefusal, type Model, type ModelOp, type OpKind } from './model.ts';
+import { formatValue, isRejection, type Model, type ModelOp, type OpKind } from './model.ts';
 
 interface Lock {
   /** Null if the lock is free. */
@@ -26,8 +26,8 @@ function stepOf({ owner, token }: Lock, op: ModelOp): Lock | undefined {
   const { f, value, output, outcome, process = -1 } = op;
   const mine = owner === process;
   if (outcome === 'fail') {
-    const refused = f === 'acquire' ? owner !== null : !mine;
-    return refused ? { owner, token } : undefined;
+    const rejected = f === 'acquire' ? owner !== null : !mine;
+    return rejected ? { owner, token } : undefined;
   }
   if (f === 'release')
     return mine && (!isToken(value) || value === token) ? { owner: null, token } : undefined;
@@ -59,7 +59,7 @@ export const fencedMutex: Model = {
   usesProcess: true,
   kind: kindOf,
   step: (state, op) => stepOf(state as Lock, op),
-  observesFailure: isRefusal,
+  observesFailure: isRejection,
   describe({ f, value, output, outcome }) {
     if (outcome === 'fail') {
       const did =

@@ -132,9 +132,9 @@ export function formatValue(value: unknown): string {
 }
 
 /** `no-reason` marks a failed cas in a Jepsen log, whose clients record no error for a mismatch. */
-const REFUSALS: readonly unknown[] = ['precondition-failed', 'empty', 'no-reason'];
+const REJECTIONS: readonly unknown[] = ['precondition-failed', 'empty', 'no-reason'];
 
 /** True if the operation was rejected because of the current state, which makes it an observation. */
-export function isRefusal(op: ModelOp): boolean {
-  return op.outcome === 'fail' && REFUSALS.includes(op.error);
+export function isRejection(op: ModelOp): boolean {
+  return op.outcome === 'fail' && REJECTIONS.includes(op.error);
 }

@@ -86,11 +86,11 @@ describe('models', () => {
     expect(casRegister.step(3, ok('cas', [1, 2]))).toBe(undefined);
     expect(casRegister.kind(ok('cas', [1, 1]))).toBe('pure');
     expect(casRegister.kind(ok('cas', 7))).toBe(undefined);
-    const refused: ModelOp = { ...ok('cas', [1, 2]), outcome: 'fail', error: 'precondition-failed' };
-    expect(casRegister.step(1, refused)).toBe(undefined);
-    expect(casRegister.step(3, refused)).toBe(3);
-    expect(casRegister.observesFailure!(refused)).toBe(true);
-    expect(casRegister.observesFailure!({ ...refused, error: 'unavailable' })).toBe(false);
+    const rejected: ModelOp = { ...ok('cas', [1, 2]), outcome: 'fail', error: 'precondition-failed' };
+    expect(casRegister.step(1, rejected)).toBe(undefined);
+    expect(casRegister.step(3, rejected)).toBe(3);
+    expect(casRegister.observesFailure!(rejected)).toBe(true);
+    expect(casRegister.observesFailure!({ ...rejected, error: 'unavailable' })).toBe(false);
   });
 
   it('mutex: has one holder at a time', () => {

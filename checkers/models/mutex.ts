@@ -1,5 +1,5 @@
 /** A lock without owners, initially free: `acquire` is legal when it is free, `release` when it is held. */
-import { type Effect, isRefusal, kindOfEffect, type Model, type ModelOp, stepByEffect } from './model.ts';
+import { type Effect, isRejection, kindOfEffect, type Model, type ModelOp, stepByEffect } from './model.ts';
 
 const FREE = 'free';
 const HELD = 'held';
@@ -27,7 +27,7 @@ export const mutex: Model = {
     const effect = effectOf(op);
     return effect && stepByEffect(state, effect);
   },
-  observesFailure: isRefusal,
+  observesFailure: isRejection,
   describe(op) {
     const held = op.f === 'acquire' ? 'held' : 'free';
     if (op.outcome === 'fail') return { noun: `failed ${op.f}`, did: `was told that the lock is ${held}` };

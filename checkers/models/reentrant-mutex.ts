@@ -2,7 +2,7 @@
  * A reentrant lock: the owner may acquire it again, and must release it as many times. The owner is the
  * process. The lock never expires, so a crashed process holds it forever.
  */
-import { isRefusal, type Model, type ModelOp } from './model.ts';
+import { isRejection, type Model, type ModelOp } from './model.ts';
 
 interface Lock {
   readonly owner: number;
@@ -15,8 +15,8 @@ function stepOf(state: Lock | typeof FREE, { f, outcome, process = -1 }: ModelOp
   const count = state === FREE ? 0 : state.count;
   const mine = state !== FREE && state.owner === process;
   if (outcome === 'fail') {
-    const refused = f === 'acquire' ? state !== FREE && !mine : !mine;
-    return refused ? state : undefined;
+    const rejected = f === 'acquire' ? state !== FREE && !mine : !mine;
+    return rejected ? state : undefined;
   }
   if (f === 'acquire') return state === FREE || mine ? { owner: process, count: count + 1 } : undefined;
   if (!mine) return undefined;
@@ -37,7 +37,7 @@ export const reentrantMutex: Model = {
     return outcome === 'fail' ? 'pure' : 'strict';
   },
   step: (state, op) => stepOf(state as Lock | typeof FREE, op),
-  observesFailure: isRefusal,
+  observesFailure: isRejection,
   describe({ f, outcome }) {
     if (outcome === 'fail') {
       const did =

@@ -87,7 +87,7 @@ function describe(op: ModelOp) {
   }
   if (op.f === 'contains') {
     const word = returned === undefined ? 'looked for' : returned ? 'found' : 'did not find';
-    const noun = returned === false ? `contains of ${value}, which said no,` : `contains of ${value}`;
+    const noun = returned === false ? `contains of ${value}, which returned false,` : `contains of ${value}`;
     return { noun, did: `${word} ${value}` };
   }
   const done = op.f === 'add' ? 'added' : 'removed';

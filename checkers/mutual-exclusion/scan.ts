@@ -46,9 +46,9 @@ function begin({ history, holds, tokens }: Scan, index: number): void {
 /** An effect's token comes from its invocation; a write without a token is not an effect. */
 function endEffect({ history, tokens }: Omit<Scan, 'holds'>, index: number): void {
   if (!EFFECTS.includes(history.fAt(index))) return;
-  const asked = history.valueAt(index);
-  const isFenced = typeof asked === 'object' && asked !== null;
-  const token = isFenced ? namedToken(asked) : null;
+  const requested = history.valueAt(index);
+  const isFenced = typeof requested === 'object' && requested !== null;
+  const token = isFenced ? namedToken(requested) : null;
   if (token !== null) tokens.endEffect({ index, token });
 }
 

@@ -102,7 +102,7 @@ class RecordEdges {
     const { table, codes, records } = this.#predicates;
     for (let micro = table.first[txn]!; micro < table.first[txn + 1]!; micro++) {
       const slot = records.slotOf[micro]!;
-      const position = slot === NONE || this.#lines === undefined ? NONE : this.#lines.place[slot]!;
+      const position = slot === NONE || this.#lines === undefined ? NONE : this.#lines.position[slot]!;
       if (position === NONE || table.f[micro] !== codes.insert) continue;
       const key = table.key[micro]!;
       const isFirst = this.#ownOf[key] !== txn;

@@ -26,7 +26,7 @@ export class Lines {
   /** By position: the transaction that inserted the record there. */
   readonly inserterAt: Int32Array;
   /** By slot: its position; `NONE` if it is not on a line. */
-  readonly place: Int32Array;
+  readonly position: Int32Array;
   readonly #predicates: Predicates;
   /** Positions of the records that a read contains and of those that its transaction inserted. */
   #taken = new Int32Array(64);
@@ -35,7 +35,7 @@ export class Lines {
     const { table, records } = predicates;
     this.#predicates = predicates;
     this.start = new Int32Array(table.keyCount + 1);
-    this.place = new Int32Array(records.slots.count).fill(NONE);
+    this.position = new Int32Array(records.slots.count).fill(NONE);
     const lasting: number[] = [];
     for (const txn of inOrderOfObservation(predicates)) {
       for (let micro = table.first[txn]!; micro < table.first[txn + 1]!; micro++) {
@@ -52,7 +52,7 @@ export class Lines {
     for (const micro of lasting) {
       const slot = records.slotOf[micro]!;
       const position = next[table.key[micro]!]!++;
-      this.place[slot] = position;
+      this.position[slot] = position;
       this.inserterAt[position] = records.inserter[slot]!;
     }
   }
@@ -90,7 +90,7 @@ export class Lines {
     };
     for (let i = table.at[micro]!; i < table.at[micro]! + length; i++) {
       const slot = records.slots.find(table.key[micro]!, table.words[i]!);
-      if (slot !== NONE && this.place[slot] !== NONE) take(this.place[slot]!);
+      if (slot !== NONE && this.position[slot] !== NONE) take(this.position[slot]!);
     }
     for (let position = own.from; position < own.to; position++) take(position);
     const all = taken.subarray(0, count);

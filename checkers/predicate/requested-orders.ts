@@ -31,9 +31,9 @@ export function partialCountOf({ layers, graphOfLayer, models, stepsMax }: Incon
   );
   const types = unasked.reduce((all, suffix) => all | ORDER_OF_SUFFIX.get(suffix)!, 0);
   // A cycle that needs a real-time inference proves at most a real-time anomaly.
-  const isAsked = (layer: Layer) => layer !== 'realtime' || !unasked.includes('-realtime');
+  const isRequested = (layer: Layer) => layer !== 'realtime' || !unasked.includes('-realtime');
   const counts = layers
-    .filter(isAsked)
+    .filter(isRequested)
     .map((layer) => findCycles(without(graphOfLayer(layer), types), { stepsMax }).partialCount);
   return Math.max(0, ...counts);
 }

@@ -79,10 +79,10 @@ function check(
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   const takes = parts.reduce((sum, part) => sum + part.takes.length, 0);
   if (takes === 0) {
-    const hasBegun = parts.some((part) => hasWorked(history, part));
+    const hasStarted = parts.some((part) => hasWorked(history, part));
     return unknownResult(
       NAME,
-      `${hasBegun ? 'nothing was dequeued' : 'no operation succeeded'}, so there is nothing to check`,
+      `${hasStarted ? 'nothing was dequeued' : 'no operation succeeded'}, so there is nothing to check`,
     );
   }
   const [findings, allowed] = [new Findings(), new Findings()];

@@ -25,7 +25,7 @@ export interface Transit {
   /** `NONE` if the value was never taken. */
   readonly take: number;
   /** Position in a drain's list. */
-  readonly place: number;
+  readonly position: number;
 }
 
 export interface OvertakingsInput {
@@ -50,7 +50,7 @@ export function overtakings({ history, part, realtime }: OvertakingsInput): Over
 /** Values enqueued once and taken at most once, in enqueue order. */
 function transitsOf(part: QueuePart): Transit[] {
   const { enqueues, enqueued, takes, taken, positions, elements } = part;
-  const asked = countsOf(enqueued, part);
+  const requested = countsOf(enqueued, part);
   const given = countsOf(taken, part);
   const takeOf = new Int32Array(elements.size).fill(NONE);
   taken.forEach((code, take) => {
@@ -58,14 +58,14 @@ function transitsOf(part: QueuePart): Transit[] {
   });
   return enqueues.flatMap((enqueue, i) => {
     const code = enqueued[i]!;
-    if (asked[code]! > 1 || given[code]! > 1) return [];
+    if (requested[code]! > 1 || given[code]! > 1) return [];
     const take = takeOf[code]!;
     return [
       {
         code,
         enqueue,
         take: take === NONE ? NONE : takes[take]!,
-        place: take === NONE ? 0 : positions[take]!,
+        position: take === NONE ? 0 : positions[take]!,
       },
     ];
   });
@@ -129,7 +129,7 @@ function withinDrains(history: History, transits: readonly Transit[]): Pair[] {
 }
 
 function withinList(history: History, list: Transit[]): Pair[] {
-  list.sort((a, b) => a.place - b.place);
+  list.sort((a, b) => a.position - b.position);
   const pairs: Pair[] = [];
   // The value with the latest enqueue invocation so far.
   let latest = list[0]!;

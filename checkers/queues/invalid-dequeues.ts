@@ -26,16 +26,16 @@ export interface WrongTakesInput {
 /** In completion order. */
 export function* wrongTakes({ history, part, realtime }: WrongTakesInput): Generator<WrongTake> {
   const { enqueues, enqueued, takes, taken } = part;
-  const asked = realtime ? new Int32Array(part.elements.size) : countsOf(enqueued, part);
+  const requested = realtime ? new Int32Array(part.elements.size) : countsOf(enqueued, part);
   const given = new Int32Array(part.elements.size);
   let next = realtime ? 0 : enqueues.length;
   for (let take = 0; take < takes.length; take++) {
     const completion = history.pairOf(takes[take]!);
-    for (; next < enqueues.length && enqueues[next]! < completion; next++) asked[enqueued[next]!]!++;
+    for (; next < enqueues.length && enqueues[next]! < completion; next++) requested[enqueued[next]!]!++;
     const code = taken[take]!;
     given[code]!++;
-    if (given[code]! <= asked[code]!) continue;
-    yield { type: asked[code] === 0 ? 'unexpected' : 'duplicated', part, take };
+    if (given[code]! <= requested[code]!) continue;
+    yield { type: requested[code] === 0 ? 'unexpected' : 'duplicated', part, take };
   }
 }
 

@@ -41,7 +41,7 @@ class Scan {
   /** Earlier requests are no longer considered. */
   #first = 0;
   /** Number of requests invoked before the current completion. */
-  #begun = 0;
+  #started = 0;
   readonly #found: OverGrant[] = [];
 
   constructor(history: History, limiter: Limiter) {
@@ -58,7 +58,7 @@ class Scan {
     const counted = [...complete.keys()].filter((i) => complete[i]! >= 0 && granted[i]! > 0);
     counted.sort((a, b) => complete[a]! - complete[b]!);
     for (const i of counted) {
-      while (this.#begun < invoke.length && invoke[this.#begun]! < complete[i]!) this.#begun++;
+      while (this.#started < invoke.length && invoke[this.#started]! < complete[i]!) this.#started++;
       if (i < this.#first) continue;
       this.#tree.add(i, granted[i]!);
       const toNs = this.#history.timeNsAt(complete[i]!);
@@ -74,10 +74,10 @@ class Scan {
     const more = 1 + toleranceRatio;
     if (bound.kind === 'bucket') {
       const threshold = more * (bound.burst + (bound.ratePerS * toNs) / NS_PER_S);
-      return this.#tree.lastAbove(this.#begun, threshold + ROUNDING * Math.max(1, threshold));
+      return this.#tree.lastAbove(this.#started, threshold + ROUNDING * Math.max(1, threshold));
     }
     const start = this.#firstAfter(toNs - bound.windowMs * 1e6);
-    if (start >= this.#begun) return -1;
+    if (start >= this.#started) return -1;
     const limit = bound.limit * more * (1 + ROUNDING);
     if (this.#tree.addedFrom(start) <= limit) return -1;
     return this.#shortest(start, limit);
@@ -93,7 +93,7 @@ class Scan {
   /** The first request that was invoked after this time. */
   #firstAfter(timeNs: number): number {
     let low = this.#first;
-    let high = this.#begun;
+    let high = this.#started;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#fromNs[middle]! <= timeNs) low = middle + 1;
@@ -105,7 +105,7 @@ class Scan {
   /** The last request at or after `start` from which the grants still exceed the limit. */
   #shortest(start: number, limit: number): number {
     let low = start;
-    let high = this.#begun - 1;
+    let high = this.#started - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if (this.#tree.addedFrom(middle) > limit) low = middle;
@@ -117,7 +117,7 @@ class Scan {
   #report(start: number, completion: number): void {
     const { complete, granted } = this.#limiter.requests;
     const requests: number[] = [];
-    for (let i = start; i < this.#begun; i++) {
+    for (let i = start; i < this.#started; i++) {
       if (granted[i]! > 0 && complete[i]! >= 0 && complete[i]! <= completion) requests.push(i);
     }
     const toNs = this.#history.timeNsAt(completion);
@@ -129,6 +129,6 @@ class Scan {
       fromNs,
       toNs,
     });
-    this.#first = this.#begun;
+    this.#first = this.#started;
   }
 }

@@ -46,7 +46,7 @@ export interface Watch extends Completed {
 }
 
 /** A watch that was rejected because its start revision had been compacted. */
-export interface Refused extends Completed {
+export interface RejectedWatch extends Completed {
   readonly from: number;
   readonly compacted: number;
 }
@@ -55,7 +55,7 @@ export class Operations {
   readonly updates: Update[] = [];
   readonly states: State[] = [];
   readonly watches: Watch[] = [];
-  readonly refused: Refused[] = [];
+  readonly rejected: RejectedWatch[] = [];
   readonly restores: State[] = [];
 }
 
@@ -133,7 +133,7 @@ class OperationReader {
     const { from, key } = recordOf(this.#takes);
     const { events, next, compacted } = recordOf(this.#gives);
     if (!isRevision(from) || !(key === undefined || isKey(key))) return `takes ${formatValue(this.#takes)}`;
-    if (isRevision(compacted)) all.refused.push({ ...this.#completed(), from, compacted });
+    if (isRevision(compacted)) all.rejected.push({ ...this.#completed(), from, compacted });
     else if (!isRevision(next) || !isList(events, isChange))
       return `returned ${formatValue(this.#gives)}, which does not list its changes`;
     else all.watches.push({ ...this.#completed(), from, key, events, next });

@@ -37,13 +37,13 @@ function seenText({ by, revision }: Seen): string {
   return `operation ${by.index} had seen revision ${revision} before it began`;
 }
 
-function seenBy({ updates, states, watches, refused }: Operations): Seen[] {
+function seenBy({ updates, states, watches, rejected }: Operations): Seen[] {
   return [
     ...updates.flatMap((by) => (by.revision === undefined ? [] : { revision: by.revision, by })),
     ...states.map((by) => ({ revision: by.revision, by })),
     // A watch that is only waiting for future changes has observed nothing.
     ...watches.flatMap((by) => (by.next > by.from ? { revision: by.next - 1, by } : [])),
-    ...refused.map((by) => ({ revision: by.compacted - 1, by })),
+    ...rejected.map((by) => ({ revision: by.compacted - 1, by })),
   ];
 }
 

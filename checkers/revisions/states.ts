@@ -35,6 +35,6 @@ function proofAgainst({ state, key, item }: StateItem, changes: KnownChanges): K
     if (item[0] > state.revision) return changes.find(item);
     return last?.change[0] === item[0] ? undefined : last;
   }
-  const isThere = last !== undefined && last.change[2] !== null;
-  return isThere && changes.updates.uncertainDelete(key, state) === undefined ? last : undefined;
+  const isPresent = last !== undefined && last.change[2] !== null;
+  return isPresent && changes.updates.uncertainDelete(key, state) === undefined ? last : undefined;
 }

@@ -58,12 +58,12 @@ export function findVersionCycles(registers: Registers, orders: VersionOrders): 
 export function reportVersionCycles(
   { history, registers, findings }: Search,
   orders: VersionOrders,
-  circles: readonly VersionCycle[],
+  versionCycles: readonly VersionCycle[],
 ): void {
   const type = 'cyclic-versions';
   const { table } = registers;
   const reasons = new Reasons(registers, orders);
-  for (const { key, steps } of circles) {
+  for (const { key, steps } of versionCycles) {
     findings.add(type, () => {
       const pairs = steps.map(({ from, to }) => ({ earlier: from, later: to }));
       const shown = pairs.map((pair) => ({ pair, rows: reasons.rowsOf(pair) }));

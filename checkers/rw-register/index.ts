@@ -125,8 +125,8 @@ function check(history: History, context: CheckContext, settings: Settings): Che
   findBadReads(search);
   findOwnReadAnomalies(search);
   findLostUpdates(search);
-  const { layers, asked, circles } = layersOf(registers, settings, context);
-  reportVersionCycles(search, asked, circles);
+  const { layers, requested, versionCycles } = layersOf(registers, settings, context);
+  reportVersionCycles(search, requested, versionCycles);
   const graphed = findCyclesOf(search, layers, context);
   return conclude({
     checker: NAME,

@@ -56,7 +56,7 @@ export function laterVersions(
     new ListedAfter({
       registers,
       lists,
-      place: position,
+      position,
       spans: spansOf(lists, isLarge(lists)),
       isOfWrites,
       directMax,
@@ -85,7 +85,7 @@ interface ListedParts {
   readonly registers: Registers;
   readonly lists: Lists;
   /** By version; undefined if the lists are short enough to scan. */
-  readonly place: Int32Array | undefined;
+  readonly position: Int32Array | undefined;
   readonly spans: Spans;
   readonly isOfWrites: boolean;
   readonly directMax: number;
@@ -106,7 +106,7 @@ class ListedAfter implements LaterVersions {
   }
 
   edges(graph: GraphBuilder, { v, own, type }: Edges): void {
-    const { lists, spans, registers, place: position, directMax } = this.#parts;
+    const { lists, spans, registers, position, directMax } = this.#parts;
     const { writes, accesses } = registers;
     const from = lists.start[v]!;
     const to = lists.start[v + 1]!;

@@ -34,9 +34,9 @@ export interface Layers {
    */
   readonly layers: readonly [Layer, ...Layer[]];
   /** The version orders with every assumption applied to every key. */
-  readonly asked: VersionOrders;
+  readonly requested: VersionOrders;
   /** Keys whose version order is cyclic under the assumptions. */
-  readonly circles: readonly VersionCycle[];
+  readonly versionCycles: readonly VersionCycle[];
 }
 
 export function layersOf(registers: Registers, options: OrderOptions, context: CheckContext): Layers {
@@ -52,12 +52,13 @@ export function layersOf(registers: Registers, options: OrderOptions, context: C
     isTimeImplied: false,
   });
   const isLinear = options.linearizableKeys && hasTime;
-  const asked = ordersOn(options.sequentialKeys ? all : undefined, isLinear ? all : undefined);
-  const circles = findVersionCycles(registers, asked);
+  const requested = ordersOn(options.sequentialKeys ? all : undefined, isLinear ? all : undefined);
+  const versionCycles = findVersionCycles(registers, requested);
   // An assumption that a key contradicts is dropped for that key, so it yields no transaction dependencies.
   const sound = all.slice();
-  for (const { key } of circles) sound[key] = 0;
-  const base = circles.length === 0 ? asked : ordersOn(asked.seen && sound, asked.time && sound);
+  for (const { key } of versionCycles) sound[key] = 0;
+  const base =
+    versionCycles.length === 0 ? requested : ordersOn(requested.seen && sound, requested.time && sound);
   const layers: [Layer, ...Layer[]] = [{ suffix: '', orders: () => base, hasWw: true }];
   const add = (suffix: Suffix, orders: () => VersionOrders) =>
     layers.push({ suffix, orders, hasWw: false }, { suffix, orders, hasWw: true });
@@ -73,7 +74,7 @@ export function layersOf(registers: Registers, options: OrderOptions, context: C
         once(() => ({ ...base, seen: undefined, time: realTimeOf(registers, all), isTimeImplied: true })),
       );
   }
-  return { layers, asked, circles };
+  return { layers, requested, versionCycles };
 }
 
 /** Lazy, because a valid history needs only the last layer. */

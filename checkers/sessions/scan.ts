@@ -45,7 +45,7 @@ export class Scan {
     this.#input = input;
     this.#isClosed = guarantees.has('monotonic-writes');
     this.#by = writersByKey(recorded);
-    this.#last = new LastWriters(this.#by, recorded.sessions.place);
+    this.#last = new LastWriters(this.#by, recorded.sessions.position);
     this.#readersLeft = new Int32Array(recorded.txns.count);
     for (const writer of recorded.seen.from) if (writer >= 0) this.#readersLeft[writer]!++;
     this.#isOrdered = new Uint8Array(recorded.txns.count);
@@ -81,10 +81,10 @@ export class Scan {
       this.#add(state.readsOf(key), { to: op, reason: 'WFR', by: op });
     state.wrote(key, op);
     if (!this.#isClosed) return;
-    const { count, session, place: position } = recorded.sessions;
+    const { count, session, position } = recorded.sessions;
     const clock = state.wroteClock?.slice() ?? emptyClock(count);
     if (guarantees.has('writes-follow-reads') && state.readClock) join(clock, state.readClock);
-    setKnown(clock, { session: session[op]!, place: position[op]! });
+    setKnown(clock, { session: session[op]!, position: position[op]! });
     if (this.#readersLeft[op]! > 0) this.#clocks[op] = clock;
     state.wroteClock = clock;
   }
@@ -107,7 +107,7 @@ export class Scan {
   /** Adds the edges implied by everything the read must see. */
   #seen({ op, key, to, state }: { op: number; key: number; to: number; state: SessionState }): void {
     const { recorded, guarantees } = this.#input;
-    const { session, place: position } = recorded.sessions;
+    const { session, position } = recorded.sessions;
     const brought = to < 0 ? undefined : this.#clocks[to]!;
     const must = brought?.slice() ?? emptyClock(recorded.sessions.count);
     if (guarantees.has('read-your-writes') && state.wroteClock) join(must, state.wroteClock);

@@ -77,14 +77,14 @@ function check(history: History, loadsMax: number): CheckResult {
   let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (outcome !== 'ok' || history.fAt(index) !== 'read' || inputError !== undefined) return;
-    const answer = responseOf(history.valueAt(completion));
-    if (answer === undefined) {
+    const response = responseOf(history.valueAt(completion));
+    if (response === undefined) {
       const given = `returned ${formatValue(history.valueAt(completion))}, which is not { value, node, load }`;
       inputError = malformed({ index, f: 'read' }, given);
       return;
     }
     reads++;
-    const { value, node, load } = answer;
+    const { value, node, load } = response;
     const key = history.keyAt(index);
     loads.add(JSON.stringify([key, node, load]));
     if (timeNs[completion]! - timeNs[index]! > QUICK_NS) return;
@@ -94,7 +94,7 @@ function check(history: History, loadsMax: number): CheckResult {
     open.set(same, [...others, { index, completion, load }]);
     const atOnce = onePerLoad(open.get(same)!);
     if (atOnce.length <= loadsMax || atOnce.at(-1)!.index !== index) return;
-    findings.add('stampede', () => explained(atOnce, answer, loadsMax));
+    findings.add('stampede', () => explained(atOnce, response, loadsMax));
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
@@ -111,7 +111,7 @@ class Repeats {
   readonly #history: History;
   readonly #last = new Map<string, Read>();
   readonly #reloads: [before: number, again: number][] = [];
-  #isAnyKept = false;
+  #hasHit = false;
 
   constructor(history: History) {
     this.#history = history;
@@ -120,14 +120,14 @@ class Repeats {
   add(same: string, read: Read): void {
     const before = this.#last.get(same);
     this.#last.set(same, read);
-    if (before === undefined || before.completion > read.index || this.#isAnyKept) return;
-    this.#isAnyKept = before.load === read.load;
+    if (before === undefined || before.completion > read.index || this.#hasHit) return;
+    this.#hasHit = before.load === read.load;
     if (this.#history.timeNsAt(read.index) - this.#history.timeNsAt(before.index) <= QUICK_NS)
       this.#reloads.push([before.index, read.index]);
   }
 
   check(findings: Findings): void {
-    if (this.#isAnyKept || this.#reloads.length <= RELOADS_MAX) return;
+    if (this.#hasHit || this.#reloads.length <= RELOADS_MAX) return;
     findings.add('nothing-kept', () => ({
       message: `${this.#reloads.length} reads reloaded a value that had just been read, and none was a cache hit`,
       ops: this.#reloads.at(-1)!,

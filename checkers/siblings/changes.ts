@@ -72,18 +72,18 @@ class Draft implements KeyChanges {
 
   /** A value is read only after it was written, so every superseded write has already been added. */
   add(history: History, { index, outcome }: ClientOp, f: string): string | undefined {
-    const asked = parseRequest(history.valueAt(index), f);
-    if (asked === undefined)
+    const requested = parseRequest(history.valueAt(index), f);
+    if (requested === undefined)
       return `takes ${formatValue(history.valueAt(index))}, which does not say what it replaces`;
     const hasFailed = outcome === 'fail';
-    const replaced = asked.over ?? this.#read.get(history.processAt(index)) ?? [];
+    const replaced = requested.over ?? this.#read.get(history.processAt(index)) ?? [];
     const over = replaced.flatMap((value) => this.writers.get(this.codes.code(value)) ?? []);
-    const change = { index, value: asked.value, hasFailed, over, replacedBy: [] };
+    const change = { index, value: requested.value, hasFailed, over, replacedBy: [] };
     this.changes.set(index, change);
     if (!hasFailed) for (const each of over) each.replacedBy.push(change);
     if (f === 'remove') return undefined;
-    const code = this.codes.code(asked.value);
-    if (this.writers.has(code)) return `writes ${formatValue(asked.value)}, which was written before`;
+    const code = this.codes.code(requested.value);
+    if (this.writers.has(code)) return `writes ${formatValue(requested.value)}, which was written before`;
     this.writers.set(code, change);
     return undefined;
   }
@@ -91,7 +91,8 @@ class Draft implements KeyChanges {
 
 function parseRequest(value: unknown, f: string): RequestArgs | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const asked = value as RequestArgs;
-  if (!Array.isArray(asked.over ?? []) || (f === 'write') !== (asked.value !== undefined)) return undefined;
-  return asked;
+  const requested = value as RequestArgs;
+  if (!Array.isArray(requested.over ?? []) || (f === 'write') !== (requested.value !== undefined))
+    return undefined;
+  return requested;
 }

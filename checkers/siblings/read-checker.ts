@@ -21,7 +21,7 @@ export interface Read {
 interface Fact {
   readonly change: Change;
   /** True if the change took effect; false if its value was superseded. */
-  readonly isThere: boolean;
+  readonly isPresent: boolean;
   readonly by: number;
 }
 
@@ -57,7 +57,7 @@ export class ReadChecker {
   completed({ index, values }: Read, timeNs: number): void {
     for (const change of this.#writersOf(values)) this.#learn(change, index, timeNs);
     for (const change of this.#replaced.get(index)!) {
-      this.#facts.add(timeNs, { change, isThere: false, by: index });
+      this.#facts.add(timeNs, { change, isPresent: false, by: index });
     }
     this.#replaced.delete(index);
   }
@@ -65,11 +65,11 @@ export class ReadChecker {
   #learn(change: Change, by: number, timeNs: number): void {
     if (this.#known.has(change)) return;
     this.#known.add(change);
-    this.#facts.add(timeNs, { change, isThere: true, by });
+    this.#facts.add(timeNs, { change, isPresent: true, by });
   }
 
-  #settle({ change, isThere, by }: Fact): void {
-    if (!isThere) this.#kill(change, by);
+  #settle({ change, isPresent, by }: Fact): void {
+    if (!isPresent) this.#kill(change, by);
     else {
       for (const each of change.over) this.#kill(each, by);
       if (change.value !== undefined && !this.#dead.has(change)) this.#alive.set(change, by);

@@ -50,15 +50,15 @@ class Archive {
   count = 0;
   recalled = 0;
 
-  take(experiment: Experiment, answer: unknown, index: number, completion: number): void {
+  take(experiment: Experiment, response: unknown, index: number, completion: number): void {
     this.count++;
-    if (!isReport(answer)) {
+    if (!isReport(response)) {
       this.#report('no-report', 'the response is not a report', [index]);
       return;
     }
-    for (const { type, message } of contradictionsIn(answer, experiment.lies))
+    for (const { type, message } of contradictionsIn(response, experiment.lies))
       this.#report(type, message, [index]);
-    const { node, number, ...account } = answer;
+    const { node, number, ...account } = response;
     const text = JSON.stringify(account);
     const first = this.#byExperiment.get(JSON.stringify(experiment));
     if (first === undefined) this.#byExperiment.set(JSON.stringify(experiment), { text, index });
@@ -67,18 +67,18 @@ class Archive {
         first.index,
         index,
       ]);
-    this.#byLocation.set(locationOf(answer), { text, index, completion });
+    this.#byLocation.set(locationOf(response), { text, index, completion });
   }
 
-  recall(position: Pick<Report, 'node' | 'number'>, answer: unknown, index: number): void {
+  recall(position: Pick<Report, 'node' | 'number'>, response: unknown, index: number): void {
     const first = this.#byLocation.get(locationOf(position));
     if (first === undefined) return;
     // A recall that is concurrent with the experiment may take effect before it.
-    if (answer === null && index < first.completion) return;
+    if (response === null && index < first.completion) return;
     this.recalled++;
-    const { node, number, ...account } = isReport(answer) ? answer : ({} as Report);
+    const { node, number, ...account } = isReport(response) ? response : ({} as Report);
     if (JSON.stringify(account) === first.text) return;
-    const what = isReport(answer) ? 'has changed' : 'is gone';
+    const what = isReport(response) ? 'has changed' : 'is gone';
     this.#report('record-lost', `report ${position.number} of ${position.node} ${what}`, [
       first.index,
       index,
@@ -98,10 +98,10 @@ function check(history: History): CheckResult {
   const archive = new Archive();
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (outcome !== 'ok') return;
-    const [given, answer] = [history.valueAt(index), history.valueAt(completion)];
+    const [given, response] = [history.valueAt(index), history.valueAt(completion)];
     if (typeof given !== 'object' || given === null) return;
-    if (history.fAt(index) === 'experiment') archive.take(given as Experiment, answer, index, completion);
-    if (history.fAt(index) === 'recall') archive.recall(given as Report, answer, index);
+    if (history.fAt(index) === 'experiment') archive.take(given as Experiment, response, index, completion);
+    if (history.fAt(index) === 'recall') archive.recall(given as Report, response, index);
   });
   const { findings, count, recalled } = archive;
   if (count === 0) return unknownResult(NAME, 'no experiment was made, so there is nothing to check');

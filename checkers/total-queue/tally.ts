@@ -41,22 +41,22 @@ function acknowledgedCodes(history: History, { enqueues, enqueued }: QueuePart):
 }
 
 function recoveredIn(part: QueuePart, acknowledged: readonly number[]): number {
-  const asked = countsOf(part.enqueued, part);
+  const requested = countsOf(part.enqueued, part);
   const known = countsOf(acknowledged, part);
   const came = countsOf(part.taken, part);
   let recovered = 0;
   for (let code = 0; code < came.length; code++) {
-    recovered += Math.max(0, Math.min(came[code]!, asked[code]!) - known[code]!);
+    recovered += Math.max(0, Math.min(came[code]!, requested[code]!) - known[code]!);
   }
   return recovered;
 }
 
 /** Only values enqueued once count, because repeated values cannot be matched to their enqueues. */
 function addLatencies(history: History, part: QueuePart, latenciesNs: number[]): void {
-  const asked = countsOf(part.enqueued, part);
+  const requested = countsOf(part.enqueued, part);
   const enqueueOf = new Int32Array(part.elements.size).fill(NONE);
   part.enqueued.forEach((code, i) => {
-    if (asked[code] === 1) enqueueOf[code] = part.enqueues[i]!;
+    if (requested[code] === 1) enqueueOf[code] = part.enqueues[i]!;
   });
   part.taken.forEach((code, i) => {
     const enqueue = enqueueOf[code]!;

@@ -9,15 +9,15 @@ export function modelsOption(checker: string, options: CheckerOptions): readonly
   const value = options.consistencyModels;
   if (value === undefined) return DEFAULT_MODELS;
   if (!Array.isArray(value) || value.length === 0)
-    throw refused(checker, JSON.stringify(value) ?? typeof value);
+    throw badModel(checker, JSON.stringify(value) ?? typeof value);
   return value.map((name) => {
     const known = typeof name === 'string' ? modelName(name) : undefined;
-    if (known === undefined || !MODEL_NAMES.includes(known)) throw refused(checker, JSON.stringify(name));
+    if (known === undefined || !MODEL_NAMES.includes(known)) throw badModel(checker, JSON.stringify(name));
     return known;
   });
 }
 
-function refused(checker: string, what: string): BadInputError {
+function badModel(checker: string, what: string): BadInputError {
   return new BadInputError(
     'bad-argument',
     `option "consistencyModels" of checker ${checker} must be a list of models, not ${what}: ${MODEL_NAMES.join(', ')}`,

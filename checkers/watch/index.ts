@@ -24,7 +24,7 @@ import { Findings, unknownResult } from '../shared/findings.ts';
 import { healingOf } from '../shared/healing.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
 import { counted } from '../shared/wording.ts';
-import { checkProgress, checkRefused, checkWatch } from './watches.ts';
+import { checkProgress, checkRejected, checkWatch } from './watches.ts';
 
 const NAME = 'watch';
 const CONVERGENCE_MS = 10_000;
@@ -79,7 +79,7 @@ function check(history: History, context: CheckContext, options: WatchOptions): 
   const inputError = changes.learn(operations);
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   for (const each of operations.watches) checkWatch(each, changes);
-  for (const refused of operations.refused) checkRefused(refused, changes);
+  for (const rejected of operations.rejected) checkRejected(rejected, changes);
   for (const state of operations.states) checkState(state, changes);
   if (context.realtime !== false) {
     checkRealTime(operations, changes);
@@ -94,13 +94,16 @@ function check(history: History, context: CheckContext, options: WatchOptions): 
   return conclusion(changes, operations);
 }
 
-function conclusion({ findings, size }: KnownChanges, { watches, states, refused }: Operations): CheckResult {
+function conclusion(
+  { findings, size }: KnownChanges,
+  { watches, states, rejected }: Operations,
+): CheckResult {
   const events = watches.reduce((sum, each) => sum + each.events.length, 0);
   const stats = {
     changes: size,
     watches: watches.length,
     events,
-    compacted: refused.length,
+    compacted: rejected.length,
     reads: states.length,
   };
   const scope = `${counted(watches.length, 'watch', 'watches')} with ${counted(events, 'event')} of ${counted(size, 'change')}`;

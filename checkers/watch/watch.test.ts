@@ -24,7 +24,7 @@ const sawKey = (key: number, from: number, next: number, ...events: Change[]): S
   ...saw(from, next, ...events),
   value: { from, key },
 });
-const refused = (from: number, compacted: number): Step => ({
+const rejected = (from: number, compacted: number): Step => ({
   f: 'watch',
   value: { from },
   output: { compacted },
@@ -55,7 +55,7 @@ describe('watch', () => {
       saw(9, 9),
       read(3, EVENTS[2]!),
       remove(null, 0),
-      refused(1, 3),
+      rejected(1, 3),
     ];
     expect(check(steps)).toMatchObject({
       valid: true,
@@ -73,7 +73,7 @@ describe('watch', () => {
     ['unordered-events', [saw(3, 1)], [6], 'has start revision 3, but resume revision 1'],
     ['unasked-event', [saw(3, 4, EVENTS[0]!, EVENTS[3]!)], [6], 'although its start revision is 3'],
     ['unasked-event', [sawKey(1, 3, 4, EVENTS[3]!)], [6], 'instead of key 1'],
-    ['false-compaction', [refused(3, 3)], [6], 'although revisions from 3 on were not compacted'],
+    ['false-compaction', [rejected(3, 3)], [6], 'although revisions from 3 on were not compacted'],
     [
       'phantom-change',
       [saw(4, 5, [4, 0, 99])],

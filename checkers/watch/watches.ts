@@ -3,7 +3,7 @@
  * every requested change exactly once, in revision order.
  */
 import type { Known, KnownChanges } from '../revisions/known-changes.ts';
-import type { Refused, Watch } from '../revisions/operations.ts';
+import type { RejectedWatch, Watch } from '../revisions/operations.ts';
 import { isSettled, type Settling } from '../shared/facts.ts';
 
 /** Finds `unasked-event`, `unordered-events`, `duplicate-event` and `lost-event`. */
@@ -50,11 +50,11 @@ function checkEvents(watch: Watch, changes: KnownChanges): ReadonlySet<Known> {
 }
 
 /** Finds `false-compaction`. */
-export function checkRefused(refused: Refused, { findings, explain }: KnownChanges): void {
-  const { from, compacted } = refused;
+export function checkRejected(rejected: RejectedWatch, { findings, explain }: KnownChanges): void {
+  const { from, compacted } = rejected;
   if (compacted > from) return;
   const text = `was rejected at revision ${from}, although revisions from ${compacted} on were not compacted`;
-  findings.add('false-compaction', () => explain.evidence(refused, text));
+  findings.add('false-compaction', () => explain.evidence(rejected, text));
 }
 
 /** Finds `stalled-watch`: the next change had long been known, and the watch did not reach it. */

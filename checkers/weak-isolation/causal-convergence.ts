@@ -37,7 +37,7 @@ class Scan {
     this.#recorded = recorded;
     this.#pasts = new Pasts(recorded, causal);
     this.#by = writersByKey(recorded);
-    this.#last = new LastWriters(this.#by, recorded.sessions.place);
+    this.#last = new LastWriters(this.#by, recorded.sessions.position);
     this.#edgeBefore = new Int32Array(this.#by.session.length).fill(NONE);
     this.#edgeAfter = new Int32Array(this.#by.session.length).fill(NONE);
     this.#ofEachReader = ofEachReader;
@@ -81,7 +81,7 @@ class Scan {
 /** Looks for reads of values overwritten by a later write in the reader's causal past. */
 export function causalSuspects(recorded: Recorded, causal: CausalOrder): SuspectSearch {
   const { seen, sessions } = recorded;
-  const { session, place: position } = sessions;
+  const { session, position } = sessions;
   let now: Clock = [];
   const sees = (writer: number) => known(now, session[writer]!) >= position[writer]!;
   const search = new SuspectSearch(recorded, causal, sees);

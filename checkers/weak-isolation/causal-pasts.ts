@@ -39,14 +39,14 @@ export class Pasts {
         if (--this.#needed[dependency]! === 0) this.#clocks[dependency] = undefined;
       });
       if (this.#needed[txn] === 0) continue;
-      setKnown(past, { session: sessions.session[txn]!, place: sessions.place[txn]! });
+      setKnown(past, { session: sessions.session[txn]!, position: sessions.position[txn]! });
       this.#clocks[txn] = past;
     }
   }
 
   /** Whether `other` is `txn` or in its past. Valid only while the clock of `txn` is retained. */
   includes({ txn, other }: { readonly txn: number; readonly other: number }): boolean {
-    const { session, place: position } = this.#recorded.sessions;
+    const { session, position } = this.#recorded.sessions;
     return known(this.#clocks[txn]!, session[other]!) >= position[other]!;
   }
 
@@ -62,7 +62,7 @@ export class Pasts {
     for (let read = seen.readsAt[txn]!; read < seen.readsAt[txn + 1]!; read++) {
       const writer = seen.from[read]!;
       if (writer < 0) continue;
-      const isKnown = known(past, sessions.session[writer]!) >= sessions.place[writer]!;
+      const isKnown = known(past, sessions.session[writer]!) >= sessions.position[writer]!;
       if (!isKnown) join(past, this.#clocks[writer]!);
     }
     return past;

@@ -19,10 +19,7 @@ export function known(clock: Clock, session: number): number {
   return clock[Math.floor(session / CHUNK)]![session % CHUNK]!;
 }
 
-export function setKnown(
-  clock: Clock,
-  { session, place: position }: { session: number; place: number },
-): void {
+export function setKnown(clock: Clock, { session, position }: { session: number; position: number }): void {
   const chunk = clock[Math.floor(session / CHUNK)]!.slice();
   chunk[session % CHUNK] = position;
   clock[Math.floor(session / CHUNK)] = chunk;

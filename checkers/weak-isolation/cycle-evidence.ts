@@ -8,6 +8,7 @@ import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
 import { INITIAL } from './observations.ts';
 import type { Recorded } from './recorded.ts';
+import { keyText } from './versions.ts';
 
 /** A session-order, reads-from or commit-order edge. */
 export interface Step {
@@ -77,7 +78,7 @@ class CycleExplainer {
     const what = builder.readText(read);
     const source = after === INITIAL ? ', the initial state,' : ` from ${builder.name(after)}`;
     const too = after === INITIAL ? '' : ' too';
-    return `${readerName} read ${what}${source} although it ${clause}, and ${beforeName} wrote ${builder.keyOfRead(read)}${too}`;
+    return `${readerName} read ${what}${source} although it ${clause}, and ${beforeName} wrote ${keyText(builder.keyOfRead(read))}${too}`;
   }
 
   say(step: Step): void {

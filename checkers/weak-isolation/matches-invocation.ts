@@ -28,27 +28,30 @@ export function matchesInvocation(
   if (packed.at[invocation] !== NONE && packed.at[completion] !== NONE) {
     return isSameButReads(invocation, completion);
   }
-  const values = { asked: history.valueAt(invocation), output: history.valueAt(completion) };
+  const values = { requested: history.valueAt(invocation), output: history.valueAt(completion) };
   if (history.fAt(invocation) === 'write') return isSameWrite(values, unwrapping);
-  const { asked, output } = values;
-  if (!Array.isArray(asked) || !Array.isArray(output)) return true;
-  const isSame = (micro: unknown, i: number) => isSameMicro({ asked: micro, output: output[i] }, unwrapping);
-  return asked.length === output.length && asked.every(isSame);
+  const { requested, output } = values;
+  if (!Array.isArray(requested) || !Array.isArray(output)) return true;
+  const isSame = (micro: unknown, i: number) =>
+    isSameMicro({ requested: micro, output: output[i] }, unwrapping);
+  return requested.length === output.length && requested.every(isSame);
 }
 
 interface Compared {
-  readonly asked: unknown;
+  readonly requested: unknown;
   readonly output: unknown;
 }
 
 /** Malformed micro-operations are reported elsewhere. */
-function isSameMicro({ asked, output }: Compared, unwrapping: Unwrapping | undefined): boolean {
-  if (!Array.isArray(asked) || !Array.isArray(output)) return true;
-  if (asked[0] !== output[0] || asked[1] !== output[1]) return false;
-  return asked[0] !== 'w' || isSameWrite({ asked: asked[2], output: output[2] }, unwrapping);
+function isSameMicro({ requested, output }: Compared, unwrapping: Unwrapping | undefined): boolean {
+  if (!Array.isArray(requested) || !Array.isArray(output)) return true;
+  if (requested[0] !== output[0] || requested[1] !== output[1]) return false;
+  return requested[0] !== 'w' || isSameWrite({ requested: requested[2], output: output[2] }, unwrapping);
 }
 
-function isSameWrite({ asked, output }: Compared, unwrapping: Unwrapping | undefined): boolean {
+function isSameWrite({ requested, output }: Compared, unwrapping: Unwrapping | undefined): boolean {
   const plain = (value: unknown) => (unwrapping === undefined ? value : unwrapping.plain(value)) ?? null;
-  return plain(asked) === plain(output) || canonicalText(plain(asked)) === canonicalText(plain(output));
+  return (
+    plain(requested) === plain(output) || canonicalText(plain(requested)) === canonicalText(plain(output))
+  );
 }

@@ -49,13 +49,13 @@ export interface Writers {
   /** The non-failed transaction that wrote it, or NONE; INITIAL for a key's initial version. */
   readonly writer: Int32Array;
   /** Index in `micros` of that transaction's first write of it. */
-  readonly place: Int32Array;
+  readonly position: Int32Array;
   /** Bit flags. */
   readonly marks: Uint8Array;
   /** The failed transaction that wrote it, or NONE. */
   readonly failed: Int32Array;
   /** Some version was written by two transactions. */
-  readonly hasDoubles: boolean;
+  readonly hasDuplicates: boolean;
 }
 
 export function writersOf({ count, outcome, at, micros, keys, versions }: Txns): Writers {
@@ -63,7 +63,7 @@ export function writersOf({ count, outcome, at, micros, keys, versions }: Txns):
   const position = new Int32Array(versions.count);
   const failed = new Int32Array(versions.count).fill(NONE);
   const marks = new Uint8Array(versions.count);
-  let hasDoubles = false;
+  let hasDuplicates = false;
   const seenBy = new Int32Array(versions.keyCount).fill(NONE);
   for (let txn = 0; txn < count; txn++) {
     for (let micro = at[txn + 1]! - 1; micro >= at[txn]!; micro--) {
@@ -75,7 +75,7 @@ export function writersOf({ count, outcome, at, micros, keys, versions }: Txns):
       }
       if (writer[version] !== NONE && writer[version] !== txn) {
         marks[version]! |= DOUBLE;
-        hasDoubles = true;
+        hasDuplicates = true;
       }
       writer[version] = txn;
       position[version] = micro;
@@ -88,7 +88,7 @@ export function writersOf({ count, outcome, at, micros, keys, versions }: Txns):
     const initial = versions.knownInitial(key);
     if (initial !== NONE) writer[initial] = INITIAL;
   }
-  return { writer, place: position, marks, failed, hasDoubles };
+  return { writer, position, marks, failed, hasDuplicates };
 }
 
 /** Processes reads, one transaction at a time. */
@@ -136,7 +136,7 @@ class Observer {
     readonly wroteBefore: boolean;
   }): ReadFaultType | undefined {
     const { txn, micro, version, wroteBefore } = read;
-    const { writer, place: position, marks, failed } = this.#writers;
+    const { writer, position, marks, failed } = this.#writers;
     const from = writer[version]!;
     if (from === NONE) return failed[version] === NONE ? 'thin-air-read' : 'aborted-read';
     if ((marks[version]! & DOUBLE) !== 0) {

@@ -12,7 +12,7 @@ export interface Sessions {
   readonly before: Int32Array;
   /** By transaction: its session and 1-based position in it; NONE and 0 if it failed. */
   readonly session: Int32Array;
-  readonly place: Int32Array;
+  readonly position: Int32Array;
 }
 
 export function sessionsOf({ count, outcome, process, processes }: Txns): Sessions {
@@ -37,12 +37,12 @@ export function sessionsOf({ count, outcome, process, processes }: Txns): Sessio
     if (outcome[txn] === TYPE.info) current[p] = NONE;
     else latest[p] = txn;
   }
-  return { count: sessions, before, session, place: position };
+  return { count: sessions, before, session, position };
 }
 
 /** Whether one precedes the other in the same session. The initial state is in no session. */
 export function isEarlierInSession(
-  { session, place: position }: Sessions,
+  { session, position }: Sessions,
   { before, after }: { readonly before: number; readonly after: number },
 ): boolean {
   return after >= 0 && session[before] === session[after] && position[before]! < position[after]!;

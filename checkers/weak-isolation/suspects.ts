@@ -98,7 +98,7 @@ export class SuspectSearch {
    */
   suspects(): Suspects {
     if (this.#isBeforeInitial) return undefined;
-    if (this.steps > this.#stepsMax || this.#recorded.writers.hasDoubles) return undefined;
+    if (this.steps > this.#stepsMax || this.#recorded.writers.hasDuplicates) return undefined;
     const { order } = this.#causal;
     for (let position = 0, over = 0; this.#found > 0 && position < order.length; position++) {
       over += this.#changes[position]!;

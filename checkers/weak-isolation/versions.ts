@@ -107,7 +107,7 @@ export class Versions {
 
   /** `x = 3`. */
   text(version: number): string {
-    return `${this.keyName(this.keyOf(version))} = ${JSON.stringify(this.valueOf(version))}`;
+    return `${keyText(this.keyName(this.keyOf(version)))} = ${JSON.stringify(this.valueOf(version))}`;
   }
 
   #intern(keyAndKind: number, value: number): number {
@@ -164,4 +164,9 @@ export class Versions {
     }
     this.#slots = slots;
   }
+}
+
+/** `x`, or `key 3`: a bare number would read as a value. */
+export function keyText(key: Key): string {
+  return typeof key === 'number' ? `key ${key}` : key;
 }

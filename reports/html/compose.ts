@@ -24,6 +24,11 @@ export interface PageFiles {
 export async function composed(files: PageFiles, view: object): Promise<string> {
   const { default: Handlebars } = await import('handlebars');
   const engine = Handlebars.create();
+  // Controls where lines break, without changing the text: not before a unit, and in JSON after a comma.
+  const marked = (pattern: RegExp, markup: string) => (text: string) =>
+    new engine.SafeString(engine.escapeExpression(text).replace(pattern, markup));
+  engine.registerHelper('prose', marked(/\d[\d.]* m?s\b/g, '<span class="quantity">$&</span>'));
+  engine.registerHelper('json', marked(/,(?! )/g, ',<wbr>'));
   for (const part of files.parts) engine.registerPartial(path.basename(part, '.hbs'), readAsset(part));
   const render = engine.compile(readAsset(files.page), { strict: true });
   const styles = files.styles.map(readAsset);

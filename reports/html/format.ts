@@ -59,9 +59,9 @@ function jsonText(value: unknown): string {
 
 /** An invocation with its result: `write 3`, `read → 1`, `cas [1,2] → ?`. */
 export function opText(history: History, invocation: number, charsMax?: number): string {
-  const { asked, got } = argumentAndResult(history, invocation, charsMax);
-  const question = asked === null ? history.fAt(invocation) : `${history.fAt(invocation)} ${asked}`;
-  return got === null ? question : `${question} → ${got}`;
+  const { argument, output } = argumentAndResult(history, invocation, charsMax);
+  const request = argument === null ? history.fAt(invocation) : `${history.fAt(invocation)} ${argument}`;
+  return output === null ? request : `${request} → ${output}`;
 }
 
 /**
@@ -72,19 +72,20 @@ export function argumentAndResult(history: History, invocation: number, charsMax
   const value = history.valueAt(invocation);
   const outcome = history.outcomeOf(invocation);
   if (isMicroOps(value)) {
-    const result = outcome === 'ok' ? history.valueAt(history.pairOf(invocation)) : value;
-    const steps = isMicroOps(result) ? result : value;
-    const asked = clip(
+    const completed = outcome === 'ok' ? history.valueAt(history.pairOf(invocation)) : value;
+    const steps = isMicroOps(completed) ? completed : value;
+    const argument = clip(
       steps.map((each) => microOpText(each, history.fAt(invocation))).join(', '),
       charsMax ?? VALUE_CHARS_MAX,
     );
-    return { asked, got: outcome === 'info' ? '?' : null };
+    return { argument, output: outcome === 'info' ? '?' : null };
   }
-  const asked = value === null || value === undefined ? null : valueText(value, charsMax);
-  if (outcome !== 'ok') return { asked, got: outcome === 'info' ? '?' : null };
-  const answer = valueText(history.valueAt(history.pairOf(invocation)), charsMax);
-  const news = asked === null ? answer !== 'null' || isRead(history, invocation) : answer !== asked;
-  return { asked, got: news ? answer : null };
+  const argument = value === null || value === undefined ? null : valueText(value, charsMax);
+  if (outcome !== 'ok') return { argument, output: outcome === 'info' ? '?' : null };
+  const response = valueText(history.valueAt(history.pairOf(invocation)), charsMax);
+  const isInformative =
+    argument === null ? response !== 'null' || isRead(history, invocation) : response !== argument;
+  return { argument, output: isInformative ? response : null };
 }
 
 type MicroOp = readonly [f: string, ...rest: unknown[]];

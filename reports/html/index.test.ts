@@ -68,7 +68,7 @@ describe('the page of an invalid run', () => {
       `read → ${stale}`,
     ]);
     expect(page.all('.lead .steps li').map((step) => step.textContent)).toEqual(anomaly.steps);
-    expect(page.textOf('.lead')).toContain(': partition of n2 from 11.000 s');
+    expect(page.textOf('.lead')).toContain('partition of n2 from 11.000 s');
     const bars = rows.map((row) => row.querySelector('rect')!);
     const [first, second, third] = bars.map((bar) => Number.parseFloat(bar.getAttribute('x')!));
     expect(first! < second! && second! < third!).toBe(true);
@@ -203,7 +203,7 @@ describe('the page of other runs', () => {
       result: { ...run.result, results: [{ ...check!, anomalies }, ...rest] },
     });
     expect(page.all('.lead .ops tbody tr')).toHaveLength(30);
-    expect(page.textOf('.lead')).toMatch(/83 operations in the middle are omitted/);
+    expect(page.textOf('.lead')).toMatch(/omits 83 in the middle/);
     expect(misnested(page.text)).toBeNull();
   });
 });

@@ -120,7 +120,7 @@ async function chartsOf({ history }: ReportInput, rates: Rates, chart: ChartTime
   const pad = await openPad();
   return {
     latency: latencyPanels(pad, latencies, chart),
-    endless: latencies.endlessCount === 0 ? null : plural(latencies.endlessCount, 'operation'),
+    pending: latencies.pendingCount === 0 ? null : plural(latencies.pendingCount, 'operation'),
     rate: rateChart(pad, rates, chart),
     step: stepText(rates),
   };

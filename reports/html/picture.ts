@@ -64,7 +64,8 @@ interface Table {
 }
 
 export function table({ note, folded = false, ...parts }: Table): Picture {
-  const hasManyColumns = parts.columns.length > COLUMNS_ON_PHONE;
+  const hasManyColumns =
+    parts.columns.length > COLUMNS_ON_PHONE || parts.rows.flat().some(({ bar }) => bar !== null);
   return { ...parts, hasManyColumns, folded, note: note ?? null, cycle: [] };
 }
 
@@ -76,6 +77,6 @@ export function cycle(title: string, steps: readonly CycleStep[]): Picture {
 export function axisOf(timesMs: readonly number[]): (fromMs: number, untilMs: number) => Bar {
   const from = timesMs.reduce((a, b) => Math.min(a, b), Infinity);
   const length = timesMs.reduce((a, b) => Math.max(a, b), -Infinity) - from || 1;
-  const place = (ms: number) => Math.round(((ms - from) / length) * 1000) / 10;
-  return (begin, end) => ({ x: place(begin), width: Math.max(0.4, place(end) - place(begin)) });
+  const percentOf = (ms: number) => Math.round(((ms - from) / length) * 1000) / 10;
+  return (begin, end) => ({ x: percentOf(begin), width: Math.max(0.4, percentOf(end) - percentOf(begin)) });
 }

@@ -10,7 +10,7 @@ import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';
 type Find = (name: string) => PlainOp;
 type Rule = readonly [pattern: RegExp, holds: (find: Find, groups: string[], ops: PlainOps) => boolean];
 
-const VALUE = String.raw`(-?\d+(?:\.\d+)?|null|"[^"]*"|\[[\d ,]*\])(?![\w…])`;
+const VALUE = String.raw`(-?\d+(?:\.\d+)?|null|"[^"]*"|\[[\d ,]*\])(?![\w…]| =)`;
 const AT_REPLICA = String.raw`,?(?: at replica \S+)?`;
 const MICRO_FS: Readonly<Record<string, string>> = {
   wrote: 'w',
@@ -67,16 +67,16 @@ const RULES: readonly Rule[] = [
     (find, [op, verb, value, key]) => find(op!).f === 'insert' || hasMicro(find(op!), verb!, key, value!),
   ],
   [
-    new RegExp(`(T\\d+) (read|wrote) (\\S+) = ${VALUE}`, 'g'),
+    new RegExp(`(T\\d+) (read|wrote) (?:key )?(\\S+) = ${VALUE}`, 'g'),
     (find, [op, verb, key, value]) => hasMicro(find(op!), verb!, key, value!),
   ],
   [
-    new RegExp(`(read|wrote) (\\S+) = ${VALUE}(?:, the initial state)? \\(operation (\\d+)\\)`, 'g'),
+    new RegExp(`(read|wrote) (?:key )?(\\S+) = ${VALUE}(?:, the initial state)? \\(operation (\\d+)\\)`, 'g'),
     (find, [verb, key, value, op]) => hasMicro(find(op!), verb!, key, value!),
   ],
   [
     new RegExp(
-      `operation (\\d+)${AT_REPLICA} (?:had )?(?:returned|shows|showed|read|polled) ${VALUE}(?! [+=])`,
+      `operation (\\d+)${AT_REPLICA} (?:had )?(?:returned|shows|showed|read|polled) ${VALUE}(?! \\+)`,
       'gi',
     ),
     (find, [op, value]) => contains([find(op!).output, find(op!).value], toValue(value!)),

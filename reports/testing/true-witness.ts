@@ -25,7 +25,7 @@ export function expectTrueWitness(witness: Witness, facts: Facts): string[] {
 
 function expectTrueRows({ rows, hiddenRowCount, servedBy }: Witness, { anomaly, ops }: Facts): void {
   const nodes = new Set(anomaly.ops.flatMap((op) => ops.at(op).node ?? []));
-  if (!servedBy.endsWith(' more')) expect(servedBy).toBe([...nodes].sort().join(', '));
+  if (!servedBy.endsWith(' more')) expect(servedBy.split(', ').sort().join()).toBe([...nodes].sort().join());
   expect(rows.length + hiddenRowCount).toBe(new Set(anomaly.ops).size);
   for (const row of rows) {
     const op = ops.at(row.index);
@@ -122,7 +122,7 @@ function describes(text: string, { nemesis, nodes, atMs, untilMs, effectCount }:
     /^(\S+)(?: of (.*))? from ([\d.]+) s, (?:healed at ([\d.]+)|never)/.exec(text)!;
   return (
     name === nemesis &&
-    (of === nodes.join(', ') || of.endsWith(' more')) &&
+    (of.split(', ').sort().join() === nodes.toSorted().join() || of.endsWith(' more')) &&
     isTime(from!, atMs / 1000) &&
     (untilMs === null ? healed === undefined : isTime(healed!, untilMs / 1000)) &&
     text.endsWith('(no proven effect)') === (effectCount === 0)

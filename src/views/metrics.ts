@@ -49,8 +49,8 @@ export function medians(all: readonly Metrics[]): Metrics {
 }
 
 /** Appends a suite run to the trend, and drops the oldest beyond the limit. */
-export function trendWith(trend: readonly Metrics[], figures: Metrics): Metrics[] {
-  return [...trend, figures].slice(-TREND_RUNS_MAX);
+export function trendWith(trend: readonly Metrics[], metrics: Metrics): Metrics[] {
+  return [...trend, metrics].slice(-TREND_RUNS_MAX);
 }
 
 export interface MetricChange {

@@ -101,7 +101,7 @@ export default fuzzer({
     const expected = violations(history, negativeBalances);
     const reads = [...history].filter((op) => op.f === 'read' && op.type === 'ok').length;
     const isWrong = Object.keys(expected).length > 0;
-    if (correct && expected['wrong-total']) return 'an honest bank has a wrong total';
+    if (correct && expected['wrong-total']) return 'a correct bank has a wrong total';
     if (valid !== (reads === 0 ? 'unknown' : !isWrong))
       return `${valid}, and the recount says ${JSON.stringify(expected)}`;
     const found = (stats?.anomalies ?? {}) as Record<string, number>;

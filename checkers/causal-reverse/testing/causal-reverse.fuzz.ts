@@ -84,7 +84,7 @@ export default fuzzer({
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = causalReverse().check(history, contextOf({ realtime }));
     const reversed = hasReversal(history, realtime);
-    if (correct && reversed) return 'an honest list is reversed';
+    if (correct && reversed) return 'a correct list is reversed';
     if (!history.fs.includes('read')) return valid === 'unknown' ? undefined : `${valid} without reads`;
     const found = anomalies.some((anomaly) => anomaly.type === 'causal-reverse');
     if (found !== reversed)

@@ -95,7 +95,7 @@ function recount(history: History, readScope: ReadScope) {
 
 export default fuzzer({
   name: 'counter',
-  about: 'bounds from running sums, against all choices of which doubtful adds each read saw',
+  about: 'bounds from running sums, against all choices of which indeterminate adds each read saw',
   cases: fc.record({
     drafts,
     correct: fc.boolean(),
@@ -107,7 +107,7 @@ export default fuzzer({
     const { valid, anomalies, stats } = counter({ reads }).check(history, contextOf());
     const expected = recount(history, reads);
     const isRight = expected.low + expected.high === 0;
-    if (correct && !isRight) return 'an honest counter is out of bounds';
+    if (correct && !isRight) return 'a correct counter is out of bounds';
     if (valid !== (expected.reads === 0 ? 'unknown' : isRight))
       return `${valid}, and the recount says ${JSON.stringify(expected)}`;
     const found = (stats?.anomalies ?? {}) as Record<string, number>;

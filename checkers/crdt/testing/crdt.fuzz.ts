@@ -74,7 +74,7 @@ export default fuzzer({
     const healedNs = healsAt === 0 ? Number.NEGATIVE_INFINITY : 1e6 * healsAt;
     const definition = definitionOf(history, { type, healedNs, convergenceNs: 1e6 * CONVERGENCE_MS });
     const there = words(definition.types);
-    if (defect === undefined && there !== '') return `an honest ${type} has ${there}`;
+    if (defect === undefined && there !== '') return `a correct ${type} has ${there}`;
     const found = words(Object.keys((stats?.anomalies ?? {}) as object));
     if (found !== there) return `finds "${found}", and there is "${there}"`;
     const { updates, reads, isAgreed } = definition;

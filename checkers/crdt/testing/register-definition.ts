@@ -88,8 +88,8 @@ export class RegisterDefinition extends Definition {
     const writes = this.may(read);
     const last = writes.find((write) => writes.every((other) => other === write || other.end < write.begin));
     if (last === undefined || last.end > read.begin || this.#values(read).includes(last.value)) return;
-    const isThere = this.own(last, read) || this.#isSettled(last.value, read);
-    if (isThere && this.#isPlain(last.value, read.end)) this.types.add('lost-update');
+    const isPresent = this.own(last, read) || this.#isSettled(last.value, read);
+    if (isPresent && this.#isPlain(last.value, read.end)) this.types.add('lost-update');
   }
 
   checkPair(one: DefinedOp, other: DefinedOp): void {

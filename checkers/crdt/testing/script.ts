@@ -17,8 +17,9 @@ export function op(
   more: Partial<OpSpec> = {},
 ): OpSpec {
   const replica = `n${process}`;
-  const answer = f === 'read' ? { value: null, output: { value, replica } } : { value, output: { replica } };
-  return { process, f, fromMs, toMs: fromMs + LENGTH_MS, ...answer, ...more };
+  const response =
+    f === 'read' ? { value: null, output: { value, replica } } : { value, output: { replica } };
+  return { process, f, fromMs, toMs: fromMs + LENGTH_MS, ...response, ...more };
 }
 
 /** An operation that never gets a response. */

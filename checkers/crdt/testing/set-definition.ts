@@ -18,10 +18,10 @@ export class SetDefinition extends Definition {
   #checkPresent(read: DefinedOp, element: unknown): void {
     const adds = this.#of(read, 'add', element);
     if (adds.length === 0) this.types.add('unwritten-value');
-    const isGone = this.#of(read, 'remove', element).some(
+    const isRemoved = this.#of(read, 'remove', element).some(
       (removal) => this.must(removal, read) && adds.every((add) => this.must(add, removal)),
     );
-    if (adds.length > 0 && isGone) this.types.add('resurrected');
+    if (adds.length > 0 && isRemoved) this.types.add('resurrected');
   }
 
   #checkAbsent(read: DefinedOp, element: unknown): void {

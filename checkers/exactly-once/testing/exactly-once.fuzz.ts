@@ -178,7 +178,7 @@ export default fuzzer({
     const any = [...history].some((op) => op.type === 'ok' && op.f === 'submit');
     const isUnknown = !any || expected.some(({ late }) => late);
     const verdict = Object.keys(counts).length > 0 ? false : isUnknown ? 'unknown' : true;
-    if (correct && verdict === false) return `an honest ledger has ${sorted(counts)}`;
+    if (correct && verdict === false) return `a correct ledger has ${sorted(counts)}`;
     if (valid !== verdict) return `${valid}, and by definition ${verdict}: ${sorted(counts)}`;
     const found = (stats?.anomalies ?? {}) as Counts;
     if (sorted(found) !== sorted(counts)) return `finds ${sorted(found)}, and there are ${sorted(counts)}`;

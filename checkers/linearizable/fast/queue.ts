@@ -22,7 +22,7 @@ export function checkQueue(timeline: Timeline): Decision | undefined {
   return checkCollection(timeline, { contradiction: overtaken, withUnknownTakes: checkVanished });
 }
 
-/** For each tick, the first value taken among those whose puts are invoked at or after it, or `NOBODY`. */
+/** For each tick, the first value taken among those whose puts are invoked at or after it, or `NO_CALL`. */
 function firstTaken({ timeline, count, putFrom, takeUntil }: Lifetimes): Int32Array {
   const first = new Int32Array(timeline.end + 1).fill(NO_CALL);
   for (let v = 0; v < count; v++) first[putFrom[v]!] = v;

@@ -36,7 +36,7 @@ function wrongCulprits(
   const blamed = calls.map((call) => (chosen.has(call.call) ? call : optional(call)));
   const relevant = blamed.filter((call) => isMandatory(call) || !semantics.isPure(call.cls));
   return isLinearizableByReference(semantics, relevant)
-    ? `others can mend the culprits that began at ${names}`
+    ? `others can repair the culprits that began at ${names}`
     : undefined;
 }
 

@@ -96,7 +96,7 @@ function wrongTruth(history: History, { mode, correct, repeats }: StoreCase): st
   if (reference.isAmbiguous) return undefined;
   const { valid, summary } = listAppend().check(history, contextOf());
   const exists = hasSerialOrder(reference.txns);
-  if (!exists && mode === 'atomic' && correct && !repeats) return 'the honest store has no serial order';
+  if (!exists && mode === 'atomic' && correct && !repeats) return 'the correct store has no serial order';
   if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
   if (!exists && valid !== false && reference.isOrderKnown)
     return `${valid}, and no serial order exists: ${summary}`;

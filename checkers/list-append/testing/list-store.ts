@@ -170,13 +170,13 @@ class Running {
 
   toSpec(): OpSpec {
     const { process, startsAt, lasts, outcome, micros } = this.#draft;
-    const asked = micros.map(({ key, isAppend }, i) =>
+    const requested = micros.map(({ key, isAppend }, i) =>
       isAppend ? ['append', key, this.#elements[i]!] : ['r', key, null],
     );
     const isOpen = outcome === 'open';
-    const output = outcome === 'ok' ? this.#output : asked;
+    const output = outcome === 'ok' ? this.#output : requested;
     const ends = isOpen ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: requested, output, fromMs: startsAt, ...ends };
   }
 }
 

@@ -75,7 +75,7 @@ export default fuzzer({
     const history = this.history!(sample);
     const { valid, anomalies, stats } = log().check(history, contextOf());
     const { types, unsure } = new Definition(history);
-    if (correct && types.size > 0) return `an honest log has ${comparable(types)}`;
+    if (correct && types.size > 0) return `a correct log has ${comparable(types)}`;
     const found = Object.keys((stats?.anomalies ?? {}) as object);
     if (comparable(found) !== comparable(types))
       return `finds "${comparable(found)}", and there is "${comparable(types)}"`;

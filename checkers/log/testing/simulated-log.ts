@@ -64,7 +64,7 @@ export class SimulatedLog {
   }
 
   /** The value of an operation's invocation. */
-  asked({ f, keys, seeks, defect }: Draft): unknown {
+  requested({ f, keys, seeks, defect }: Draft): unknown {
     if (f === 'assign' || f === 'subscribe') return seeks ? { keys, seek: 'beginning' } : keys;
     if (f === 'drain') return [['poll']];
     return keys.map((key, i): Micro => {
@@ -152,7 +152,7 @@ export function executedOps(
   const threads = [...new Set(drafts.map(({ thread }) => thread))];
   const ops: NewOp[] = [];
   const queues = threads.map((thread) => drafts.filter((draft) => draft.thread === thread));
-  const busy = threads.map(() => ({ left: 0, asked: undefined as unknown }));
+  const busy = threads.map(() => ({ left: 0, requested: undefined as unknown }));
   const processes = [...threads];
   for (let timeNs = 0; queues.some((queue) => queue.length > 0); timeNs++) {
     const at = timeNs % threads.length;
@@ -160,14 +160,14 @@ export function executedOps(
     if (draft === undefined) continue;
     const f = draft.f === 'drain' ? 'poll' : draft.f;
     const common = { process: processes[at]!, f, timeNs: timeNs * 1e6 };
-    if (busy[at]!.asked === undefined) {
-      busy[at] = { left: draft.lasts, asked: log.asked(draft) };
-      ops.push({ ...common, type: 'invoke', value: busy[at]!.asked });
+    if (busy[at]!.requested === undefined) {
+      busy[at] = { left: draft.lasts, requested: log.requested(draft) };
+      ops.push({ ...common, type: 'invoke', value: busy[at]!.requested });
     }
     if (busy[at]!.left-- > 0) continue;
-    const value = busy[at]!.asked;
+    const value = busy[at]!.requested;
     queues[at]!.shift();
-    busy[at] = { left: 0, asked: undefined };
+    busy[at] = { left: 0, requested: undefined };
     const { outcome } = draft;
     if (outcome === 'fail' && draft.defect === 'abort' && !f.endsWith('e') && f !== 'assign') log.leak(value);
     const output =

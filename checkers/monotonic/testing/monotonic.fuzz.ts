@@ -81,7 +81,7 @@ export default fuzzer({
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = monotonic({ order }).check(history, contextOf());
     const expected = [...history].some((op) => op.type === 'ok') ? !goesBack(history, order) : 'unknown';
-    if (correct && expected === false) return 'an honest counter goes back';
+    if (correct && expected === false) return 'a correct counter goes back';
     if (valid !== expected) return `${valid}, and the pairs say ${expected}`;
     return anomalies.every(({ ops }) => ops.length === 2)
       ? undefined

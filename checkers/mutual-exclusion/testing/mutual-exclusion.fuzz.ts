@@ -139,7 +139,7 @@ export default fuzzer({
   disagreement(sample) {
     const history = lockHistory(sample);
     for (const realtime of sample.correct ? [true, false] : []) {
-      if (definition(history, sample.kind, realtime).verdict === false) return 'an honest lock is wrong';
+      if (definition(history, sample.kind, realtime).verdict === false) return 'a correct lock is wrong';
     }
     return disagreementOn(history, sample.kind, true) ?? disagreementOn(history, sample.kind, false);
   },

@@ -24,7 +24,7 @@ import { historyOfStore, type StoreCase, storeCases } from './row-store.ts';
 import { hasSerialOrder } from './serial-order.ts';
 
 /** What a correct store guarantees in each mode. */
-const KEPT: Readonly<Record<StoreCase['mode'], string | undefined>> = {
+const GUARANTEED: Readonly<Record<StoreCase['mode'], string | undefined>> = {
   serial: 'strict-serializable',
   snapshot: 'snapshot-isolation',
   locking: 'repeatable-read',
@@ -90,13 +90,13 @@ function wrongGraphs(history: History, reference: Naive, realtime: boolean): str
 function wrongEdges(
   mine: readonly Dependency[],
   theirs: readonly Dependency[],
-  isWayEnough: boolean,
+  isPathEnough: boolean,
 ): string | undefined {
   const has = new Set(theirs.map(String));
   const made = mine.find((edge) => !has.has(String(edge)));
   if (made !== undefined) return `the dependency ${made} is none`;
   const own = new Set(mine.map(String));
-  const missed = theirs.find((edge) => !own.has(String(edge)) && !(isWayEnough && isReached(mine, edge)));
+  const missed = theirs.find((edge) => !own.has(String(edge)) && !(isPathEnough && isReached(mine, edge)));
   return missed === undefined ? undefined : `the dependency ${missed} is missed`;
 }
 
@@ -106,7 +106,7 @@ function isReached(edges: readonly Dependency[], [from, to]: Dependency): boolea
   return reached.has(to);
 }
 
-/** What the cycles prove, layer by layer, judging by their kinds. */
+/** What the cycles prove, layer by layer, given their kinds. */
 function provenBy(reference: Naive): string[] {
   return LAYERS.flatMap((layer) => {
     const kinds = cyclesByForce(reference.edges(layer)).flatMap((component) => [...component.kinds]);
@@ -147,7 +147,7 @@ function wrongTruth(history: History, { mode, correct, repeats }: StoreCase): st
     const consistencyModels = [realtime ? 'strict-serializable' : 'serializable'];
     const { valid, summary } = predicate({ consistencyModels }).check(history, contextOf());
     const exists = hasSerialOrder(reference.txns, { realtime });
-    if (!exists && mode === 'serial' && correct && !repeats) return 'the honest store has no serial order';
+    if (!exists && mode === 'serial' && correct && !repeats) return 'the correct store has no serial order';
     if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
     if (!exists && valid !== false && !reference.hasDeletes)
       return `${valid} of ${consistencyModels}, and no serial order exists: ${summary}`;
@@ -156,8 +156,8 @@ function wrongTruth(history: History, { mode, correct, repeats }: StoreCase): st
 }
 
 function wrongBlame(history: History, { mode, correct, repeats }: StoreCase): string | undefined {
-  const model = KEPT[mode];
+  const model = GUARANTEED[mode];
   if (model === undefined || !correct || repeats) return undefined;
   const { valid, summary } = predicate({ consistencyModels: [model] }).check(history, contextOf());
-  return valid === false ? `an honest store of ${model} is blamed: ${summary}` : undefined;
+  return valid === false ? `a correct store of ${model} is blamed: ${summary}` : undefined;
 }

@@ -97,7 +97,7 @@ class Store {
   readonly drawn: StoreCase;
   rows: Rows = [new Set(), new Set()];
   readonly running: Running[] = [];
-  readonly #asked: readonly [number[], number[]] = [[], []];
+  readonly #requested: readonly [number[], number[]] = [[], []];
 
   constructor(sample: StoreCase) {
     this.drawn = sample;
@@ -105,11 +105,11 @@ class Store {
 
   /** The row to insert (usually a new one) or delete (usually one whose insert was attempted). */
   valueOf({ key, does, which }: DraftMicro): number | null {
-    const asked = this.#asked[key as 0 | 1];
+    const requested = this.#requested[key as 0 | 1];
     if (does === 'rp') return null;
-    if (does === 'd') return asked.at(-1 - (which % Math.max(1, asked.length))) ?? null;
-    const value = this.drawn.repeats && asked.length % 3 === 2 ? asked.length : asked.length + 1;
-    asked.push(value);
+    if (does === 'd') return requested.at(-1 - (which % Math.max(1, requested.length))) ?? null;
+    const value = this.drawn.repeats && requested.length % 3 === 2 ? requested.length : requested.length + 1;
+    requested.push(value);
     return value;
   }
 
@@ -137,7 +137,7 @@ class Running {
   readonly #deleted: [number, number][] = [];
   readonly #held = new Set<string>();
   #isOver = false;
-  #isRefused = false;
+  #isRejected = false;
 
   constructor(draft: Draft, store: Store) {
     this.#draft = draft;
@@ -202,7 +202,7 @@ class Running {
       return;
     }
     this.#output.push([does, key, value]);
-    if (does === 'd' && !rows.has(value!)) this.#isRefused = true;
+    if (does === 'd' && !rows.has(value!)) this.#isRejected = true;
     (does === 'i' ? this.#inserted : this.#deleted).push([key, value!]);
     if (view !== undefined || !this.#happens) return;
     if (does === 'i') this.#store.rows[key as 0 | 1].add(value!);
@@ -217,23 +217,23 @@ class Running {
     const isHeld = ([key, row]: [number, number]) =>
       running.some((other) => other !== this && !other.#isOver && other.#held.has(`${key} ${row}`));
     for (const each of this.#deleted) {
-      const isThere = rows[each[0] as 0 | 1].has(each[1]) || own.has(String(each));
-      if (!isThere || (sample.mode === 'locking' && isHeld(each))) this.#isRefused = true;
+      const isPresent = rows[each[0] as 0 | 1].has(each[1]) || own.has(String(each));
+      if (!isPresent || (sample.mode === 'locking' && isHeld(each))) this.#isRejected = true;
     }
-    if (!this.#happens || this.#isRefused) return;
+    if (!this.#happens || this.#isRejected) return;
     for (const [key, row] of this.#inserted) rows[key as 0 | 1].add(row);
     for (const [key, row] of this.#deleted) rows[key as 0 | 1].delete(row);
   }
 
   toSpec(): OpSpec {
     const { process, startsAt, lasts } = this.#draft;
-    const asked = this.#asks.map(({ does, key, value }): Micro => [does, key, value]);
-    const isRefused = this.#isRefused && this.#draft.outcome === 'ok';
-    const outcome = isRefused ? 'fail' : this.#draft.outcome;
+    const requested = this.#asks.map(({ does, key, value }): Micro => [does, key, value]);
+    const isRejected = this.#isRejected && this.#draft.outcome === 'ok';
+    const outcome = isRejected ? 'fail' : this.#draft.outcome;
     const isOpen = outcome === 'open';
-    const output = outcome === 'ok' ? this.#output : asked;
+    const output = outcome === 'ok' ? this.#output : requested;
     const ends = isOpen ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: requested, output, fromMs: startsAt, ...ends };
   }
 }
 

@@ -53,9 +53,9 @@ function transits(history: History): Transit[] {
   const single = puts.filter((put) => puts.filter((other) => other.value === put.value).length === 1);
   return single.map((put) => {
     const found = outs.flatMap((op) =>
-      valuesOf(op).flatMap((value, position) => (value === put.value ? [{ op, place: position }] : [])),
+      valuesOf(op).flatMap((value, position) => (value === put.value ? [{ op, position }] : [])),
     );
-    return { put, takes: found.map(({ op }) => op), positions: found.map(({ place: position }) => position) };
+    return { put, takes: found.map(({ op }) => op), positions: found.map(({ position }) => position) };
   });
 }
 
@@ -90,7 +90,7 @@ export default fuzzer({
   history: ({ drawn }) => drawn.history,
   disagreement({ drawn: { history, isCorrect }, realtime }) {
     const { valid, anomalies } = queue({ order: 'fifo' }).check(history, contextOf({ realtime }));
-    if (isCorrect && valid === false) return `an honest queue is wrong: ${anomalies[0]!.message}`;
+    if (isCorrect && valid === false) return `a correct queue is wrong: ${anomalies[0]!.message}`;
     const took = [...history].some((op) => op.type === 'ok' && op.f !== 'enqueue' && valuesOf(op).length > 0);
     if (!took) return valid === 'unknown' ? undefined : `${valid} although nothing came out`;
     const found = new Set(anomalies.map(({ type }) => type));

@@ -158,14 +158,14 @@ export default fuzzer({
     const expected = keys.some((own) => exceeds(own, bound));
     const found = anomalies.some(({ type }) => type === 'over-granted');
     if (found !== expected) return `over-granted ${found}, and the spans say ${expected}`;
-    if (correct && valid === false) return 'an honest limiter is accused';
+    if (correct && valid === false) return 'a correct limiter is reported invalid';
     if (limiter.length === 0 && valid !== 'unknown') return `${valid} of nothing`;
     for (const anomaly of anomalies.filter(({ type }) => type === 'wrongly-denied')) {
       const process = history.processAt(anomaly.ops[0]!) as number;
       const denied = requests[process]!;
       const others = requests.filter(({ key }, i) => key === denied.key && i !== process);
       if (others.length <= OTHERS_MAX && isJustified(denied, others, bound))
-        return 'a right denial is accused';
+        return 'a right denial is reported invalid';
     }
     return undefined;
   },

@@ -82,9 +82,9 @@ class Definition {
   }
 
   wrong(): Set<string> {
-    const { watches, refused, states } = this.#operations;
+    const { watches, rejected, states } = this.#operations;
     for (const watch of watches) this.#checkWatch(watch);
-    for (const watch of refused) this.#flag('false-compaction', watch, watch.compacted <= watch.from);
+    for (const watch of rejected) this.#flag('false-compaction', watch, watch.compacted <= watch.from);
     this.#checkOrder();
     for (const state of states) this.#checkState(state);
     return this.#wrong;
@@ -99,15 +99,15 @@ class Definition {
       isKnown(event) && events.slice(0, i).some((other) => other[0] === event[0] && other[1] === event[1]);
     this.#flag('duplicate-event', watch, events.some(isRepeated));
     const distinct = events.filter((event, i) => !isRepeated(event, i));
-    const isAsked = (event: Change) => event[0] >= from && (key === undefined || event[1] === key);
-    this.#flag('unasked-event', watch, !distinct.every(isAsked));
-    const isInOrder = distinct.filter(isAsked).every((event, i, all) => {
+    const isRequested = (event: Change) => event[0] >= from && (key === undefined || event[1] === key);
+    this.#flag('unasked-event', watch, !distinct.every(isRequested));
+    const isInOrder = distinct.filter(isRequested).every((event, i, all) => {
       const before = all.slice(0, i).filter(([revision]) => revision < next);
       return event[0] < next && before.every(([revision]) => revision <= event[0]);
     });
     this.#flag('unordered-events', watch, !isInOrder || next < from);
 
-    const wanted = this.#facts.filter((fact) => isAsked([fact.revision, fact.key, fact.value]));
+    const wanted = this.#facts.filter((fact) => isRequested([fact.revision, fact.key, fact.value]));
     const isGiven = (fact: Fact) => events.some((event) => isOf(fact, event));
     const isLost = wanted.some((fact) => fact.revision < next && !isGiven(fact));
     this.#flag('lost-event', watch, isLost);
@@ -124,12 +124,12 @@ class Definition {
 
   /** The highest revision observed before this event; -1 if there is none. */
   #seenBefore(index: number): number {
-    const { updates, states, watches, refused } = this.#operations;
+    const { updates, states, watches, rejected } = this.#operations;
     const seen = [
       ...updates.map(({ completion, revision = -1 }) => ({ completion, revision })),
       ...states,
       ...watches.map(({ completion, from, next }) => ({ completion, revision: next > from ? next - 1 : -1 })),
-      ...refused.map(({ completion, compacted }) => ({ completion, revision: compacted - 1 })),
+      ...rejected.map(({ completion, compacted }) => ({ completion, revision: compacted - 1 })),
     ];
     return Math.max(-1, ...seen.map(({ completion, revision }) => (completion < index ? revision : -1)));
   }

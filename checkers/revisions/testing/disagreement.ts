@@ -10,7 +10,7 @@ interface Checked {
 
 export function disagreementOn({ result, wrong, correct }: Checked): string | undefined {
   if (correct && (wrong.size > 0 || result.valid === false))
-    return `an honest store is accused: ${result.summary}, ${[...wrong].join(', ')}`;
+    return `a correct store is reported invalid: ${result.summary}, ${[...wrong].join(', ')}`;
   const found = new Set(
     result.anomalies.map(({ type, detail }) => `${type} ${(detail as { op: number }).op}`),
   );

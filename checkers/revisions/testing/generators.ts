@@ -72,8 +72,8 @@ class Store {
     const pairs = f === 'delete' ? [[keys[0]!, null]] : keys.map((key) => [key, ++this.#written]);
     const value = f === 'delete' ? keys[0] : pairs;
     if (outcome === 'fail') return { value };
-    const isThere = (this.#changes.findLast(([, key]) => key === keys[0])?.[2] ?? null) !== null;
-    if (f === 'delete' && !isThere) return { value, output: null };
+    const isPresent = (this.#changes.findLast(([, key]) => key === keys[0])?.[2] ?? null) !== null;
+    if (f === 'delete' && !isPresent) return { value, output: null };
     this.#revision++;
     for (const [key, written] of pairs) this.#changes.push([this.#revision, key!, written]);
     return { value, output: this.#revision + (defect === 'moved' ? 1 : defect === 'old' ? -1 : 0) };
@@ -94,8 +94,8 @@ class Store {
     const value = key === undefined ? { from } : { from, key };
     if (defect === 'old') return { value, output: { compacted: Math.max(0, from - 1) } };
     if (defect === 'silent') return { value, output: { events: [], next: from } };
-    const isAsked = (change: Change) => change[0] >= from && (key ?? change[1]) === change[1];
-    const events = this.#changes.filter((change) => defect === 'all' || isAsked(change));
+    const isRequested = (change: Change) => change[0] >= from && (key ?? change[1]) === change[1];
+    const events = this.#changes.filter((change) => defect === 'all' || isRequested(change));
     const next = Math.max(from, this.#revision + 1) + (defect === 'ahead' ? 1 : defect === 'behind' ? -1 : 0);
     if (outcome === 'ok') this.#positions.set(process, Math.max(0, next));
     return { value, output: { events: corrupted(events, defect), next: Math.max(0, next) } };

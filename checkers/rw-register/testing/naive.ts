@@ -153,8 +153,8 @@ export class Register {
 
   /** Whether the assumptions make the version order cyclic. Undefined if it is cyclic without them. */
   isCyclic(taken: Taken): boolean | undefined {
-    if (hasCircle(this.#knownPairs(taken))) return undefined;
-    return hasCircle([...this.#knownPairs(taken), ...this.#takenPairs(taken)]);
+    if (hasCycle(this.#knownPairs(taken))) return undefined;
+    return hasCycle([...this.#knownPairs(taken), ...this.#takenPairs(taken)]);
   }
 
   edges(taken: Taken, add: (a: Txn, b: Txn, type: number) => void): void {
@@ -208,7 +208,7 @@ export class Register {
   }
 }
 
-function hasCircle(pairs: readonly Pair[]): boolean {
+function hasCycle(pairs: readonly Pair[]): boolean {
   const left = new Set(pairs);
   for (;;) {
     const first = [...left].find(([earlier]) => ![...left].some(([, later]) => later === earlier));

@@ -194,11 +194,11 @@ class Running {
 
   toSpec(): OpSpec {
     const { process, startsAt, lasts, outcome, micros } = this.#draft;
-    const asked = micros.map(({ key, isWrite }, i) =>
+    const requested = micros.map(({ key, isWrite }, i) =>
       isWrite ? ['w', key, this.#values[i]!] : ['r', key, null],
     );
-    const output = outcome === 'ok' ? this.#output : asked;
+    const output = outcome === 'ok' ? this.#output : requested;
     const ends = outcome === 'open' ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: asked, output, fromMs: startsAt, ...ends };
+    return { process, f: 'txn', value: requested, output, fromMs: startsAt, ...ends };
   }
 }

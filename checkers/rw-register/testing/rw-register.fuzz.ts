@@ -63,7 +63,7 @@ interface Checked {
   /** The reference's dependencies for each layer. */
   readonly byLayer: readonly Definition[];
   /** Keys whose version order is cyclic under any assumptions. */
-  readonly moot: number;
+  readonly cyclicKeyCount: number;
 }
 
 export default fuzzer<Case>({
@@ -95,17 +95,20 @@ function wrongParts(history: History, { realtime, model, options, directMax }: C
   const registers = registersOf(table);
   const reference = new Naive(history);
   const layers = layersOf(registers, options, contextOf({ realtime }));
-  const circles = layers.circles.map(({ key }) => table.keyAt(key).key);
-  const asked = {
+  const versionCycles = layers.versionCycles.map(({ key }) => table.keyAt(key).key);
+  const requested = {
     wfr: options.wfrKeys,
     seen: options.sequentialKeys,
     time: options.linearizableKeys && realtime,
   };
-  const byKey = reference.registers.map((register) => ({ key: register.key, is: register.isCyclic(asked) }));
-  const odd = byKey.find(({ key, is }) => is !== undefined && is !== circles.includes(key));
-  if (odd !== undefined) return `versions of ${odd.key} should${odd.is ? '' : ' not'} be in a circle`;
+  const byKey = reference.registers.map((register) => ({
+    key: register.key,
+    is: register.isCyclic(requested),
+  }));
+  const odd = byKey.find(({ key, is }) => is !== undefined && is !== versionCycles.includes(key));
+  if (odd !== undefined) return `versions of ${odd.key} should${odd.is ? '' : ' not'} be in a cycle`;
   const byLayer = layers.layers.map(({ suffix, hasWw }): Definition => {
-    const taken = takenIn(suffix, asked, circles);
+    const taken = takenIn(suffix, requested, versionCycles);
     const edges = reference.edges(taken, { realtime });
     const inOrder = reference.registers.every((register) => register.isCyclic(taken(register.key)) === false);
     return {
@@ -113,8 +116,8 @@ function wrongParts(history: History, { realtime, model, options, directMax }: C
       isWhole: hasWw && inOrder,
     };
   });
-  const moot = byKey.filter(({ is }) => is === undefined).length;
-  const scope = { registers, reference, layers, byLayer, moot };
+  const cyclicKeyCount = byKey.filter(({ is }) => is === undefined).length;
+  const scope = { registers, reference, layers, byLayer, cyclicKeyCount };
   const checker = rwRegister({ ...options, consistencyModels: [model] });
   return (
     wrongGraphs(scope, { realtime, directMax }) ??
@@ -122,9 +125,9 @@ function wrongParts(history: History, { realtime, model, options, directMax }: C
   );
 }
 
-function takenIn(suffix: Suffix, asked: Taken, circles: readonly Key[]): (key: Key) => Taken {
+function takenIn(suffix: Suffix, requested: Taken, versionCycles: readonly Key[]): (key: Key) => Taken {
   return (key) => {
-    const base = circles.includes(key) ? { ...asked, seen: false, time: false } : asked;
+    const base = versionCycles.includes(key) ? { ...requested, seen: false, time: false } : requested;
     if (suffix === '') return base;
     return { ...base, seen: true, time: base.time || suffix === '-realtime' };
   };
@@ -183,19 +186,19 @@ function isCovered([from, to, type]: Dependency, mine: readonly Dependency[], is
 
 function wrongVerdict(
   result: CheckResult,
-  { reference, layers, byLayer, moot }: Checked,
+  { reference, layers, byLayer, cyclicKeyCount }: Checked,
   model: string,
 ): string | undefined {
   const kinds = byLayer.flatMap(({ edges }, i) => weakest(edges, layers.layers[i]!.suffix));
   const single = new Set([
     ...reference.anomalies(),
-    ...(layers.circles.length > 0 ? ['cyclic-versions'] : []),
+    ...(layers.versionCycles.length > 0 ? ['cyclic-versions'] : []),
   ]);
   const ruledOut = anomaliesRuledOut([model]);
   const isWrong = [...single, ...kinds].some((type) => ruledOut.has(type));
   const isTested = byLayer.at(-1)!.edges.some(([, , type]) => type === EDGE.wr || type === EDGE.rw);
   const expected = isWrong ? false : reference.isAmbiguous || !isTested ? 'unknown' : true;
-  if (result.valid !== expected && moot === 0)
+  if (result.valid !== expected && cyclicKeyCount === 0)
     return `${result.valid} of ${model}, and it should be ${expected}: ${result.summary}`;
   const { allowedAnomalies, anomalyCounts } = result.stats as {
     allowedAnomalies: { type: string }[];
@@ -227,7 +230,7 @@ function wrongTruth(history: History, { store }: Case): string | undefined {
     contextOf(),
   );
   if (exists && valid === false) return `false, and a serial order exists: ${summary}`;
-  if (!exists && store.mode === 'atomic' && store.correct) return 'the honest store has no serial order';
+  if (!exists && store.mode === 'atomic' && store.correct) return 'the correct store has no serial order';
   const plain = rwRegister().check(history, contextOf());
   if (exists && plain.valid === false) return `false, and a serial order exists: ${plain.summary}`;
   const isKnown = store.mini && reference.txns.every(({ outcome }) => outcome !== 'info');

@@ -128,7 +128,7 @@ function holds(world: World): boolean {
   });
 }
 
-export function keptByDefinition(txns: readonly SmallTxn[], guarantees: Guarantees): boolean {
+export function holdsByDefinition(txns: readonly SmallTxn[], guarantees: Guarantees): boolean {
   const all = numbered(txns.filter(({ outcome }) => outcome !== 'fail').map(opOf));
   const open = all.filter(({ isOk }) => !isOk);
   for (const kept of choices(open.map((op) => [[op], []]))) {

@@ -8,7 +8,7 @@ import { isAmbiguous, smallTxns } from '../../weak-isolation/testing/by-definiti
 import { type SmallCase, smallCases, smallHistory } from '../../weak-isolation/testing/small-txns.ts';
 import { GUARANTEES, type Guarantee } from '../guarantees.ts';
 import { sessions } from '../index.ts';
-import { keptByDefinition } from './by-definition.ts';
+import { holdsByDefinition } from './by-definition.ts';
 
 interface SessionsCase {
   readonly small: SmallCase;
@@ -59,8 +59,8 @@ function disagreement(sample: SessionsCase): string | undefined {
   const isUnclear = isAmbiguous(smallTxns(plain));
   const mismatch = (text: string) =>
     `${text}: ${sample.guarantees}\n${txns.map((txn) => JSON.stringify(txn)).join('\n')}\n${summary}`;
-  const kept = keptByDefinition(txns, new Set(sample.guarantees));
-  if (valid === false && kept) return mismatch('it accuses what the definition allows');
+  const kept = holdsByDefinition(txns, new Set(sample.guarantees));
+  if (valid === false && kept) return mismatch('it rejects what the definition allows');
   if (valid === true && !kept) return mismatch('it allows what the definition does not');
   if (valid === 'unknown' && !isUnclear && !kept) return mismatch('it does not know what is wrong');
   const wrong = isUnclear ? undefined : witnessMismatch(sample, history);

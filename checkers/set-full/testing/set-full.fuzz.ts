@@ -93,7 +93,7 @@ export default fuzzer({
   history: (sample) => setHistory(sample),
   disagreement(sample) {
     const history = setHistory(sample);
-    if (sample.correct && definition(history, true).verdict === false) return 'an honest set is wrong';
+    if (sample.correct && definition(history, true).verdict === false) return 'a correct set is wrong';
     return disagreementOn(history, false) ?? disagreementOn(history, true);
   },
 });

@@ -22,9 +22,9 @@ function definition(history: History) {
     for (const element of elements) {
       const own = adds.filter((add) => add.element === element);
       const times = final.shows.filter((each) => each === element).length;
-      const isThere = own.some(({ ok }) => ok !== null && ok < final.from);
-      if (times === 0 && isThere) counts.lost++;
-      if (times === 0 && done.has(element) && !isThere) isKnown = false;
+      const isPresent = own.some(({ ok }) => ok !== null && ok < final.from);
+      if (times === 0 && isPresent) counts.lost++;
+      if (times === 0 && done.has(element) && !isPresent) isKnown = false;
       if (times > 0 && !own.some(({ from }) => from < final.to)) counts.unexpected++;
       if (times > 1) counts.duplicated++;
     }
@@ -43,7 +43,7 @@ export default fuzzer({
     const history = setHistory(sample);
     const { valid, anomalies, stats } = set().check(history, contextOf());
     const { counts, verdict } = definition(history);
-    if (sample.correct && verdict === false) return 'an honest set is wrong';
+    if (sample.correct && verdict === false) return 'a correct set is wrong';
     if (valid !== verdict) return `${valid}, and the definition says ${verdict}`;
     const found = { lost: 0, unexpected: 0, duplicated: 0, ...(stats?.anomalies as object | undefined) };
     if (JSON.stringify(found) !== JSON.stringify(counts))

@@ -114,7 +114,7 @@ export default fuzzer({
     );
     const wrong = wrongReads(history, alone ? 0 : CONVERGENCE_MS * 1e6);
     if (correct && (wrong.size > 0 || result.valid === false))
-      return `an honest store is accused: ${result.summary}`;
+      return `a correct store is reported invalid: ${result.summary}`;
     const flagged = new Set(result.anomalies.map(({ detail }) => (detail as { read: number }).read));
     const differ = [...wrong]
       .filter((read) => !flagged.has(read))

@@ -129,7 +129,7 @@ export default fuzzer({
     if (timed.valid !== expected)
       return `within ${boundMs} ms: ${timed.valid}, and the orders say ${expected}`;
     const counted = staleness({ versions }).check(history, contextOf());
-    if (correct && counted.valid === false) return 'an honest register is accused';
+    if (correct && counted.valid === false) return 'a correct register is reported invalid';
     const isFlagged = counted.anomalies.some(({ type }) => type === 'too-many-versions');
     if (isFlagged && isVersionsAtomic(calls, versions)) return `not more than ${versions} versions behind`;
     return undefined;

@@ -52,7 +52,7 @@ export default fuzzer({
     const rules = { duplicates: true, unknownDequeues: takesNothing ? 'take-nothing' : 'may-take' } as const;
     const { valid, anomalies, stats, summary } = totalQueue(rules).check(history, contextOf());
     if (isCorrect && !takesNothing && valid === false)
-      return `an honest queue is wrong: ${anomalies[0]!.message}`;
+      return `a correct queue is wrong: ${anomalies[0]!.message}`;
     if (stats === undefined) return /nothing to check$/.test(summary) ? undefined : summary;
     const isOdd = anomalies.some(({ type }) => type === 'unexpected');
     const lost = lostByTheBook(history, !takesNothing);

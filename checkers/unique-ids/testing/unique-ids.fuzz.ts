@@ -58,7 +58,7 @@ export default fuzzer({
     const history = historyOf(drafts.map((draft, i) => specOf(correct ? { ...draft, id: i } : draft, i)));
     const { valid, anomalies, stats } = uniqueIds().check(history, contextOf());
     const expected = duplicates(history);
-    if (correct && expected > 0) return 'honest ids are given twice';
+    if (correct && expected > 0) return 'correct ids are given twice';
     const any = [...history].some((op) => op.type === 'ok' && history.pairOf(op.index) !== NONE);
     if (valid !== (any ? expected === 0 : 'unknown')) return `${valid}, and ${expected} are given twice`;
     const found = (stats?.anomalies as Record<string, number> | undefined)?.['duplicate-id'] ?? 0;

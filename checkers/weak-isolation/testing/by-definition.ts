@@ -34,7 +34,7 @@ export function smallTxns(history: History): SmallTxn[] {
 interface Read {
   readonly reader: SmallTxn;
   readonly key: string;
-  readonly place: number;
+  readonly position: number;
   readonly from: SmallTxn | null;
 }
 
@@ -57,7 +57,7 @@ function readsOf(
       const writers = committed.filter((txn) => txn !== reader && finalWrites(txn).get(key) === value);
       const among = value === null ? [null] : writers;
       if (among.length === 0) return undefined;
-      found.push({ read: { reader, key, place: position }, among });
+      found.push({ read: { reader, key, position }, among });
     }
   }
   return found;
@@ -126,10 +126,12 @@ class World {
     return false;
   }
 
-  #sees(level: LevelName, before: SmallTxn, { reader, place: position }: Read): boolean {
+  #sees(level: LevelName, before: SmallTxn, { reader, position }: Read): boolean {
     if (level === 'ccv') return this.precedes(before, reader);
     if (level === 'read-atomic') return this.#directly(before, reader);
-    return this.reads.some((read) => read.reader === reader && read.place < position && read.from === before);
+    return this.reads.some(
+      (read) => read.reader === reader && read.position < position && read.from === before,
+    );
   }
 
   /** Every visible writer of the key must precede the transaction that it was read from. */

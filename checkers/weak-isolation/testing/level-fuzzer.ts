@@ -38,7 +38,7 @@ export function disagreementOn(
       return `${anomaly.type} is not in its own witness ${anomaly.ops}\n${specs()}`;
   }
   const holds = holdsByDefinition(txns, level);
-  if (valid === false && holds) return `it accuses what the definition allows\n${specs()}`;
+  if (valid === false && holds) return `it rejects what the definition allows\n${specs()}`;
   if (valid === true && !holds) return `it allows what the definition does not\n${specs()}`;
   if (valid !== 'unknown' || isAmbiguous(txns)) return undefined;
   return holds ? undefined : `it does not know what is wrong\n${specs()}`;

@@ -22,7 +22,7 @@ interface TxnDraft {
 
 export interface SmallCase {
   /** `committed`: reads return any committed value, so only their order can be wrong. */
-  readonly store: 'honest' | 'replicas' | 'committed' | 'anything' | 'anything-late';
+  readonly store: 'correct' | 'replicas' | 'committed' | 'anything' | 'anything-late';
   readonly drafts: readonly TxnDraft[];
   /** Use `read` and `write` operations instead of transactions. */
   readonly single: boolean;
@@ -31,7 +31,7 @@ export interface SmallCase {
 }
 
 const STORES: readonly SmallCase['store'][] = [
-  'honest',
+  'correct',
   'replicas',
   'committed',
   'committed',
@@ -129,7 +129,7 @@ class Execution {
   #stateOf(session: number, catchesUp: boolean): State {
     const replica = this.#replicas.get(session) ?? { at: 0, own: {} };
     this.#replicas.set(session, replica);
-    if (catchesUp || this.#case.store === 'honest') {
+    if (catchesUp || this.#case.store === 'correct') {
       replica.at = this.#log.length;
       replica.own = {};
     }
@@ -148,7 +148,7 @@ class Execution {
     isOwn: boolean;
   }): number | null {
     const { store } = this.#case;
-    const isTrue = store === 'honest' || store === 'replicas' || (isOwn && pick !== 6);
+    const isTrue = store === 'correct' || store === 'replicas' || (isOwn && pick !== 6);
     if (isTrue) return state[name] ?? null;
     if (store === 'committed') {
       if (isOwn) return state[name]!;
@@ -167,20 +167,20 @@ export function smallHistory(sample: SmallCase): History {
     const process = processes.get(draft.session) ?? draft.session;
     const micros = sample.single ? draft.micros.slice(0, 1) : draft.micros;
     const output = execution.txn({ ...draft, micros });
-    const asked = output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
+    const requested = output.map(([f, key, value]) => [f, key, f === 'r' ? null : value]);
     const common = { process, timeNs: ops.length * 1e6 };
     const [f, key, value] = output[0]!;
     const single = { f: f === 'r' ? 'read' : 'write', key };
     const specs = (micro: unknown, all: unknown) =>
       sample.single ? { ...single, value: micro } : { f: 'txn', value: all };
-    ops.push({ ...common, type: 'invoke', ...specs(f === 'r' ? null : value, asked) });
+    ops.push({ ...common, type: 'invoke', ...specs(f === 'r' ? null : value, requested) });
     const { outcome } = draft;
     if (outcome === 'info' || outcome === 'open') processes.set(draft.session, process + 10);
     if (outcome === 'open') continue;
     ops.push({
       ...common,
       type: outcome,
-      ...(outcome === 'ok' ? specs(value, output) : specs(f === 'r' ? null : value, asked)),
+      ...(outcome === 'ok' ? specs(value, output) : specs(f === 'r' ? null : value, requested)),
     });
   }
   return History.of(ops);

@@ -53,8 +53,11 @@ function divergence(reads: readonly ListRead[], history: History): Picture[] {
   const rows = positions.map((position) => [
     cell(countText(position + 1), 'faint'),
     ...[a, b].map(({ list }) => {
-      const isThere = position < list.length;
-      return cell(isThere ? valueText(list[position]) : 'list ends', position === first ? 'wrong' : 'plain');
+      const isPresent = position < list.length;
+      return cell(
+        isPresent ? valueText(list[position]) : 'list ends',
+        position === first ? 'wrong' : 'plain',
+      );
     }),
   ]);
   const columns = ['position', ...[a, b].map(({ op }) => opReference(history, op))];

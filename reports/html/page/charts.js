@@ -15,7 +15,7 @@
   const DOT_PX = 2;
   /** Headroom above the highest value, as in the shipped charts. */
   const TOP_PX = 8;
-  const said = document.querySelectorAll('.followed');
+  const captions = document.querySelectorAll('.followed');
   const step = document.querySelector('.step');
   const wholeStep = step?.textContent;
   const spanText = (us) => durationOf(us).replace(/\.0+(?= )/, '');
@@ -60,7 +60,7 @@
       const total = `${timeline.isSampled ? 'about ' : ''}${count} operation${count === '1' ? '' : 's'}`;
       chart.note.textContent = isWhole() ? chart.wholeNote : total;
     }
-    for (const each of said) each.textContent = isWhole() ? '' : textOf(from, until);
+    for (const each of captions) each.textContent = isWhole() ? '' : textOf(from, until);
   }
 
   function textOf(from, until) {
@@ -78,14 +78,14 @@
     const find = (name) => parts.find((part) => part.classList?.contains(name));
     const inner = find('data');
     const [, , wide, high] = inner.getAttribute('viewBox').split(' ').map(Number);
-    const place = { from, until, wide, high, x: (us) => round(((us - from) / (until - from)) * wide) };
-    moveBands(parts, place);
-    find('times').replaceChildren(...moments(place));
+    const viewport = { from, until, wide, high, x: (us) => round(((us - from) / (until - from)) * wide) };
+    moveBands(parts, viewport);
+    find('times').replaceChildren(...moments(viewport));
     if (decades === undefined) {
-      const { paths, values } = rates(place);
+      const { paths, values } = rates(viewport);
       inner.replaceChildren(...paths);
       find('values').replaceChildren(...values);
-    } else inner.replaceChildren(...latencies(place, decades, shown));
+    } else inner.replaceChildren(...latencies(viewport, decades, shown));
     return parts;
   }
 

@@ -22,7 +22,9 @@
     const nodeCode = data.nodes.indexOf(node);
     const has = data.texts.map((each) => each.toLowerCase().includes(words));
     const hasText = (i) =>
-      [ops.f[i], ops.asked[i], ops.got[i], ops.error[i], ops.key[i]].some((code) => code >= 0 && has[code]);
+      [ops.f[i], ops.argument[i], ops.output[i], ops.error[i], ops.key[i]].some(
+        (code) => code >= 0 && has[code],
+      );
     let passed = 0;
     for (let i = 0; i < ops.count; i++) {
       const fits =

@@ -126,8 +126,8 @@
 
   /** `write 3`, `read → 1` */
   function textOf(i) {
-    const question = `${text(ops.f[i])} ${text(ops.asked[i])}`.trim();
-    return ops.got[i] < 0 ? question : `${question} → ${text(ops.got[i])}`;
+    const request = `${text(ops.f[i])} ${text(ops.argument[i])}`.trim();
+    return ops.output[i] < 0 ? request : `${request} → ${text(ops.output[i])}`;
   }
 
   const momentOf = (us) => `${(us / 1e6).toFixed(6)} s`;

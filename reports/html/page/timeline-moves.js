@@ -5,8 +5,8 @@
   const { canvas, data, state, layout, ops, xOf, usOf, usOfAll, plotWidth, box, textOf, factsOf } = timeline;
   const { LABEL_WIDTH, OVERVIEW_HEIGHT, laneHeight, lanesTop, height } = layout;
   const tip = document.getElementById('timeline-tip');
-  const said = document.getElementById('timeline-said');
-  const help = said.textContent;
+  const status = document.getElementById('timeline-said');
+  const help = status.textContent;
   const HIT_PX = 5;
   const FINGERS_APART_MIN_PX = 10;
   const WHEEL_PX_PER_E = 250;
@@ -57,10 +57,10 @@
   }
 
   function say(i) {
-    said.textContent = help;
+    status.textContent = help;
     if (i < 0) return;
     const facts = factsOf(i).map(([name, value]) => `${name} ${value}`);
-    said.textContent = `${textOf(i)}; ${facts.join('; ')}`;
+    status.textContent = `${textOf(i)}; ${facts.join('; ')}`;
   }
 
   function look(from, until) {
@@ -149,7 +149,7 @@
     timeline.chooseAnomaly((state.anomaly + by + count) % count);
     const { view, headline } = data.anomalies[state.anomaly];
     look(...view);
-    said.textContent = `Anomaly ${state.anomaly + 1} of ${count}: ${headline}`;
+    status.textContent = `Anomaly ${state.anomaly + 1} of ${count}: ${headline}`;
   }
 
   const VIEWS = {

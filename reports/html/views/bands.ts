@@ -68,7 +68,9 @@ export function stackBands(bands: readonly Band[]): { rows: number[]; rowCount: 
   return { rows, rowCount: freeAt.length };
 }
 
-export function nodesText(nodes: readonly string[]): string {
+/** In natural order: a nemesis lists its victims as it drew them. */
+export function nodesText(given: readonly string[]): string {
+  const nodes = given.toSorted((a, b) => a.length - b.length || Number(a > b) - Number(a < b));
   if (nodes.length <= NODES_SHOWN_MAX) return nodes.join(', ');
   return `${nodes.slice(0, NODES_SHOWN_MAX).join(', ')} and ${nodes.length - NODES_SHOWN_MAX} more`;
 }

@@ -14,8 +14,8 @@ type Scale = (ms: number) => number;
 
 /** Null if the time ran out before it was measured. */
 export function curveOf({ curve, decided, story }: Cause) {
-  const asked = curve.filter(({ futures }) => futures > 0);
-  const endMs = asked.at(-1)?.atMs ?? 0;
+  const measured = curve.filter(({ futures }) => futures > 0);
+  const endMs = measured.at(-1)?.atMs ?? 0;
   if (endMs === 0) return null;
   const { left, right, top, bottom } = PLOT;
   const xOf: Scale = (ms) => Math.round(left + ((right - left) * ms) / endMs);
@@ -35,8 +35,8 @@ export function curveOf({ curve, decided, story }: Cause) {
     times: TIMES.map((share) => ({ x: xOf(share * endMs), y: HEIGHT - 4, text: momentText(share * endMs) })),
     faults: faults.map(({ atMs, text }) => ({ path: `M${xOf(atMs)} ${bottom + 3}l5 5l-5 5l-5 -5z`, text })),
     decided: decided ? decidedOf(decided, xOf) : null,
-    line: `M${asked.map(({ atMs, failing, futures }) => `${xOf(atMs)} ${yOf(failing / futures)}`).join('L')}`,
-    figures: asked.map(({ atMs, failing, futures }) => ({ at: momentText(atMs), failing, futures })),
+    line: `M${measured.map(({ atMs, failing, futures }) => `${xOf(atMs)} ${yOf(failing / futures)}`).join('L')}`,
+    figures: measured.map(({ atMs, failing, futures }) => ({ at: momentText(atMs), failing, futures })),
   };
 }
 

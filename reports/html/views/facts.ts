@@ -49,7 +49,7 @@ function nodesText({ nodes, hosts }: Scenario): string {
   return names === undefined ? String(nodes) : names.join(', ');
 }
 
-/** In place of a scenario, for a history that no run of ours has made. */
+/** Replaces the scenario for an imported history. */
 export function sourceFacts({ file, notes }: HistorySource): Fact[] {
   return [{ name: 'history file', value: file }, ...notes.map((value) => ({ name: 'note', value }))];
 }

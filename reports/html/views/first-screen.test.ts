@@ -82,8 +82,24 @@ describe('node states', () => {
     const { twoLeaders, states } = nodeStatesOf(spans, window);
     expect(twoLeaders).toBe('Two leaders in term 4: n1 (from 1.000 s) and n2 (from 3.000 s)');
     expect(states).toEqual([
-      'n2 leader term 4 from 3.000 s to 5.500 s',
-      'n3 leader term 5 from 5.400 s to 9.000 s',
+      'n2: leader in term 4 from 3.000 s to 5.500 s',
+      'n3: leader in term 5 from 5.400 s to 9.000 s',
+    ]);
+  });
+
+  it('list nodes that were down together once, and count the states that they omit', () => {
+    const down = (node: string, fromMs: number): NodeSpan => ({
+      node,
+      fromMs,
+      untilMs: 5900,
+      kind: 'down',
+      label: 'down',
+    });
+    const spans = [down('n2', 5000), down('n1', 5000), ...[3, 4, 5, 6].map((i) => down(`n${i}`, 5000 + i))];
+    const { states } = nodeStatesOf(spans, window);
+    expect([states[0], states.at(-1)]).toEqual([
+      'n1, n2: down from 5.000 s to 5.900 s',
+      '1 more on the timeline',
     ]);
   });
 

@@ -35,7 +35,7 @@ export interface Latencies {
   readonly maxMs: number;
   readonly panels: readonly LatencyPanel[];
   /** An operation that never completed has no latency. */
-  readonly endlessCount: number;
+  readonly pendingCount: number;
 }
 
 const PANELS_MAX = 6;
@@ -60,11 +60,11 @@ export function latenciesOf(history: History, endMs: number): Latencies {
   const latency = (i: number) => Math.max(LATENCY_MIN_MS, (timeNs[pair[i]!]! - timeNs[i]!) / NS_PER_MS);
   const range = { minMs: Infinity, maxMs: 0 };
   const counts = history.fs.map(() => 0);
-  let endlessCount = 0;
+  let pendingCount = 0;
   for (let i = 0; i < history.length; i++) {
     if (type[i] !== TYPE.invoke || process[i] === NEMESIS_PROCESS) continue;
     if (pair[i] === NONE) {
-      endlessCount++;
+      pendingCount++;
       continue;
     }
     counts[f[i]!]!++;
@@ -78,7 +78,7 @@ export function latenciesOf(history: History, endMs: number): Latencies {
     const outcome = type[pair[i]!]! - TYPE.ok;
     panels[panelOf[f[i]!]!]!.add({ atMs: timeNs[i]! / NS_PER_MS, latencyMs: latency(i), outcome });
   }
-  return { ...range, panels: panels.map((panel) => panel.done()), endlessCount };
+  return { ...range, panels: panels.map((panel) => panel.done()), pendingCount };
 }
 
 /** A panel for each of the commonest functions; the others share one. */

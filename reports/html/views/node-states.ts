@@ -3,6 +3,7 @@
  * anomalies, so that comes first.
  */
 import { momentText } from '../format.ts';
+import { nodesText } from './bands.ts';
 import type { NodeSpan } from './node-spans.ts';
 import { nearest, overlaps, type Window } from './window.ts';
 
@@ -19,15 +20,32 @@ export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null):
   const during = spans.filter(
     (span) => span.kind !== 'candidate' && span.kind !== 'clock' && overlaps(span, window),
   );
-  const listed = nearest(during, window, STATES_MAX);
+  const merged = mergedOf(during);
+  const listed = nearest(merged, window, STATES_MAX);
+  const others = merged.length - listed.length;
   return {
     twoLeaders: sameTermOf(spans, window) ?? overlapOf(listed, window),
-    states: listed.map(stateText),
+    states: [...listed.map(stateText), ...(others === 0 ? [] : [`${others} more on the timeline`])],
   };
 }
 
+/** Nodes that went down or paused together share one entry. */
+function mergedOf(spans: readonly NodeSpan[]): NodeSpan[] {
+  const groups = new Map<unknown, NodeSpan[]>();
+  for (const span of spans) {
+    const key = span.kind === 'leader' ? span : `${span.label} ${span.fromMs} ${span.untilMs}`;
+    groups.set(key, [...(groups.get(key) ?? []), span]);
+  }
+  return [...groups.values()].map((group) => ({
+    ...group[0]!,
+    node: nodesText(group.map(({ node }) => node)),
+  }));
+}
+
+/** `n1: leader of metadata in term 3 from 1.000 s to 2.000 s` */
 function stateText({ node, label, fromMs, untilMs }: NodeSpan): string {
-  return `${node} ${label} from ${momentText(fromMs)} to ${momentText(untilMs)}`;
+  const state = label.replace(/^leader (?!term \d+$)/, 'leader of ').replace(/ term \d+$/, ' in$&');
+  return `${node}: ${state} from ${momentText(fromMs)} to ${momentText(untilMs)}`;
 }
 
 /** Two leaders in one term violate election safety, even if they did not overlap. */

@@ -68,7 +68,7 @@ class Stratum {
   constructor(count: number, quota: number) {
     this.#count = count;
     this.#quota = quota;
-    this.#next = this.#place();
+    this.#next = this.#nextPosition();
   }
 
   get weight(): number {
@@ -78,11 +78,11 @@ class Stratum {
   takesNext(): boolean {
     if (this.#seen++ !== this.#next) return false;
     this.#group++;
-    this.#next = this.#place();
+    this.#next = this.#nextPosition();
     return true;
   }
 
-  #place(): number {
+  #nextPosition(): number {
     if (this.#group >= this.#quota) return NONE;
     const [from, until] = [this.#group, this.#group + 1].map((group) =>
       Math.floor((group * this.#count) / this.#quota),

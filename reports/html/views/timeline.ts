@@ -152,8 +152,8 @@ function columnsOf(chosen: readonly number[], { history, texts, laneOf }: Encodi
     outcome: chosen.map((index) => OUTCOMES.indexOf(history.outcomeOf(index))),
     f: chosen.map((index) => texts.code(history.fAt(index))),
     key: keys.map((key) => texts.code(key === undefined ? null : plainText(key))),
-    asked: values.map(({ asked }) => texts.code(asked)),
-    got: values.map(({ got }) => texts.code(got)),
+    argument: values.map(({ argument }) => texts.code(argument)),
+    output: values.map(({ output }) => texts.code(output)),
     node: chosen.map((index) => texts.code(nodeText(history, index))),
     error: chosen.map((index) => texts.code(errorAt(history, pair(index)))),
   };

@@ -51,7 +51,7 @@ describe('latencies', () => {
 
   it('count every completed operation once', () => {
     const latencies = latenciesOf(RUN.history, END_MS);
-    const counted = latencies.panels.reduce((sum, panel) => sum + panel.count, latencies.endlessCount);
+    const counted = latencies.panels.reduce((sum, panel) => sum + panel.count, latencies.pendingCount);
     expect(counted).toBe(clientOps(RUN.history).length);
   });
 

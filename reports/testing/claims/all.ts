@@ -19,7 +19,7 @@ const OF_DEPLOYMENTS = ['node-exits', 'livelock', 'invariants'];
 export function claimOf(checker: string, headline: string): Claim {
   if (OF_DEPLOYMENTS.includes(checker)) return ({ anomaly }) => anomaly.message !== '';
   const tables = [
-    ...BY_CHECKER.flatMap(([checkers, claims]) => (checkers.includes(checker) ? claims : [])),
+    ...BY_CHECKER.flatMap(([checkers, claims]) => (checkers.includes(checker) ? [claims] : [])),
     SERVICES,
   ];
   const claim = tables.find((claims) => Object.hasOwn(claims, headline))?.[headline] ?? cycleClaim(headline);

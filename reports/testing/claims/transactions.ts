@@ -26,7 +26,7 @@ const isRead = ([f]: Micro) => f === 'r' || f === 'rp';
 const isWrite = (micro: Micro) => !isRead(micro) && micro[0] !== 'd';
 const writesOf = (op: PlainOp) => microsOf(op).filter(isWrite);
 const readsOf = (op: PlainOp) => microsOf(op).filter(isRead);
-const listOf = ([, , value]: Micro) => (value === null ? [] : [value].flat());
+const listOf = ([, , value]: Micro): unknown[] => (value === null ? [] : [value].flat());
 
 /** A delete observes its row too. */
 const observes = (micro: Micro, [, key, value]: Micro) =>
