@@ -34,6 +34,12 @@ export const SETTINGS = {
     simulated: [500, 50],
     min: 1,
   },
+  markers: {
+    doc: 'whether a client skips transaction markers that it has already scanned, or fetches them again',
+    default: 'skip',
+    formerDefault: 'refetch',
+    choices: ['skip', 'refetch'],
+  },
   upgradeAfter: {
     doc: 'the checkpoint at which a job is upgraded from its first version; 0 starts it in its latest version',
     default: 0,
@@ -44,6 +50,7 @@ export const SETTINGS = {
 export type StreamSettings = {
   readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'pollMs' | 'upgradeAfter']: number;
 } & {
+  readonly markers: 'skip' | 'refetch';
   readonly effects: 'single' | 'windows' | 'join';
 };
 

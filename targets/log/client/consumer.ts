@@ -21,6 +21,11 @@ export interface ConsumerOptions {
    * caller must discard its state, and the consumer restarts from the beginning.
    */
   readonly onReset?: () => void;
+  /**
+   * Remembers offsets that held only markers or aborted records. An empty poll gives the caller no next
+   * offset, so each later one would fetch them again, one segment at a time.
+   */
+  readonly skipsScanned?: boolean;
 }
 
 /** The records polled from one partition, and the next offset. */
@@ -34,6 +39,8 @@ export class Consumer {
   readonly #link: BrokerClient;
   readonly #options: ConsumerOptions;
   #seen = 0;
+  /** By partition, the latest range of offsets that was found to have no records. */
+  readonly #scanned = new Map<number, { readonly from: number; readonly to: number }>();
 
   constructor(link: BrokerClient, options: ConsumerOptions) {
     this.#link = link;
@@ -48,7 +55,7 @@ export class Consumer {
     const byLeader = new Map<number, Position[]>();
     for (const position of positions) {
       const leader = this.#link.leaderOf(position.partition)();
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), position]);
+      byLeader.set(leader, [...(byLeader.get(leader) ?? []), this.#afterScanned(position)]);
     }
     const parts = [...byLeader.values()];
     const polled: Polled[] = [];
@@ -62,6 +69,19 @@ export class Consumer {
         polled.push(...found);
         if (--left === 0) done(polled);
       });
+  }
+
+  #afterScanned(position: Position): Position {
+    const { partition, offset } = position;
+    const range = this.#scanned.get(partition);
+    const isInside = range !== undefined && range.from <= offset && offset < range.to;
+    return isInside ? { partition, offset: range.to } : position;
+  }
+
+  #rememberScanned({ partition, records, next }: Polled, offset: number): void {
+    if (this.#options.skipsScanned !== true || records.length > 0) return;
+    const range = this.#scanned.get(partition);
+    this.#scanned.set(partition, { from: range?.to === offset ? range.from : offset, to: next });
   }
 
   /** Fetches from one leader. If it no longer leads all the partitions, fetches each separately. */
@@ -93,7 +113,9 @@ export class Consumer {
       this.#seen = reply.partitions[0]?.seen ?? this.#seen;
       const polled = reply.partitions.map((fetched) => {
         const { offset } = positions.find(({ partition }) => partition === fetched.partition)!;
-        return readFrom(fetched, offset);
+        const read = readFrom(fetched, offset);
+        this.#rememberScanned(read, offset);
+        return read;
       });
       // The response held only markers or aborted records, so continue after them.
       if (polled.length === 0 || polled.some(({ records }) => records.length > 0)) done(polled);

@@ -50,7 +50,10 @@ export abstract class JobClient implements ClientProgram<Message> {
     } as const;
     this.#producer = new Producer(this.#link, { name: '', topics });
     this.#longPoller = new Consumer(this.#link, { waitMs: settingsOf(env).pollMs });
-    this.#consumer = new Consumer(this.#link, { waitMs: 0 });
+    this.#consumer = new Consumer(this.#link, {
+      waitMs: 0,
+      skipsScanned: settingsOf(env).markers === 'skip',
+    });
   }
 
   onMessage(_from: NodeId, message: Message): void {
