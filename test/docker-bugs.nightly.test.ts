@@ -17,10 +17,10 @@ const KILL_ONE = 'fault: kill, on: n2, for: 1';
 /** Each fault is injected twice, in case the first meets a cluster that is still warming up. */
 const CASES = [
   ['raft', 'ack-before-majority', 'register', PARTITION_LEADER],
-  ['kv', 'dot-reuse', 'siblings', KILL_ONE],
+  ['kv', 'last-write-wins', 'siblings', 'fault: partition, on: n2, for: 3'],
   ['crdt', 'dot-reuse', 'crdt', KILL_ONE],
   ['scheduler', 'ack-before-completion', 'jobs', KILL_ONE],
-  ['limiter', 'wall-clock', 'permits', 'fault: bump-clock, on: coordinator, offsetMs: 60000, for: 1'],
+  ['limiter', 'wall-clock', 'permits', 'fault: bump-clock, on: all, offsetMs: 60000, for: 1'],
 ] as const;
 
 describe.runIf(available)(available ? 'in containers' : `in containers: NOT TESTED, ${reason}`, () => {

@@ -7,7 +7,7 @@ import { Catalog } from '../../src/catalog.ts';
 import { snakeCase } from '../../src/env/real/metrics.ts';
 import { loadCluster, loadClusterStrictly, monitorAddress } from '../../src/host/cluster-file.ts';
 import { NodeMonitor } from '../../src/host/node-monitor.ts';
-import type { Target } from '../../src/index.ts';
+import type { NodeProgram, Target } from '../../src/index.ts';
 import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
 import { DIRECTORY, queriesOf, sessionOf } from './sources.ts';
 
@@ -67,7 +67,7 @@ describe.each(SYSTEMS)('%s', (system) => {
     await test.advance(3000);
     const metrics = test.cluster.nodes.flatMap((node) => {
       const monitor = new NodeMonitor(target);
-      const program = test.cluster.world.machine(node).process!.handler!;
+      const program = test.cluster.world.machine(node).process!.handler as NodeProgram<unknown>;
       monitor.watch(program, { sent: 0, received: 0, dropped: 0 });
       expect(monitor.health().isReady).toBe(true);
       return monitor.metrics().map(({ name }) => name);
