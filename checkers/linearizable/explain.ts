@@ -13,6 +13,8 @@ import { type Passed, type Returned, type Shape, shapeOf } from './shape.ts';
 import type { Witness } from './witness.ts';
 
 const WHATEVER = 'Earlier operations may have left any state; the witness starts at';
+const RELAXED =
+  'This order lets operations outside the witness take effect late, and even that does not help.';
 /** Steps name at most this many calls individually. */
 const CALLS_LISTED_MAX = 12;
 /** A sentence names at most this many calls of one list. */
@@ -313,7 +315,17 @@ class Explainer {
       order.length === 0
         ? `At the start the state is ${here}`
         : `The longest valid linearization is ${names.join(', then ')}; the state is then ${here}`;
-    return [`${start}, where ${impossible}.`];
+    return [`${start}, where ${impossible}.`, ...(this.#isRelaxed() ? [RELAXED] : [])];
+  }
+
+  /** Whether the order has a call after one that began only when it had succeeded. */
+  #isRelaxed(): boolean {
+    const { history } = this.#input;
+    let latest = -1;
+    return this.#witness.order.some(({ call }) => {
+      latest = Math.max(latest, call);
+      return history.outcomeOf(call) === 'ok' && history.pairOf(call) < latest;
+    });
   }
 
   /** For reports: the longest valid linearization, and why it cannot be extended. */
@@ -341,6 +353,7 @@ class Explainer {
       ...(since === undefined ? {} : { since }),
       /** Each with its resulting state. */
       linearized: linearized.slice(-LISTED_MAX),
+      ...(this.#isRelaxed() && { note: RELAXED }),
       state: this.#state(state),
       next,
       /** Mutators that were free to take effect at any time, or never. */

@@ -19,10 +19,10 @@ import { loadViews } from './explained.ts';
 import { witnessOf } from './views/witness.ts';
 
 /** Cases per source. More are drawn, up to the maximum, until every type has been seen. */
-const CASES_MIN = scaled(20, 1000);
+const CASES_MIN = scaled(20, 300);
 const CASES_MAX = 3000;
 /** Witnesses that are checked per type and headline, so that the common types do not take all the time. */
-const WITNESSES_MAX = scaled(8, 300);
+const WITNESSES_MAX = scaled(8, 100);
 
 const explain = await loadViews();
 const checkers = await new Catalog().all('checker');

@@ -230,7 +230,11 @@ function linearization({ picture, rows, anomaly, ops }: Shown): void {
   for (const [i, op] of order.entries()) {
     expect(rows[i]![1]).toContain(op.f === 'txn' ? '' : op.f);
     for (const later of order.slice(i + 1))
-      expect(later.outcome === 'info' || later.end > op.index).toBe(true);
+      if (later.outcome !== 'info' && later.end < op.index) {
+        expect(anomaly.ops).not.toContain(later.index);
+        for (const text of [picture.note, anomaly.steps!.join()])
+          expect(text).toContain('outside the witness');
+      }
   }
   const { model: name, since } = anomaly.detail as { model: string; since?: number };
   const model = MODELS.find((each) => each.name === name);

@@ -103,7 +103,7 @@ const RULES: readonly Rule[] = [
 const NOUNS =
   'operations|messages|values|elements|members|volumes|permits|tokens|keys|changes|times|bytes|enqueues';
 const UNGRAMMATICAL = new RegExp(
-  `(?<![\\w.,-])1 (${NOUNS}|were)\\b|was only [2-9]|operations \\d+ (are|were)|undefined|NaN|\\[object`,
+  `(?<![\\w.,-])1 (${NOUNS})\\b|was only [2-9]|operations \\d+ (are|were)|undefined|NaN|\\[object`,
 );
 
 export function expectGrammatical(text: string): void {

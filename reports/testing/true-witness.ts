@@ -110,11 +110,9 @@ function expectTrueFaults(witness: Witness, { faults, anomaly, ops }: Facts): vo
     ).toBe(true);
   if (earlierFault === null) return;
   const healed = faults.filter((fault) => (fault.untilMs ?? Infinity) < fromMs + ROUNDING_MS);
-  const lastMs = Math.max(...healed.map((fault) => fault.untilMs!));
+  const lastMs = Math.max(...healed.map((fault) => fault.untilMs!).filter((ms) => ms < fromMs - ROUNDING_MS));
   expect(texts).toEqual([]);
-  expect(
-    healed.some((fault) => fault.untilMs! >= lastMs - 2 * ROUNDING_MS && describes(earlierFault, fault)),
-  ).toBe(true);
+  expect(healed.some((fault) => fault.untilMs! >= lastMs && describes(earlierFault, fault))).toBe(true);
 }
 
 function describes(text: string, { nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): boolean {

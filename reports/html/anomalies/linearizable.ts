@@ -15,6 +15,8 @@ interface Detail {
   readonly last: number;
   readonly linearized: readonly { readonly op: number; readonly state?: string }[];
   readonly state: string;
+  /** A caveat about the order. */
+  readonly note?: string;
   readonly next: readonly { readonly op: number; readonly why: string }[];
   /** Whether the newer value was seen again later. */
   readonly fate?: 'lost' | 'hidden';
@@ -59,6 +61,7 @@ function furthestOrder(detail: Detail, history: History): Picture {
   const { linearized, last, state } = detail;
   const shown = linearized.length > ORDER_MAX + 1 ? linearized.slice(-ORDER_MAX) : linearized;
   const skipped = linearized.length - shown.length;
+  const notes = [skipped === 0 ? [] : 'Earlier operations are not listed.', detail.note ?? []].flat();
   const rows = shown.map(({ op, state: after }) => [
     cell(op, 'faint'),
     cell(opText(history, op)),
@@ -73,7 +76,7 @@ function furthestOrder(detail: Detail, history: History): Picture {
     title: 'Longest valid linearization of the witness',
     columns: ['op', 'operation', 'state afterwards'],
     rows: [...rows, end],
-    ...(skipped === 0 ? {} : { note: 'Earlier operations are not listed.' }),
+    ...(notes.length > 0 && { note: notes.join(' ') }),
   });
 }
 

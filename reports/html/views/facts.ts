@@ -13,26 +13,26 @@ export function scenarioFacts(scenario: Scenario): Fact[] {
     'planted bug': scenario.bug ?? 'none',
     workload: scenario.workload,
     nemeses: listText(scenario.nemeses, 'none'),
-    'nemesis targets': listText(scenario.nemesisTargets, 'all that they know'),
+    'nemesis targets': listText(scenario.nemesisTargets, 'all'),
     'mean time between faults': `${scenario.nemesisIntervalS} s`,
     deployment: scenario.on,
     nodes: nodesText(scenario),
     'client threads': scenario.concurrency,
     rate: `${scenario.rate} operations/s`,
     'time limit': `${scenario.timeLimitS} s`,
-    'recovery after the last heal within': `${scenario.recoveryS} s`,
-    'timeout of an operation': `${scenario.opTimeoutS} s`,
+    'recovery period': `${scenario.recoveryS} s`,
+    'operation timeout': `${scenario.opTimeoutS} s`,
     'operations per key': scenario.opsPerKey,
-    'keys at a time': scenario.keyCount === 0 ? 'as the workload chooses' : scenario.keyCount,
+    'concurrent keys': scenario.keyCount === 0 ? 'workload default' : scenario.keyCount,
     ...(scenario.keyDist === undefined ? {} : { 'key distribution': scenario.keyDist }),
-    ...(scenario.maxWritesPerKey === undefined ? {} : { 'most writes per key': scenario.maxWritesPerKey }),
-    'consistency models': listText(scenario.consistencyModels, "the workload's own"),
+    ...(scenario.maxWritesPerKey === undefined ? {} : { 'maximum writes per key': scenario.maxWritesPerKey }),
+    'consistency models': listText(scenario.consistencyModels, 'workload default'),
     seed: scenario.seed,
     ...settingFacts(scenario),
   });
 }
 
-/** Of the target: they say why a simulated run with another seed may go quite differently. */
+/** The target's settings, which the simulator samples for each seed. */
 function settingFacts({ settings }: Scenario): Record<string, string> {
   const facts = distinctSettings(settings).map(([name, { value, by }]) => [
     `setting ${name}`,

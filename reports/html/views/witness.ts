@@ -120,7 +120,7 @@ export function witnessOf(
     servedBy: nodesText(nodes),
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
     message: clip(anomaly.message, TEXT_CHARS_MAX),
-    rulesOut: (anomaly.rulesOut ?? []).join(' and ') || null,
+    rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
     steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
     foldsArgument: pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
     rows,

@@ -17,12 +17,12 @@ const METRICS: Readonly<
 
 export function comparisonView({ a, b, scenario, figures, checkers, faults }: RunComparison, links: Links) {
   return {
-    title: `${subjectOf(a)}, seeds ${a.seed} and ${b.seed}`,
+    title: `${subjectOf(a)}, ${a.seed === b.seed ? `two runs of seed ${a.seed}` : `seeds ${a.seed} and ${b.seed}`}`,
     sides: [
       { id: 'a', ...sideView(a, links) },
       { id: 'b', ...sideView(b, links) },
     ],
-    scenario: scenario.map(({ name, a, b }) => ({ name, a: plainText(a), b: plainText(b) })),
+    scenario: scenario.map(({ name, a, b }) => ({ name, a: fieldText(a), b: fieldText(b) })),
     figures: figures.map(metricView),
     checkers: checkers.map(({ name, a, b }) => ({
       name,
@@ -42,6 +42,10 @@ function sideView(run: RunSummary, links: Links) {
     report: run.hasReport ? links.file(run, 'report.html') : null,
     command: commandView(run),
   };
+}
+
+function fieldText(value: unknown): string {
+  return value === null || (Array.isArray(value) && value.length === 0) ? 'none' : plainText(value);
 }
 
 function metricView({ name, a, b }: Difference<number>) {
