@@ -108,7 +108,8 @@ function* violationsOf(
     else if (!Number.isInteger(found) || found < least || found > most)
       yield [
         'wrong-count',
-        `found ${returned.has(id) ? `${found} in` : 'no'} row ${id}, after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
+        `found ${returned.has(id) ? `${found} in` : 'no'} row ${id}, ` +
+          `after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
       ];
   }
 }

@@ -99,7 +99,9 @@ function explainDuplicated({ history, realtime }: WrongTakesInput, { part, take 
   const who = others.length === 0 ? 'twice in one list' : `which ${operationsText(others)} had also returned`;
   const times = `${counted(sources.length, 'enqueue')} of it`;
   return {
-    message: `${keyPrefix(part.key)}${describeOp(history, operation)} returned ${formatValue(value)}, ${who}, but there ${sources.length === 1 ? 'was' : 'were'} only ${times}`,
+    message:
+      `${keyPrefix(part.key)}${describeOp(history, operation)} returned ${formatValue(value)}, ${who}, ` +
+      `but there ${sources.length === 1 ? 'was' : 'were'} only ${times}`,
     steps: [
       `${formatValue(value)} was enqueued by ${operationsText(sources)}${realtime ? ', counting all that began in time' : ''}.`,
       `It was dequeued ${counted(takers.length, 'time')}, from ${operationsText(takers)}.`,
