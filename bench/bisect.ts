@@ -1,5 +1,5 @@
 /** Does `faultline bisect` find the commit that added a mutant, and how fast? */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execaNode } from 'execa';
@@ -13,8 +13,16 @@ import { killedMutants, TARGETS } from './root-cause/bugs.ts';
 import { cached, selected, summaryOf } from './shared/resumable.ts';
 
 const HISTORIES_PER_TARGET = 2;
+const TICKS_PER_SECOND = 100;
 
 type Result = ReturnType<typeof bisectJson> & { readonly error?: { readonly message: string } };
+
+/** The CPU time of all descendants that have exited; NaN except on Linux. */
+function childrenCpuS(): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const [user, system] = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ').slice(13, 15);
+  return (Number(user) + Number(system)) / TICKS_PER_SECOND;
+}
 
 async function measure(target: string, mutant: Mutant): Promise<Row> {
   const cwd = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
@@ -28,7 +36,7 @@ async function measure(target: string, mutant: Mutant): Promise<Row> {
   try {
     const { good, culprit } = createHistory(cwd, target, mutant);
     await faultline(...soakOf(TARGET_FILE, SOAKED_SEEDS));
-    const startMs = performance.now();
+    const [startMs, startCpuS] = [performance.now(), childrenCpuS()];
     const {
       error,
       firstBad,
@@ -43,7 +51,9 @@ async function measure(target: string, mutant: Mutant): Promise<Row> {
       isHunkRight: Number(others.length === 0 && hunk?.added.join().includes(MARK) === true),
       revisions: steps.length,
       seconds: (performance.now() - startMs) / 1000,
+      cpuSeconds: childrenCpuS() - startCpuS,
     };
+    if (figures.isRight === 0) console.error(mutant.place, JSON.stringify(steps));
     return { what: `${mutant.place} ${error?.message ?? mutant.mutation.what}`, figures };
   } finally {
     rmSync(cwd, { recursive: true, force: true });
