@@ -3,9 +3,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execaNode } from 'execa';
-import { DIST, soakOf } from '../mutants/faultline.ts';
+import { DIST, SHORT_RUN, soakOf } from '../mutants/faultline.ts';
 import { SOAKED_SEEDS } from '../mutants/mechanical.ts';
 import type { Mutant } from '../mutants/sample.ts';
+import { Catalog } from '../src/catalog.ts';
 import type { bisectJson } from '../src/text/bisect.ts';
 import { createHistory, MARK, TARGET_FILE } from './bisect/history.ts';
 import type { Bench, Row } from './main.ts';
@@ -15,7 +16,7 @@ import { cached, selected, summaryOf } from './shared/resumable.ts';
 const HISTORIES_PER_TARGET = 2;
 const TICKS_PER_SECOND = 100;
 
-type Result = ReturnType<typeof bisectJson> & { readonly error?: { readonly message: string } };
+type Result = ReturnType<typeof bisectJson> & { readonly valid?: boolean | 'unknown'; readonly error?: { readonly message: string } };
 
 /** The CPU time of all descendants that have exited; NaN except on Linux. */
 function childrenCpuS(): number {
@@ -27,7 +28,8 @@ function childrenCpuS(): number {
 async function measure(target: string, mutant: Mutant): Promise<Row> {
   const cwd = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
   const faultline = async (...args: string[]) => {
-    const { stdout } = await execaNode(path.join(DIST, 'src/cli.js'), [...args, '--jobs', '1', '--json'], {
+    const jobs = args[0] === 'test' ? [] : ['--jobs', '1'];
+    const { stdout } = await execaNode(path.join(DIST, 'src/cli.js'), [...args, ...jobs, '--json'], {
       cwd,
       reject: false,
     });
@@ -35,7 +37,13 @@ async function measure(target: string, mutant: Mutant): Promise<Row> {
   };
   try {
     const { good, culprit } = createHistory(cwd, target, mutant);
-    await faultline(...soakOf(TARGET_FILE, SOAKED_SEEDS));
+    // Faults excuse some mutants, which mutation testing catches in a fault-free run of each workload.
+    const calm = Object.keys((await new Catalog().target(target)).plugin.clients).map((workload) => [
+      ...['test', TARGET_FILE, '--workload', workload, '--seed', '0', '--no-report'],
+      ...['--time-limit', String(SHORT_RUN.timeLimitS), '--rate', String(SHORT_RUN.rate)],
+    ]);
+    for (const args of [soakOf(TARGET_FILE, SOAKED_SEEDS), ...calm])
+      if ((await faultline(...args)).valid === false) break;
     const [startMs, startCpuS] = [performance.now(), childrenCpuS()];
     const {
       error,
