@@ -16,7 +16,10 @@ import { cached, selected, summaryOf } from './shared/resumable.ts';
 const HISTORIES_PER_TARGET = 2;
 const TICKS_PER_SECOND = 100;
 
-type Result = ReturnType<typeof bisectJson> & { readonly valid?: boolean | 'unknown'; readonly error?: { readonly message: string } };
+type Result = ReturnType<typeof bisectJson> & {
+  readonly valid?: boolean | 'unknown';
+  readonly error?: { readonly message: string };
+};
 
 /** The CPU time of all descendants that have exited; NaN except on Linux. */
 function childrenCpuS(): number {

@@ -22,8 +22,8 @@ function siteOf(name: string): ProbeSite {
 /**
  * A program with one patch per name. `fix` fixes the bug. `halt` and `disable` remove it with the responses,
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
- * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects the failing
- * runs only, `client-drop` leaves results out of them, and `client-alter` also changes passing runs.
+ * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects results,
+ * also in runs that pass, and `client-drop` leaves results out.
  */
 function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {
@@ -40,7 +40,7 @@ function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infin
       responses: name === 'halt' && run.plan === undefined ? 80 : 100,
       steps: 1000,
       observed: {
-        hash: Number(name === 'blind' || (name === 'client-alter' && run.scenario.nemeses.length > 0)),
+        hash: Number(name === 'blind' || (name === 'client-fix' && run.scenario.nemeses.length > 0)),
         results: 50,
         chars: name === 'client-drop' ? 100 : 1000,
       },
@@ -79,7 +79,7 @@ describe('fault localization', () => {
 
   it.each([
     ['fix', ['client-fix', 'fix']],
-    ['client-fix', ['client-drop', 'client-alter', 'client-fix']],
+    ['client-fix', ['client-drop', 'client-fix']],
   ])('names a client only if no node explains the failure and it hides nothing: %s', async (name, names) => {
     expect((await localize(names)).suspects.map(({ site }) => site.within.name)).toEqual([name]);
   });

@@ -123,12 +123,11 @@ async function confirm(
 }
 
 /**
- * Whether a patched client leaves the history of a correct run as it is, and records as much in a failing
- * one. Otherwise it has withheld evidence from the checker.
+ * A patched client that records less has withheld evidence from the checker. It may record something else,
+ * even in a passing run, where the bug can have gone unnoticed.
  */
-function recordsAsMuch({ observed: after }: Outcome, { observed: before, isClean }: Outcome): boolean {
+function recordsAsMuch({ observed: after }: Outcome, { observed: before }: Outcome): boolean {
   if (after === undefined || before === undefined) return false;
-  if (isClean) return after.hash === before.hash;
   return after.results >= RESULTS_KEPT * before.results && after.chars >= RESULTS_KEPT * before.chars;
 }
 
