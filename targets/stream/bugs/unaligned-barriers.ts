@@ -27,7 +27,7 @@ const bug: Bug<Message> = {
     'Flink with CheckpointingMode.AT_LEAST_ONCE, which does not align barriers: https://nightlies.apache.org/flink/flink-docs-release-1.19/docs/concepts/stateful-stream-processing/',
   caughtBy: 'counter',
   seeds: 100,
-  soak: { workload: 'counter', nemesis: 'kill' },
+  soak: { workload: 'counter', nemesis: 'kill', set: 'checkpointMs=20,pollMs=50', rate: 1000 },
   program: (env) => new StreamNode(env, { worker: (options) => new BarrierOvertaken(options) }),
 };
 
