@@ -24,7 +24,7 @@ test('it behaves like a map with consecutive keys', () => {
           expect(pending.get(nextId - step)).toBe(model.get(nextId - step));
           for (const each of [pending, model]) each.delete(nextId - step);
         }
-        expect(pending.isEmpty).toBe(model.size === 0);
+        expect(pending.size).toBe(model.size);
       }
       expect(pending.ids()).toEqual([...model.keys()]);
       expect(pending.ids((i) => i % 2 === 0)).toEqual(

@@ -10,20 +10,22 @@ export class PendingRequests<T> {
   #slots = new Array<T | undefined>(SLOTS_MIN).fill(undefined);
   #head = 0;
   #span = 0;
+  #size = 0;
   #firstId: number;
 
   constructor(firstId: number) {
     this.#firstId = firstId;
   }
 
-  get isEmpty(): boolean {
-    return this.#span === 0;
+  get size(): number {
+    return this.#size;
   }
 
   /** Returns the request's id. */
   add(request: T): number {
     if (this.#span === this.#slots.length) this.#resize(2 * this.#span);
     this.#slots[this.#slotOf(this.#span)] = request;
+    this.#size++;
     return this.#firstId + this.#span++;
   }
 
@@ -35,6 +37,7 @@ export class PendingRequests<T> {
   delete(id: number): void {
     if (this.get(id) === undefined) return;
     this.#slots[this.#slotOf(id - this.#firstId)] = undefined;
+    this.#size--;
     while (this.#span > 0 && this.#slots[this.#head] === undefined) {
       this.#head = this.#slotOf(1);
       this.#firstId++;
@@ -56,6 +59,7 @@ export class PendingRequests<T> {
   clear(): void {
     this.#firstId += this.#span;
     this.#span = 0;
+    this.#size = 0;
     this.#resize(SLOTS_MIN);
   }
 

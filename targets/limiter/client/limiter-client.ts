@@ -64,7 +64,7 @@ export class LimiterClient {
 
   readonly #tick = (): void => {
     this.#isTicking = false;
-    if (this.#isClosed || this.#pending.isEmpty) return;
+    if (this.#isClosed || this.#pending.size === 0) return;
     const nowMs = this.#env.monotonic();
     const late = this.#pending.ids(({ sentMs }) => nowMs - sentMs >= ATTEMPT_TIMEOUT_MS);
     if (late.length > 0) this.#failOver();

@@ -18,6 +18,11 @@ import { LedgerClient } from './ledger-client.ts';
 /** How long a request waits for the coordinator before it is rejected, or decided by the fallback. */
 const COORDINATOR_TIMEOUT_MS = 400;
 const FALLBACK_TIMEOUT_MS = 150;
+/**
+ * Further requests are rejected at once. A longer queue would delay the gate's lease renewals past their
+ * timeout, and without a lease every request joins the queue.
+ */
+export const PENDING_MAX = 16_384;
 const ID_RANGE = 0x1000_0000_0000;
 
 export interface GateConfig extends LeasedTokensConfig, FallbackOptions {}
@@ -126,6 +131,7 @@ export class Gate {
     if (this.tokens.spend(request, nowMs)) done({ id: request.id, outcome: 'granted', retryMs: 0 });
     else if (request.mayShare && this.#isIsolated && this.#isProbing)
       done(this.#fallback.decide(request, nowMs));
+    else if (this.#pending.size >= PENDING_MAX) done({ id: request.id, outcome: 'unavailable', retryMs: 0 });
     else {
       this.#isProbing = true;
       this.#toSend.push(this.#pending.add({ request, done, sinceMs: nowMs }));
