@@ -219,6 +219,13 @@ it('a soak of stream samples no timeout that is shorter than a checkpoint', asyn
   }
 });
 
+it('a soak of limiter lets an acquire wait for longer than the lease of a slot', async () => {
+  for (let seed = 0; seed < 10; seed++) {
+    const scenario = await swarm({ target: 'limiter', workload: 'slots' }, seed, new Catalog());
+    expect(scenario.opTimeoutS).toBeGreaterThanOrEqual(3);
+  }
+});
+
 // The cluster is down for most of the run, and each later cancel finds its job finished.
 it('a seed records that its only gap is a function that was served but always rejected', async () => {
   const { runSeed } = await import('../src/engine/seeds/seed.ts');

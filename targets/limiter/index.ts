@@ -18,6 +18,8 @@ const limiter: Target<Message> = {
   nodeCount: 5,
   program: (env) => new LimiterNode(env),
   invariants,
+  // An acquire waits for a slot, which may be free only when its holder's lease of a second expires.
+  slowestOpS: { slots: 3 },
   settings: SETTINGS,
   operator: commands,
   isReady: ({ leader }) => leader !== null,
