@@ -51,7 +51,7 @@ it('marks the nodes that are under a fault or down, and the last sync before a c
     ['has synced log', '', ''],
     ['kill {"target"', 'n2', ''],
     ['is killed', 'n2', 'n2'],
-    ['loses 12 bytes', 'n2', 'n2'],
+    ['loses 12 unsyn', 'n2', 'n2'],
     ['ok 7', '', 'n2'],
     ['starts', '', ''],
   ]);

@@ -44,9 +44,9 @@ describe.concurrent('a file is exported', () => {
     const batches = user.read('spans.jsonl').trimEnd().split('\n');
     const spans = batches.flatMap((line) => JSON.parse(line).resourceSpans[0].scopeSpans[0].spans);
     expect(spans).toMatchObject([
-      { name: 'a.jsonl' },
       { name: 'write' },
       { name: 'cas', status: { message: 'timed-out' } },
+      { name: 'a.jsonl' },
     ]);
   });
 
