@@ -94,5 +94,6 @@ it('keeps a session when the first report of the previous one is settled after i
   ];
   expect(coordinator.lease('n2', { session: 8, number: 8, uses }, 200)?.granted).toEqual([5]);
   expect(coordinator.lease('n2', { session: 7, number: 7, uses }, 0)).toBeNull();
+  expect(coordinator.lease('n2', { session: 7, number: 7, uses }, 200)).toBeNull();
   expect(coordinator.lease('n2', { session: 8, number: 9, uses }, 250)).not.toBeNull();
 });

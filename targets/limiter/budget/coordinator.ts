@@ -27,6 +27,13 @@ export interface Session {
   readonly held: Map<string, number>;
 }
 
+/**
+ * Whether a report is older than the session's latest. Reports of one instant are in the order of their ids.
+ */
+function arrivedBefore({ number, renewedMs }: Session, session: number, atMs: number): boolean {
+  return atMs < renewedMs || (atMs === renewedMs && session < number);
+}
+
 export class Coordinator {
   protected readonly config: CoordinatorConfig;
   protected readonly budgets: Budgets;
@@ -73,7 +80,7 @@ export class Coordinator {
     let known = this.#sessions.get(gate);
     // A report that waited for a confirmation of leadership can be overtaken by the gate's next session. It
     // must not end that one, whose permits the gate is spending.
-    if (known !== undefined && nowMs < known.renewedMs) return null;
+    if (known !== undefined && arrivedBefore(known, session, nowMs)) return null;
     if (session === number && known?.number !== session) {
       if (known !== undefined) this.onLeaseExpired(known, nowMs);
       known = { number: session, renewedMs: nowMs, report: 0, held: new Map() };
