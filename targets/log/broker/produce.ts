@@ -57,7 +57,9 @@ export class Writes {
     const marker = encodeBatch({ kind, producer, sequence: 0, timeMs: nowMs }, []);
     const done = (outcome: Appended) => respond({ kind: outcome === 'unknown' ? 'unknown' : 'done' });
     const { end } = replica.log;
-    if (leader.validate(readHead(marker)).verdict === 'new') leader.append(marker, done);
+    const { verdict } = leader.validate(readHead(marker));
+    if (verdict === 'new') leader.append(marker, done);
+    else if (verdict === 'not-ready') respond(rejected('busy'));
     else leader.await({ offset: end, end, done });
   }
 }

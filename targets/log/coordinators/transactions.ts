@@ -108,10 +108,10 @@ export class Transactions implements StateOwner {
     const known = this.#lookUp(name, respond);
     if (known === undefined) return;
     if (known !== null && known.last?.epoch === producer.epoch && known.producer.id === producer.id) {
-      // Repeat the original reply, even if another producer has taken over the id since.
+      // Repeat the original reply, even if the next transaction is open or another producer has the id.
       const next = { id: producer.id, epoch: producer.epoch + 1 };
       if (known.last.commits !== commits) respond(rejected('fenced'));
-      else if (known.status === 'idle') respond({ kind: 'producer', producer: next });
+      else if (!isDecided(known)) respond({ kind: 'producer', producer: next });
       else this.#sendMarkers(name, known).responders.push(respond);
     } else if (known === null || !isSame(known, producer)) respond(rejected('fenced'));
     else if (known.status === 'idle') respond({ kind: 'producer', producer });
