@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { PlanOp } from '../core/plan.ts';
-import { missingEnds, withoutFaults } from './planned-faults.ts';
+import { missingEnds, unpairedHeals, withoutFaults } from './planned-faults.ts';
 
 const PAIRS = [
   { begin: 'kill', end: 'start' },
@@ -37,9 +37,15 @@ describe('removing a fault', () => {
     expect(found).toEqual([{ thread: -1, timeNs: 7, f: 'start', value: { nodes: ['n2'] } }]);
   });
 
-  it('keeps a global heal only while a fault is active', () => {
+  it('removes a global heal with its last fault', () => {
     const cut = op('cut', 'n1');
-    expect(left([cut, op('heal'), op('heal')])).toEqual(['cut n1', 'heal']);
     expect(left([cut, op('heal')], cut)).toEqual([]);
+  });
+
+  it('keeps a repeated heal of another fault, whose first attempt may have failed', () => {
+    const [cut, again] = [op('cut', 'n2'), op('start', 'n1')];
+    const ops = [op('kill', 'n1'), op('start', 'n1'), cut, op('heal'), again];
+    expect(left(ops, cut)).toEqual(['kill n1', 'start n1', 'start n1']);
+    expect(unpairedHeals(ops, PAIRS)).toEqual([again]);
   });
 });

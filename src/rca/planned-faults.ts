@@ -1,7 +1,6 @@
 /**
  * The faults of a plan as units. A fault is the operation that starts it and those that heal it, and is
- * removed as a whole: a partition that is never healed is a different fault, and a heal without a partition
- * is noise.
+ * removed as a whole: a partition that is never healed is a different fault.
  */
 import { NEMESIS_THREAD } from '../core/context.ts';
 import type { FaultPair } from '../core/nemesis.ts';
@@ -17,14 +16,21 @@ export function withoutFaults(
   gone: ReadonlySet<PlanOp>,
   pairs: readonly FaultPair[],
 ): PlanOp[] {
+  const rest = ops.filter((op) => !gone.has(op));
+  const [before, after] = [new Set(unpairedHeals(ops, pairs)), new Set(unpairedHeals(rest, pairs))];
+  return rest.filter((op) => before.has(op) || !after.has(op));
+}
+
+/**
+ * The heals that end no fault. Most have no effect, but one may repeat a heal that failed, such as adding a
+ * member while there is no quorum.
+ */
+export function unpairedHeals(ops: readonly PlanOp[], pairs: readonly FaultPair[]): PlanOp[] {
   const open = new Map<PlanOp, ReadonlySet<string>>();
   return ops.filter((op) => {
-    if (op.thread !== NEMESIS_THREAD) return true;
-    if (isFault(op, pairs)) {
-      if (!gone.has(op)) open.set(op, new Set(nodesOf(op)));
-      return !gone.has(op);
-    }
-    return endsAny(op, open, pairs);
+    if (!isFault(op, pairs)) return op.thread === NEMESIS_THREAD && !endsAny(op, open, pairs);
+    open.set(op, new Set(nodesOf(op)));
+    return false;
   });
 }
 

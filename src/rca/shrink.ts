@@ -11,7 +11,7 @@ import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { focusedOnWitness } from './focus-on-witness.ts';
-import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
+import { isFault, missingEnds, unpairedHeals, withoutFaults } from './planned-faults.ts';
 import { STARTUP_NS, shorterTimes, withoutLongestPause, withoutPeriod } from './shorten-pauses.ts';
 import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
 import { milderFaults, simplerFaults } from './simplify-faults.ts';
@@ -230,6 +230,7 @@ class Shrinker {
   }
 
   async #minimizeFaults(): Promise<void> {
+    await this.#minimizeAmong(unpairedHeals(this.best.plan.ops, this.#input.pairs));
     const faults = this.#faults();
     await this.#minimize(faults, (kept) => this.#onlyFaults(faults, kept));
   }
@@ -256,9 +257,12 @@ class Shrinker {
   }
 
   async #minimizeOps(): Promise<void> {
-    const clientOps = this.#clientOps();
-    await this.#minimize(clientOps, (kept) => {
-      const gone = new Set(clientOps);
+    await this.#minimizeAmong(this.#clientOps());
+  }
+
+  async #minimizeAmong(items: readonly PlanOp[]): Promise<void> {
+    await this.#minimize(items, (kept) => {
+      const gone = new Set(items);
       for (const op of kept) gone.delete(op);
       return (ops) => ops.filter((op) => !gone.has(op));
     });
