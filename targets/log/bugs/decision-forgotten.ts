@@ -23,6 +23,7 @@ const bug: Bug<Message> = {
     nemesis: 'kill',
     'nemesis-interval': 0.7,
     nodes: 3,
+    concurrency: '1n',
     rate: 60,
     'op-timeout': 0.5,
     'time-limit': 10,
