@@ -21,7 +21,7 @@ const SILENT_MIN = 5;
 const SILENT_RATIO_MAX = 0.25;
 
 export function answered(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, needsFaultFreeRuns: true, check };
 }
 
 const plugin: CheckerPlugin = {

@@ -21,6 +21,14 @@ it('counts a find after the budget as a miss, and sets only equivalent mutants a
   ]);
 });
 
+it('lists a mutant that only makes the soak unknown as missed', () => {
+  const { subject, result } = measured('mute', null, 10);
+  expect(summaryLines([{ subject, result: { ...result, unknown: 'txn never succeeded' } }], 10, {})).toEqual([
+    'found 0 of 1 (0 %) within 10 CPU s each; median over 10 s; 1 more made the soak unknown',
+    '  missed mute (x): unknown: txn never succeeded',
+  ]);
+});
+
 it('never moves a bug to the other half', () => {
   expect(['raft/stale-read', 'raft/no-dedup'].map(halfOf)).toEqual(['held-out', 'tuning']);
 });

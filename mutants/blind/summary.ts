@@ -24,14 +24,18 @@ export function summaryLines(
   const found = times.filter(Number.isFinite).length;
   const median = times[Math.floor((times.length - 1) / 2)] ?? Infinity;
   const equivalent = all.length - counted.length;
+  const unknown = counted.filter(({ result }) => result.unknown !== undefined).length;
   return [
     `found ${found} of ${counted.length} (${Math.round((100 * found) / Math.max(1, counted.length))} %) ` +
       `within ${budgetS} CPU s each; median ${median === Infinity ? `over ${budgetS}` : median.toFixed(1)} s` +
+      (unknown > 0 ? `; ${unknown} more made the soak unknown` : '') +
       (equivalent > 0 ? `; ${equivalent} equivalent set aside` : ''),
     ...all
       .filter((each) => timeOf(each) === Infinity)
       .map((each) => {
-        const reason = reasonOf(each) ?? (each.result.isReached === false ? 'not reached' : undefined);
+        const { unknown, isReached } = each.result;
+        const observed = isReached === false ? 'not reached' : unknown && `unknown: ${unknown}`;
+        const reason = observed ?? reasonOf(each);
         return `  missed ${each.subject.id} (${each.subject.description})${reason ? `: ${reason}` : ''}`;
       }),
   ];

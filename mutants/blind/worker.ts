@@ -9,6 +9,7 @@ import { messageOf } from '../../src/core/errors.ts';
 import type * as contexts from '../../src/engine/context.ts';
 import { serveJobs } from '../../src/engine/pool/worker.ts';
 import type * as soaks from '../../src/engine/soak.ts';
+import { verdictOf } from '../../src/engine/verdict.ts';
 import type { SeedResult } from '../../src/views/seed.ts';
 import { SWITCH } from '../operators.ts';
 
@@ -29,6 +30,8 @@ export interface HuntResult {
   /** Includes the replay that confirms a failure. */
   readonly cpuS: number;
   readonly seeds: number;
+  /** Why the soak ends as unknown, if it does. 0.1.0 has no such verdict for a soak. */
+  readonly unknown?: string;
   /** For a mutant: whether any seed executed the mutated code. */
   readonly isReached?: boolean;
   readonly reproduce?: string;
@@ -75,21 +78,27 @@ serveJobs(
       return number === hunt.mutant;
     };
     Object.assign(globalThis, { [SWITCH]: isOn });
-    const onSeed: OnSeed = ({ valid, anomalies: [anomaly], reproduce }) => {
-      state.seeds++;
+    const results: SeedResult[] = [];
+    const onSeed: OnSeed = (result) => {
+      const { valid, anomalies, reproduce } = result;
+      const [anomaly] = anomalies;
+      state.seeds = results.push(result);
       if (valid === false)
         Object.assign(state, { foundBy: `${anomaly?.checker} ${anomaly?.type}`, reproduce });
       return valid === false || cpuSeconds() - startS >= hunt.budgetS;
     };
+    const isRelease = existsSync(path.join(hunt.dist, 'src/soak.js'));
     try {
-      const isRelease = existsSync(path.join(hunt.dist, 'src/soak.js'));
       await (isRelease ? soakRelease : soakCurrent)(hunt, onSeed);
     } catch (thrown) {
       if (hunt.mutant === null) throw thrown;
       state.foundBy = `crash: ${messageOf(thrown)}`;
     }
     const { isReached, ...result } = state;
-    return { ...result, cpuS: cpuSeconds() - startS, ...(hunt.mutant !== null && { isReached }) };
+    const cpuS = cpuSeconds() - startS;
+    const hasVerdict = !isRelease && result.foundBy === null;
+    const [unknown] = hasVerdict ? verdictOf({ results, planned: null, campaign: results }).reasons : [];
+    return { ...result, cpuS, ...(unknown && { unknown }), ...(hunt.mutant !== null && { isReached }) };
   },
   { heartbeat: true },
 );

@@ -21,6 +21,8 @@ export interface Checker {
   readonly name: string;
   /** It reads the node logs, so the run must retain them. */
   readonly readsLogs?: true;
+  /** It checks only runs without faults, so a guided soak must include some. */
+  readonly needsFaultFreeRuns?: true;
   /** Lets `--checker-option` change the options that a workload chose. Use `configurable` to set it. */
   readonly configuration?: {
     readonly options: CheckerOptions;

@@ -7,6 +7,7 @@ import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { ANY_TRIGGER } from '../../core/trigger.ts';
 import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
+import { checkersOf } from '../../run/checkers.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
@@ -34,6 +35,8 @@ const SERVER_RATE_MAX = 400;
 const TRIGGERED_RATIO = 0.5;
 /** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
 const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
+/** If a checker needs runs without faults, the third seed of its workload is one, and then every tenth. */
+const FAULT_FREE = { first: 2, every: 10 };
 
 /** Explicit inputs are kept; the rest is sampled from the seed. */
 export async function sampleScenario(
@@ -58,8 +61,16 @@ export async function sampleScenario(
     catalog,
     mixNemeses,
   );
+  const turn = input.workload === ALL ? Math.floor(seed / served.length) : seed;
+  if (areFaultsOpen && input.nemeses === undefined && (await isFaultFreeTurn(scenario, turn, catalog)))
+    return { ...scenario, nemeses: [], nemesisTargets: [] };
   if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+async function isFaultFreeTurn(scenario: Scenario, turn: number, catalog: Catalog): Promise<boolean> {
+  if (turn % FAULT_FREE.every !== FAULT_FREE.first) return false;
+  return (await checkersOf(scenario, catalog)).some(({ needsFaultFreeRuns }) => needsFaultFreeRuns);
 }
 
 /** A short run still gets a few faults. */
