@@ -15,7 +15,14 @@ export const VICTIMS: Readonly<Record<string, string>> = Object.freeze({
 });
 
 /** The roles that targets report for a leader. */
-const LEADER_ROLES: readonly string[] = ['leader', 'primary'];
+const LEADER_ROLES: readonly string[] = [
+  'leader',
+  'primary',
+  'master',
+  'coordinator',
+  'controller',
+  'manager',
+];
 
 function leads(node: NodeView): boolean {
   return LEADER_ROLES.includes(node.role);

@@ -64,7 +64,10 @@ export interface NodeProgram<M> {
    * all of them. A busy node batches much, and an idle one adds no delay.
    */
   onTurnEnd?(): void;
-  /** The role that a nemesis may aim at, such as `leader`. Called at any time; must be cheap. */
+  /**
+   * The role that a nemesis may aim at. `leader`, `primary`, `master`, `coordinator`, `controller` and
+   * `manager` count as the leader. Called at any time; must be cheap.
+   */
   role?(): string;
   /** Status for monitoring: flat JSON. */
   status?(): Readonly<Record<string, string | number | boolean | null>>;
