@@ -24,7 +24,8 @@ interface Event {
 }
 
 function isTrueState(state: string, eventsOf: (node: string) => readonly Event[]): boolean {
-  const [, node = '', what = '', from, to] = /^(\S+): (.*) from ([\d.]+) s to ([\d.]+) s$/.exec(state)!;
+  const [, node = '', what = '', from, to = from] =
+    /^(\S+): (.*) (?:from|at) ([\d.]+) s(?: to ([\d.]+) s)?$/.exec(state)!;
   const [fromS, toS] = [Number(from) + SLACK_S, Number(to) - SLACK_S];
   if (fromS >= toS) return true;
   const events = eventsOf(node);

@@ -22,6 +22,12 @@ export function momentText(ms: number): string {
   return `${(ms / MS_PER_S).toFixed(3)} s`;
 }
 
+/** `from 1.000 s to 2.500 s`, or `at 1.000 s` if both round to the same millisecond. */
+export function periodText(fromMs: number, untilMs: number): string {
+  const [from, until] = [momentText(fromMs), momentText(untilMs)];
+  return from === until ? `at ${from}` : `from ${from} to ${until}`;
+}
+
 /** A duration with three significant digits: `340 µs`, `1.24 ms`, `2.05 s` */
 export function durationText(ms: number): string {
   if (ms < 1) return `${Math.round(ms * 1000)} µs`;

@@ -87,9 +87,9 @@ function expectTrueSummary(text: string, op: PlainOp): void {
 function expectTrueFaults(witness: Witness, { faults, anomaly, ops }: Facts): void {
   const { faults: texts, period, earlierFault, nodeEnd } = witness;
   if (period === null || nodeEnd !== null) return;
-  const [fromMs, untilMs] = period.match(/[\d.]+/g)!.map((seconds) => 1000 * Number(seconds)) as [
+  const [fromMs, untilMs = fromMs] = period.match(/[\d.]+/g)!.map((seconds) => 1000 * Number(seconds)) as [
     number,
-    number,
+    number?,
   ];
   // The period is rounded to milliseconds.
   const ROUNDING_MS = 0.51;

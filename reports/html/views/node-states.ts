@@ -2,7 +2,7 @@
  * Describes the nodes during a witness: who led in which term, and who was down. Two leaders explain many
  * anomalies, so that comes first.
  */
-import { momentText } from '../format.ts';
+import { momentText, periodText } from '../format.ts';
 import { nodesText } from './bands.ts';
 import type { NodeSpan } from './node-spans.ts';
 import { nearest, overlaps, type Window } from './window.ts';
@@ -45,7 +45,7 @@ function mergedOf(spans: readonly NodeSpan[]): NodeSpan[] {
 /** `n1: leader of metadata in term 3 from 1.000 s to 2.000 s` */
 function stateText({ node, label, fromMs, untilMs }: NodeSpan): string {
   const state = label.replace(/^leader (?!term \d+$)/, 'leader of ').replace(/ term \d+$/, ' in$&');
-  return `${node}: ${state} from ${momentText(fromMs)} to ${momentText(untilMs)}`;
+  return `${node}: ${state} ${periodText(fromMs, untilMs)}`;
 }
 
 /** Two leaders in one term violate election safety, even if they did not overlap. */

@@ -13,6 +13,7 @@ import {
   momentText,
   NS_PER_MS,
   opText,
+  periodText,
   plainText,
 } from '../format.ts';
 import type { Picture } from '../picture.ts';
@@ -75,7 +76,7 @@ export interface Witness {
   readonly nodeEnd: NodeEnd | null;
   /** When it happened; null if that is unknown. */
   readonly window: Window | null;
-  /** `from 1.000 s to 2.500 s` */
+  /** `from 1.000 s to 2.500 s`, or `at 1.000 s` */
   readonly period: string | null;
 }
 
@@ -130,7 +131,7 @@ export function witnessOf(
       window === null || nodeEnd !== null || active.length > 0 ? null : lastFaultBefore(faults, window),
     nodeEnd,
     window,
-    period: window === null ? null : `from ${momentText(window.fromMs)} to ${momentText(window.untilMs)}`,
+    period: window === null ? null : periodText(window.fromMs, window.untilMs),
   };
 }
 
