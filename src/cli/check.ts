@@ -4,6 +4,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/shell-word.ts';
 import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../core/verdict.ts';
 import { type CheckVerdict, check as checkHistory } from '../engine/check/check-verdict.ts';
+import { validateNames } from '../engine/check/checker-selection.ts';
 import { notesOf, writeCheckReport } from '../engine/check/report.ts';
 import type { LoadedHistory } from '../engine/history-source.ts';
 import { reproduceCommand } from '../reproduce.ts';
@@ -84,13 +85,14 @@ async function checkOne(
 ): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
-  const subject = historyOf(options, { command: 'check', formatOption: 'format' }, name);
   const request = {
     checkers: options.list('checker'),
     model: options.text('model'),
     consistencyModels: options.list('consistency-models'),
     checkerOptions: options.pairs('checker-option'),
   };
+  await validateNames(request, context.catalog);
+  const subject = historyOf(options, { command: 'check', formatOption: 'format' }, name);
   const fields = request.checkers === undefined ? (['workload', 'nemeses'] as const) : (['nemeses'] as const);
   const run = subject.run && withModules(subject.run, options, terminal, fields);
   const startMs = performance.now();

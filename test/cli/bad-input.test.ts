@@ -95,6 +95,8 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
     'check good.jsonl --checker linearisable',
     /unknown checker "linearisable"; did you mean "linearizable"\?/,
   ],
+  ['check history.jsonl --checker linearisable', /unknown checker "linearisable"/],
+  ['check history.jsonl --model registr', /unknown model "registr"; did you mean "register"\?/],
   ['list target', /unknown kind "target"; did you mean "targets"\?/],
 ];
 

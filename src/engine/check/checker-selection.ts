@@ -45,6 +45,15 @@ export interface Choices {
 const MODEL_CHECKER = 'linearizable';
 const CONSISTENCY_CHECKERS: readonly string[] = ['list-append', 'rw-register'];
 
+/** Rejects an unknown checker or model. It needs no history, which may take long to read. */
+export async function validateNames(
+  { checkers = [], model }: CheckerRequest,
+  catalog: Catalog,
+): Promise<void> {
+  for (const name of checkers) await catalog.find('checker', name);
+  if (model !== undefined) (await catalog.find('checker', MODEL_CHECKER)).plugin.create({ model });
+}
+
 /** Undefined where nothing fits the history. Throws `BadInputError` for names and options that are wrong. */
 export async function choicesFor(
   checked: CheckedHistory,
