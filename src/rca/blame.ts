@@ -162,8 +162,12 @@ function withoutFaults(run: Experiment['run'], timeLimitS: number): Experiment['
   return { ...run, scenario: { ...scenario, nemeses: [], nemesisTargets: [], timeLimitS } };
 }
 
+/**
+ * Any violation counts, since a patch must remove them all. An invariant is often violated in most seeds,
+ * where clients see an anomaly in few.
+ */
 function failuresIn(runs: readonly Outcome[]): number {
-  return runs.filter(({ fails }) => fails).length;
+  return runs.filter(({ isClean, steps }) => !isClean && steps > 0).length;
 }
 
 /** Enough seeds have failed, or so few that the rest will not make up for it. */

@@ -30,6 +30,7 @@ const FINALISTS_MAX = 12;
 /** A halted system shows no anomaly, so a fix must preserve this share of the responses. */
 const RESPONSES_KEPT = 0.95;
 const RESULTS_KEPT = 0.8;
+const RESULTS_KEPT_BY_CLIENT = 0.98;
 /** A patch that loses more branches disables a feature. One run may miss more of them by chance. */
 const LOST_BRANCHES_MAX = 3;
 const LOST_IN_ONE_RUN_MAX = 20;
@@ -100,7 +101,7 @@ async function confirm(
   patch: Patch,
   { seeds, isInClient }: Baselines,
 ): Promise<ConfirmedPatch | 'refuted' | 'no-time'> {
-  const ordered = seeds.toSorted((a, b) => Number(b.fails) - Number(a.fails));
+  const ordered = seeds.toSorted((a, b) => Number(a.isClean) - Number(b.isClean));
   const responses: [number, number] = [0, 0];
   let lost = commonBranches(seeds, patch);
   let isRefuted = false;
@@ -128,7 +129,8 @@ async function confirm(
  */
 function recordsAsMuch({ observed: after }: Outcome, { observed: before }: Outcome): boolean {
   if (after === undefined || before === undefined) return false;
-  return after.results >= RESULTS_KEPT * before.results && after.chars >= RESULTS_KEPT * before.chars;
+  const share = Math.min(after.results / before.results, after.chars / before.chars);
+  return share >= RESULTS_KEPT_BY_CLIENT;
 }
 
 /** The branches that all of these runs take, outside of the patched function. */
