@@ -1,6 +1,7 @@
 /** Finds and shrinks one bug in this process. */
 import { Catalog } from '../../src/catalog.ts';
-import type { Reproduction, Trial } from '../../src/core/reproduction.ts';
+import { firstViolation } from '../../src/core/first-violation.ts';
+import { isSameFailure, type Reproduction, type Trial } from '../../src/core/reproduction.ts';
 import { pluginsOf, worstFailure } from '../../src/engine/shrink.ts';
 import { type ShrinkInput, shrink } from '../../src/rca/shrink.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
@@ -38,10 +39,12 @@ async function failingRun(bug: KnownBug): Promise<Reproduction> {
 async function shrunk(bug: KnownBug, original: Reproduction) {
   const { pairs, simplifiers } = await pluginsOf(original, catalog);
   const known = new Map<string, Trial>();
+  const { results } = await run({ ...original, catalog });
   const startMs = cpuMs();
   const trials = trialsUntil(startMs + 1000 * SHRINK_S, known);
   const { reproduction: smallest, isMinimal } = (await shrink({
     reproduction: original,
+    firstViolation: firstViolation(results),
     pairs,
     simplifiers,
     trials,
@@ -59,6 +62,7 @@ async function shrunk(bug: KnownBug, original: Reproduction) {
       cpuSeconds,
       isMinimal: Number(isMinimal),
       isFalseAlarm,
+      isFirstViolation: Number(!isSameFailure(original.failure, smallest.failure)),
     },
   };
 }

@@ -44,8 +44,7 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
     labelled('report', quoted(displayPath(report))),
     labelled('reproduce', cause.reproduce),
   ]);
-  const failure = { failure: shrinking.smallest.failure, report: path.resolve(report) };
-  return { exitCode: EXIT.invalid, json: { ...cause, ...failure, ...sizeJson(shrinking) } };
+  return { exitCode: EXIT.invalid, json: { ...cause, report: path.resolve(report), ...sizeJson(shrinking) } };
 }
 
 /**
@@ -61,7 +60,7 @@ async function explainReal(
   const context = contextOf(session);
   const { stored, jobs } = request;
   const { scenario, dir } = stored;
-  const failure = failureOf(stored);
+  const failure = failureOf(stored, request.anomaly);
   const budget = new TimeBudget(request.budgetMs, context.signal);
   const json = { realRun: path.resolve(dir), failure, similar: [] };
   let search: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };

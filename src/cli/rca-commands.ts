@@ -6,6 +6,7 @@ import type { OptionSpecs } from './option.ts';
 const positionals = { run: 'Directory or name of a stored run, or "latest"' };
 
 const RERUN_OPTIONS = {
+  anomaly: { takes: 'TYPE', doc: "Follow this one of the run's anomalies (default: the most severe)" },
   budget: { takes: 'S', doc: 'Time budget in seconds (default: 300; 600 for a run on a real deployment)' },
   jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },
   ...MODULE_OPTION,

@@ -12,6 +12,10 @@ export interface Failure {
   readonly type: string;
 }
 
+export function isSameFailure(a: Failure, b: Failure): boolean {
+  return a.checker === b.checker && a.type === b.type;
+}
+
 export interface Reproduction {
   readonly version: 1;
   readonly scenario: Scenario;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
-import type { Reproduction } from '../core/reproduction.ts';
+import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { type Runner, type Sample, Sampler, type VariantOutcome } from '../rca/bisect/sampler.ts';
 import { familiesOf } from '../rca/bisect/variants.ts';
 import { bisect as search, shortHash } from '../rca/bisect.ts';
@@ -40,7 +40,7 @@ export interface BisectRequest extends ShrinkRequest {
 
 export async function bisect(request: BisectRequest, context: Context): Promise<Bisected> {
   const { stored, build } = request;
-  const original = reproductionOf(stored);
+  const original = reproductionOf(stored, request.anomaly);
   if (!(await isDeterministic(stored, context))) {
     const why = `${displayPath(stored.dir)} ran on ${stored.scenario.on}, and bisect needs hundreds of simulated reruns`;
     throw new BadInputError('not-simulated', `${why}; find the failure with --on sim first`);
@@ -153,13 +153,19 @@ async function shrunkOf(
   context: Context,
 ): Promise<Reproduction> {
   const stored = readStored(request.stored.dir, FILES.shrunk, REPRODUCTION_FORMAT);
+  if (stored !== null && !isSameFailure(stored.failure, original.failure)) {
+    context.observer.note(`${FILES.shrunk} shows ${stored.failure.type}; bisecting with the whole run`);
+    return original;
+  }
   if (stored !== null) {
     // Only the modules of the run's own scenario have been authorized.
     const { target, workload, nemeses, bug, on } = original.scenario;
     return { ...stored, scenario: { ...stored.scenario, target, workload, nemeses, bug, on } };
   }
   try {
-    return await withShrunk(request, context, async ({ smallest }) => smallest);
+    // An older commit may lack the invariant that shrinking would otherwise follow.
+    const anomaly = original.failure.type;
+    return await withShrunk({ ...request, anomaly }, context, async ({ smallest }) => smallest);
   } catch (thrown) {
     if (!(thrown instanceof BadInputError)) throw thrown;
     context.observer.note('the run could not be shrunk in this checkout; bisecting with the whole run');

@@ -13,3 +13,10 @@ it('shrinking and explain follow the most severe anomaly, among checkers and wit
     type: 'lost',
   });
 });
+
+it('follows a named anomaly, and lists those of the run if it has no such one', () => {
+  const results = [invalid('availability', 'unavailable'), invalid('queue', 'duplicate', 'lost')];
+  const stored = { dir: 'run', result: { results } };
+  expect(failureOf(stored, 'unavailable')).toEqual({ checker: 'availability', type: 'unavailable' });
+  expect(() => failureOf(stored, 'G0')).toThrow('run has no anomaly "G0", only lost, duplicate, unavailable');
+});

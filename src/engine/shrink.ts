@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
+import { firstViolation } from '../core/first-violation.ts';
 import type { Nemesis } from '../core/nemesis.ts';
 import type { Failure, Reproduction } from '../core/reproduction.ts';
 import { quoted } from '../core/shell-word.ts';
@@ -26,6 +27,8 @@ import { TimeBudget } from './time-budget.ts';
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
+  /** The type of the anomaly to preserve. By default the most severe, or else see `firstViolation`. */
+  readonly anomaly?: string | undefined;
   readonly budgetMs: number;
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
@@ -52,11 +55,12 @@ export interface ShrinkSession {
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, budgetMs, jobs, share = 1 }: ShrinkRequest,
+  { stored, anomaly, budgetMs, jobs, share = 1 }: ShrinkRequest,
   { catalog, signal, observer }: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
-  const original = reproductionOf(stored);
+  const original = reproductionOf(stored, anomaly);
+  const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, pairs, simplifiers } = await pluginsOf(original, catalog);
   const budget = new TimeBudget(budgetMs, signal);
   const log = path.join(stored.dir, FILES.trials);
@@ -66,10 +70,8 @@ export async function withShrunk<T>(
   try {
     const trial = await pool.begin(original);
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
-    const shrunk =
-      trial === null
-        ? null
-        : await shrink({ reproduction: original, pairs, simplifiers, trials: pool, onSmaller });
+    const input = { reproduction: original, firstViolation: violation, pairs, simplifiers, onSmaller };
+    const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', message);
@@ -95,17 +97,23 @@ export async function isDeterministic({ scenario }: StoredRun, { catalog }: Cont
 }
 
 /** Throws `BadInputError` unless the run is invalid. */
-export function reproductionOf(stored: StoredRun): Reproduction {
-  return { version: 1, scenario: stored.scenario, plan: planOfStored(stored), failure: failureOf(stored) };
+export function reproductionOf(stored: StoredRun, anomaly?: string): Reproduction {
+  const failure = failureOf(stored, anomaly);
+  return { version: 1, scenario: stored.scenario, plan: planOfStored(stored), failure };
 }
 
-/** How the run failed. Throws `BadInputError` if it did not. */
-export function failureOf({ result, dir }: StoredRun): Failure {
+/** The run's anomaly of this type, or its most severe. Throws `BadInputError` if it has none. */
+export function failureOf({ result, dir }: StoredRun, type?: string): Failure {
   const reject = (why: string) => new BadInputError('nothing-to-shrink', `${displayPath(dir)} ${why}`);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
   const failure = worstFailure(result.results);
   if (failure === null) throw reject('is not invalid: there is no failure to investigate');
-  return failure;
+  if (type === undefined) return failure;
+  const all = anomaliesOf(result.results.filter(({ valid }) => valid === false));
+  const named = all.find((each) => each.type === type);
+  if (named !== undefined) return { checker: named.checker, type };
+  const types = [...new Set(all.map((each) => each.type))].join(', ');
+  throw new BadInputError('bad-option', `${displayPath(dir)} has no anomaly "${type}", only ${types}`);
 }
 
 /** The most severe anomaly, with which the console and the report lead too. */

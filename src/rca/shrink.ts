@@ -5,7 +5,7 @@
  */
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
-import type { Reproduction, Trial } from '../core/reproduction.ts';
+import { type Failure, isSameFailure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import type { Simplifier } from '../core/simplifier.ts';
 import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
@@ -24,6 +24,11 @@ export interface ShrinkInput {
   /** Those of its workload. */
   readonly simplifiers: readonly Simplifier[];
   readonly trials: Pick<Trials, 'firstFailing' | 'isOver'>;
+  /**
+   * The run's first violated invariant or assertion. It is followed instead if the failure keeps needing many
+   * faults: the bug is then in the violation, and the faults only carry it to a client.
+   */
+  readonly firstViolation?: Failure | undefined;
   /** Called for each smaller run that fails. */
   onSmaller?(best: Reproduction): void;
 }
@@ -40,7 +45,14 @@ export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
   const first = await input.trials.firstFailing([input.reproduction]);
   if (first === null) return null;
   const shrinker = new Shrinker(input, first.trial);
-  await shrinker.run();
+  await shrinker.coarsePass();
+  const { firstViolation: failure, reproduction } = input;
+  if (failure !== undefined && !isSameFailure(failure, reproduction.failure) && shrinker.hasManyFaults) {
+    const { checker, type } = failure;
+    const shrunk = await shrink({ ...input, reproduction: { ...reproduction, failure: { checker, type } } });
+    if (shrunk !== null) return shrunk;
+  }
+  await shrinker.finePass();
   await shrinker.close();
   return { reproduction: shrinker.best, trial: shrinker.trial, isMinimal: !input.trials.isOver };
 }
@@ -48,6 +60,8 @@ export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
 /** A run this small is good enough. */
 const FAULTS_ENOUGH = 3;
 const OPS_ENOUGH = 10;
+/** With more faults than this after the coarse pass, a run stays too large to read. */
+const FAULTS_READ_MAX = 8;
 /** Values are not simplified in a run with more operations. */
 const OPS_READ_MAX = 30;
 /** Re-seeded attempts per candidate, once the recorded randomness yields nothing more. */
@@ -73,6 +87,7 @@ const BEFORE_WITNESS_S = [0, 0.3, 1, 3];
 const AFTER_PROOF_S = [0, 0.1, 0.5, 2, 5, 10];
 
 type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
+type Keeping = (kept: readonly PlanOp[]) => Change;
 
 class Shrinker {
   best: Reproduction;
@@ -80,6 +95,8 @@ class Shrinker {
   readonly #input: ShrinkInput;
   /** Re-seeded attempts per candidate. */
   #attempts = 1;
+  /** The number of client operations when they were last 1-minimal. */
+  #minimalOpCount = 0;
 
   constructor(input: ShrinkInput, trial: Trial) {
     this.#input = input;
@@ -87,7 +104,12 @@ class Shrinker {
     this.trial = trial;
   }
 
-  async run(): Promise<void> {
+  get hasManyFaults(): boolean {
+    return this.#faults().length > FAULTS_READ_MAX;
+  }
+
+  /** Removes time and faults, in few replays. */
+  async coarsePass(): Promise<void> {
     await this.#truncate();
     await this.#focus();
     await this.#keepKeysOfWitness();
@@ -97,6 +119,10 @@ class Shrinker {
     await this.#adoptAll(() => withoutLongestPause(this.best));
     await this.#shortenLongRun();
     await this.#fewFaults();
+  }
+
+  /** Removes single operations, nodes and pauses, and simplifies values. */
+  async finePass(): Promise<void> {
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
       await this.#minimizeFaults();
@@ -230,7 +256,8 @@ class Shrinker {
   }
 
   async #minimizeFaults(): Promise<void> {
-    await this.#minimizeAmong(unpairedHeals(this.best.plan.ops, this.#input.pairs));
+    const heals = unpairedHeals(this.best.plan.ops, this.#input.pairs);
+    await this.#minimize(heals, keepingAmong(heals));
     const faults = this.#faults();
     await this.#minimize(faults, (kept) => this.#onlyFaults(faults, kept));
   }
@@ -257,23 +284,19 @@ class Shrinker {
   }
 
   async #minimizeOps(): Promise<void> {
-    await this.#minimizeAmong(this.#clientOps());
+    const ops = this.#clientOps();
+    // Many operations that were all needed before, such as those that fill a segment, will not go in chunks.
+    const isSettled = ops.length > OPS_READ_MAX && ops.length === this.#minimalOpCount;
+    await this.#minimize(ops, keepingAmong(ops), isSettled ? 1 : undefined);
+    this.#minimalOpCount = this.#clientOps().length;
   }
 
-  async #minimizeAmong(items: readonly PlanOp[]): Promise<void> {
-    await this.#minimize(items, (kept) => {
-      const gone = new Set(items);
-      for (const op of kept) gone.delete(op);
-      return (ops) => ops.filter((op) => !gone.has(op));
-    });
-  }
-
-  async #minimize(items: readonly PlanOp[], keeping: (kept: readonly PlanOp[]) => Change): Promise<void> {
+  async #minimize(items: readonly PlanOp[], keeping: Keeping, chunkMax?: number): Promise<void> {
     const start = this.best;
     const firstFailing: FirstFailing<PlanOp> = (lists) => {
       return this.#adopt(mapped(lists, (kept) => withPlan(start, keeping(kept)(start.plan.ops))));
     };
-    await minimize(items, firstFailing);
+    await minimize(items, firstFailing, chunkMax);
   }
 
   /**
@@ -313,6 +336,14 @@ class Shrinker {
 
 function withPlan(from: Reproduction, ops: readonly PlanOp[], endNs = from.plan.endNs ?? 0): Reproduction {
   return { ...from, plan: { ...from.plan, ops, endNs } };
+}
+
+function keepingAmong(items: readonly PlanOp[]): Keeping {
+  return (kept) => {
+    const gone = new Set(items);
+    for (const op of kept) gone.delete(op);
+    return (ops) => ops.filter((op) => !gone.has(op));
+  };
 }
 
 function pairsAmong<T>(items: readonly T[]): T[][] {

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import type { FaultPair } from '../core/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
-import type { Reproduction } from '../core/reproduction.ts';
+import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';
 import { isFault } from '../rca/planned-faults.ts';
 import type { Shrinking } from '../views/shrinking.ts';
@@ -36,9 +36,14 @@ export function summaryLine({ original, smallest, pairs, isMinimal }: Shrinking)
   const proof = isMinimal
     ? 'removing any one fault or operation makes it pass'
     : 'the budget ran out, so it may not be minimal; run the command again to continue';
+  const { type } = original.failure;
+  const instead = isSameFailure(original.failure, smallest.failure)
+    ? ''
+    : ` It shows the first violation, ${smallest.failure.type}, because ${type} needs many faults; ` +
+      `--anomaly ${type} follows that instead.`;
   return (
     `Shrunk to ${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}: ` +
-    `${proof}.`
+    `${proof}.${instead}`
   );
 }
 
@@ -52,6 +57,7 @@ export function sizeJson({ original, smallest, pairs, isMinimal, runs, wallMs, f
     size: sizeOf(smallest, pairs),
     originalSize: sizeOf(original, pairs),
     isMinimal,
+    failure: smallest.failure,
     replays: runs,
     shrinkMs: Math.round(wallMs),
   };

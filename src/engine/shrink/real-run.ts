@@ -32,12 +32,12 @@ export interface RealShrinking extends ScheduleShrinking {
 }
 
 export async function shrinkRealRun(
-  { stored, budgetMs }: ShrinkRequest,
+  { stored, anomaly, budgetMs }: ShrinkRequest,
   runsDir: string,
   context: Context,
 ): Promise<RealShrinking> {
   const { scenario, history, dir } = stored;
-  const failure = failureOf(stored);
+  const failure = failureOf(stored, anomaly);
   const { faults, results, wallMs } = stored.result!;
   if (wallMs > budgetMs) {
     const message = `one rerun of ${displayPath(dir)} takes about ${duration(wallMs)}; give it more with --budget`;

@@ -1,24 +1,13 @@
-/**
- * The earliest sign of a failure inside the system: a violated assertion or invariant, or a crash. It is
- * usually much closer to the bug than the anomaly that clients see later.
- */
+/** The first violated assertion or invariant, or the first crash, as `explain` shows it. */
+import { firstViolation } from '../../core/first-violation.ts';
 import type { CheckResult } from '../../core/verdict.ts';
 import type { FirstViolation } from '../../views/report.ts';
 
-const KINDS: Readonly<Record<string, string>> = {
-  assertions: 'assertion',
-  invariants: 'invariant',
-  'node-exits': 'crash',
-};
-
 export function firstViolationOf(results: readonly CheckResult[]): FirstViolation | null {
-  const violations = results.flatMap(({ checker, anomalies }) => {
-    if (!Object.hasOwn(KINDS, checker)) return [];
-    return anomalies.flatMap(({ type, message, steps = [], atNs }) =>
-      atNs === undefined ? [] : [{ kind: KINDS[checker]!, type, message, steps, atMs: atNs / 1e6 }],
-    );
-  });
-  return violations.toSorted((a, b) => a.atMs - b.atMs)[0] ?? null;
+  const first = firstViolation(results);
+  if (first === undefined) return null;
+  const { kind, type, message, steps = [], atNs } = first;
+  return { kind, type, message, steps, atMs: atNs / 1e6 };
 }
 
 export function violationLines(violation: FirstViolation | null = null): string[] {

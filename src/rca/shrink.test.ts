@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import { shrink } from './shrink.ts';
+
+const PAIRS = [{ begin: 'kill', end: 'start' }];
+const LOST = { checker: 'set', type: 'lost' };
+const VIOLATION = { checker: 'invariants', type: 'durable-vote' };
+
+const fault = (f, timeNs) => ({ thread: -1, timeNs, f, value: { nodes: ['n1'] } });
+
+/** A run of 20 kills, each followed by `heals` starts. */
+async function shrunk(fails, { heals = 1, firstViolation } = {}) {
+  const ops = Array.from({ length: 20 }, (_, i) => [
+    fault('kill', i * 1e7),
+    ...Array.from({ length: heals }, () => fault('start', i * 1e7 + 1)),
+  ]).flat();
+  const trials = {
+    isOver: false,
+    async firstFailing(candidates) {
+      const all = [...candidates];
+      const index = all.findIndex(fails);
+      const trial = { fails: true, provenNs: 2e8, witness: [], traceHash: '' };
+      return index === -1 ? null : { reproduction: all[index], trial, index };
+    },
+  };
+  const reproduction = {
+    scenario: { seed: 1, nodes: 1, concurrency: 1 },
+    plan: { ops, endNs: 2e8 },
+    failure: LOST,
+  };
+  return (await shrink({ reproduction, firstViolation, pairs: PAIRS, simplifiers: [], trials })).reproduction;
+}
+
+const count = ({ plan }, f) => plan.ops.filter((op) => op.f === f).length;
+const needing = (kills) => (run) => count(run, 'kill') >= (run.failure.type === 'lost' ? kills : 1);
+
+it('follows the first violation only if the anomaly needs many faults', async () => {
+  const stubborn = await shrunk(needing(15), { firstViolation: VIOLATION });
+  expect([stubborn.failure, count(stubborn, 'kill')]).toEqual([VIOLATION, 1]);
+  const easy = await shrunk(needing(3), { firstViolation: VIOLATION });
+  expect([easy.failure, count(easy, 'kill')]).toEqual([LOST, 3]);
+  const pinned = await shrunk(needing(15));
+  expect([pinned.failure, count(pinned, 'kill')]).toEqual([LOST, 15]);
+});
+
+it('removes faults although the failure needs a repeated heal', async () => {
+  const run = await shrunk((each) => count(each, 'start') > count(each, 'kill') && count(each, 'kill') > 0, {
+    heals: 2,
+  });
+  expect(run.plan.ops.map(({ f }) => f).sort()).toEqual(['kill', 'start', 'start']);
+});
