@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Capture } from '../../../src/index.ts';
+import { type Capture, wholeCapture } from '../../../src/index.ts';
 import { transaction } from '../store/requests.ts';
 import { Store } from '../store/store.ts';
 import { allOf } from '../testing/sim-group.ts';
@@ -97,4 +97,14 @@ it('completes a running capture with the old state after a replacement', () => {
   for (const part of [...begun, ...partsOf(capture)]) copy.restore(part);
   expect(copy.values()).toEqual(['old']);
   expect(machine.values()).toEqual(['new']);
+});
+
+it('restores a part of the inner state that starts with any byte', () => {
+  for (let first = 0; first < 256; first++) {
+    const part = Uint8Array.of(first, 0, 54);
+    const restored = [];
+    const inner = { capture: () => wholeCapture(part), restore: (each) => restored.push([...each]) };
+    for (const each of partsOf(new Replaceable(inner).capture(1, 0))) new Replaceable(inner).restore(each);
+    expect(restored).toEqual([[...part]]);
+  }
 });

@@ -9,10 +9,10 @@ import { type Capture, Reader, Writer } from '../../../src/index.ts';
 import type { StateMachine } from '../state-machine.ts';
 import { BufferedCapture } from './buffered-capture.ts';
 
-/** No command or capture part of the inner state machine may start with this byte. */
+/** No command of the inner state machine may start with this byte. A capture part that does is escaped. */
 const RESERVED_TAG = 255;
 const COMMAND = { identify: 0, stage: 1, replace: 2 } as const;
-const PART = { head: 0, staged: 1 } as const;
+const PART = { head: 0, staged: 1, escaped: 2 } as const;
 
 /** The response to `identify`. */
 export interface GroupIdentity {
@@ -100,7 +100,7 @@ export class Replaceable implements StateMachine {
     const parts = [head.string(this.#restoreId).bytesCopy()];
     for (const part of this.#staged)
       parts.push(this.#writer.clear().u8(RESERVED_TAG).u8(PART.staged).raw(part).bytesCopy());
-    this.#capture = new BufferedCapture(parts, this.#inner.capture(index, since));
+    this.#capture = new BufferedCapture(parts, escaped(this.#inner.capture(index, since)));
     return this.#capture;
   }
 
@@ -114,6 +114,7 @@ export class Replaceable implements StateMachine {
 
   restore(part: Uint8Array): void {
     if (part[0] !== RESERVED_TAG) this.#inner.restore(part);
+    else if (part[1] === PART.escaped) this.#inner.restore(part.subarray(2));
     else if (part[1] === PART.staged) this.#stage(this.#restoreId, this.#staged.length, part.slice(2));
     else {
       const reader = new Reader(part, 2);
@@ -122,6 +123,20 @@ export class Replaceable implements StateMachine {
       this.#unstage(reader.string());
     }
   }
+}
+
+function escaped(inner: Capture): Capture {
+  return {
+    get since() {
+      return inner.since;
+    },
+    next() {
+      const part = inner.next();
+      if (part?.[0] !== RESERVED_TAG) return part;
+      return new Writer(part.length + 2).u8(RESERVED_TAG).u8(PART.escaped).raw(part).bytesView();
+    },
+    close: () => inner.close(),
+  };
 }
 
 /** A command that returns the group's identity. An unnamed group adopts `name`. */
