@@ -7,14 +7,10 @@
 export type FirstFailing<T> = (lists: Iterable<readonly T[]>) => Promise<number | null>;
 
 /** Minimizes a list. The result is 1-minimal unless the time ran out. */
-export async function minimize<T>(
-  items: readonly T[],
-  firstFailing: FirstFailing<T>,
-  chunkMax = Infinity,
-): Promise<readonly T[]> {
+export async function minimize<T>(items: readonly T[], firstFailing: FirstFailing<T>): Promise<readonly T[]> {
   let left = items;
   if (left.length === 0 || (await firstFailing([[]])) !== null) return [];
-  for (let size = Math.min(chunkMax, Math.ceil(left.length / 2)); ; size = Math.ceil(size / 2)) {
+  for (let size = Math.ceil(left.length / 2); ; size = Math.ceil(size / 2)) {
     const before = left.length;
     left = await without(left, size, firstFailing);
     // The last removal may have made another element unnecessary.

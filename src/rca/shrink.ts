@@ -95,8 +95,6 @@ class Shrinker {
   readonly #input: ShrinkInput;
   /** Re-seeded attempts per candidate. */
   #attempts = 1;
-  /** The number of client operations when they were last 1-minimal. */
-  #minimalOpCount = 0;
 
   constructor(input: ShrinkInput, trial: Trial) {
     this.#input = input;
@@ -285,18 +283,15 @@ class Shrinker {
 
   async #minimizeOps(): Promise<void> {
     const ops = this.#clientOps();
-    // Many operations that were all needed before, such as those that fill a segment, will not go in chunks.
-    const isSettled = ops.length > OPS_READ_MAX && ops.length === this.#minimalOpCount;
-    await this.#minimize(ops, keepingAmong(ops), isSettled ? 1 : undefined);
-    this.#minimalOpCount = this.#clientOps().length;
+    await this.#minimize(ops, keepingAmong(ops));
   }
 
-  async #minimize(items: readonly PlanOp[], keeping: Keeping, chunkMax?: number): Promise<void> {
+  async #minimize(items: readonly PlanOp[], keeping: Keeping): Promise<void> {
     const start = this.best;
     const firstFailing: FirstFailing<PlanOp> = (lists) => {
       return this.#adopt(mapped(lists, (kept) => withPlan(start, keeping(kept)(start.plan.ops))));
     };
-    await minimize(items, firstFailing, chunkMax);
+    await minimize(items, firstFailing);
   }
 
   /**
