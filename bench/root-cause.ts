@@ -24,7 +24,7 @@ const MUTATE = new URL(`./root-cause/mutate${EXTENSION}`, import.meta.url);
 /**
  * The first bugs of each kind and target are for tuning (`BENCH_TUNING=1`), and only the rest are measured.
  */
-const TUNING_CASES = 5;
+const TUNING_CASES = 7;
 
 function casesOf(bugs: readonly KnownBug[]): KnownBug[] {
   return process.env.BENCH_TUNING === '1' ? bugs.slice(0, TUNING_CASES) : bugs.slice(TUNING_CASES);

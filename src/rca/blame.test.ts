@@ -16,14 +16,20 @@ const FEATURE = Object.fromEntries(Array.from({ length: 8 }, (_, i) => [`feature
 
 function siteOf(name: string): ProbeSite {
   const within = { name, file: '/target/a.ts', line: 1 };
-  return { id: `${functionOf({ within })} #0`, kind: 'step', line: 2, text: name, within };
+  return {
+    id: `${functionOf({ within })} #0`,
+    kind: name === 'client-reshape' ? 'result' : 'test',
+    line: 2,
+    text: name,
+    within,
+  };
 }
 
 /**
  * A program with one patch per name. `fix` fixes the bug. `halt` and `disable` remove it with the responses,
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
  * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects results,
- * also in runs that pass, and `client-drop` leaves results out.
+ * also in runs that pass, `client-drop` leaves results out, and `client-reshape` replaces a return value.
  */
 function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {
@@ -79,7 +85,7 @@ describe('fault localization', () => {
 
   it.each([
     ['fix', ['client-fix', 'fix']],
-    ['client-fix', ['client-drop', 'client-fix']],
+    ['client-fix', ['client-drop', 'client-reshape', 'client-fix']],
   ])('names a client only if no node explains the failure and it hides nothing: %s', async (name, names) => {
     expect((await localize(names)).suspects.map(({ site }) => site.within.name)).toEqual([name]);
   });

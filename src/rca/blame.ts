@@ -86,10 +86,11 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
   patches.possible = candidates.length;
 
   // A client writes the history, so its patches may only hide an anomaly. If one in a node fixes the
-  // failure, the clients are innocent.
+  // failure, the clients are innocent. Only their conditions are patched: other patches reshape the results
+  // so that the checker cannot read them.
   for (const isInClient of [false, true]) {
     const own = candidates
-      .filter((patch) => patch.isInClient === isInClient)
+      .filter((patch) => patch.isInClient === isInClient && (!isInClient || isCondition(patch)))
       .map(({ site, kind }): Patch => ({ site, kind }));
     const { fixing, tried, isComplete } = await fixingPatches(probe, own.slice(0, PATCHES_MAX), shrunk);
     patches.tried += tried;
@@ -105,6 +106,10 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
     if (!isComplete || !isDone) return result('no-time');
   }
   return result('no-fix');
+}
+
+function isCondition({ site: { kind } }: Patch): boolean {
+  return kind === 'test' || kind === 'bound';
 }
 
 async function fixingPatches(probe: Probe, patches: readonly Patch[], shrunk: Baseline) {
