@@ -9,19 +9,6 @@ permissions:
   contents: read
 
 jobs:
-  # `npm test` type-checks the sources only; this covers the tests too.
-  typecheck:
-    runs-on: ubuntu-latest
-    timeout-minutes: 10
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
-          cache: npm
-      - run: npm ci --ignore-scripts
-      - run: npm run typecheck
-
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -61,7 +61,7 @@ describe('the simulated world', () => {
     pingPong(b);
     runUntilNs(a, 1e8);
     runUntilNs(b, 5e7);
-    b.note(4, 0, 'something else');
+    b.note(4, 0, ['something else']);
     runUntilNs(b, 1e8);
     const at = a.trace.firstDifference(b.trace);
     expect(at).toBeGreaterThan(0);
