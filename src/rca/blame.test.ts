@@ -43,6 +43,7 @@ function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infin
     return {
       fails,
       isClean: !fails,
+      undecided: name === 'break-monitor' ? ['invariants'] : [],
       responses: name === 'halt' && run.plan === undefined ? 80 : 100,
       steps: 1000,
       observed: {
@@ -92,6 +93,7 @@ describe('fault localization', () => {
 
   it.each([
     ['no-fix', DECOYS, {}],
+    ['no-fix', ['break-monitor'], {}],
     ['ambiguous', ['fix1', 'fix2', 'fix3', 'fix4'], {}],
     ['rare', ['fix'], { failureRate: 0.02 }],
     ['no-time', ['fix'], { runsMax: 3 }],

@@ -63,6 +63,7 @@ export class ExperimentRunner {
     return {
       fails: anomaliesLike(failure, results).length > 0,
       isClean: results.every(({ valid }) => valid !== false),
+      undecided: results.filter(({ valid }) => valid === 'unknown').map(({ checker }) => checker),
       responses: responsesIn(history),
       steps: probes.steps,
       ...(detail !== undefined && { coverage: probes.coverage(), observed: observedIn(history) }),

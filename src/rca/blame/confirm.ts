@@ -114,6 +114,7 @@ async function confirm(
     const margin = i === ordered.length - 1 ? 0 : 1 / (1 + i) ** 2;
     isRefuted =
       !outcome.isClean ||
+      disablesChecker(outcome, ordered[i]!) ||
       (isInClient && !recordsAsMuch(outcome, ordered[i]!)) ||
       responses[0] < (RESPONSES_KEPT - Math.sqrt(margin) / 2) * responses[1] ||
       lost.length > LOST_BRANCHES_MAX + margin * LOST_IN_ONE_RUN_MAX;
@@ -121,6 +122,11 @@ async function confirm(
   });
   if (!isDone) return 'no-time';
   return isRefuted ? 'refuted' : { ...patch, responses, lostBranches: lost.length };
+}
+
+/** As when it removes a field that an invariant reads, so that the monitor throws. */
+function disablesChecker(outcome: Outcome, plain: Outcome): boolean {
+  return outcome.undecided.some((checker) => !plain.undecided.includes(checker));
 }
 
 /**

@@ -70,6 +70,8 @@ export interface Outcome {
   readonly fails: boolean;
   /** No checker, assertion or invariant reports a violation. */
   readonly isClean: boolean;
+  /** The checkers whose verdict is unknown. */
+  readonly undecided: readonly string[];
   /** Client operations that succeeded, or whose precondition failed. */
   readonly responses: number;
   /** Instrumented sites that it executed. */
@@ -83,7 +85,7 @@ export interface Outcome {
 }
 
 /** A run that could not be completed. */
-export const BROKEN: Outcome = { fails: false, isClean: false, responses: 0, steps: 0 };
+export const BROKEN: Outcome = { fails: false, isClean: false, undecided: [], responses: 0, steps: 0 };
 
 /**
  * Runs experiments, and reports their outcomes in order until `onOutcome` returns true. Resolves to false if
