@@ -90,7 +90,8 @@ const settersOf = (last: PlainOp, { onKey }: Subject) =>
 
 function isOverwritten(last: PlainOp, subject: Subject): boolean {
   const proofs = doneBefore(subject.named, last).filter((op) => leaves(op) !== needs(last));
-  const setters = settersOf(last, subject);
+  // A compare-and-set from a state to itself cannot bring that state back.
+  const setters = settersOf(last, subject).filter((op) => op.f !== 'cas' || needs(op) !== leaves(op));
   const isFinal = /and no .* came after it/.test(subject.anomaly.message);
   return proofs.some((proof) => !isFinal || setters.every(({ index }) => index < proof.end));
 }
