@@ -22,6 +22,7 @@ import type { Hunt, HuntResult } from './worker.ts';
 const USAGE = `usage: npm run blind -- [options]
   --half NAME        tuning or held-out (default: tuning); never tune on the other one
   --mutants N        N mechanical mutants per target, instead of the planted bugs
+  --skip N           leave out the first N mutants of each target, to get a sample that nobody has read
   --only TARGETS     a comma-separated list (default: all)
   --budget S         CPU seconds for each (default: 60)
   --search NAME      guided or random (default: guided)
@@ -51,6 +52,7 @@ function parseOptions() {
     options: {
       half: text('tuning'),
       mutants: text('0'),
+      skip: text('0'),
       only: text(targets.join()),
       budget: text('60'),
       search: text('guided'),
@@ -67,6 +69,7 @@ function parseOptions() {
   return {
     half: oneOf('half', values.half, HALVES),
     mutants: numberOf('mutants', values.mutants),
+    skip: numberOf('skip', values.skip),
     targets: values.only.split(',').map((name) => oneOf('target', name, targets)),
     budgetS: numberOf('budget', values.budget),
     search: oneOf('search', values.search, SEARCHES),

@@ -46,6 +46,8 @@ export async function plantedSubjects(target: string, half: Half, dist: string):
 export interface MutantSample {
   readonly half: Half;
   readonly count: number;
+  /** The sample starts after this many mutants. */
+  readonly skip: number;
   /** The build that is measured. */
   readonly dist: string;
   /** The sample has only mutants that all these builds have, so that their results can be compared. */
@@ -53,17 +55,18 @@ export interface MutantSample {
 }
 
 /** Only code inside functions is mutated: the rest runs once per process, and the workers stay warm. */
-export function mutantSubjects(target: string, { half, count, dist, commonTo }: MutantSample): Subject[] {
+export function mutantSubjects(target: string, sample: MutantSample): Subject[] {
+  const { half, count, skip, dist, commonTo } = sample;
   const others = [DIST, ...commonTo]
     .filter((each) => each !== dist)
     .map((each) => new Set(sampleOf(target, Infinity, each).map(({ id }) => id)));
   const subjects: Subject[] = [];
   for (const mutant of sampleOf(target, Infinity, dist)) {
-    if (subjects.length === count) break;
+    if (subjects.length === skip + count) break;
     const id = `${target}/${mutant.id}`;
     if (halfOf(id) !== half || !others.every((ids) => ids.has(mutant.id))) continue;
     if (!isInFunction(mutant.mutation, readFileSync(path.join(dist, mutant.file), 'utf8'))) continue;
     subjects.push({ id, target, description: `${mutant.place}: ${mutant.mutation.what}`, mutant });
   }
-  return subjects;
+  return subjects.slice(skip);
 }

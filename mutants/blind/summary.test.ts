@@ -29,6 +29,18 @@ it('lists a mutant that only makes the soak unknown as missed', () => {
   ]);
 });
 
+it('scores the mutants that were reached, and counts an unknown soak as a kill', () => {
+  const all = [{ foundBy: 'c' }, { unknown: 'mute' }, {}, { isReached: false, unknown: 'by chance' }].map(
+    (own, i) => {
+      const { subject, result } = measured(String(i), null, 1);
+      return { subject, result: { ...result, isReached: true, ...own } };
+    },
+  );
+  expect(summaryLines(all, 10, {})[1]).toBe(
+    'mutation score 67 %: 2 of the 3 that were reached made the soak invalid or unknown',
+  );
+});
+
 it('never moves a bug to the other half', () => {
   expect(['raft/stale-read', 'raft/no-dedup'].map(halfOf)).toEqual(['held-out', 'tuning']);
 });

@@ -24,12 +24,17 @@ export function summaryLines(
   const found = times.filter(Number.isFinite).length;
   const median = times[Math.floor((times.length - 1) / 2)] ?? Infinity;
   const equivalent = all.length - counted.length;
-  const unknown = counted.filter(({ result }) => result.unknown !== undefined).length;
+  const unknown = counted.filter(
+    ({ result }) => result.unknown !== undefined && result.isReached !== false,
+  ).length;
   return [
     `found ${found} of ${counted.length} (${Math.round((100 * found) / Math.max(1, counted.length))} %) ` +
       `within ${budgetS} CPU s each; median ${median === Infinity ? `over ${budgetS}` : median.toFixed(1)} s` +
       (unknown > 0 ? `; ${unknown} more made the soak unknown` : '') +
       (equivalent > 0 ? `; ${equivalent} equivalent set aside` : ''),
+    ...(counted.some(({ result }) => result.isReached !== undefined)
+      ? [scoreLine(counted, found + unknown)]
+      : []),
     ...all
       .filter((each) => timeOf(each) === Infinity)
       .map((each) => {
@@ -39,4 +44,11 @@ export function summaryLines(
         return `  missed ${each.subject.id} (${each.subject.description})${reason ? `: ${reason}` : ''}`;
       }),
   ];
+}
+
+/** The score as `npm run mutants` defines it. */
+function scoreLine(counted: readonly Measured[], killed: number): string {
+  const reached = counted.filter(({ result }) => result.isReached !== false).length;
+  const percent = Math.round((100 * killed) / Math.max(1, reached));
+  return `mutation score ${percent} %: ${killed} of the ${reached} that were reached made the soak invalid or unknown`;
 }
