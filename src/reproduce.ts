@@ -36,6 +36,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('key-dist', scenario.keyDist ?? '');
   option('max-writes-per-key', scenario.maxWritesPerKey ?? '');
   option('consistency-models', scenario.consistencyModels.join(','));
+  option('also-check', scenario.extraCheckers?.join(',') ?? '');
   const checkerOptions = Object.entries(scenario.checkerOptions ?? {}).map((pair) => pair.join('='));
   option('checker-option', checkerOptions.join(','));
   option('seed', scenario.seed);

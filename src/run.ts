@@ -96,8 +96,9 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   try {
     const notReady = await asClient(() => getReady(cluster, parts));
     const stage = { request, parts, cluster, history, userErrors };
-    const abort = notReady === undefined ? await asClient(() => drive(stage)) : undefined;
+    let abort = notReady === undefined ? await asClient(() => drive(stage)) : undefined;
     const durationMs = cluster.time.nowNs() / 1e6;
+    if (abort === undefined && !request.signal?.aborted) abort = await settle(cluster);
     // Checking may take a while, and does not need the cluster.
     await cluster.close();
     const interrupted = request.signal?.aborted ?? false;
@@ -240,8 +241,7 @@ async function drive({
     await cluster.time.runUntil(() => interpreter.finished);
     return undefined;
   } catch (error) {
-    if (error instanceof HangError || (error instanceof FaultlineError && error.code === 'livelock'))
-      return error;
+    if (isStandstill(error)) return error;
     if (error instanceof NodeFailure) stop();
     else if (userErrors.accept(error)) return undefined;
     throw error;
@@ -249,4 +249,18 @@ async function drive({
     request.signal?.removeEventListener('abort', stop);
     await cluster.heal();
   }
+}
+
+async function settle(cluster: Cluster): Promise<FaultlineError | undefined> {
+  try {
+    await cluster.settle?.();
+    return undefined;
+  } catch (error) {
+    if (isStandstill(error)) return error;
+    throw error;
+  }
+}
+
+function isStandstill(error: unknown): error is FaultlineError {
+  return error instanceof HangError || (error instanceof FaultlineError && error.code === 'livelock');
 }

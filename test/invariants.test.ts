@@ -41,6 +41,22 @@ describe('the invariants of a target', () => {
     expect((await test({ limit: 3 })).trace!.hash).toBe(plain.trace!.hash);
   });
 
+  it('wait for a liveness invariant, and leave the wait out of the trace and the duration', async () => {
+    const [prompt, late] = [await test({}), await test({ busyUntilMs: 59_000 })];
+    expect(late.valid).toBe(true);
+    expect([late.trace!.hash, late.durationMs]).toEqual([prompt.trace!.hash, prompt.durationMs]);
+  });
+
+  it('report a liveness invariant that does not hold within a minute', async () => {
+    const { valid, reasons } = await test({ busyUntilMs: 62_000 });
+    expect(valid).toBe(false);
+    expect(reasons).toEqual([
+      expect.stringMatching(
+        /^invariants: idle violated at 60\.\d+ s on n1: after 60 s without faults and clients, n1 is busy$/,
+      ),
+    ]);
+  });
+
   it('fail in a replay of the plan only if it keeps enough operations', async () => {
     const outcome = await test({ limit: 3 });
     const { scenario } = outcome;
@@ -57,7 +73,8 @@ describe('the invariants of a target', () => {
 
   it.each([
     ['throws', /^invariants: an invariant monitor threw at 0\.0\d\d s: a typo$/],
-    ['misspelled', /must return objects with a method afterTurn or onSend$/],
+    ['misspelled', /must return objects with a method afterTurn, onSend or eventually$/],
+    ['throws-at-rest', /^invariants: an invariant monitor threw at 0\.\d+ s: a typo$/],
   ])('give an unknown verdict, and crash no node, if the monitor is broken (%s)', async (mistake, reason) => {
     const { valid, reasons } = await test({ mistake });
     expect({ valid, reasons }).toEqual({ valid: 'unknown', reasons: [expect.stringMatching(reason)] });

@@ -85,6 +85,11 @@ export const LOAD_OPTIONS = {
     takes: 'NAMES',
     doc: 'Models that transactions must satisfy, such as snapshot-isolation (default: strict-serializable)',
   },
+  'also-check': {
+    list: true,
+    takes: 'NAMES',
+    doc: 'Checkers to run besides those of the workload, as in answered,unhandled-exceptions',
+  },
   'checker-option': {
     list: true,
     takes: 'NAME=VALUE',
@@ -148,6 +153,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     keyDist: options.text('key-dist'),
     maxWritesPerKey: options.number('max-writes-per-key'),
     consistencyModels: options.list('consistency-models'),
+    extraCheckers: options.list('also-check'),
     checkerOptions: options.pairs('checker-option'),
     nemeses: options.list('nemesis'),
     nemesisTargets: options.list('nemesis-targets'),

@@ -257,6 +257,8 @@ export interface Cluster {
   observe?(op: NewOp): void;
   /** Heals every fault, regardless of which nemesis injected it. */
   heal(): MaybePromise<void>;
+  /** Lets the healed, idle system run for as long as the target's liveness invariants need. */
+  settle?(): Promise<void>;
   /** Stops everything that the deployment started; safe to call twice. */
   close(): MaybePromise<void>;
 }

@@ -20,6 +20,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly workload: string;
   /** Set if `workload` names one of the target's own `workloads`. */
   readonly isWorkloadInTarget?: true;
+  /** Checkers to run in addition to those of the workload. */
+  readonly extraCheckers?: readonly string[];
   /** Overrides of the workload's checker options, by `NAME` or `CHECKER.NAME`. */
   readonly checkerOptions?: Readonly<Record<string, string | number | boolean>>;
   readonly nemeses: readonly string[];

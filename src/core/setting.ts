@@ -31,6 +31,11 @@ export interface Setting {
   readonly formerDefault?: SettingValue;
   /** A simulated run picks one of these by its seed. Consider including the default. */
   readonly simulated?: readonly SettingValue[];
+  /**
+   * Values that only a guided soak tries, in place of `simulated`: for all workloads, or by the workloads
+   * whose guarantees they keep. Consider including the default.
+   */
+  readonly guided?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
   /** The only values allowed. */
   readonly choices?: readonly SettingValue[];
   /** The smallest number allowed. Defaults to 0. */

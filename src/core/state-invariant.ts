@@ -48,6 +48,11 @@ export interface InvariantMonitor<P, M = unknown> {
   afterTurn?(node: RunningNode<P>): void;
   /** Called when a node sends a message to a node or a client, in the middle of its turn. */
   onSend?(node: RunningNode<P>, to: NodeId, message: M): void;
+  /**
+   * Liveness: reports what must not last. After the last operation, the run continues without faults and
+   * clients, and calls this until it reports nothing. Only what it still reports after 60 s counts.
+   */
+  eventually?(): void;
 }
 
 /** Creates the monitors of one run. */

@@ -18,6 +18,26 @@ const DELIVERED_TWICE = History.of(
   ]),
 );
 
+describe('--also-check', () => {
+  const namesWith = async (extraCheckers: string[]) => {
+    const scenario = { workload: 'register', extraCheckers, consistencyModels: [], nodes: 1, recoveryS: 1 };
+    return (await checkersOf(scenario as unknown as Scenario, catalog)).map(({ name }) => name);
+  };
+
+  it('adds the checkers that the workload lacks, once each', async () => {
+    expect(await namesWith(['answered', 'stats', 'answered'])).toEqual([
+      ...(await namesWith([])),
+      'answered',
+    ]);
+  });
+
+  it('rejects an unknown name', async () => {
+    await expect(namesWith(['answerd'])).rejects.toThrow(
+      /unknown checker "answerd"; did you mean "answered"/,
+    );
+  });
+});
+
 describe('--checker-option', () => {
   it.each([
     [{}, [false, false]],

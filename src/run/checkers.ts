@@ -1,4 +1,4 @@
-/** The checkers of a scenario: those of its workload, with `--checker-option` applied. */
+/** The checkers of a scenario: its workload's and those of `--also-check`, with their options applied. */
 
 import type { Catalog } from '../catalog.ts';
 import {
@@ -38,6 +38,10 @@ export async function checkersOf(scenario: Scenario, catalog: Catalog): Promise<
     checkers = workload.checkers(workloadOptionsOf(scenario));
   } catch (thrown) {
     throw attributed(thrown);
+  }
+  for (const name of scenario.extraCheckers ?? []) {
+    const { plugin } = await catalog.find('checker', name);
+    if (!checkers.some((each) => each.name === plugin.name)) checkers = [...checkers, plugin.create({})];
   }
   for (const [option, value] of Object.entries(scenario.checkerOptions ?? {}))
     checkers = await withOption(checkers, parseCheckerOption(option, value), catalog);

@@ -80,8 +80,7 @@ function checkRounds(quiet: QuietWindows, rounds: number, timeLimitS: number): v
 async function nemesisNames(given: readonly string[], setting: FaultSetting): Promise<string[]> {
   if (given.length === 1 && given[0] === 'none') return [];
   const all = await setting.catalog.all('nemesis');
-  const capabilities = capabilitiesOf(setting);
-  const possible = all.filter(({ needs }) => needs.every((need) => capabilities.includes(need)));
+  const possible = await supportedNemeses(setting);
   const groups = new Set(all.flatMap(({ needs }) => needs.map(groupOf)));
   const chosen = given.flatMap((word) => {
     if (word === 'all') return possible.filter((each) => !rivalOf(each, possible)).map(({ name }) => name);
@@ -103,7 +102,16 @@ async function nemesisNames(given: readonly string[], setting: FaultSetting): Pr
   return names;
 }
 
-function rivalOf(nemesis: Nemesis, others: readonly Nemesis[]): Nemesis | undefined {
+export async function supportedNemeses(
+  setting: Pick<FaultSetting, 'catalog' | 'target' | 'deployment'>,
+): Promise<Nemesis[]> {
+  const capabilities = capabilitiesOf(setting);
+  const all = await setting.catalog.all('nemesis');
+  return all.filter(({ needs }) => needs.every((need) => capabilities.includes(need)));
+}
+
+/** The first of the others that this nemesis cannot be combined with. */
+export function rivalOf(nemesis: Nemesis, others: readonly Nemesis[]): Nemesis | undefined {
   const conflicts = nemesis.conflictsWith ?? nemesis.apartFrom ?? [];
   return others.find(({ name }) => conflicts.includes(name));
 }

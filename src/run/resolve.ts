@@ -169,6 +169,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
       : Math.min(timeLimitS + recoveryS + defaults.overtimeS, RANGES.opTimeoutS.max);
   return {
     ...workload,
+    ...(input.extraCheckers === undefined ? {} : { extraCheckers: input.extraCheckers }),
     ...(input.checkerOptions === undefined ? {} : { checkerOptions: input.checkerOptions }),
     ...faults,
     ...(await resolveSearch(input, { catalog, deployment, faults })),

@@ -1,5 +1,7 @@
 /** The `cache` target: a distributed cache in front of a backing store. See README.md. */
+
 import type { ObservedCluster, Target } from '../../src/index.ts';
+import { drained } from '../shared/drained.ts';
 import type { Cache } from './caching/cache.ts';
 import { HotReadsClient } from './clients/hot-reads.ts';
 import { RegisterClient } from './clients/register.ts';
@@ -18,7 +20,10 @@ const cache: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => programOf(env),
-  invariants: (cluster: ObservedCluster<Cache | BackingStore>) => new CacheInvariants(cluster),
+  invariants: (cluster: ObservedCluster<Cache | BackingStore>) => [
+    new CacheInvariants(cluster),
+    drained(cluster, (node) => node.backlog()),
+  ],
   settings: SETTINGS,
   operator: commands,
   clients: {

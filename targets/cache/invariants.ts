@@ -27,6 +27,13 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
     this.#checkLeases(id, program);
   }
 
+  eventually(): void {
+    for (const { id, program } of this.#cluster.nodes) {
+      const message = program instanceof Cache ? program.memory.inconsistency() : null;
+      if (message !== null) this.#cluster.fail({ invariant: 'memory-accounting', message, nodes: [id] });
+    }
+  }
+
   /** A store invalidates entries only in the sessions that it knows. */
   #checkLeases(storeId: NodeId, store: BackingStore): void {
     this.#cluster.nodes.forEach(({ id, program }, index) => {

@@ -78,6 +78,11 @@ export const SETTINGS = {
     simulated: [512, 8192, 64 << 20],
     min: 64,
   },
+  paddingBytes: {
+    doc: 'up to how many bytes the register clients add to each value, and an eighth of that to each key',
+    default: 0,
+    guided: [0, 300, 1500, 5000],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type StringSetting = 'writes' | 'policy';

@@ -1,12 +1,22 @@
-/** Invariants of the replicas' version vectors. */
+/** The invariants of the replicas. README.md lists them. */
+
 import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
+import { type Backlog, drained } from '../shared/drained.ts';
+import type { Store } from './data/store.ts';
 import type { CrdtNode } from './node.ts';
+
+type Cluster = ObservedCluster<CrdtNode>;
+type Monitor = InvariantMonitor<CrdtNode>;
+
+export function invariants(cluster: Cluster): Monitor[] {
+  return [durableUpdates(cluster), convergence(cluster), drained(cluster, backlogOf)];
+}
 
 /**
  * An update must be durable at its origin before any other replica has it. Otherwise the origin would use its
  * dot again after a restart, and replicas would take two different updates for the same one.
  */
-export function invariants(cluster: ObservedCluster<CrdtNode>): InvariantMonitor<CrdtNode> {
+function durableUpdates(cluster: Cluster): Monitor {
   /** By origin, the highest sequence number that another replica has applied, and that replica. */
   const spread = cluster.nodes.map(({ id }) => ({ seq: 0, to: id }));
   return {
@@ -23,4 +33,48 @@ export function invariants(cluster: ObservedCluster<CrdtNode>): InvariantMonitor
       cluster.fail({ invariant: 'durable-updates', message, nodes: [id, to] });
     },
   };
+}
+
+/** Clients see only values. Anti-entropy also relies on equal dots, and on equal digests for equal states. */
+function convergence(cluster: Cluster): Monitor {
+  return {
+    eventually() {
+      const [first, ...others] = cluster.nodes.flatMap(({ id, program }) =>
+        program?.state.isRunning && program.state.members.isReady ? [{ id, state: program.state }] : [],
+      );
+      const aspects = {
+        'version vectors': (state: CrdtNode['state']) => state.seen.join(),
+        entries: ({ store }: CrdtNode['state']) => contentOf(store),
+        digests: ({ store }: CrdtNode['state']) => `${store.entries} ${store.digests().join()}`,
+      };
+      for (const [aspect, of] of Object.entries(aspects)) {
+        const expected = first && of(first.state);
+        const other = others.find(({ state }) => of(state) !== expected);
+        if (other === undefined) continue;
+        const message = `${first!.id} and ${other.id} have different ${aspect}`;
+        return cluster.fail({ invariant: 'replica-convergence', message, nodes: [first!.id, other.id] });
+      }
+    },
+  };
+}
+
+function contentOf(store: Store): string {
+  const entries: string[] = [];
+  for (const { name, slots } of store.objects())
+    for (const [slot, each] of slots)
+      for (const { origin, seq, stamp, value } of each)
+        entries.push(`${name} ${slot} ${origin} ${seq} ${stamp} ${value}`);
+  return entries.sort().join('\n');
+}
+
+/** The tombstone of a cleared counter is garbage, unless the counter has been updated since. */
+function backlogOf(node: CrdtNode): Backlog {
+  let tombstones = 0;
+  for (const [object, slots] of node.state.members.isReady ? node.state.store.tombstones : [])
+    for (const slot of slots) {
+      const clearedSeq = Math.max(...object.get(slot)!.map(({ value }) => Number.parseInt(value, 10)));
+      const total = object.get(slot.slice(0, -1)) ?? [];
+      if (total.every(({ seq }) => seq <= clearedSeq)) tombstones++;
+    }
+  return { ...node.backlog(), tombstones };
 }

@@ -1,5 +1,7 @@
 /** The node program: the components of a replica, and the dispatch of messages and heartbeats to them. */
+
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
+import type { Backlog } from '../shared/drained.ts';
 import type { Heartbeat, Message, PeerItem } from './messages.ts';
 import { AntiEntropy } from './replica/anti-entropy.ts';
 import { Broadcast } from './replica/broadcast.ts';
@@ -113,6 +115,19 @@ export class CrdtNode implements NodeProgram<Message> {
   /** For invariants. */
   get state(): Readonly<ReplicaState> {
     return this.#state;
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    if (!this.#state.isRunning || !this.#membership.isMember) return {};
+    return {
+      'unfinished membership changes': this.#membership.isServing ? 0 : 1,
+      'missing updates': this.#peers.missingUpdates,
+      'buffered batches': this.#broadcast.bufferedCount,
+      'retained bytes': this.#broadcast.backlogBytes,
+      'early removals': this.#state.early.size,
+      'waiting requests': this.#requests.waitingCount,
+    };
   }
 
   role(): string {

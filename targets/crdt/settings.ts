@@ -30,12 +30,24 @@ export const SETTINGS = {
       'order per node',
     default: 'causal',
     choices: ['causal', 'arrival'],
+    guided: { crdt: ['causal', 'arrival'] },
+  },
+  requests: {
+    doc:
+      'plain: one command for each operation; varied: clients keep an OR-set as the fields of a map, and read ' +
+      'back where an insert landed',
+    default: 'plain',
+    choices: ['plain', 'varied'],
+    guided: { crdt: ['plain', 'varied'], sequence: ['plain', 'varied'] },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'delivery'>;
+type NumberName = Exclude<keyof typeof SETTINGS, 'delivery' | 'requests'>;
 
-export type CrdtSettings = { readonly [Name in NumberName]: number } & { readonly delivery: string };
+export type CrdtSettings = { readonly [Name in NumberName]: number } & {
+  readonly delivery: string;
+  readonly requests: string;
+};
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): CrdtSettings {
   return settings as unknown as CrdtSettings;

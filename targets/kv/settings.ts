@@ -31,6 +31,7 @@ export const SETTINGS = {
       'owners and count towards W',
     default: 'strict',
     choices: ['strict', 'sloppy'],
+    guided: { siblings: ['strict', 'sloppy'] },
   },
   backlogBytes: {
     doc: 'maximum replication backlog per peer; beyond it the stream is dropped and anti-entropy takes over',
@@ -53,7 +54,7 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums'> | 'segmentBytes';
+type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums'> | 'segmentBytes' | 'prefetchKeys';
 
 export type KvSettings = { readonly [Name in NumberName]: number } & { readonly quorums: string };
 

@@ -1,6 +1,8 @@
 /** The invariants of Raft for the ledger, and those of leased tokens. README.md lists them. */
+
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../src/index.ts';
 import { RaftInvariants } from '../raft/index.ts';
+import { drained } from '../shared/drained.ts';
 import type { Coordinator } from './budget/coordinator.ts';
 import type { Message } from './messages.ts';
 import type { LimiterNode } from './node.ts';
@@ -13,8 +15,9 @@ export function invariants(cluster: Cluster): Monitor[] {
     groupOf: (node) => node.server.group,
     messageOf: (sent) => (sent.kind === 'raft' ? sent.message : undefined),
     stateOf: (node) => node.server.replicatedState(),
+    digestOf: (node) => node.server.digest(),
   });
-  return [ledger, new LeaseInvariants(cluster)];
+  return [ledger, new LeaseInvariants(cluster), drained(cluster, (node) => node.backlog())];
 }
 
 class LeaseInvariants implements Monitor {

@@ -2,8 +2,10 @@
  * The node program: a gate for requests, the coordinator while the node leads, and a member of the Raft group
  * that elects the coordinator and replicates the ledger.
  */
+
 import { type Env, type NodeId, type NodeProgram, scopedEnv, Writer } from '../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../raft/index.ts';
+import type { Backlog } from '../shared/drained.ts';
 import { Admission, NoAdmission } from './backpressure/admission.ts';
 import { Queries } from './backpressure/queries.ts';
 import { Coordinator, type CoordinatorConfig } from './budget/coordinator.ts';
@@ -198,6 +200,13 @@ export class LimiterNode implements NodeProgram<Message> {
   /** For invariants: the session whose tokens the gate can spend now, if it has any. */
   spendingSession(): number | null {
     return this.#gate.spendingSession();
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    const { admitted, pendingQueries } = this.#queries.status;
+    const { keys, gates } = this.#host.status;
+    return { ...this.#gate.backlog(), queries: admitted! + pendingQueries!, budgets: keys, leases: gates };
   }
 
   role(): string {

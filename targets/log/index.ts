@@ -1,13 +1,14 @@
 /** The `log` target: a Kafka-style replicated log with transactions and consumer groups. See README.md. */
 
 import type { ObservedCluster, Target } from '../../src/index.ts';
+import { drained } from '../shared/drained.ts';
 import { BankClient } from './clients/bank.ts';
 import { LogClient } from './clients/log.ts';
 import { QueueClient } from './clients/queue.ts';
 import { SetClient } from './clients/set.ts';
 import { TableClient } from './clients/table.ts';
 import { commands } from './commands.ts';
-import { logInvariants } from './invariants.ts';
+import { logInvariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { LogNode } from './node.ts';
 import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
@@ -18,8 +19,10 @@ const log: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new LogNode(env),
-  invariants: (cluster: ObservedCluster<LogNode>) =>
-    logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
+  invariants: (cluster: ObservedCluster<LogNode>) => [
+    ...logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
+    drained(cluster, (node) => node.backlog()),
+  ],
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },
   // A set read scans its whole partition, which may have a thousand small segments. All bank clients queue
   // for one lock.
@@ -50,7 +53,7 @@ export { PartitionLock } from './client/partition-lock.ts';
 export { Producer } from './client/producer.ts';
 export { Table } from './client/table.ts';
 export { readAll } from './clients/read-all.ts';
-export { logInvariants } from './invariants.ts';
+export { logInvariants } from './invariants/index.ts';
 export type { Message as LogMessage } from './messages.ts';
 export type { TopicState } from './metadata/state.ts';
 export { LogNode } from './node.ts';

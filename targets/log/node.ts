@@ -2,6 +2,7 @@
 
 import { assert, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
 import type { RaftGroup } from '../raft/index.ts';
+import type { Backlog } from '../shared/drained.ts';
 import { Calls } from './broker/calls.ts';
 import { Fetches } from './broker/fetches.ts';
 import { Writes } from './broker/produce.ts';
@@ -12,6 +13,7 @@ import type { Message } from './messages.ts';
 import { Rules } from './metadata/changes.ts';
 import type { MetadataMessage } from './metadata/messages.ts';
 import { MetadataQuorum } from './metadata/quorum.ts';
+import type { MetadataState } from './metadata/state.ts';
 import type { ReplicaMessage } from './replication/messages.ts';
 import type { Replica } from './replication/replica.ts';
 import { ROLES, type Roles } from './replication/replica.ts';
@@ -216,6 +218,21 @@ export class LogNode implements NodeProgram<Message> {
   /** For invariants. */
   get replicas(): Iterable<Replica> {
     return this.#replicas.all;
+  }
+
+  /** For invariants. */
+  replica(partition: number): Replica | undefined {
+    return this.#replicas.get(partition);
+  }
+
+  /** For invariants. */
+  get metadata(): MetadataState {
+    return this.#quorum.state;
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    return { 'pending fetches': this.#fetches.pendingCount };
   }
 
   role(): string {

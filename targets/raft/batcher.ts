@@ -31,7 +31,8 @@ export class Batcher {
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
     this.#callers = Array.from({ length: LANES }, (_, lane) => new Caller(env, node, lane));
-    this.#idle = [...this.#callers];
+    // With one request at a time, only lane 0 is used.
+    this.#idle = this.#callers.toReversed();
   }
 
   /** Submits a command, which is applied at most once. */
@@ -79,5 +80,11 @@ export class Batcher {
 
   onReply(from: NodeId, reply: Reply): void {
     this.#callers[laneOf(reply.session)]?.onReply(from, reply);
+  }
+
+  cancel(): void {
+    this.#commands = [];
+    this.#queries = [];
+    for (const caller of this.#callers) caller.cancel();
   }
 }

@@ -1,5 +1,7 @@
 /** The `raft` target: an MVCC key-value store replicated with Raft. See README.md. */
+
 import type { ObservedCluster, Target } from '../../src/index.ts';
+import { drained } from '../shared/drained.ts';
 import { BackupWorkloadClient } from './clients/backup.ts';
 import { bankClient } from './clients/bank.ts';
 import { counterClient } from './clients/counter.ts';
@@ -25,12 +27,15 @@ const raft: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new StoreServer(env),
-  invariants: (cluster: ObservedCluster<StoreServer>) =>
+  invariants: (cluster: ObservedCluster<StoreServer>) => [
     new RaftInvariants(cluster, {
       groupOf: (server) => server.group,
       messageOf: (message: Message) => message,
       stateOf: (server) => server.replicatedState(),
+      digestOf: (server) => server.digest(),
     }),
+    drained(cluster, (server) => server.backlog()),
+  ],
   membership: (env, node) => new MembershipClient(env, node),
   survivesLostDisks: true,
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },

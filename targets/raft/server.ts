@@ -2,7 +2,7 @@
  * The Raft server: a group plus the handling of client requests. The leader replies when a command is
  * applied, even if an earlier leader proposed it, because the client may still be waiting.
  */
-import { type Env, type NodeId, type NodeProgram, Writer } from '../../src/index.ts';
+import { type Env, hash3, hashBytes, type NodeId, type NodeProgram, Writer } from '../../src/index.ts';
 import { readChange, writeMembersSince, writeOutcome } from './admin.ts';
 import { BackupServer } from './backup/backup-server.ts';
 import { readCopyRequest } from './backup/copy-messages.ts';
@@ -193,6 +193,16 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
   /** Equal on all nodes at the same applied index. */
   replicatedState(): Record<string, number> {
     return { sessions: this.#machine.sessionCount };
+  }
+
+  /** For invariants: a hash of the state machine, equal on all nodes at the same applied index. */
+  digest(): number {
+    const capture = this.#machine.capture(this.group.lastApplied, 0);
+    let digest = 0;
+    for (let part = capture.next(); part !== null; part = capture.next())
+      digest = hash3(digest, hashBytes(part, 0, part.length), 0);
+    capture.close();
+    return digest;
   }
 
   role(): string {

@@ -57,6 +57,29 @@ export const SETTINGS = {
     default: STORE_CONFIG.retainedRevisions,
     simulated: [10, 300, STORE_CONFIG.retainedRevisions],
   },
+  blockBytes: {
+    doc: 'size at which a block of the B+-trees splits',
+    default: STORE_CONFIG.blockBytes,
+    guided: [128, STORE_CONFIG.blockBytes],
+    min: 64,
+  },
+  partBytes: {
+    doc: 'size of one part of a snapshot of the store',
+    default: STORE_CONFIG.partBytes,
+    guided: [64, STORE_CONFIG.partBytes],
+    min: 1,
+  },
+  sweepChanges: {
+    doc: 'compacted versions that are garbage-collected at a time',
+    default: STORE_CONFIG.sweepChanges,
+    guided: [2, STORE_CONFIG.sweepChanges],
+    min: 1,
+  },
+  prefetchKeys: {
+    doc: "number of keys from which a batch of requests prefetches them into the processor's cache",
+    default: STORE_CONFIG.prefetchKeys,
+    guided: [0, STORE_CONFIG.prefetchKeys],
+  },
 } as const satisfies Record<string, Setting>;
 
 /** Settings of the workload clients only. Targets that embed Raft do not include them. */
@@ -67,6 +90,14 @@ export const CLIENT_SETTINGS = {
     formerDefault: 1,
     simulated: [64, 1],
     min: 1,
+  },
+  requests: {
+    doc:
+      'plain: the simplest request for each operation; varied: batches, ordered comparisons, rollbacks, ' +
+      'range deletes, counts, small pages and leadership transfers',
+    default: 'plain',
+    choices: ['plain', 'varied'],
+    guided: ['plain', 'plain', 'varied'],
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

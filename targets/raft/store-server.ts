@@ -2,12 +2,13 @@
  * The server of the key-value store. On top of `RaftServer`, every node serves watches, and the leader
  * expires leases.
  */
-import type { Env } from '../../src/index.ts';
+import { type Env, hashBytes } from '../../src/index.ts';
+import type { Backlog } from '../shared/drained.ts';
 import type { Message } from './messages.ts';
 import { RaftServer, type ServerOptions } from './server.ts';
 import { storeConfigOf } from './settings.ts';
 import { Lessor } from './store/lessor.ts';
-import { transaction } from './store/requests.ts';
+import { reads, transaction } from './store/requests.ts';
 import { Store } from './store/store.ts';
 import { Watchers } from './store/watchers.ts';
 
@@ -41,6 +42,19 @@ export class StoreServer extends RaftServer {
     state.revision = this.store.revision;
     state.keys = this.store.size;
     return state;
+  }
+
+  /** The layout of a capture differs between nodes, so this hashes the keys with their versions. */
+  override digest(): number {
+    const response = this.store.query(reads([{ f: 'range' }]));
+    return hashBytes(response, 0, response.length);
+  }
+
+  /** For invariants. A node outside the group keeps the state that it had when it left. */
+  backlog(): Backlog {
+    let leases = 0;
+    if (this.group.isLeader) this.store.leases.each(() => leases++);
+    return { watches: this.#watchers.count, leases };
   }
 
   override status(): ReturnType<RaftServer['status']> {

@@ -1,8 +1,12 @@
-/** The invariants of Raft for the coordinators, and the exclusion of the workers' leases. */
+/** The invariants of Raft for the coordinators, and those of leases and accounting. README.md lists them. */
+
 import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
 import { RaftInvariants } from '../raft/index.ts';
 import type { Message } from './messages.ts';
 import type { SchedulerNode } from './node.ts';
+import type { Lease } from './state/records.ts';
+import { plus, type Resources, ZERO_SIZE } from './state/resources.ts';
+import type { Tables } from './state/tables.ts';
 
 type Monitor = InvariantMonitor<SchedulerNode, Message>;
 
@@ -11,6 +15,7 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
     groupOf: (node) => node.server.group,
     messageOf: (sent) => (sent.kind === 'raft' ? sent.message : undefined),
     stateOf: (node) => node.server.replicatedState(),
+    digestOf: (node) => node.server.digest(),
   });
   /** A leader that has applied no more than this may not know the current registrations, or was checked. */
   let checkedIndex = 0;
@@ -20,7 +25,8 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
     checkedIndex = lastApplied;
     cluster.nodes.forEach(({ id, program }, index) => {
       const registration = program?.worker.leasedRegistration ?? null;
-      if (registration === null || registration === server.registrationOf(1 + index)) return;
+      if (registration === null || registration === server.tables.workers.get(1 + index)?.registration)
+        return;
       const message = `${leader} has released the jobs of ${id}, which still holds the lease of registration ${registration}`;
       cluster.fail({ invariant: 'worker-lease-exclusion', message, nodes: [id, leader] });
     });
@@ -28,5 +34,64 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
   const onSend: Monitor['onSend'] = (_node, _to, message) => {
     if (message.kind === 'instructions') checkedIndex = Math.max(checkedIndex, message.index - 1);
   };
-  return [coordinators, { afterTurn, onSend }];
+  return [coordinators, { afterTurn, onSend }, workersInStep(cluster), accounting(cluster)];
+}
+
+/** Every worker is available, and runs exactly the jobs that the leader has leased to it. */
+function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
+  return {
+    eventually() {
+      const tables = cluster.nodes.find(({ program }) => program?.server.group.isLeader)?.program?.server
+        .tables;
+      cluster.nodes.forEach(({ id, program }, index) => {
+        if (tables === undefined || program === null) return;
+        const fail = (message: string) =>
+          cluster.fail({ invariant: 'workers-in-step', message, nodes: [id] });
+        const leased = [...tables.leases.values()].filter(({ node }) => node === 1 + index);
+        const expected = leased
+          .map(({ token }) => token)
+          .sort()
+          .join();
+        const held = program.worker.tokens.toSorted().join();
+        if (tables.workers.get(1 + index)?.isSilent !== false) fail(`the leader gives no jobs to ${id}`);
+        else if (held !== expected) fail(`${id} holds the leases [${held}], but was given [${expected}]`);
+      });
+    },
+  };
+}
+
+/** Quotas and fair shares are decided from counters, which must match the jobs and leases that they count. */
+function accounting(cluster: ObservedCluster<SchedulerNode>): Monitor {
+  return {
+    eventually() {
+      for (const { id, program } of cluster.nodes) {
+        const message = program?.server.group.inspect().appliedIndex && miscountIn(program.server.tables);
+        if (message) cluster.fail({ invariant: 'accounting', message, nodes: [id] });
+      }
+    },
+  };
+}
+
+function miscountIn({ jobs, leases, tenants, workers }: Tables): string | undefined {
+  const text = ({ cpu, memory, slots }: Resources) => `${cpu} millicores, ${memory} MiB and ${slots} slots`;
+  const usedBy = (isOwn: (lease: Lease) => boolean) =>
+    text([...leases.values()].filter(isOwn).reduce((sum, { size }) => plus(sum, size), ZERO_SIZE));
+  const counters = [
+    ...[...workers.values()].map(({ node, used }) => [
+      `worker ${node}`,
+      text(used),
+      usedBy((lease) => lease.node === node),
+    ]),
+    ...[...tenants.values()].map(({ name, used, ready, jobs: open }) => {
+      const own = [...jobs.values()].filter(({ tenant }) => tenant === name);
+      const ownReady = own.filter(({ state }) => state === 'ready').length;
+      return [
+        `tenant ${name}`,
+        `${open} jobs, ${ready} ready, ${text(used)}`,
+        `${own.length} jobs, ${ownReady} ready, ${usedBy(({ tenant }) => tenant === name)}`,
+      ];
+    }),
+  ];
+  const wrong = counters.find(([, counted, actual]) => counted !== actual);
+  return wrong && `${wrong[0]} is counted with ${wrong[1]}, but has ${wrong[2]}`;
 }

@@ -1,11 +1,12 @@
 /** The `stream` target: a stateful stream processor on top of the log. See README.md. */
 
-import type { ObservedCluster, Target } from '../../src/index.ts';
-import { LOG_SETTINGS, logInvariants } from '../log/index.ts';
+import type { Target } from '../../src/index.ts';
+import { LOG_SETTINGS } from '../log/index.ts';
 import { BankClient } from './clients/bank.ts';
 import { CounterClient } from './clients/counter.ts';
 import { EffectsClient } from './clients/effects.ts';
 import { commands } from './commands.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { StreamNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -16,11 +17,7 @@ const stream: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => new StreamNode(env),
-  invariants: (cluster: ObservedCluster<StreamNode>) =>
-    logInvariants(cluster, {
-      brokerOf: (node) => node.broker,
-      messageOf: (sent: Message) => (sent.kind === 'log' ? sent.message : undefined),
-    }),
+  invariants,
   operator: commands,
   settings: {
     ...LOG_SETTINGS,

@@ -197,8 +197,13 @@ export class JobRunner {
     this.#worker?.worker.endTurn();
   }
 
-  get isManager(): boolean {
-    return this.#manager !== null;
+  get jobName(): string {
+    return this.#options.job.name;
+  }
+
+  /** Null unless this node is the job's manager. */
+  get manager(): Manager | null {
+    return this.#manager;
   }
 
   /** A short summary; empty unless this node is the manager. */

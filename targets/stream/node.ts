@@ -76,8 +76,13 @@ export class StreamNode implements NodeProgram<Message> {
     return this.#log.broker;
   }
 
+  /** For invariants. */
+  get runners(): readonly JobRunner[] {
+    return [...this.#runners.values()];
+  }
+
   role(): string {
-    return [...this.#runners.values()].some(({ isManager }) => isManager) ? 'manager' : 'worker';
+    return this.runners.some(({ manager }) => manager !== null) ? 'manager' : 'worker';
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {

@@ -1,6 +1,8 @@
 /** The target's settings, apart from those of the log. */
 import type { Env, Setting } from '../../src/index.ts';
 
+const EFFECTS = ['single', 'windows', 'sliding', 'sessions', 'join'] as const;
+
 export const SETTINGS = {
   checkpointMs: {
     doc: 'checkpoint interval; output becomes visible at each checkpoint',
@@ -15,11 +17,12 @@ export const SETTINGS = {
   },
   effects: {
     doc:
-      'how submissions take effect: individually (single), when their event-time window closes (windows), ' +
-      'or when both halves have arrived from two sources (join)',
+      'how submissions take effect: individually (single), when their tumbling, sliding or session window ' +
+      'closes (windows, sliding, sessions), or when both halves have arrived from two sources (join)',
     default: 'single',
     simulated: ['single', 'windows', 'join'],
-    choices: ['single', 'windows', 'join'],
+    choices: EFFECTS,
+    guided: { effects: EFFECTS },
   },
   keyGroups: {
     doc: 'number of key groups, the unit in which state moves between workers; also the maximum parallelism',
@@ -51,7 +54,7 @@ export type StreamSettings = {
   readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'pollMs' | 'upgradeAfter']: number;
 } & {
   readonly markers: 'skip' | 'refetch';
-  readonly effects: 'single' | 'windows' | 'join';
+  readonly effects: (typeof EFFECTS)[number];
 };
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): StreamSettings {

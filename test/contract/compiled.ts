@@ -13,7 +13,7 @@ import type * as resolve from '../../src/run/resolve.ts';
 import type * as runs from '../../src/run.ts';
 import type * as verification from '../../src/verify.ts';
 
-const load = createRequire(new URL('../../dist/src/', import.meta.url));
+export const load = createRequire(new URL('../../dist/src/', import.meta.url));
 
 export const { Catalog } = load('./catalog.js') as typeof catalog;
 export const { MalformedError, Reader, Writer } = load('./index.js') as typeof sdk;

@@ -119,6 +119,17 @@ export class SimCluster implements Cluster {
     this.faults.process.start(this.nodes);
   }
 
+  async settle(): Promise<void> {
+    if (this.#system.settle === undefined) return;
+    // Adding an invariant must not change the hash of a stored run.
+    this.world.trace.close();
+    let isSettled = false;
+    this.#system.settle(() => {
+      isSettled = true;
+    });
+    if (!isSettled) await this.time.runUntil(() => isSettled);
+  }
+
   close(): void {
     this.#system.close?.();
   }

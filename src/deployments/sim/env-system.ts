@@ -51,6 +51,11 @@ export class EnvSystem implements SimSystem {
     return this.#invariants?.result;
   }
 
+  settle(done: () => void): void {
+    if (this.#invariants === undefined) done();
+    else this.#invariants.settle(done);
+  }
+
   ready(): void {}
 
   boot(node: NodeId): void {

@@ -23,6 +23,8 @@ export interface SimSystem {
   /** The replication role of a node that is running. */
   roleOf(node: NodeId): string;
   client(process: number, node: NodeId): Client;
+  /** Calls back when the system has come to rest, or has had its time to. */
+  settle?(done: () => void): void;
   lastWords?(): readonly string[];
   close?(): void;
 }

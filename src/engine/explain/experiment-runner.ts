@@ -77,6 +77,7 @@ function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): St
     [probes.suspended(() => invariants(cluster))].flat().map((monitor) => ({
       afterTurn: (node) => probes.suspended(() => monitor.afterTurn?.(node)),
       onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
+      eventually: () => probes.suspended(() => monitor.eventually?.()),
     }));
 }
 

@@ -3,9 +3,11 @@
  * kinds of outage at once the system is mostly down, and a system that does nothing shows no anomaly. Faults
  * that only distort time leave it running and widen its races, so they are added independently.
  */
+
 import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { Random } from '../../core/random.ts';
+import { rivalOf } from '../../run/resolve-faults.ts';
 
 const OUTAGE_COUNTS = [1, 1, 1, 1, 2, 2, 2, 3, 5];
 /** Partitions and crashes expose the most bugs. Other outages have the weight 1. */
@@ -32,6 +34,8 @@ export function mixNemeses(possible: readonly Nemesis[], random: Random): readon
     .flatMap((nemesis) => Array<Nemesis>(lookUp(OUTAGE_WEIGHTS, nemesis) ?? 1).fill(nemesis));
   const outages = [...new Set(random.shuffle(tickets))].slice(0, random.pick(OUTAGE_COUNTS));
   const distortions = possible.filter((nemesis) => random.chance(lookUp(DISTORTION_RATIOS, nemesis) ?? 0));
-  const chosen = [...outages, ...distortions];
+  const chosen: Nemesis[] = [];
+  for (const nemesis of [...outages, ...distortions])
+    if (!chosen.some((each) => rivalOf(each, [nemesis]) ?? rivalOf(nemesis, [each]))) chosen.push(nemesis);
   return chosen.length > 0 ? chosen : [random.pick(possible)];
 }

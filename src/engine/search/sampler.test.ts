@@ -1,16 +1,51 @@
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../catalog.ts';
+import { reproduceCommand } from '../../reproduce.ts';
 import { sampleScenario } from './sampler.ts';
 
 const catalog = new Catalog();
 
-async function faultFreeSeeds(input) {
-  const seeds = Array.from({ length: 20 }, (_, seed) => sampleScenario(input, seed, catalog));
-  return (await Promise.all(seeds)).filter(({ nemeses }) => nemeses.length === 0).map(({ seed }) => seed);
+function sample(input, count = 20) {
+  return Promise.all(Array.from({ length: count }, (_, seed) => sampleScenario(input, seed, catalog)));
 }
 
-it('includes seeds without faults only for a checker that needs them, and only if faults are sampled', async () => {
-  expect(await faultFreeSeeds({ target: 'log', workload: 'queue' })).toEqual([2, 12]);
-  expect(await faultFreeSeeds({ target: 'log', workload: 'set' })).toEqual([]);
-  expect(await faultFreeSeeds({ target: 'log', workload: 'queue', nemeses: ['kill'] })).toEqual([]);
+async function faultFree(input) {
+  return (await sample(input)).filter(({ nemeses }) => nemeses.length === 0);
+}
+
+it('checks that operations are answered in every tenth seed, which has no faults', async () => {
+  const scenarios = await faultFree({ target: 'log', workload: 'set' });
+  expect(scenarios.map(({ seed }) => seed)).toEqual([2, 12]);
+  expect(reproduceCommand(scenarios[0])).toContain(' --also-check answered ');
+  const withOwnChecker = await faultFree({ target: 'log', workload: 'queue' });
+  expect(withOwnChecker.map(({ extraCheckers }) => extraCheckers)).toEqual([undefined, undefined]);
+});
+
+it("has no seeds without faults if the faults are given, or for a user's workload", async () => {
+  expect(await faultFree({ target: 'log', workload: 'queue', nemeses: ['kill'] })).toEqual([]);
+  const workload = fileURLToPath(new URL('../../../workloads/register.ts', import.meta.url));
+  expect(await faultFree({ target: 'raft', workload })).toEqual([]);
+});
+
+it('samples a nemesis that `all` leaves out, but never together with its rival', async () => {
+  const mixes = (await sample({ target: 'raft' }, 150)).map(({ nemeses }) =>
+    nemeses.filter((name) => name === 'lost-disk' || name === 'membership').join(),
+  );
+  expect(new Set(mixes)).toEqual(new Set(['', 'lost-disk', 'membership']));
+});
+
+it('tries the guided values of a setting only in their workloads, and only unless it is given', async () => {
+  const valuesOf = async (input) =>
+    new Set((await sample({ target: 'crdt', ...input })).map(({ settings }) => settings.delivery.value));
+  expect(await valuesOf({ workload: 'crdt' })).toEqual(new Set(['causal', 'arrival']));
+  expect(await valuesOf({ workload: 'causal' })).toEqual(new Set(['causal']));
+  expect(await valuesOf({ workload: 'crdt', settings: { delivery: 'causal' } })).toEqual(new Set(['causal']));
+});
+
+it('puts guided values into the reproduce command', async () => {
+  for (const scenario of await sample({ target: 'crdt', workload: 'crdt' }))
+    expect(reproduceCommand(scenario).includes('delivery=arrival')).toBe(
+      scenario.settings.delivery.value === 'arrival',
+    );
 });

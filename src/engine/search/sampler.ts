@@ -2,15 +2,19 @@
  * Samples the fresh scenarios of a guided soak. It refines the swarm of `../seeds/swarm.ts` to find more per
  * CPU second: heavy runs are short, the recovery period has little load, and faults are aimed by triggers.
  */
+
 import type { Catalog } from '../../catalog.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { ANY_TRIGGER } from '../../core/trigger.ts';
 import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
+import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
+import { guidedSettings } from './guided-settings.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 
 interface Load {
@@ -35,7 +39,7 @@ const SERVER_RATE_MAX = 400;
 const TRIGGERED_RATIO = 0.5;
 /** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
 const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
-/** If a checker needs runs without faults, the third seed of its workload is one, and then every tenth. */
+/** The third seed of a workload has no faults, and then every tenth. */
 const FAULT_FREE = { first: 2, every: 10 };
 
 /** Explicit inputs are kept; the rest is sampled from the seed. */
@@ -55,22 +59,50 @@ export async function sampleScenario(
   const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
   const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
   const pace = areFaultsOpen && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
+  const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
+  const settings = guidedSettings(target.settings ?? {}, draw);
+  const rivals = await rivalsIn(target, catalog);
   const scenario = await swarm(
-    { ...load, ...pace, ...input, ...(workload && { workload }) },
+    { ...load, ...pace, ...input, settings, ...(workload && { workload }) },
     seed,
     catalog,
-    mixNemeses,
+    (possible, choices) => mixNemeses(withRivals(possible, rivals), choices),
   );
   const turn = input.workload === ALL ? Math.floor(seed / served.length) : seed;
-  if (areFaultsOpen && input.nemeses === undefined && (await isFaultFreeTurn(scenario, turn, catalog)))
-    return { ...scenario, nemeses: [], nemesisTargets: [] };
+  if (areFaultsOpen && input.nemeses === undefined && turn % FAULT_FREE.every === FAULT_FREE.first) {
+    const faultFree = await withoutFaults(scenario, target, catalog);
+    if (faultFree !== undefined) return faultFree;
+  }
   if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
 
-async function isFaultFreeTurn(scenario: Scenario, turn: number, catalog: Catalog): Promise<boolean> {
-  if (turn % FAULT_FREE.every !== FAULT_FREE.first) return false;
-  return (await checkersOf(scenario, catalog)).some(({ needsFaultFreeRuns }) => needsFaultFreeRuns);
+/**
+ * Faults excuse every timeout, so only a run without them shows that requests get lost. Undefined if no
+ * checker applies: operations of a user's workload may time out by design, and Maelstrom's need no answer.
+ */
+async function withoutFaults(
+  scenario: Scenario,
+  target: AnyTarget,
+  catalog: Catalog,
+): Promise<Scenario | undefined> {
+  const faultFree = { ...scenario, nemeses: [], nemesisTargets: [] };
+  if ((await checkersOf(scenario, catalog)).some((each) => each.needsFaultFreeRuns)) return faultFree;
+  const isBundled = !scenario.isWorkloadInTarget && catalog.names('workload').includes(scenario.workload);
+  if (!isBundled || isMaelstromTarget(target)) return undefined;
+  return { ...faultFree, extraCheckers: [...(scenario.extraCheckers ?? []), 'answered'] };
+}
+
+/** The nemeses that `all` leaves out, because they cannot be combined with another. */
+async function rivalsIn(target: AnyTarget, catalog: Catalog): Promise<readonly Nemesis[]> {
+  const { plugin: deployment } = await catalog.find('deployment', 'sim');
+  const supported = await supportedNemeses({ target, deployment, catalog });
+  return supported.filter((each) => rivalOf(each, supported) !== undefined);
+}
+
+/** A rival is worth sampling wherever the nemesis that displaced it is. */
+function withRivals(possible: readonly Nemesis[], rivals: readonly Nemesis[]): readonly Nemesis[] {
+  return [...possible, ...rivals.filter((each) => rivalOf(each, possible) !== undefined)];
 }
 
 /** A short run still gets a few faults. */

@@ -13,6 +13,10 @@ import type { Anomaly, CheckResult } from '../../core/verdict.ts';
 import type { Machine } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 
+/** How long an idle system has to satisfy `eventually`, and how often it is asked. */
+const SETTLE_S = 60;
+const POLL_NS = 100e6;
+
 class NodeView implements ObservedNode<unknown> {
   readonly id: NodeId;
   readonly #machine: Machine;
@@ -40,6 +44,8 @@ export class InvariantChecker implements WorldObserver {
   /** Set once a monitor has thrown. */
   #error: string | null = null;
   #turns = 0;
+  /** Set while `eventually` is called, whose violations are provisional. */
+  #provisional: InvariantViolation[] | null = null;
 
   constructor(world: SimWorld, invariants: StateInvariants<unknown>) {
     this.#world = world;
@@ -51,7 +57,7 @@ export class InvariantChecker implements WorldObserver {
         get timeMs() {
           return world.nowNs / 1e6;
         },
-        fail: (violation) => this.#record(violation),
+        fail: (violation) => this.#fail(violation),
       });
       this.#monitors = validated([created].flat());
     } catch (error) {
@@ -81,9 +87,46 @@ export class InvariantChecker implements WorldObserver {
     }
   }
 
-  #record(violation: InvariantViolation): void {
+  /** Polls the monitors' `eventually` in virtual time, until each has held once or the time is up. */
+  settle(done: () => void): void {
+    const untilNs = this.#world.nowNs + SETTLE_S * 1e9;
+    const poll = (monitors: readonly InvariantMonitor<unknown>[]): void => {
+      const reports = monitors.map((monitor) => this.#ask(monitor));
+      const unsettled = monitors.filter((_, i) => reports[i]!.length > 0);
+      if (unsettled.length > 0 && this.#world.nowNs < untilNs) {
+        this.#world.wakeAt(this.#world.nowNs + POLL_NS, () => poll(unsettled));
+        return;
+      }
+      for (const each of reports.flat())
+        this.#record({ ...each, message: `after ${SETTLE_S} s without faults and clients, ${each.message}` });
+      done();
+    };
+    poll(this.#monitors);
+  }
+
+  #ask(monitor: InvariantMonitor<unknown>): readonly InvariantViolation[] {
+    if (this.#error !== null) return [];
+    const reported: InvariantViolation[] = [];
+    this.#provisional = reported;
+    try {
+      monitor.eventually?.();
+      return reported;
+    } catch (error) {
+      this.#stop(error);
+      return [];
+    } finally {
+      this.#provisional = null;
+    }
+  }
+
+  #fail(violation: InvariantViolation): void {
     if (typeof violation?.invariant !== 'string' || typeof violation.message !== 'string')
       throw new TypeError('fail() takes an object like { invariant, message, nodes }');
+    if (this.#provisional === null) this.#record(violation);
+    else this.#provisional.push(violation);
+  }
+
+  #record(violation: InvariantViolation): void {
     if (this.#violations.has(violation.invariant)) return;
     const { nowNs, actor, eventCount } = this.#world;
     const { invariant, message, nodes = actor === null ? [] : [actor] } = violation;
@@ -116,6 +159,7 @@ export class InvariantChecker implements WorldObserver {
 
 /** A monitor with a misspelled method would check nothing. */
 function validated(monitors: readonly InvariantMonitor<unknown>[]): readonly InvariantMonitor<unknown>[] {
-  if (monitors.every((each) => typeof (each?.afterTurn ?? each?.onSend) === 'function')) return monitors;
-  throw new TypeError('"invariants" must return objects with a method afterTurn or onSend');
+  if (monitors.every((each) => typeof (each?.afterTurn ?? each?.onSend ?? each?.eventually) === 'function'))
+    return monitors;
+  throw new TypeError('"invariants" must return objects with a method afterTurn, onSend or eventually');
 }

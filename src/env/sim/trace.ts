@@ -27,6 +27,7 @@ export class Trace implements TraceView {
   #high = 0x243f6a88;
   #low = 0x85a308d3 | 0;
   #record: Float64Array | null;
+  #isClosed = false;
 
   constructor(recording: boolean) {
     this.#record = recording ? new Float64Array(COLUMNS * 1024) : null;
@@ -34,6 +35,7 @@ export class Trace implements TraceView {
 
   /** Adds an entry. `digest` is a 32-bit hash of its content. */
   add(timeNs: number, kind: number, process: number, digest: number): void {
+    if (this.#isClosed) return;
     const timeLow = timeNs | 0;
     const word = Math.imul((timeNs / 0x1_0000_0000) | 0, 0x9e3779b1) + kind * 0x1000193 + process;
     let high = Math.imul(this.#high ^ timeLow, 0x85ebca6b);
@@ -44,6 +46,11 @@ export class Trace implements TraceView {
     this.#low = low ^ (low >>> 14);
     if (this.#record !== null) this.#keep(timeNs, kind, process, digest);
     this.length++;
+  }
+
+  /** Ignores all further entries. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   #keep(timeNs: number, kind: number, process: number, digest: number): void {

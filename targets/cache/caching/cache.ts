@@ -1,4 +1,5 @@
 /** A cache node: its components, the fast path for hits, and gossip about membership. */
+
 import {
   type DiskError,
   type Env,
@@ -7,12 +8,14 @@ import {
   type NodeProgram,
   Reader,
 } from '../../../src/index.ts';
+import type { Backlog } from '../../shared/drained.ts';
 import { HotKeys } from '../hot/hot-keys.ts';
 import type { Message, ToCache } from '../messages.ts';
 import { F, KEY_BYTES_MAX, readChange, STATUS, VALUE_BYTES_MAX } from '../requests.ts';
 import { Members } from '../ring/members.ts';
 import { digestOf } from '../ring/ring.ts';
 import { rolesOf, settingsOf, TICK_MS } from '../settings.ts';
+import type { MemoryTier } from '../tiers/memory.ts';
 import { NONE } from '../tiers/slot-lists.ts';
 import { Entries } from './entries.ts';
 import { Loads, type Waiter } from './loads.ts';
@@ -260,6 +263,23 @@ export class Cache implements NodeProgram<Message> {
     const slot = entries.find(key);
     const isHit = slot !== NONE && entries.isUsable(slot, 0, this.#env.monotonic());
     return isHit ? entries.memory.versionOf(slot) : null;
+  }
+
+  /** For invariants. */
+  get memory(): MemoryTier {
+    return this.#entries.memory;
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    return {
+      'pending loads': this.#loads.pendingCount,
+      'pending writes': this.#writeThrough.pendingCount,
+      'owned keys': this.#writeBehind.ownedCount,
+      'unflushed keys': this.#writeBehind.unflushedCount,
+      'hot keys': this.#hot.size,
+      'suspected caches': this.#others.length + 1 - this.#alive.length,
+    };
   }
 
   role(): string {

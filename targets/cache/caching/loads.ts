@@ -60,6 +60,10 @@ export class Loads {
   }
 
   /** The number of load requests sent, including retransmissions. */
+  get pendingCount(): number {
+    return this.#flights.size + this.#byId.size;
+  }
+
   get sentCount(): number {
     return this.#sentCount;
   }

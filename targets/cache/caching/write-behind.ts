@@ -85,6 +85,11 @@ export class WriteBehind {
   }
 
   /** The number of keys with updates that their store has not acknowledged. */
+  /** The keys that this cache owns or is acquiring. */
+  get ownedCount(): number {
+    return this.#own.size + this.#acquiring.size;
+  }
+
   get unflushedCount(): number {
     return this.#unflushed.size;
   }

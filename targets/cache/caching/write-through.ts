@@ -41,6 +41,10 @@ export class WriteThrough {
     this.#replies = replies;
   }
 
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
   write(client: NodeId, { id, f, key, value, expected }: Request): void {
     const store = this.#stores.storeOf(key);
     if (!this.#stores.isLeased(store)) {

@@ -6,6 +6,7 @@ import {
   type ClientProgram,
   type Completion,
   type Env,
+  hashString,
   type Invocation,
   type NodeId,
   Reader,
@@ -15,24 +16,32 @@ import {
 } from '../../../src/index.ts';
 import { CacheClient, changeOf, getOf, type Outcome, type Write } from '../client.ts';
 import type { Message } from '../messages.ts';
-import { F, STATUS } from '../requests.ts';
+import { F, KEY_BYTES_MAX, STATUS } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
 
 export class RegisterClient implements ClientProgram<Message> {
   readonly #client: CacheClient;
-
   readonly #isBehind: boolean;
+  readonly #paddingBytes: number;
 
   constructor(env: Env<Message>) {
     this.#client = new CacheClient(env);
     this.#isBehind = settingsOf(env).writes === 'behind';
+    this.#paddingBytes = settingsOf(env).paddingBytes;
   }
 
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
-    const name = `register-${key}`;
-    const onOutcome = (outcome: Outcome) => done(completionOf(outcome, f === 'read'));
+    // The padding of a key comes first, so that keys differ only in their last block.
+    const padding = this.#paddingBytes === 0 ? 0 : (hashString(String(key)) >>> 0) % this.#paddingBytes;
+    const name = `${'.'.repeat(Math.min(padding >> 3, KEY_BYTES_MAX / 2))}register-${key}`;
+    const encode = (plain: unknown) => toBytes(padding === 0 ? plain : padded(plain, padding));
+    const onOutcome = (outcome: Outcome) => {
+      const completion = completionOf(outcome, f === 'read');
+      const isPadded = padding > 0 && completion.type === 'ok' && Array.isArray(completion.value);
+      done(isPadded ? { type: 'ok', value: unpadded(completion.value as unknown[], padding) } : completion);
+    };
     if (f === 'read') this.#client.send(getOf(name, value === null ? 0 : (value as number)), onOutcome);
-    else this.#client.send(changeOf(name, writeOf(f, value), this.#isBehind), onOutcome);
+    else this.#client.send(changeOf(name, writeOf(f, value, encode), this.#isBehind), onOutcome);
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -45,10 +54,20 @@ export class RegisterClient implements ClientProgram<Message> {
 }
 
 /** Writing null removes the key. */
-function writeOf(f: string, value: unknown): Write {
-  if (f === 'write') return value === null ? { f: F.remove } : { f: F.put, value: toBytes(value) };
+function writeOf(f: string, value: unknown, encode: (value: unknown) => Uint8Array): Write {
+  if (f === 'write') return value === null ? { f: F.remove } : { f: F.put, value: encode(value) };
   const [expected, next] = value as [unknown, unknown];
-  return { f: F.compareAndSet, value: toBytes(next), expected: toBytes(expected) };
+  return { f: F.compareAndSet, value: encode(next), expected: encode(expected) };
+}
+
+/** The padding repeats the value, so that blocks of different values cannot be mixed up unnoticed. */
+function padded(value: unknown, bytes: number): readonly [value: unknown, padding: string] {
+  return [value, ''.padEnd(bytes, `${value} `)];
+}
+
+/** A value with the wrong padding is returned whole: no client has written it. */
+function unpadded(stored: readonly unknown[], bytes: number): unknown {
+  return stored[1] === padded(stored[0], bytes)[1] ? stored[0] : stored;
 }
 
 /** Maps an outcome to a completion. Timeouts are indeterminate. */

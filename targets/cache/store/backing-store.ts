@@ -2,10 +2,12 @@
  * A backing store node: its components, and the reads and writes that it serves. A restarted store knows the
  * owners of keys but not the cached entries, so it stays silent until all its earlier leases have expired.
  */
+
 import type { DiskError, Env, NodeId, NodeProgram } from '../../../src/index.ts';
+import type { Backlog } from '../../shared/drained.ts';
 import type { Change, Message, ToCache, ToStore } from '../messages.ts';
 import { isSameValue } from '../same-value.ts';
-import { type CacheSettings, settingsOf, TICK_MS } from '../settings.ts';
+import { type CacheSettings, rolesOf, settingsOf, TICK_MS } from '../settings.ts';
 import { CacheLinks } from './cache-links.ts';
 import { Directory } from './directory.ts';
 import { Locks } from './locks.ts';
@@ -181,6 +183,15 @@ export class BackingStore implements NodeProgram<Message> {
   /** For invariants: the id of the cache's current session, if any. */
   sessionOf(cache: number): number | undefined {
     return this.#sessions.current(cache)?.number;
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    return {
+      'locked keys': this.#locks.size,
+      'waiting requests': this.#locks.waitingCount,
+      'caches without a session': rolesOf(this.#env).caches.length - this.#sessions.size,
+    };
   }
 
   role(): string {

@@ -42,6 +42,10 @@ export class Locks {
     return this.#locks.size;
   }
 
+  get waitingCount(): number {
+    return this.#waiting.size;
+  }
+
   /** Runs the callback once the key is unlocked and no cache owns it. */
   whenUnlocked(key: string, then: () => void): void {
     const lock = this.#locks.get(key);

@@ -12,6 +12,10 @@ export class Lfu implements Policy {
   readonly #lists = Array.from({ length: HITS_MAX + 1 }, () => new SlotList(this.#links));
   #hits = new Uint8Array(0);
 
+  get size(): number {
+    return this.#lists.reduce((sum, { size }) => sum + size, 0);
+  }
+
   grow(slots: number): void {
     this.#links.grow(slots);
     this.#hits = copied(this.#hits, new Uint8Array(slots));

@@ -6,6 +6,10 @@ export class Lru implements Policy {
   readonly #links = new Links();
   readonly #list = new SlotList(this.#links);
 
+  get size(): number {
+    return this.#list.size;
+  }
+
   grow(slots: number): void {
     this.#links.grow(slots);
   }

@@ -65,6 +65,25 @@ export class MemoryTier {
     return this.#size * SLOT_BYTES + this.#blocks.count * BLOCK_BYTES;
   }
 
+  /** For invariants: how the counters, the hash table and the policy disagree, if they do. */
+  inconsistency(): string | null {
+    let [entries, blocks] = [0, 0];
+    for (const first of this.#table)
+      for (let at = first; at > 0 && entries <= this.#size; at = this.#ints[(at - 1) * INTS + INT.chain]!) {
+        const slot = this.#ints.subarray((at - 1) * INTS);
+        entries++;
+        blocks += Math.max(
+          1,
+          Math.ceil((slot[INT.keyBytes]! + Math.max(0, slot[INT.valueBytes]!)) / BLOCK_BYTES),
+        );
+      }
+    if (entries !== this.#size || this.#policy.size !== this.#size)
+      return `of ${this.#size} entries, the hash table has ${entries} and the policy ${this.#policy.size}`;
+    if (blocks !== this.#blocks.count)
+      return `${this.#blocks.count} blocks are in use, but entries have ${blocks}`;
+    return this.bytes > this.#budgetBytes ? `${this.bytes} bytes exceed the budget` : null;
+  }
+
   /** The slot of a key, or `NONE`. */
   find(key: Range): number {
     const hash = hashBytes(key);

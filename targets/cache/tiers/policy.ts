@@ -1,6 +1,8 @@
 /** The interface of an eviction policy. */
 
 export interface Policy {
+  /** The number of entries that it tracks. */
+  readonly size: number;
   /** The number of slots has grown. */
   grow(slots: number): void;
   /** An entry was inserted. `hash` is its key's hash. */

@@ -28,6 +28,10 @@ export class TinyLfu implements Policy {
   #counts = new CountMin(1);
   #samples = 0;
 
+  get size(): number {
+    return this.#window.size + this.#probation.size + this.#protected.size;
+  }
+
   grow(slots: number): void {
     this.#links.grow(slots);
     this.#in = copied(this.#in, new Uint8Array(slots));
@@ -82,8 +86,7 @@ export class TinyLfu implements Policy {
   }
 
   #windowMax(): number {
-    const size = this.#window.size + this.#probation.size + this.#protected.size;
-    return Math.max(1, Math.floor(WINDOW_RATIO * size));
+    return Math.max(1, Math.floor(WINDOW_RATIO * this.size));
   }
 
   #put(slot: number, list: number): void {

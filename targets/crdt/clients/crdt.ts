@@ -1,14 +1,20 @@
 /** Client for the `crdt` workload. Uses the node in its region, without a session. */
+
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
 import { crdtTypeOf } from '../../../workloads/crdt.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
+import type { Command } from '../requests.ts';
+import { settingsOf } from '../settings.ts';
+import type { MapField } from '../types/map.ts';
 
 export class CrdtClient implements ClientProgram<Message> {
   readonly #caller: Caller;
+  readonly #isVaried: boolean;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#caller = new Caller(env, node);
+    this.#isVaried = settingsOf(env).requests === 'varied';
   }
 
   invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
@@ -16,12 +22,15 @@ export class CrdtClient implements ClientProgram<Message> {
     const text = value === null ? '' : String(value);
     const isElement = f === 'add' || f === 'remove';
     const [at, written] = isElement ? [text, ''] : ['', text];
-    const command = { f, type, ...addressOf(String(key)), at, value: written };
-    this.#caller.call([command], done, ({ values, seen }, replica) =>
-      f === 'read'
-        ? { type: 'ok', value: { value: numbersIn(values[0]), replica, seen } }
-        : { type: 'ok', value: { replica } },
-    );
+    const isMap = this.#isVaried && type === 'or-set';
+    const command = isMap
+      ? onFields(f, String(key), text)
+      : { f, type, ...addressOf(String(key)), at, value: written };
+    this.#caller.call([command], done, ({ values: [result], seen }, replica) => {
+      if (f !== 'read') return { type: 'ok', value: { replica } };
+      const read = isMap ? (result as readonly MapField[]).map(({ path }) => path[0]) : result;
+      return { type: 'ok', value: { value: numbersIn(read), replica, seen } };
+    });
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -31,6 +40,21 @@ export class CrdtClient implements ClientProgram<Message> {
   close(): void {
     this.#caller.close();
   }
+}
+
+/** How an element is added to a map, by its remainder. */
+const FIELD_UPDATES = [
+  { type: 'g-counter', f: 'increment' },
+  { type: 'pn-counter', f: 'decrement' },
+  { type: 'mv-register', f: 'write' },
+] as const;
+
+/** The fields of a map form an OR-set: clearing one removes only the updates that it has observed. */
+function onFields(f: string, key: string, element: string): Command {
+  if (f === 'read') return { f, type: 'map', key, path: [], at: '', value: '' };
+  const update =
+    f === 'add' ? FIELD_UPDATES[Number(element) % FIELD_UPDATES.length]! : { type: 'map', f: 'clear' };
+  return { ...update, key, path: [element], at: '', value: '1' };
 }
 
 /** Elements and values are strings in the store and numbers in the workload. */

@@ -57,6 +57,10 @@ export class Broadcast implements BatchListener {
     }));
   }
 
+  get bufferedCount(): number {
+    return this.#streams.reduce((sum, { buffered }) => sum + buffered.size, 0);
+  }
+
   get backlogBytes(): number {
     return this.#streams.reduce((sum, { backlog }) => sum + backlog.bytes, 0);
   }

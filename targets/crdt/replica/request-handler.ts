@@ -48,6 +48,10 @@ export class RequestHandler {
     this.#replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
   }
 
+  get waitingCount(): number {
+    return this.#waiting.length;
+  }
+
   onRequests(client: NodeId, requests: readonly Request[]): void {
     for (const request of requests) {
       if (!this.#membership.isServing) this.#reject(client, { id: request.id, status: 'behind', values: [] });

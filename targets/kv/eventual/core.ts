@@ -65,7 +65,7 @@ export class ReplicaCore implements StorageOwner {
     this.settings = settingsOf(env);
     this.storage = new ReplicaStorage(env, this);
     this.store = this.storage.store;
-    this.readAhead = new ReadAhead(this.store);
+    this.readAhead = new ReadAhead(this.store, this.settings.prefetchKeys);
     this.journal = this.storage.journal;
     this.#events = events;
     this.#lastId = env.random.int(ID_RANGE);

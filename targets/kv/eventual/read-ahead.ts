@@ -8,8 +8,6 @@ import type { Store } from './store.ts';
 
 /** Few enough that their cells stay in the processor's cache until they are used. */
 const KEYS_MAX = 64;
-/** A smaller store stays in the processor's cache anyway. */
-const STORE_KEYS_MIN = 32_768;
 
 export class ReadAhead {
   readonly #store: Store;
@@ -18,7 +16,8 @@ export class ReadAhead {
   readonly #reader = new Reader(new Uint8Array(0));
   readonly #key = new Writer(64);
 
-  constructor(store: Store, storeKeysMin = STORE_KEYS_MIN) {
+  /** A store with fewer than `storeKeysMin` keys stays in the processor's cache anyway. */
+  constructor(store: Store, storeKeysMin: number) {
     this.#store = store;
     this.#storeKeysMin = storeKeysMin;
   }

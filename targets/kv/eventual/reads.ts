@@ -35,6 +35,10 @@ export class Reads {
     this.#onQuorumRead = onQuorumRead;
   }
 
+  get pendingCount(): number {
+    return this.#pending.size;
+  }
+
   onRead(requester: Requester, request: Request): void {
     const { key, replicas } = request;
     if (replicas === 1) {

@@ -5,6 +5,7 @@
  */
 
 import { assert, type Env, type NodeId, type Reader } from '../../../src/index.ts';
+import type { Backlog } from '../../shared/drained.ts';
 import type { JournalPositions } from '../../shared/durable-progress.ts';
 import type { Message } from '../messages.ts';
 import type { Request } from '../requests.ts';
@@ -20,6 +21,7 @@ import { Reads } from './reads.ts';
 import type { Ring, RingState } from './ring.ts';
 import type { RingStep } from './ring-machine.ts';
 import { Sessions } from './sessions.ts';
+import type { Store } from './store.ts';
 import { Streams } from './streams.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 import { Writes } from './writes.ts';
@@ -242,6 +244,22 @@ export class Replica {
   /** For invariants: the journal and the streams that it records. Null while the replica is not running. */
   get received(): { readonly journal: JournalPositions; readonly streams: readonly InboundStream[] } | null {
     return this.core.isRunning ? { journal: this.core.journal, streams: this.#streams.inbound } : null;
+  }
+
+  /** For invariants. Null while the replica is not running. */
+  get data(): { readonly ring: Ring; readonly store: Store } | null {
+    return this.core.isRunning ? this.core : null;
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    if (!this.core.isRunning) return {};
+    return {
+      tombstones: this.core.store.tombstones.size,
+      'unacknowledged bytes': this.#streams.outbound.reduce((sum, { unackedBytes }) => sum + unackedBytes, 0),
+      'pending reads': this.#reads.pendingCount + this.#sessions.waitingCount,
+      'pending writes': this.#writes.waitingCount,
+    };
   }
 
   get ringState(): RingState {

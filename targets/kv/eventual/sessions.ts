@@ -40,6 +40,10 @@ export class Sessions {
     this.#serve = serve;
   }
 
+  get waitingCount(): number {
+    return this.#waiting.length;
+  }
+
   onRead(requester: Requester, request: Request): void {
     const { session: token } = request;
     if (token === null || this.#hasAllOf(token)) this.#serve(requester, request);

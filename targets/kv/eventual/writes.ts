@@ -30,6 +30,11 @@ export class Writes {
     this.#streams = streams;
   }
 
+  /** The number of queues in which a write waits for its quorum. */
+  get waitingCount(): number {
+    return [...this.#queues.values()].filter(({ isEmpty }) => !isEmpty).length;
+  }
+
   onTick(): void {
     if (++this.#ticks % DEDUP_TICKS === 0) this.#recent.rotate();
   }

@@ -3,8 +3,10 @@
  * coordinator, in one message per turn. If the coordinator does not respond, a request is rejected or, with
  * `mayShare`, decided by the local fallback.
  */
+
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
+import type { Backlog } from '../../shared/drained.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
@@ -205,6 +207,11 @@ export class Gate {
 
   spendingSession(): number | null {
     return this.tokens.spendingSession(this.#env.monotonic());
+  }
+
+  /** For invariants. */
+  backlog(): Backlog {
+    return { 'pending requests': this.#pending.size, 'hot keys': this.tokens.status.hotKeys };
   }
 
   get status(): { readonly hotKeys: number; readonly isAlone: boolean } {

@@ -41,6 +41,10 @@ export class Fetches {
     this.#replicas = replicas;
   }
 
+  get pendingCount(): number {
+    return this.#pending.length;
+  }
+
   fetch(fetch: Fetch, respond: (reply: Reply) => void): void {
     const replicas = fetch.positions.map(({ partition }) => this.#replicas.get(partition));
     if (!replicas.every((replica) => replica?.leader != null)) {

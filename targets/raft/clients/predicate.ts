@@ -11,6 +11,12 @@ function operationOf([f, table, row]: Micro): Operation {
   return f === 'i' ? { f: 'put', key, value: row } : { f: 'delete', key };
 }
 
+function asRange(operation: Operation): Operation {
+  return operation.f === 'delete'
+    ? { f: 'delete-range', from: operation.key, to: `${operation.key}\0` }
+    : operation;
+}
+
 /** A deleted row must exist, unless the same transaction inserts it. */
 function conditions(operations: readonly Operation[]): Comparison[] {
   const inserted = new Set<string>();
@@ -21,14 +27,16 @@ function conditions(operations: readonly Operation[]): Comparison[] {
   });
 }
 
-export const predicateClient = storeClient(({ f, value }) => {
+export const predicateClient = storeClient(({ f, value }, isVaried) => {
   if (f !== 'txn') return null;
   const micros = value as readonly Micro[];
   const operations = micros.map(operationOf);
   const rows = ({ results }: StoreResponse, i: number) => allItems(results[i]!).map((item) => item.value);
-  return commandStep({ if: conditions(operations), do: operations }, (response) =>
-    response.succeeded
-      ? ok(micros.map((micro, i) => (micro[0] === 'rp' ? ['rp', micro[1], rows(response, i)] : micro)))
-      : PRECONDITION_FAILED,
+  return commandStep(
+    { if: conditions(operations), do: isVaried ? operations.map(asRange) : operations },
+    (response) =>
+      response.succeeded
+        ? ok(micros.map((micro, i) => (micro[0] === 'rp' ? ['rp', micro[1], rows(response, i)] : micro)))
+        : PRECONDITION_FAILED,
   );
 });

@@ -2,6 +2,7 @@
  * The base of the workload clients. An operation maps to a store request, and each response maps to a
  * completion or a further request. Each workload's file supplies that mapping.
  */
+
 import {
   assert,
   type ClientFactory,
@@ -11,11 +12,13 @@ import {
   type Invocation,
   type NodeId,
 } from '../../../src/index.ts';
+import { Batcher } from '../batcher.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
 import type { Item, ReadOperation, Result, StoreResponse, Transaction } from '../store/protocol.ts';
 import { reads, transaction } from '../store/requests.ts';
 import { readResponse } from '../store/responses.ts';
+import { LeaderMover } from './leader-mover.ts';
 
 /** A request and its continuation. */
 export interface Step {
@@ -24,8 +27,8 @@ export interface Step {
   next(response: StoreResponse): Completion | Step;
 }
 
-/** Returns the first step of an operation, or null if the operation is not supported. */
-export type FirstStep = (op: Invocation) => Step | null;
+/** Returns the first step of an operation, or null if it is not supported. See the setting `requests`. */
+export type FirstStep = (op: Invocation, isVaried?: boolean) => Step | null;
 
 /** A step that executes a transaction. */
 export function commandStep(
@@ -47,15 +50,20 @@ export function queryStep(
  * A step that reads all keys under `directory/`. The store limits the size of a response, so a large range is
  * read in pages, all at one revision. The scan restarts if that revision is compacted meanwhile.
  */
-export function scanStep(directory: string, next: (items: readonly Item[]) => Completion | Step): Step {
+export function scanStep(
+  directory: string,
+  next: (items: readonly Item[], revision: number) => Completion | Step,
+  limit = 0,
+): Step {
   // '0' is the character after '/'.
   const [start, to] = [`${directory}/`, `${directory}0`];
   const page = (from: string, revision: number, before: readonly Item[]): Step =>
-    queryStep([{ f: 'range', from, to, revision }], (response) => {
+    queryStep([{ f: 'range', from, to, revision, limit }], (response) => {
       if (response.status === 'compacted') return page(start, 0, []);
       const { items, more } = response.results[0]!;
       const all = before.concat(items);
-      return more ? page(`${all.at(-1)!.key}\0`, revision || response.revision, all) : next(all);
+      const readAt = revision || response.revision;
+      return more ? page(`${all.at(-1)!.key}\0`, readAt, all) : next(all, readAt);
     });
   return page(start, 0, []);
 }
@@ -78,16 +86,21 @@ export function storeClient(first: FirstStep): ClientFactory<Message> {
 }
 
 class StoreClient implements ClientProgram<Message> {
-  readonly #caller: Caller;
+  readonly #caller: Caller | Batcher;
+  readonly #isVaried: boolean;
+  readonly #leaderMover: LeaderMover | null;
   readonly #first: FirstStep;
 
   constructor(env: Env<Message>, node: NodeId, first: FirstStep) {
-    this.#caller = new Caller(env, node);
+    this.#isVaried = env.settings.requests === 'varied';
+    this.#caller = this.#isVaried ? new Batcher(env, node) : new Caller(env, node);
+    this.#leaderMover = this.#isVaried ? new LeaderMover(env, node) : null;
     this.#first = first;
   }
 
   invoke(op: Invocation, done: (completion: Completion) => void): void {
-    const step = this.#first(op);
+    this.#leaderMover?.poll();
+    const step = this.#first(op, this.#isVaried);
     if (step === null) done({ type: 'fail', error: 'not-supported' });
     else this.#run(step, done);
   }
@@ -102,10 +115,13 @@ class StoreClient implements ClientProgram<Message> {
   }
 
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind === 'reply') this.#caller.onReply(from, message);
+    if (message.kind !== 'reply') return;
+    this.#caller.onReply(from, message);
+    this.#leaderMover?.onReply(from, message);
   }
 
   close(): void {
     this.#caller.cancel();
+    this.#leaderMover?.cancel();
   }
 }

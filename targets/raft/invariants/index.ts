@@ -1,8 +1,10 @@
 /** The invariants of one Raft group, for any target that embeds one. README.md lists them. */
+
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
 import type { MemberState, RaftGroup } from '../consensus/group.ts';
 import type { PeerMessage } from '../consensus/messages.ts';
 import type { Message } from '../messages.ts';
+import { Convergence } from './convergence.ts';
 import { Durability } from './durability.ts';
 import type { GroupView } from './group-view.ts';
 import { LeaseSafety } from './lease-safety.ts';
@@ -18,6 +20,8 @@ export interface EmbeddedGroup<P, M> {
   messageOf(message: M): Message | undefined;
   /** A summary of the state machine, which must be equal on all members at the same applied index. */
   stateOf?(program: P): Readonly<Record<string, number>>;
+  /** A hash of its whole content. It is compared only at the end of the run, so it may be slow. */
+  digestOf?(program: P): number;
 }
 
 /** What is remembered of one node until it loses its disk. */
@@ -33,6 +37,7 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
   readonly #view: GroupView;
   readonly #log: LogSafety;
   readonly #lease: LeaseSafety;
+  readonly #convergence: Convergence;
   readonly #records = new Map<NodeId, NodeRecord>();
   /** By applied index, the first state that was seen there. */
   readonly #states = new Map<number, readonly [NodeId, Readonly<Record<string, number>>]>();
@@ -55,6 +60,11 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
     };
     this.#log = new LogSafety(this.#view);
     this.#lease = new LeaseSafety(this.#view);
+    this.#convergence = new Convergence(this.#view, (id) => embedded.digestOf?.(nodes.get(id)!.program!));
+  }
+
+  eventually(): void {
+    this.#convergence.check();
   }
 
   afterTurn(node: RunningNode<P>): void {

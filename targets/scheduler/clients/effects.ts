@@ -7,7 +7,7 @@ import { RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
 import type { JobSpec } from '../state/records.ts';
 import { DEFAULT_TENANT } from '../state/tables.ts';
-import { completionOf } from './jobs.ts';
+import { completionOfValid } from './jobs.ts';
 import { type Ledger, readLedger } from './ledger.ts';
 
 const POLL_MS = 100;
@@ -51,7 +51,9 @@ export class EffectsClient implements ClientProgram<Message> {
   }
 
   #submit(id: number, done: (completion: Completion) => void): void {
-    this.#rpc.command({ kind: 'submit', jobs: [jobOf(id)] }, (rejections) => done(completionOf(rejections)));
+    this.#rpc.command({ kind: 'submit', jobs: [jobOf(id)] }, (rejections) =>
+      done(completionOfValid(rejections)),
+    );
   }
 
   /** Waits for all accepted jobs to finish before reading. */

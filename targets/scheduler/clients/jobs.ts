@@ -1,5 +1,12 @@
 /** Client for the `jobs` workload: jobs of several tenants, and the ledger of their outcomes. */
-import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
+import {
+  type ClientProgram,
+  type Completion,
+  type Env,
+  type Invocation,
+  type NodeId,
+  unreachable,
+} from '../../../src/index.ts';
 import { type Rejections, RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
 import type { JobSpec, Lease, LedgerEntry } from '../state/records.ts';
@@ -36,16 +43,16 @@ export class JobsClient implements ClientProgram<Message> {
     const settle = (rejections: Rejections) => done(completionOf(rejections));
     if (f === 'submit') this.#rpc.command({ kind: 'submit', jobs: [jobOf(value as JobValue)] }, settle);
     else if (f === 'cancel') this.#rpc.command({ kind: 'cancel', job: value as string }, settle);
-    else if (f === 'tenant') this.#define(value as TenantValue, settle);
+    else if (f === 'tenant') this.#define(value as TenantValue, done);
     else if (f === 'drain')
       this.#rpc.command({ kind: 'drain', node: value as number, isDraining: true }, settle);
     else if (f === 'ledger') readLedger({ env: this.#env, rpc: this.#rpc }, ledgerOf, done);
     else done({ type: 'fail', error: 'not-supported' });
   }
 
-  #define({ name, weight, ...quota }: TenantValue, settle: (rejections: Rejections) => void): void {
+  #define({ name, weight, ...quota }: TenantValue, done: Done): void {
     const tenant = { name, weight, quota, jobsMax: Number.MAX_SAFE_INTEGER };
-    this.#rpc.command({ kind: 'tenant', tenant }, settle);
+    this.#rpc.command({ kind: 'tenant', tenant }, (rejections) => done(completionOfValid(rejections)));
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -61,6 +68,12 @@ export class JobsClient implements ClientProgram<Message> {
 export function completionOf(rejections: Rejections): Completion {
   if (rejections === null) return { type: 'info', error: 'session-expired' };
   return rejections[0] === '' ? { type: 'ok' } : { type: 'fail', error: 'precondition-failed' };
+}
+
+/** The same for a request that is valid in every state. A checker would accept its rejection. */
+export function completionOfValid(rejections: Rejections): Completion {
+  if (rejections?.[0]) unreachable('a valid request is rejected', { reason: rejections[0] });
+  return completionOf(rejections);
 }
 
 function jobOf({ id, tenant, cpu, memory, priority, after, attempts, failing, ms }: JobValue): JobSpec {

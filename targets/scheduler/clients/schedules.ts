@@ -8,7 +8,7 @@ import type { Message } from '../messages.ts';
 import type { QueryResult } from '../rules/queries.ts';
 import type { ScheduleSpec } from '../state/records.ts';
 import { DEFAULT_TENANT } from '../state/tables.ts';
-import { completionOf } from './jobs.ts';
+import { completionOfValid } from './jobs.ts';
 
 type Done = (completion: Completion) => void;
 
@@ -56,7 +56,7 @@ export class SchedulesClient implements ClientProgram<Message> {
       missed: 'all',
     };
     this.#rpc.command({ kind: 'plan', schedule }, (rejections) => {
-      const completion = completionOf(rejections);
+      const completion = completionOfValid(rejections);
       done(completion.type === 'ok' ? { type: 'ok', value: { atS, firstS } } : completion);
     });
   }

@@ -3,6 +3,7 @@
  * clients and runs the lease and retry timers. Notifications can be lost, with or without a leader failure,
  * so workers keep sending heartbeats and each reply contains whatever they have missed.
  */
+
 import { type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../../raft/index.ts';
 import {
@@ -18,6 +19,7 @@ import { Machine, type Rules } from '../rules/machine.ts';
 import { queryCodec } from '../rules/queries.ts';
 import { type SchedulerSettings, settingsOf } from '../settings.ts';
 import type { Job, Lease, WorkerRecord } from '../state/records.ts';
+import type { Tables } from '../state/tables.ts';
 import { Clocks } from './clocks.ts';
 import { Lessor, type LessorOptions } from './lessor.ts';
 import { StarvationTimers } from './starvation-timers.ts';
@@ -118,9 +120,9 @@ export class Coordinator extends RaftServer {
 
   // ---- workers ----------------------------------------------------------------------------------
 
-  /** For invariants. Nodes are numbered from 1. */
-  registrationOf(node: number): number | undefined {
-    return this.machine.tables.workers.get(node)?.registration;
+  /** For invariants. */
+  get tables(): Tables {
+    return this.machine.tables;
   }
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */

@@ -54,6 +54,11 @@ export class Worker {
     return this.#runs.size;
   }
 
+  /** For invariants: the leases whose jobs it runs, or whose end it has yet to hear confirmed. */
+  get tokens(): readonly number[] {
+    return [...this.#runs.keys(), ...this.#reports.keys()];
+  }
+
   /** The registration under which this worker may run jobs now, if any. */
   get leasedRegistration(): number | null {
     return this.#registration !== 0 && this.clockMs() < this.#leaseUntilMs ? this.#registration : null;

@@ -1,7 +1,16 @@
 /** The client for the `effects` workload, which uses one of the jobs in `jobs/effects.ts`. */
 import type { Env, Invocation, NodeId } from '../../../src/index.ts';
 import type { Job } from '../api/job.ts';
-import { ALL_ENDED_MS, effects, effectsIn, joinedEffects, TICK, windowedEffects } from '../jobs/effects.ts';
+import {
+  ALL_ENDED_MS,
+  effects,
+  effectsIn,
+  joinedEffects,
+  sessionEffects,
+  slidingEffects,
+  TICK,
+  windowedEffects,
+} from '../jobs/effects.ts';
 import type { Message } from '../messages.ts';
 import { type StreamSettings, settingsOf } from '../settings.ts';
 import { type Done, JobClient } from './job-client.ts';
@@ -9,6 +18,8 @@ import { type Done, JobClient } from './job-client.ts';
 const JOB_OF: Readonly<Record<StreamSettings['effects'], Job>> = {
   single: effects,
   windows: windowedEffects,
+  sliding: slidingEffects,
+  sessions: sessionEffects,
   join: joinedEffects,
 };
 
@@ -40,7 +51,7 @@ export class EffectsClient extends JobClient {
   /** Acknowledged events may be in open windows, so advance event time past their ends first. */
   #read(done: () => void): void {
     this.#catchUp(() => {
-      if (this.#job !== windowedEffects) done();
+      if (this.#job === effects || this.#job === joinedEffects) done();
       else
         this.putEverywhere([TICK, Math.max(0, this.latestWatermarkMs) + ALL_ENDED_MS], () =>
           this.#catchUp(done),

@@ -2,13 +2,15 @@
  * Jobs that output each submission once, however often it is retried: immediately, when its window closes, or
  * when both halves of a join have arrived.
  */
-import type { Job, Operator, Source } from '../api/job.ts';
-import { distinct, join, tumbling, windowed } from '../api/operators.ts';
+import type { Job, Operator, Source, StreamEvent } from '../api/job.ts';
+import { distinct, join, session, sliding, tumbling, type Window, windowed } from '../api/operators.ts';
 
 /** An input that only advances event time. */
 export const TICK = -1;
 
 const WINDOW_MS = 200;
+const SLIDE_MS = WINDOW_MS / 2;
+const SESSION_GAP_MS = 50;
 const LATENESS_MS = 100;
 const ROOMS = 4;
 const HALVES_WITHIN_MS = 60_000;
@@ -52,18 +54,37 @@ const firstOnly: Operator<boolean> = {
   },
 };
 
+/** Aggregates a window into the list of its submissions. */
+const COLLECT = {
+  first: [] as readonly unknown[],
+  next: (ids: readonly unknown[], { value }: StreamEvent) => [...ids, value],
+  merge: (a: readonly unknown[], b: readonly unknown[]) => [...a, ...b],
+} as const;
+
 export const windowedEffects: Job = {
   name: 'windowed-effects',
   sources: [{ ...first.sources[0]!, topic: 'timed-submissions', latenessMs: LATENESS_MS }],
   stages: [
     firstOnly,
-    windowed<readonly unknown[]>(
-      tumbling(WINDOW_MS),
-      { first: [], next: (ids, { value }) => [...ids, value] },
-      ({ timeMs, value }, context) => context.emit({ key: context.key, value: { value: [value] }, timeMs }),
+    windowed(tumbling(WINDOW_MS), COLLECT, ({ timeMs, value }, context) =>
+      context.emit({ key: context.key, value: { value: [value] }, timeMs }),
     ),
   ],
 };
+
+/** Like `firstOnly`, but moves a late event up to the watermark, so that no window drops it. */
+const firstOnTime: Operator<boolean> = {
+  onEvent: (event, context) =>
+    firstOnly.onEvent({ ...event, timeMs: Math.max(event.timeMs, context.watermarkMs) }, context),
+};
+
+function windowJob(name: string, windows: Job['stages'][number]): Job {
+  const source = { ...windowedEffects.sources[0]!, topic: `${name}-submissions` };
+  return { name: `${name}-effects`, sources: [source], stages: [firstOnTime, windows] };
+}
+
+export const slidingEffects = windowJob('sliding', windowed(sliding(WINDOW_MS, SLIDE_MS), COLLECT));
+export const sessionEffects = windowJob('session', session(SESSION_GAP_MS, COLLECT));
 
 interface Half {
   readonly id: number;
@@ -98,7 +119,10 @@ export const joinedEffects: Job = {
 
 /** The submissions that an output value represents. */
 export function effectsIn({ name }: Job, value: unknown): readonly unknown[] {
-  if (name === windowedEffects.name) return (value as { readonly value: readonly unknown[] }).value;
+  if (name === effects.name) return [value];
   if (name === joinedEffects.name) return [(value as readonly [Half, Half])[0].id];
-  return [value];
+  const { fromMs, value: ids } = value as Window & { readonly value: readonly unknown[] };
+  if (name !== slidingEffects.name) return ids;
+  // A submission is in two consecutive windows. It counts in the one that has its parity.
+  return ids.filter((id) => (Number(id) + fromMs / SLIDE_MS) % 2 === 0);
 }

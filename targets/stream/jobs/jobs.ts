@@ -2,6 +2,14 @@
 import type { Job } from '../api/job.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';
-import { effects, joinedEffects, windowedEffects } from './effects.ts';
+import { effects, joinedEffects, sessionEffects, slidingEffects, windowedEffects } from './effects.ts';
 
-export const JOBS: readonly Job[] = [effects, windowedEffects, counter, bank, joinedEffects];
+export const JOBS: readonly Job[] = [
+  effects,
+  windowedEffects,
+  counter,
+  bank,
+  joinedEffects,
+  slidingEffects,
+  sessionEffects,
+];

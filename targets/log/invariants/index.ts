@@ -1,9 +1,11 @@
 /** The invariants of Raft for the metadata quorum, and those of partition leadership. */
-import type { InvariantMonitor, NodeId, ObservedCluster } from '../../src/index.ts';
-import { RaftInvariants } from '../raft/index.ts';
-import type { Message } from './messages.ts';
-import type { LogNode } from './node.ts';
-import type { Replica } from './replication/replica.ts';
+
+import type { InvariantMonitor, NodeId, ObservedCluster } from '../../../src/index.ts';
+import { RaftInvariants } from '../../raft/index.ts';
+import type { Message } from '../messages.ts';
+import type { LogNode } from '../node.ts';
+import type { Replica } from '../replication/replica.ts';
+import { PartitionConvergence } from './convergence.ts';
 
 /** How a target embeds the log. */
 export interface EmbeddedLog<P, M> {
@@ -30,7 +32,8 @@ export function logInvariants<P, M>(
     for (const replica of log.brokerOf(program).replicas)
       if (replica.leader !== null) partitions.check(id, replica);
   };
-  return [metadata, { afterTurn }];
+  const convergence = new PartitionConvergence(cluster, (program) => log.brokerOf(program));
+  return [metadata, { afterTurn }, convergence];
 }
 
 interface Epoch {

@@ -1,0 +1,61 @@
+/** Liveness: once healed, every partition has a leader and a full ISR, and commits everything in its log. */
+import type { InvariantMonitor, NodeId, ObservedCluster } from '../../../src/index.ts';
+import type { PartitionState } from '../metadata/state.ts';
+import type { LogNode } from '../node.ts';
+import type { Replica } from '../replication/replica.ts';
+
+/** A longer transaction timeout would not expire in the time that a system has to settle. */
+const TRANSACTION_MS_MAX = 30_000;
+
+export class PartitionConvergence<P> implements InvariantMonitor<P> {
+  readonly #cluster: ObservedCluster<P>;
+  readonly #brokerOf: (program: P) => LogNode;
+  /** By partition and epoch, the leader's log end offset at the first poll. It may never stop growing. */
+  readonly #goals = new Map<string, number>();
+
+  constructor(cluster: ObservedCluster<P>, brokerOf: (program: P) => LogNode) {
+    this.#cluster = cluster;
+    this.#brokerOf = brokerOf;
+  }
+
+  eventually(): void {
+    const brokers = this.#cluster.nodes.flatMap(({ program }) =>
+      program === null ? [] : this.#brokerOf(program),
+    );
+    const controller = brokers.find(({ metadataGroup }) => metadataGroup.isLeader);
+    // A node that is down and a missing controller are findings of their own.
+    if (brokers.length < this.#cluster.nodes.length || controller === undefined) return;
+    for (const state of controller.metadata.topics.flatMap(({ partitions }) => partitions)) {
+      const problem = this.#problemOf(state, (broker) => brokers[broker - 1]?.replica(state.partition));
+      if (problem === undefined) continue;
+      const nodes = state.replicas.map((broker) => this.#idOf(broker));
+      this.#cluster.fail({
+        invariant: 'partition-convergence',
+        message: `partition ${state.partition} ${problem}`,
+        nodes,
+      });
+    }
+  }
+
+  #problemOf(state: PartitionState, replicaOn: (broker: number) => Replica | undefined): string | undefined {
+    const leader = replicaOn(state.leader);
+    if (leader?.leader == null || leader.state.epoch !== state.epoch) return 'has no leader';
+    const key = `${state.partition} ${state.epoch}`;
+    const goal = this.#goals.get(key) ?? leader.log.end;
+    this.#goals.set(key, goal);
+    for (const broker of state.replicas) {
+      const { log, committed = 0 } = replicaOn(broker) ?? {};
+      const id = this.#idOf(broker);
+      if (log === undefined || !state.isr.includes(broker)) return `has ${id} outside its ISR`;
+      if (committed < goal) return `is committed up to ${committed} of ${goal} on ${id}`;
+      const stable = log.producers.lastStable(log.end);
+      if (stable < goal && Number(this.#cluster.settings.transactionMs) <= TRANSACTION_MS_MAX)
+        return `has an open transaction at offset ${stable} on ${id}`;
+    }
+    return undefined;
+  }
+
+  #idOf(broker: number): NodeId {
+    return this.#cluster.nodes[broker - 1]!.id;
+  }
+}

@@ -1,0 +1,23 @@
+/** The liveness invariant that most bundled targets share: an idle node holds no unfinished work. */
+import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
+
+/** Counts of what must not pile up, by a plural noun such as `pending reads`. */
+export type Backlog = Readonly<Record<string, number>>;
+
+export function drained<P>(
+  cluster: ObservedCluster<P>,
+  backlogOf: (program: P) => Backlog,
+): InvariantMonitor<P> {
+  return {
+    eventually() {
+      for (const { id, program } of cluster.nodes) {
+        const left = Object.entries(program === null ? {} : backlogOf(program)).filter(
+          ([, count]) => count !== 0,
+        );
+        if (left.length === 0) continue;
+        const message = `${id} still has ${left.map(([what, count]) => `${what}: ${count}`).join(', ')}`;
+        cluster.fail({ invariant: 'drained', message, nodes: [id] });
+      }
+    },
+  };
+}
