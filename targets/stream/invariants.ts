@@ -8,6 +8,9 @@ import { settingsOf } from './settings.ts';
 type Cluster = ObservedCluster<StreamNode>;
 type Monitor = InvariantMonitor<StreamNode, Message>;
 
+/** A longer delay would not end in the time that a system has to settle. */
+const REBALANCE_MS_MAX = 30_000;
+
 export function invariants(cluster: Cluster): Monitor[] {
   const log = logInvariants<StreamNode, Message>(cluster, {
     brokerOf: (node) => node.broker,
@@ -22,13 +25,15 @@ function rebalanced(cluster: Cluster): Monitor {
   return {
     eventually() {
       const nodes = cluster.nodes.flatMap(({ program }) => program ?? []);
-      const expected = Math.min(nodes.length, settingsOf(cluster).keyGroups);
+      const { keyGroups, rebalanceMs } = settingsOf(cluster);
+      const expected = Math.min(nodes.length, keyGroups);
       const runners = nodes.flatMap(({ runners }) => runners);
       for (const job of new Set(runners.map((runner) => runner.jobName))) {
         const managers = runners.flatMap(({ jobName, manager }) => (jobName === job ? (manager ?? []) : []));
         const workers = managers[0]?.status.workers;
         if (managers.length !== 1) fail(`the job ${job} has ${managers.length} managers`);
-        else if (workers !== expected) fail(`the job ${job} runs on ${workers} of ${expected} workers`);
+        else if (workers !== expected && rebalanceMs > 0 && rebalanceMs <= REBALANCE_MS_MAX)
+          fail(`the job ${job} runs on ${workers} of ${expected} workers`);
       }
     },
   };

@@ -32,6 +32,7 @@ export interface JobRunnerOptions {
   readonly keyGroups: number;
   readonly checkpointMs: number;
   readonly upgradeAfter: number;
+  readonly rebalanceMs: number;
   readonly parts: JobParts;
   send(to: number, message: StreamMessage): void;
 }

@@ -55,7 +55,7 @@ export class StreamNode implements NodeProgram<Message> {
   /** A job starts once one of its source topics exists. */
   #startJob(job: number): void {
     const env = this.#env;
-    const { checkpointMs, keyGroups, upgradeAfter } = settingsOf(env);
+    const { checkpointMs, keyGroups, upgradeAfter, rebalanceMs } = settingsOf(env);
     const runner = new JobRunner({
       env: env as unknown as Env<never>,
       link: this.#log.link,
@@ -64,6 +64,7 @@ export class StreamNode implements NodeProgram<Message> {
       keyGroups,
       checkpointMs,
       upgradeAfter,
+      rebalanceMs,
       parts: this.#parts,
       send: (to, message) => env.send(env.nodes[to - 1]!, { kind: 'stream', job, message }),
     });

@@ -30,6 +30,11 @@ export const SETTINGS = {
     simulated: [2, 5, 8],
     min: 1,
   },
+  rebalanceMs: {
+    doc: 'how long additional nodes must be available before a job is spread over them; 0 for never',
+    default: 2000,
+    formerDefault: 0,
+  },
   pollMs: {
     doc: "how long a client's poll for the next checkpoint waits at the broker",
     default: 500,
@@ -51,7 +56,13 @@ export const SETTINGS = {
 } as const satisfies Readonly<Record<string, Setting>>;
 
 export type StreamSettings = {
-  readonly [Name in 'checkpointMs' | 'changesMax' | 'keyGroups' | 'pollMs' | 'upgradeAfter']: number;
+  readonly [Name in
+    | 'checkpointMs'
+    | 'changesMax'
+    | 'keyGroups'
+    | 'pollMs'
+    | 'rebalanceMs'
+    | 'upgradeAfter']: number;
 } & {
   readonly markers: 'skip' | 'refetch';
   readonly effects: (typeof EFFECTS)[number];

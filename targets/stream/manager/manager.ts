@@ -17,8 +17,6 @@ import { findSavepoint, type NewSavepoint, Savepoints } from './savepoints.ts';
 
 /** How long a worker may take to deploy or to write a checkpoint. */
 const TIMEOUT_MS = 5000;
-/** The job is rescaled once additional workers have been available for this long. */
-const RESCALE_DELAY_MS = 2000;
 
 export interface ManagerOptions {
   readonly job: Job;
@@ -29,6 +27,8 @@ export interface ManagerOptions {
   readonly keyGroups: number;
   /** The checkpoint at which the job is upgraded; 0 starts it in its latest version. */
   readonly upgradeAfter: number;
+  /** The job is rescaled once additional workers have been available for this long; 0 for never. */
+  readonly rebalanceMs: number;
   /** The live nodes by number, with their incarnations. */
   alive(): ReadonlyMap<number, number>;
   send(to: number, message: StreamMessage): void;
@@ -165,7 +165,7 @@ export class Manager {
     }
     if (this.#phase === 'deploying') this.#sendToPending(this.#deployment());
     else if (this.#phase === 'writing') this.#sendToPending(this.#checkpointRequest());
-    else if (this.#phase === 'running') this.#run(now.size);
+    else if (this.#phase === 'running') this.#run();
   }
 
   #sendToPending(message: StreamMessage): void {
@@ -187,12 +187,13 @@ export class Manager {
     return { kind: 'checkpoint', attempt: this.#attempt, checkpoint, producer: id, epoch, savepoint };
   }
 
-  #run(aliveCount: number): void {
+  #run(): void {
+    const { alive, rebalanceMs } = this.#options;
     for (const worker of this.#workers.keys())
       this.#options.send(worker, { kind: 'start', attempt: this.#attempt });
-    if (aliveCount === this.#workers.size) this.#moreSinceMs = Number.POSITIVE_INFINITY;
+    if (rebalanceMs === 0 || alive().size <= this.#workers.size) this.#moreSinceMs = Number.POSITIVE_INFINITY;
     else this.#moreSinceMs = Math.min(this.#moreSinceMs, this.#nowMs);
-    if (this.#nowMs - this.#moreSinceMs > RESCALE_DELAY_MS) this.#restart('workers have joined');
+    if (this.#nowMs - this.#moreSinceMs > rebalanceMs) this.#restart('workers have joined');
   }
 
   /** Lets events flow, and schedules the next checkpoint. */
@@ -203,7 +204,7 @@ export class Manager {
     link.env.after(checkpointMs, () => {
       if (this.#phase === 'running' && this.#attempt === attempt) this.#write();
     });
-    this.#run(this.#workers.size);
+    this.#run();
   }
 
   // ---- checkpoints ------------------------------------------------------------------------------
