@@ -45,6 +45,19 @@ describe('goodput', () => {
     expect(under('disk-slow').valid).toBe(false);
   });
 
+  it('tolerates work that a slow disk caught before any request could have timed out', () => {
+    const admittedAt = (fromMs: number) => {
+      const gone = Array.from(
+        { length: 198 },
+        (): Given => ({ outcome: 'info', fromMs, toMs: fromMs + 100 }),
+      );
+      const faults = [{ ...faultOf(100, 1000), nemesis: 'disk-slow' }];
+      return check([{ served: 1 }, ...gone, { served: 200, fromMs: 1100, toMs: 1101 }], contextOf({ faults }))
+        .valid;
+    };
+    expect([50, 199, 201].map(admittedAt)).toEqual([true, true, false]);
+  });
+
   it('finds urgent-turned-away when other requests were admitted', () => {
     const urgent = Array.from({ length: 120 }, () => SHED);
     const others = Array.from({ length: 120 }, (_, i) => ({ priority: 2, served: i + 1 }));

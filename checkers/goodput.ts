@@ -7,7 +7,8 @@
  * highest priority).
  *
  * A request or response held up by a paused node or a partition is late regardless of load, and its arrival
- * time is unknown, so clients that gave up during such a fault do not count against the system.
+ * time is unknown, so clients that gave up during such a fault do not count against the system. Nor do
+ * those that were caught by the onset of a slow disk: until a request has timed out, nothing reveals it.
  */
 import {
   type Anomaly,
@@ -22,7 +23,7 @@ import {
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './shared/client-ops.ts';
 import { describeOp } from './shared/describe-op.ts';
-import { overlapsFault, spanOf } from './shared/fault-overlap.ts';
+import { meetsOnset, overlapsFault, spanOf } from './shared/fault-overlap.ts';
 import { formatValue, malformed, unknownResult } from './shared/findings.ts';
 import { onlyOptions, positiveOption } from './shared/options.ts';
 import { PerSecond } from './shared/per-second.ts';
@@ -171,9 +172,15 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
   const tally = new Tally(history);
   let inputError: string | undefined;
   const holding = faults.filter(({ nemesis }) => HOLDING_UP.includes(nemesis));
+  const slowing = faults.filter(({ nemesis }) => nemesis === 'disk-slow');
   eachClientOp(history, (op) => {
     inputError ??= tally.add(op.index, op.completion, op.outcome);
-    if (op.outcome === 'info' && holding.some((fault) => overlapsFault(fault, spanOf(history, op), 0)))
+    if (op.outcome !== 'info') return;
+    const span = spanOf(history, op);
+    if (
+      holding.some((fault) => overlapsFault(fault, span, 0)) ||
+      slowing.some((fault) => meetsOnset(fault, span))
+    )
       tally.heldUp++;
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);

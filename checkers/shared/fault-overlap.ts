@@ -18,3 +18,8 @@ export function spanOf(history: History, { index, completion }: ClientOp): Span 
 export function overlapsFault({ atMs, untilMs }: FaultRecord, span: Span, graceMs: number): boolean {
   return atMs <= span.untilMs && (untilMs ?? Number.POSITIVE_INFINITY) + graceMs >= span.fromMs;
 }
+
+/** Whether a timed-out operation began before any with its timeout could have timed out under the fault. */
+export function meetsOnset({ atMs }: FaultRecord, { fromMs, untilMs }: Span): boolean {
+  return atMs <= untilMs && fromMs <= atMs + (untilMs - fromMs);
+}
