@@ -4,7 +4,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/shell-word.ts';
 import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../core/verdict.ts';
 import { type CheckVerdict, check as checkHistory } from '../engine/check/check-verdict.ts';
-import { validateNames } from '../engine/check/checker-selection.ts';
+import { type CheckerRequest, validateNames } from '../engine/check/checker-selection.ts';
 import { notesOf, writeCheckReport } from '../engine/check/report.ts';
 import type { LoadedHistory } from '../engine/history-source.ts';
 import { reproduceCommand } from '../reproduce.ts';
@@ -28,8 +28,18 @@ const OUTCOMES = [
 
 export const check: Command = async (options, session) => {
   const names = options.list('history') ?? [];
+  await validateNames(requestOf(options), contextOf(session).catalog);
   return names.length > 1 ? checkAll(names, options, session) : checkOne(names[0], options, session);
 };
+
+function requestOf(options: Options): CheckerRequest {
+  return {
+    checkers: options.list('checker'),
+    model: options.text('model'),
+    consistencyModels: options.list('consistency-models'),
+    checkerOptions: options.pairs('checker-option'),
+  };
+}
 
 /** Checks each history on its own. One that cannot be read does not stop the others. */
 async function checkAll(
@@ -85,13 +95,7 @@ async function checkOne(
 ): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
-  const request = {
-    checkers: options.list('checker'),
-    model: options.text('model'),
-    consistencyModels: options.list('consistency-models'),
-    checkerOptions: options.pairs('checker-option'),
-  };
-  await validateNames(request, context.catalog);
+  const request = requestOf(options);
   const subject = historyOf(options, { command: 'check', formatOption: 'format' }, name);
   const fields = request.checkers === undefined ? (['workload', 'nemeses'] as const) : (['nemeses'] as const);
   const run = subject.run && withModules(subject.run, options, terminal, fields);

@@ -91,6 +91,13 @@ describe('several histories', () => {
       ['a,b.log', 'history.txt-1', 'history.txt-2'].map((stem) => `${stem}.report.html`),
     );
   });
+
+  it('report a misspelled checker once', async () => {
+    const user = new InProcessUser({ 'a.log': LOG, 'b.log': LOG });
+    const { exitCode, stderr } = await user.run('check a.log b.log --checker linearisable');
+    expect(exitCode).toBe(254);
+    expect(stderr.match(/unknown checker/g)).toHaveLength(1);
+  });
 });
 
 describe('an assumption about the input', () => {
