@@ -106,20 +106,25 @@ export function reproductionOf(stored: StoredRun, anomaly?: string): Reproductio
 export function failureOf({ result, dir }: StoredRun, type?: string): Failure {
   const reject = (why: string) => new BadInputError('nothing-to-shrink', `${displayPath(dir)} ${why}`);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
-  const failure = worstFailure(result.results);
-  if (failure === null) throw reject('is not invalid: there is no failure to investigate');
-  if (type === undefined) return failure;
-  const all = anomaliesOf(result.results.filter(({ valid }) => valid === false));
-  const named = all.find((each) => each.type === type);
-  if (named !== undefined) return { checker: named.checker, type };
+  const all = failuresIn(result.results);
+  if (all.length === 0) throw reject('is not invalid: there is no failure to investigate');
+  const chosen = type === undefined ? all[0] : all.find((each) => each.type === type);
+  if (chosen !== undefined) return chosen;
   const types = [...new Set(all.map((each) => each.type))].join(', ');
   throw new BadInputError('bad-option', `${displayPath(dir)} has no anomaly "${type}", only ${types}`);
 }
 
 /** The most severe anomaly, with which the console and the report lead too. */
 export function worstFailure(results: readonly CheckResult[]): Failure | null {
-  const [worst] = anomaliesOf(results.filter(({ valid }) => valid === false));
-  return worst === undefined ? null : { checker: worst.checker, type: worst.type };
+  return failuresIn(results)[0] ?? null;
+}
+
+/** The most severe comes first. */
+function failuresIn(results: readonly CheckResult[]): Failure[] {
+  return anomaliesOf(results.filter(({ valid }) => valid === false)).map(({ checker, type }) => ({
+    checker,
+    type,
+  }));
 }
 
 async function notReproduced(
