@@ -25,3 +25,24 @@ it('allows a few timeouts, and any number under faults', () => {
   expect(answered().check(writes(4, 4), contextOf()).valid).toBe(true);
   expect(answered().check(writes(20, 20), contextOf({ faults: [faultOf(1, 2)] })).valid).toBe(true);
 });
+
+it('finds a function that is always refused, but accepts failed preconditions', () => {
+  const typesOf = (count: number, error: string, okCount = 0) => {
+    const op = (f: string, i: number): OpSpec => ({ process: i, f, fromMs: i, toMs: i + 1 });
+    const history = historyOf([
+      ...Array.from({ length: count }, (_, i): OpSpec => ({ ...op('write', i), outcome: 'fail', error })),
+      ...Array.from({ length: okCount }, (_, i) => op('write', count + i)),
+      op('read', 100),
+    ]);
+    return answered()
+      .check(history, contextOf())
+      .anomalies.map(({ type }) => type);
+  };
+  expect(typesOf(20, 'malformed-request')).toEqual(['refused']);
+  expect(typesOf(20, 'unavailable')).toEqual(['refused']);
+  expect([
+    typesOf(19, 'unavailable'),
+    typesOf(20, 'unavailable', 1),
+    typesOf(20, 'precondition-failed'),
+  ]).toEqual([[], [], []]);
+});

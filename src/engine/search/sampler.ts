@@ -31,6 +31,8 @@ const HEAVY: Load = { rate: 400, timeLimitS: 6, threads: ['2n', '3n', '6n'] };
 const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 /** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
 const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
+/** A run without faults has no recovery period, so it must be long enough for the workload by itself. */
+const CALM_LOADS = [LIGHT, MODERATE, BUSY];
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = 25;
 /** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
@@ -52,11 +54,15 @@ export async function sampleScenario(
   const { plugin: target } = await catalog.target(input.target);
   const served = Object.keys(target.clients);
   const workload = input.workload === ALL ? inTurn(served, seed) : input.workload;
-  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
-  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  const load = isLoadOpen ? sampleLoad(target, workload ?? served[0]!, random) : {};
   // Triggers choose their own victims and times.
   const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
+  const turn = input.workload === ALL ? Math.floor(seed / served.length) : seed;
+  const isCalm = areFaultsOpen && input.nemeses === undefined && turn % FAULT_FREE.every === FAULT_FREE.first;
+  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
+  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
+  const load = isLoadOpen
+    ? sampleLoad(isCalm ? CALM_LOADS : LOADS, { target, workload: workload ?? served[0]! }, random)
+    : {};
   const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
   const pace = areFaultsOpen && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
   const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
@@ -68,8 +74,7 @@ export async function sampleScenario(
     catalog,
     (possible, choices) => mixNemeses(withRivals(possible, rivals), choices),
   );
-  const turn = input.workload === ALL ? Math.floor(seed / served.length) : seed;
-  if (areFaultsOpen && input.nemeses === undefined && turn % FAULT_FREE.every === FAULT_FREE.first) {
+  if (isCalm) {
     const faultFree = await withoutFaults(scenario, target, catalog);
     if (faultFree !== undefined) return faultFree;
   }
@@ -114,12 +119,16 @@ function areOpen(...options: readonly unknown[]): boolean {
   return options.every((given) => given === undefined);
 }
 
-function sampleLoad(target: AnyTarget, workload: string, random: Random): Partial<ScenarioInput> {
+function sampleLoad(
+  loads: readonly Load[],
+  { target, workload }: { target: AnyTarget; workload: string },
+  random: Random,
+): Partial<ScenarioInput> {
   // Their cost grows faster than their load, so the swarm has special rates for them.
   if (isMaelstromTarget(target)) return {};
   const rateMax = isServerTarget(target) ? SERVER_RATE_MAX : (target.defaultRateMax?.[workload] ?? Infinity);
   const { rate, timeLimitS, threads } = random.pick(
-    LOADS.filter((each) => each === LIGHT || each.rate <= rateMax),
+    loads.filter((each) => each === LIGHT || each.rate <= rateMax),
   );
   const recovery = rate > RECOVERY_RATE && { recoveryRate: RECOVERY_RATE };
   return { rate, timeLimitS, concurrency: random.pick(threads), ...recovery };
