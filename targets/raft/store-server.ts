@@ -2,6 +2,7 @@
  * The server of the key-value store. On top of `RaftServer`, every node serves watches, and the leader
  * expires leases.
  */
+
 import { type Env, hashBytes } from '../../src/index.ts';
 import type { Backlog } from '../shared/drained.ts';
 import type { Message } from './messages.ts';
@@ -9,6 +10,7 @@ import { RaftServer, type ServerOptions } from './server.ts';
 import { storeConfigOf } from './settings.ts';
 import { Lessor } from './store/lessor.ts';
 import { reads, transaction } from './store/requests.ts';
+import { readResponse } from './store/responses.ts';
 import { Store } from './store/store.ts';
 import { Watchers } from './store/watchers.ts';
 
@@ -46,15 +48,23 @@ export class StoreServer extends RaftServer {
 
   /** The layout of a capture differs between nodes, so this hashes the keys with their versions. */
   override digest(): number {
-    const response = this.store.query(reads([{ f: 'range' }]));
+    const response = this.#readAll();
     return hashBytes(response, 0, response.length);
+  }
+
+  /** As many keys as fit in one response. */
+  #readAll(): Uint8Array {
+    return this.store.query(reads([{ f: 'range' }]));
   }
 
   /** For invariants. A node outside the group keeps the state that it had when it left. */
   backlog(): Backlog {
+    const watches = this.#watchers.count;
+    if (!this.group.isLeader) return { watches };
     let leases = 0;
-    if (this.group.isLeader) this.store.leases.each(() => leases++);
-    return { watches: this.#watchers.count, leases };
+    this.store.leases.each(() => leases++);
+    const { items } = readResponse(this.#readAll()).results[0]!;
+    return { watches, leases, 'keys with a lease': items.filter(({ lease }) => lease !== 0).length };
   }
 
   override status(): ReturnType<RaftServer['status']> {

@@ -42,6 +42,12 @@ export const SETTINGS = {
     simulated: [3, 20],
     min: 1,
   },
+  zoneRules: {
+    doc: 'how the schedules client writes the day of a transition: as n, Jn or Mm.w.d',
+    default: 'ordinal',
+    choices: ['ordinal', 'julian', 'weekday'],
+    guided: { schedules: ['ordinal', 'julian', 'weekday'] },
+  },
   retainedJobs: {
     formerName: 'endedKept',
     doc: 'number of finished jobs retained to deduplicate resubmissions',
@@ -56,7 +62,7 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type OwnName = Exclude<keyof typeof SETTINGS, keyof typeof RAFT_SETTINGS>;
+type OwnName = Exclude<keyof typeof SETTINGS, keyof typeof RAFT_SETTINGS | 'zoneRules'>;
 
 export type SchedulerSettings = { readonly [Name in OwnName]: number };
 

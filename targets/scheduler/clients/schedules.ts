@@ -41,7 +41,7 @@ export class SchedulesClient implements ClientProgram<Message> {
 
   #plan(plan: PlanValue, done: Done): void {
     const atS = Math.floor(this.#env.now() / 1000);
-    const { line, zone, firstS } = timesOf(plan, atS);
+    const { line, zone, firstS } = timesOf(plan, atS, String(this.#env.settings.zoneRules));
     const schedule: ScheduleSpec = {
       id: plan.id,
       tenant: DEFAULT_TENANT,
@@ -78,9 +78,9 @@ export class SchedulesClient implements ClientProgram<Message> {
   }
 }
 
-function timesOf({ everyS, shiftS }: PlanValue, atS: number) {
+function timesOf({ everyS, shiftS }: PlanValue, atS: number, rules: string) {
   const transitionS = atS + TRANSITION_S;
-  const zone = zoneOf(transitionS, shiftS);
+  const zone = zoneOf(transitionS, shiftS, rules);
   if (everyS !== null)
     return { line: `*/${everyS} * * * * *`, zone, firstS: everyS * Math.floor(atS / everyS + 1) };
   // If the transition skips this time, the job runs at the transition.
@@ -91,13 +91,22 @@ function timesOf({ everyS, shiftS }: PlanValue, atS: number) {
 }
 
 /** In POSIX TZ rules, offsets west of Greenwich are positive and days are zero-based. */
-function zoneOf(transitionS: number, shiftS: number): string {
+function zoneOf(transitionS: number, shiftS: number, rules: string): string {
   if (shiftS === 0) return 'UTC0';
   const year = new Date(transitionS * 1000).getUTCFullYear();
   const day = Math.floor((transitionS - Date.UTC(year, 0, 1) / 1000) / DAY_S);
   const time = new Date(transitionS * 1000).toISOString().slice(11, 19);
   const offset = `${shiftS > 0 ? '-' : ''}0:00:${Math.abs(shiftS)}`;
-  return `AAA0BBB${offset},${day}/${time},${(day + 180) % 365}/0`;
+  return `AAA0BBB${offset},${dayRuleOf(new Date(transitionS * 1000), day, rules)}/${time},${(day + 180) % 365}/0`;
+}
+
+/** `day` is the date's zero-based day of the year. */
+function dayRuleOf(date: Date, day: number, rules: string): string {
+  const [month, dayOfMonth] = [date.getUTCMonth(), date.getUTCDate()];
+  if (rules === 'weekday') return `M${month + 1}.${Math.ceil(dayOfMonth / 7)}.${date.getUTCDay()}`;
+  // `Jn` numbers the days of a year without 29 February.
+  const julian = 1 + (Date.UTC(2001, month, dayOfMonth) - Date.UTC(2001, 0, 1)) / 1000 / DAY_S;
+  return rules === 'julian' && !(month === 1 && dayOfMonth === 29) ? `J${julian}` : `${day}`;
 }
 
 /** Returns the completed runs. The list is complete up to `untilS`, just before the first unfinished run. */
