@@ -46,6 +46,8 @@ export interface RunRequest {
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
   readonly recorder?: Recorder;
+  /** Set if only this checker's result matters, which may save the wait for liveness invariants. */
+  readonly soughtChecker?: string;
   /** Retain each trace entry, to compare two runs. */
   readonly recordTrace?: boolean;
   /** Ends the run early; it is still healed and checked. */
@@ -98,7 +100,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     const stage = { request, parts, cluster, history, userErrors };
     let abort = notReady === undefined ? await asClient(() => drive(stage)) : undefined;
     const durationMs = cluster.time.nowNs() / 1e6;
-    if (abort === undefined && !request.signal?.aborted) abort = await settle(cluster);
+    if (abort === undefined && mustSettle(stage)) abort = await settle(cluster);
     // Checking may take a while, and does not need the cluster.
     await cluster.close();
     const interrupted = request.signal?.aborted ?? false;
@@ -249,6 +251,14 @@ async function drive({
     request.signal?.removeEventListener('abort', stop);
     await cluster.heal();
   }
+}
+
+/** Settling adds nothing to the history, and after a violation it would show only the consequences. */
+function mustSettle({ request, parts, cluster }: Stage): boolean {
+  const isDecided = parts.checkers.some(
+    ({ name, readsLogs }) => name === request.soughtChecker && !readsLogs,
+  );
+  return !isDecided && !request.signal?.aborted && cluster.invariants?.valid === true;
 }
 
 async function settle(cluster: Cluster): Promise<FaultlineError | undefined> {

@@ -57,6 +57,14 @@ describe('the invariants of a target', () => {
     ]);
   });
 
+  it('wait for no liveness invariant after a violation, or in a search for an anomaly of the history', async () => {
+    const busy = { busyUntilMs: 62_000 };
+    expect((await test({ ...busy, limit: 3 })).result.anomalies).toMatchObject([{ type: 'limit' }]);
+    const { scenario } = await test(busy);
+    const verdicts = ['linearizable', 'invariants'].map((soughtChecker) => run({ scenario, soughtChecker }));
+    expect((await Promise.all(verdicts)).map(({ valid }) => valid)).toEqual([true, false]);
+  });
+
   it('fail in a replay of the plan only if it keeps enough operations', async () => {
     const outcome = await test({ limit: 3 });
     const { scenario } = outcome;

@@ -21,7 +21,7 @@ export async function tryOut(reproduction: Reproduction, catalog: Catalog): Prom
 async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Trial> {
   const workload = await catalog.workload(scenario);
   if (workload.isFair?.(plan.ops, scenario.nodes, scenario.recoveryS) === false) return NOT_RUN;
-  const { results, history, trace } = await run({ scenario, plan, catalog });
+  const { results, history, trace } = await run({ scenario, plan, catalog, soughtChecker: failure.checker });
   const traceHash = trace!.hash;
   // The anomaly that is proven first, which needs the least of the run.
   const anomaly = anomaliesLike(failure, results).toSorted(

@@ -32,7 +32,7 @@ serveJobs(async ({ variant, failure, cwd, engine }: RevisionJob): Promise<Varian
   try {
     loaded ??= load(cwd, engine);
     const { run, catalog } = await loaded;
-    return outcomeOf(await run({ ...variant, catalog }), failure);
+    return outcomeOf(await run({ ...variant, catalog, soughtChecker: failure.checker }), failure);
   } catch (thrown) {
     // An old revision may be broken in any way.
     return { kind: 'masked', reason: messageOf(thrown).split('\n')[0]! };

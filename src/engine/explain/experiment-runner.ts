@@ -58,6 +58,7 @@ export class ExperimentRunner {
       scenario,
       catalog: this.#catalog,
       onTurn,
+      soughtChecker: failure.checker,
       ...(plan && { plan }),
     });
     return {
