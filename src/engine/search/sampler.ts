@@ -66,7 +66,7 @@ export async function sampleScenario(
   const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
   const pace = areFaultsOpen && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
   const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
-  const settings = guidedSettings(target.settings ?? {}, draw);
+  const settings = guidedSettings(target, draw);
   const rivals = await rivalsIn(target, catalog);
   const scenario = await swarm(
     { ...load, ...pace, ...input, settings, ...(workload && { workload }) },

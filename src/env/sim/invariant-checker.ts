@@ -89,16 +89,18 @@ export class InvariantChecker implements WorldObserver {
 
   /** Polls the monitors' `eventually` in virtual time, until each has held once or the time is up. */
   settle(done: () => void): void {
-    const untilNs = this.#world.nowNs + SETTLE_S * 1e9;
+    const endNs = this.#world.nowNs;
     const poll = (monitors: readonly InvariantMonitor<unknown>[]): void => {
       const reports = monitors.map((monitor) => this.#ask(monitor));
       const unsettled = monitors.filter((_, i) => reports[i]!.length > 0);
-      if (unsettled.length > 0 && this.#world.nowNs < untilNs) {
+      if (unsettled.length > 0 && this.#world.nowNs < endNs + SETTLE_S * 1e9) {
         this.#world.wakeAt(this.#world.nowNs + POLL_NS, () => poll(unsettled));
         return;
       }
+      // It is dated at the end of the run, which is as long as a reproduction has to be.
+      const wait = `even ${SETTLE_S} s later, without faults and clients`;
       for (const each of reports.flat())
-        this.#record({ ...each, message: `after ${SETTLE_S} s without faults and clients, ${each.message}` });
+        this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs);
       done();
     };
     poll(this.#monitors);
@@ -126,17 +128,17 @@ export class InvariantChecker implements WorldObserver {
     else this.#provisional.push(violation);
   }
 
-  #record(violation: InvariantViolation): void {
+  #record(violation: InvariantViolation, atNs = this.#world.nowNs): void {
     if (this.#violations.has(violation.invariant)) return;
-    const { nowNs, actor, eventCount } = this.#world;
+    const { actor, eventCount } = this.#world;
     const { invariant, message, nodes = actor === null ? [] : [actor] } = violation;
     const involved = [...new Set(nodes)];
     const where = involved.length === 0 ? '' : ` on ${involved.join(', ')}`;
     this.#violations.set(invariant, {
       type: invariant,
-      message: `${invariant} violated at ${(nowNs / 1e9).toFixed(3)} s${where}: ${message}`,
+      message: `${invariant} violated at ${(atNs / 1e9).toFixed(3)} s${where}: ${message}`,
       ops: [],
-      atNs: nowNs,
+      atNs,
       detail: { nodes: involved, turn: eventCount },
     });
   }
