@@ -165,6 +165,8 @@ class Topic {
       const isLast = key === null || lastOf.get(key) === offset;
       const mayBeDeleted = value === null && timeMs < this.nowMs - DELETE_AFTER_MS;
       if (isLast && !mayBeDeleted) expect(found, `offset ${offset} is lost`).toBeDefined();
+      if (isLast && found === undefined && offset > start)
+        expect(this.log.hasPurged(offset, -1), `the purge of offset ${offset} is forgotten`).toBe(true);
       const isOutdated = offset < cleanTo && key !== null && lastClean.get(key) !== offset;
       if (isOutdated) expect(found, `offset ${offset} is outdated`).toBeUndefined();
     }

@@ -103,11 +103,12 @@ export class Recovery {
     const index = new SparseIndex(cleanTo > 0 ? 0 : indexBytes);
     const segment = new Segment({ number, since, base, index });
     segment.end = this.#found[0]?.segment.base ?? Number.POSITIVE_INFINITY;
-    return {
-      segment: Object.assign(segment, { headBytes, cleanTo, forgottenTo: cleanTo, isWritten: true }),
-      head,
-      fileBytes,
-    };
+    segment.headBytes = headBytes;
+    segment.cleanTo = cleanTo;
+    // What compaction purged is not recorded, so assume the most.
+    segment.purgedTo = cleanTo;
+    segment.isWritten = true;
+    return { segment, head, fileBytes };
   }
 
   /** Loads each segment from its footer, and scans the last one. */
