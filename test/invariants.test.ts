@@ -57,7 +57,7 @@ describe('the invariants of a target', () => {
     ]);
   });
 
-  it('wait for no liveness invariant after a violation, or in a search for an anomaly of the history', async () => {
+  it('skip liveness after a violation, and in a search for an anomaly of the history', async () => {
     const busy = { busyUntilMs: 62_000 };
     expect((await test({ ...busy, limit: 3 })).result.anomalies).toMatchObject([{ type: 'limit' }]);
     const { scenario } = await test(busy);

@@ -40,6 +40,13 @@ describe('explanations', () => {
     expect(wrongTexts('stale-read')).toEqual(['5', 'read → 1', 'impossible: the state is 2']);
   });
 
+  it('say that an invariant is violated, and do not just name it', () => {
+    const { result, history } = exhibit('stale-read');
+    const anomaly = { type: 'caught-up', message: 'n3 lags', ops: [] };
+    const check = { ...result.results[0]!, checker: 'invariants', anomalies: [anomaly] };
+    expect(explain({ anomaly, check, history }).headline).toBe('Invariant violated: caught-up');
+  });
+
   it('show which of the values is wrong', () => {
     expect(wrongTexts('watch-gap')).toEqual(['—', 'missing']);
     expect(wrongTexts('backup-gap')).toEqual(['10 (revision 1)', 'an older change']);

@@ -81,6 +81,11 @@ const LIVENESS: Claims = {
       ) === silent
     );
   },
+  'Always refused without any fault'({ says, ops, faults }) {
+    const [f, all] = says<[string, number]>(/, (\S+) was refused in all (\d+)/);
+    const own = withF(ops.all, f);
+    return faults.length === 0 && own.length === all && own.every(({ outcome }) => outcome === 'fail');
+  },
   Unavailable: (subject) => isSilent(subject),
   'Partly unavailable': (subject) => isSilent(subject, subject.says<[string]>(/^(\S+) got no/)[0]),
   'An operation did not succeed under tolerated faults': ({ last, faults, anomaly }) =>

@@ -6,13 +6,11 @@ import { type Draft, type Sources, scheduled, times, unreliable } from './source
 const TIMEOUT = { outcome: 'info', error: 'timeout' } as const;
 
 export const LIVENESS: Sources = {
-  answered: (random) => ({
-    history: scheduled(
-      random,
-      times(30, () => unreliable(random, { f: random.pick(['read', 'write']) }, 0.7)),
-    ),
-    faults: [],
-  }),
+  answered(random) {
+    const refused = times(random.int(30), (): Draft => ({ f: 'cas', outcome: 'fail', error: 'unavailable' }));
+    const others = times(30, () => unreliable(random, { f: random.pick(['read', 'write']) }, 0.7));
+    return { history: scheduled(random, [...refused, ...others]), faults: [] };
+  },
 
   availability(random) {
     const [hung, from] = [random.pick([['read'], ['read', 'write']]), 4 + random.int(20)];
