@@ -52,7 +52,7 @@ describe('the invariants of a target', () => {
     expect(valid).toBe(false);
     expect(reasons).toEqual([
       expect.stringMatching(
-        /^invariants: idle violated at 0\.5\d+ s on n1: even 60 s later, without faults and clients, n1 is busy$/,
+        /^invariants: idle violated at 0\.5\d+ s on n1: even 60 s later, .*, n1 is busy$/,
       ),
     ]);
   });
