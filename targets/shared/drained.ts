@@ -1,6 +1,9 @@
 /** The liveness invariant that most bundled targets share: an idle node holds no unfinished work. */
 import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
 
+/** A longer timeout might not expire in the minute that a system has to settle. */
+export const SETTLING_TIMEOUT_MS_MAX = 30_000;
+
 /** Counts of what must not pile up, by a plural noun such as `pending reads`. */
 export type Backlog = Readonly<Record<string, number>>;
 

@@ -1,15 +1,13 @@
 /** The invariants of the embedded log, and the progress of the jobs. */
 import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
 import { logInvariants } from '../log/index.ts';
+import { SETTLING_TIMEOUT_MS_MAX } from '../shared/drained.ts';
 import type { Message } from './messages.ts';
 import type { StreamNode } from './node.ts';
 import { settingsOf } from './settings.ts';
 
 type Cluster = ObservedCluster<StreamNode>;
 type Monitor = InvariantMonitor<StreamNode, Message>;
-
-/** A longer delay would not end in the time that a system has to settle. */
-const REBALANCE_MS_MAX = 30_000;
 
 export function invariants(cluster: Cluster): Monitor[] {
   const log = logInvariants<StreamNode, Message>(cluster, {
@@ -32,7 +30,7 @@ function rebalanced(cluster: Cluster): Monitor {
         const managers = runners.flatMap(({ jobName, manager }) => (jobName === job ? (manager ?? []) : []));
         const workers = managers[0]?.status.workers;
         if (managers.length !== 1) fail(`the job ${job} has ${managers.length} managers`);
-        else if (workers !== expected && rebalanceMs > 0 && rebalanceMs <= REBALANCE_MS_MAX)
+        else if (workers !== expected && rebalanceMs > 0 && rebalanceMs <= SETTLING_TIMEOUT_MS_MAX)
           fail(`the job ${job} runs on ${workers} of ${expected} workers`);
       }
     },

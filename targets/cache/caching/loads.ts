@@ -59,11 +59,11 @@ export class Loads {
     this.#replies = replies;
   }
 
-  /** The number of load requests sent, including retransmissions. */
   get pendingCount(): number {
     return this.#flights.size + this.#byId.size;
   }
 
+  /** The number of load requests sent, including retransmissions. */
   get sentCount(): number {
     return this.#sentCount;
   }

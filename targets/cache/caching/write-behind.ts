@@ -84,12 +84,12 @@ export class WriteBehind {
     this.#unflushed = new UnflushedKeys(env, { onDurable: () => this.#onDurable(), onDiskError });
   }
 
-  /** The number of keys with updates that their store has not acknowledged. */
   /** The keys that this cache owns or is acquiring. */
   get ownedCount(): number {
     return this.#own.size + this.#acquiring.size;
   }
 
+  /** The number of keys with updates that their store has not acknowledged. */
   get unflushedCount(): number {
     return this.#unflushed.size;
   }

@@ -12,6 +12,11 @@ const CHUNK_BLOCKS = 1 << CHUNK_BITS;
 
 export const NO_BLOCK = -1;
 
+/** The length of the chain that holds this many bytes. */
+export function blocksFor(bytes: number): number {
+  return Math.max(1, Math.ceil(bytes / BLOCK_BYTES));
+}
+
 export class Blocks {
   readonly #chunks: Uint8Array[] = [];
   /** Views of the chunks, for copying by words. */
@@ -30,7 +35,7 @@ export class Blocks {
   /** Stores the concatenation of both ranges, and returns the first block. */
   store(a: Range, b: Range): number {
     const length = a.end - a.start + (b.end - b.start);
-    const first = this.#allocate(Math.max(1, Math.ceil(length / BLOCK_BYTES)));
+    const first = this.#allocate(blocksFor(length));
     this.#copyIn(a, first, 0);
     this.#copyIn(b, first, a.end - a.start);
     return first;

@@ -3,7 +3,7 @@
  * blocks with its key and value, so entries are not JavaScript objects.
  */
 import { Reader, Writer } from '../../../src/index.ts';
-import { BLOCK_BYTES, Blocks, type Range } from './blocks.ts';
+import { BLOCK_BYTES, Blocks, blocksFor, type Range } from './blocks.ts';
 import type { Policy } from './policy.ts';
 import { copied, NONE } from './slot-lists.ts';
 
@@ -72,10 +72,7 @@ export class MemoryTier {
       for (let at = first; at > 0 && entries <= this.#size; at = this.#ints[(at - 1) * INTS + INT.chain]!) {
         const slot = this.#ints.subarray((at - 1) * INTS);
         entries++;
-        blocks += Math.max(
-          1,
-          Math.ceil((slot[INT.keyBytes]! + Math.max(0, slot[INT.valueBytes]!)) / BLOCK_BYTES),
-        );
+        blocks += blocksFor(slot[INT.keyBytes]! + Math.max(0, slot[INT.valueBytes]!));
       }
     if (entries !== this.#size || this.#policy.size !== this.#size)
       return `of ${this.#size} entries, the hash table has ${entries} and the policy ${this.#policy.size}`;
@@ -164,7 +161,7 @@ export class MemoryTier {
     if (existing !== NONE) this.remove(existing);
     const range = value ?? { bytes: key.bytes, start: 0, end: 0 };
     const length = key.end - key.start + (range.end - range.start);
-    const needed = SLOT_BYTES + Math.max(1, Math.ceil(length / BLOCK_BYTES)) * BLOCK_BYTES;
+    const needed = SLOT_BYTES + blocksFor(length) * BLOCK_BYTES;
     if (needed > this.#budgetBytes) return false;
     while (this.bytes + needed > this.#budgetBytes) this.remove(this.#policy.victim());
     const slot = this.#slot();

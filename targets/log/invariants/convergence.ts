@@ -1,11 +1,9 @@
 /** Liveness: once healed, every partition has a leader and a full ISR, and commits everything in its log. */
 import type { InvariantMonitor, NodeId, ObservedCluster } from '../../../src/index.ts';
+import { SETTLING_TIMEOUT_MS_MAX } from '../../shared/drained.ts';
 import type { PartitionState } from '../metadata/state.ts';
 import type { LogNode } from '../node.ts';
 import type { Replica } from '../replication/replica.ts';
-
-/** A longer transaction timeout would not expire in the time that a system has to settle. */
-const TRANSACTION_MS_MAX = 30_000;
 
 export class PartitionConvergence<P> implements InvariantMonitor<P> {
   readonly #cluster: ObservedCluster<P>;
@@ -49,7 +47,7 @@ export class PartitionConvergence<P> implements InvariantMonitor<P> {
       if (log === undefined || !state.isr.includes(broker)) return `has ${id} outside its ISR`;
       if (committed < goal) return `is committed up to ${committed} of ${goal} on ${id}`;
       const stable = log.producers.lastStable(log.end);
-      if (stable < goal && Number(this.#cluster.settings.transactionMs) <= TRANSACTION_MS_MAX)
+      if (stable < goal && Number(this.#cluster.settings.transactionMs) <= SETTLING_TIMEOUT_MS_MAX)
         return `has an open transaction at offset ${stable} on ${id}`;
     }
     return undefined;

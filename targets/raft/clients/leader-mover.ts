@@ -1,7 +1,7 @@
 /** Asks for a leadership transfer now and then, as an operator does before maintenance. */
 import type { Env, NodeId } from '../../../src/index.ts';
 import { writeChange } from '../admin.ts';
-import { Caller, laneOf } from '../caller.ts';
+import { Caller } from '../caller.ts';
 import type { Message, Reply } from '../messages.ts';
 
 /** The lanes of a workload client count up from 0, without a limit. */
@@ -37,7 +37,7 @@ export class LeaderMover {
   }
 
   onReply(from: NodeId, reply: Reply): void {
-    if (laneOf(reply.session) === LANE) this.#caller.onReply(from, reply);
+    this.#caller.onReply(from, reply);
   }
 
   cancel(): void {
