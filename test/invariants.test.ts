@@ -10,8 +10,8 @@ import * as compiled from './contract/compiled.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`./fixtures/${name}`, import.meta.url));
 
-async function test(settings: Settings, target = 'monitored.ts') {
-  const input = { target: fixture(target), timeLimitS: 0.5, rate: 100, seed: 1, settings };
+async function test(settings: Settings, target = 'monitored.ts', options = {}) {
+  const input = { target: fixture(target), timeLimitS: 0.5, rate: 100, seed: 1, settings, ...options };
   const scenario = await resolveScenario(input);
   const outcome = await run({ scenario });
   return { ...outcome, scenario, result: outcome.results.find(({ checker }) => checker === 'invariants') };
@@ -39,6 +39,23 @@ describe('the invariants of a target', () => {
     const plain = await test({}, 'my-target.ts');
     expect(plain.result).toBeUndefined();
     expect((await test({ limit: 3 })).trace!.hash).toBe(plain.trace!.hash);
+  });
+
+  it('see messages, log events, files and whether a fault has started', async () => {
+    const seen = async (options) => {
+      const { result } = await test({ isReporting: true }, 'monitored.ts', options);
+      return JSON.parse(result.anomalies[0].message.replace(/^seen violated at [\d.]+ s: /, ''));
+    };
+    const calm = await seen({});
+    expect(calm).toMatchObject({ logged: [{ name: 'ready', registers: 0 }], isBeforeHandler: true });
+    expect(calm.faultFree).toEqual([true]);
+    expect(calm.messages).toBeGreaterThan(20);
+    expect(calm.files['registers.json']).toBeGreaterThan(2);
+    const pause = { fault: 'pause', on: ['n1'], atS: 0.2, forS: 0.1, settings: {}, line: 1 };
+    expect((await seen({ schedule: { file: 'faults.yaml', faults: [pause] } })).faultFree).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('wait for a liveness invariant, and leave the wait out of the trace and the duration', async () => {
@@ -81,7 +98,7 @@ describe('the invariants of a target', () => {
 
   it.each([
     ['throws', /^invariants: an invariant monitor threw at 0\.0\d\d s: a typo$/],
-    ['misspelled', /must return objects with a method afterTurn, onSend or eventually$/],
+    ['misspelled', /must return objects with one of the methods afterTurn, onSend, /],
     ['throws-at-rest', /^invariants: an invariant monitor threw at 0\.\d+ s: a typo$/],
   ])('give an unknown verdict, and crash no node, if the monitor is broken (%s)', async (mistake, reason) => {
     const { valid, reasons } = await test({ mistake });

@@ -15,11 +15,19 @@ export interface ObservedNode<P> {
   readonly program: P | null;
   /** How often a fault has wiped its disk. */
   readonly diskLosses: number;
+  /** The size in bytes of each file on its disk, synced or not. Each call lists the disk. */
+  files(): ReadonlyMap<string, number>;
 }
 
 /** A node whose program is running. */
 export interface RunningNode<P> extends ObservedNode<P> {
   readonly program: P;
+}
+
+/** What a program passed to `env.log`. */
+export interface ObservedLogEvent {
+  readonly name: string;
+  readonly [field: string]: unknown;
 }
 
 /** What a monitor reports when an invariant does not hold. */
@@ -38,6 +46,8 @@ export interface ObservedCluster<P> {
   readonly settings: Settings;
   /** Virtual time since the start of the run. No node's clock shows it exactly. */
   readonly timeMs: number;
+  /** True until the first fault starts. Until then no message is lost, though latencies have long tails. */
+  readonly isFaultFree: boolean;
   /** Makes the run invalid. The run continues, and only the first violation of each invariant is reported. */
   fail(violation: InvariantViolation): void;
 }
@@ -48,11 +58,17 @@ export interface InvariantMonitor<P, M = unknown> {
   afterTurn?(node: RunningNode<P>): void;
   /** Called when a node sends a message to a node or a client, in the middle of its turn. */
   onSend?(node: RunningNode<P>, to: NodeId, message: M): void;
+  /** Called before a node handles a message from a node or a client. */
+  onMessage?(node: RunningNode<P>, from: NodeId, message: M): void;
+  /** Called when a node logs an event, in the middle of its turn. */
+  onLog?(node: RunningNode<P>, event: ObservedLogEvent): void;
   /**
    * Liveness: reports what must not last. After the last operation, the run continues without faults and
    * clients, and calls this until it reports nothing. Only what it still reports after 60 s counts.
    */
   eventually?(): void;
+  /** Called once, after the wait for `eventually`: for checks that cost too much to repeat. */
+  atEnd?(): void;
 }
 
 /** Creates the monitors of one run. */

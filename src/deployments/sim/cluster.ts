@@ -100,6 +100,7 @@ export class SimCluster implements Cluster {
     const process = op.process === 'nemesis' ? NEMESIS_PROCESS : op.process;
     const kind = op.process === 'nemesis' ? KIND.fault : KIND.operation;
     const words = [op.type, op.f, `${op.key ?? ''}`, valueText(op.value), `${op.error ?? ''}`];
+    if (op.process === 'nemesis') this.world.isFaultFree = false;
     this.world.note(kind, process, words);
   }
 

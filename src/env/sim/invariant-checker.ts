@@ -10,12 +10,14 @@ import {
   type StateInvariants,
 } from '../../core/state-invariant.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict.ts';
+import type { LogEvent } from '../env.ts';
 import type { Machine } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 
 /** How long an idle system has to satisfy `eventually`, and how often it is asked. */
 const SETTLE_S = 60;
 const POLL_NS = 100e6;
+const HOOKS = ['afterTurn', 'onSend', 'onMessage', 'onLog', 'eventually', 'atEnd'] as const;
 
 class NodeView implements ObservedNode<unknown> {
   readonly id: NodeId;
@@ -33,6 +35,10 @@ class NodeView implements ObservedNode<unknown> {
   get diskLosses(): number {
     return this.#machine.diskLosses;
   }
+
+  files(): ReadonlyMap<string, number> {
+    return this.#machine.storage!.sizes();
+  }
 }
 
 export class InvariantChecker implements WorldObserver {
@@ -44,7 +50,7 @@ export class InvariantChecker implements WorldObserver {
   /** Set once a monitor has thrown. */
   #error: string | null = null;
   #turns = 0;
-  /** Set while `eventually` is called, whose violations are provisional. */
+  /** Set while `eventually` or `atEnd` is called. */
   #provisional: InvariantViolation[] | null = null;
 
   constructor(world: SimWorld, invariants: StateInvariants<unknown>) {
@@ -56,6 +62,9 @@ export class InvariantChecker implements WorldObserver {
         settings: world.settings,
         get timeMs() {
           return world.nowNs / 1e6;
+        },
+        get isFaultFree() {
+          return world.isFaultFree;
         },
         fail: (violation) => this.#fail(violation),
       });
@@ -87,11 +96,31 @@ export class InvariantChecker implements WorldObserver {
     }
   }
 
+  onMessage(machine: Machine, from: NodeId, message: unknown): void {
+    const node = this.#nodes[machine.index] as RunningNode<unknown>;
+    if (node.program === null) return;
+    try {
+      for (const monitor of this.#monitors) monitor.onMessage?.(node, from, message);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  onLog(machine: Machine, event: LogEvent): void {
+    const node = this.#nodes[machine.index] as RunningNode<unknown>;
+    if (node.program === null) return;
+    try {
+      for (const monitor of this.#monitors) monitor.onLog?.(node, event);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
   /** Polls the monitors' `eventually` in virtual time, until each has held once or the time is up. */
   settle(done: () => void): void {
     const endNs = this.#world.nowNs;
     const poll = (monitors: readonly InvariantMonitor<unknown>[]): void => {
-      const reports = monitors.map((monitor) => this.#ask(monitor));
+      const reports = monitors.map((monitor) => this.#collect(() => monitor.eventually?.()));
       const unsettled = monitors.filter((_, i) => reports[i]!.length > 0);
       if (unsettled.length > 0 && this.#world.nowNs < endNs + SETTLE_S * 1e9) {
         this.#world.wakeAt(this.#world.nowNs + POLL_NS, () => poll(unsettled));
@@ -101,17 +130,20 @@ export class InvariantChecker implements WorldObserver {
       const wait = `even ${SETTLE_S} s later, without faults and clients`;
       for (const each of reports.flat())
         this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs);
+      for (const monitor of this.#monitors)
+        for (const each of this.#collect(() => monitor.atEnd?.())) this.#record(each, endNs);
       done();
     };
     poll(this.#monitors);
   }
 
-  #ask(monitor: InvariantMonitor<unknown>): readonly InvariantViolation[] {
+  /** What `check` reports, unrecorded. */
+  #collect(check: () => void): readonly InvariantViolation[] {
     if (this.#error !== null) return [];
     const reported: InvariantViolation[] = [];
     this.#provisional = reported;
     try {
-      monitor.eventually?.();
+      check();
       return reported;
     } catch (error) {
       this.#stop(error);
@@ -161,7 +193,6 @@ export class InvariantChecker implements WorldObserver {
 
 /** A monitor with a misspelled method would check nothing. */
 function validated(monitors: readonly InvariantMonitor<unknown>[]): readonly InvariantMonitor<unknown>[] {
-  if (monitors.every((each) => typeof (each?.afterTurn ?? each?.onSend ?? each?.eventually) === 'function'))
-    return monitors;
-  throw new TypeError('"invariants" must return objects with a method afterTurn, onSend or eventually');
+  if (monitors.every((each) => HOOKS.some((hook) => typeof each?.[hook] === 'function'))) return monitors;
+  throw new TypeError(`"invariants" must return objects with one of the methods ${HOOKS.join(', ')}`);
 }

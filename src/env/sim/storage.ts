@@ -294,6 +294,11 @@ export class Storage {
     return lost;
   }
 
+  /** The size of each file, by path. */
+  sizes(): Map<string, number> {
+    return new Map(this.#files().map(([path, inode]) => [path, inode.size]));
+  }
+
   /** Sorted by path. */
   #files(): [string, Inode][] {
     return entriesBelow(this.root)

@@ -13,6 +13,7 @@ import {
   type TriggerSource,
   type TriggerSpec,
 } from '../../core/trigger.ts';
+import type { LogEvent } from '../env.ts';
 import type { Machine, Process } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 
@@ -80,7 +81,7 @@ export class SimTriggers implements WorldObserver, TriggerSource {
     this.#roles[index] = role;
   }
 
-  onLog(machine: Machine, name: string): void {
+  onLog(machine: Machine, { name }: LogEvent): void {
     this.#offer(this.#slot('log', name), machine);
   }
 

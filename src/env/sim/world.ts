@@ -54,7 +54,8 @@ export interface WorldObserver {
   afterTurn(machine: Machine): void;
   /** `message` is undefined for a packet of a Node program. */
   onSend(from: Machine, to: NodeId, message: unknown): void;
-  onLog?(machine: Machine, name: string): void;
+  onMessage?(machine: Machine, from: NodeId, message: unknown): void;
+  onLog?(machine: Machine, event: LogEvent): void;
   onHappening?(machine: Machine, what: NodeHappening): void;
 }
 
@@ -72,6 +73,8 @@ export class SimWorld {
   readonly observers: WorldObserver[] = [];
   nowNs = 0;
   eventCount = 0;
+  /** Until the first fault, or the first message that a counterfactual drops or delays. */
+  isFaultFree = true;
   #queue = new EventQueue();
   #seq = 0;
   #machines = new Map<NodeId, Machine>();
@@ -261,7 +264,9 @@ export class SimWorld {
   /** Messages between nodes are numbered, so that a counterfactual can name one. */
   #carryNumbered(from: Machine, to: Machine, envelope: Envelope): void {
     const number = this.#sentCount++;
-    const arrivalNs = this.#carry(from, to, envelope, this.#whatIf.overrideOf(number));
+    const override = this.#whatIf.overrideOf(number);
+    if (override.isLost || override.lateMs > 0) this.isFaultFree = false;
+    const arrivalNs = this.#carry(from, to, envelope, override);
     this.#onSend?.({
       number,
       from: from.id,
@@ -353,7 +358,7 @@ export class SimWorld {
   log(process: Process, event: LogEvent): void {
     const machine = process.machine;
     this.trace.add(this.nowNs, KIND.log, machine.index, hashString(event.name));
-    if (machine.storage !== null) for (const each of this.observers) each.onLog?.(machine, event.name);
+    if (machine.storage !== null) for (const each of this.observers) each.onLog?.(machine, event);
     const { from = null, payload, caller = 'host' } = this.#event ?? {};
     this.#onLog?.(machine.id, this.nowNs, withCause(event, from, from === null ? caller : payload));
   }
@@ -361,7 +366,7 @@ export class SimWorld {
   /** Shows observers a line of output of a Node program. */
   observeOutput(machine: Machine, text: string): void {
     if (machine.storage !== null)
-      for (const each of this.observers) each.onLog?.(machine, logEventName(text));
+      for (const each of this.observers) each.onLog?.(machine, { name: logEventName(text) });
   }
 
   emit(machine: Machine, what: NodeHappening): void {
@@ -410,7 +415,7 @@ export class SimWorld {
     const outer = enterProgram(process.assertionSink);
     try {
       if (event.from === null) (payload as () => void)();
-      else process.handler?.onMessage(event.from, payload as never);
+      else this.#deliver(process, event.from, payload);
       if (process.alive) process.handler?.onTurnEnd?.();
       if (process.alive && process.machine.storage !== null)
         for (const each of this.observers) each.afterTurn(process.machine);
@@ -422,6 +427,11 @@ export class SimWorld {
       this.#event = null;
       this.#onTurn?.(null);
     }
+  }
+
+  #deliver({ machine, handler }: Process, from: NodeId, message: unknown): void {
+    if (machine.storage !== null) for (const each of this.observers) each.onMessage?.(machine, from, message);
+    handler?.onMessage(from, message as never);
   }
 
   /** A program that throws ends its process, as it would in production; its disk loses nothing. */
