@@ -17,6 +17,7 @@ const SETTINGS = [
   CONFIG,
   BUNDLER,
   '.ci/bundle-libraries.mjs',
+  '.ci/chart-dom.mjs',
   'tsconfig.json',
   'package.json',
   'package-lock.json',

@@ -20,9 +20,7 @@ const LIBRARIES = {
     replaced: {
       // The parts that reports/html/d3-node.d.ts declares.
       d3: "export * from 'd3-scale'; export * from 'd3-selection'; export * from 'd3-shape';",
-      // Too large to ship twice. It is d3-node's dependency, so it is resolved from there.
-      jsdom: `import { createRequire } from 'node:module';
-        export const { JSDOM } = createRequire(createRequire(import.meta.url).resolve('d3-node'))('jsdom');`,
+      jsdom: readFileSync(new URL('./chart-dom.mjs', import.meta.url), 'utf8'),
     },
   },
 };
