@@ -29,8 +29,12 @@ export function processNumber(process: ProcessId): number {
 
 type Column = Uint8Array | Int32Array | Float64Array;
 
+/** Between these lengths a column grows eightfold: copying touches pages, while unused ones cost nothing. */
+const LEAP = { from: 1 << 16, to: 1 << 22 } as const;
+
 function grown<C extends Column>(column: C): C {
-  const bigger = new (column.constructor as new (size: number) => C)(column.length * 2);
+  const factor = column.length >= LEAP.from && column.length < LEAP.to ? 8 : 2;
+  const bigger = new (column.constructor as new (size: number) => C)(column.length * factor);
   bigger.set(column as never);
   return bigger;
 }
@@ -42,10 +46,11 @@ export class History {
   #f = new Int32Array(256);
   #key = new Int32Array(256);
   #error = new Int32Array(256);
-  #node = new Int32Array(256);
   #pair = new Int32Array(256);
   #timeNs = new Float64Array(256);
   #packedAt = new Int32Array(256);
+  /** These two hold one more than the code or offset, so that a history without any never touches them. */
+  #node = new Int32Array(256);
   #polledAt = new Int32Array(256);
   /** Undefined if the value is packed; it ends with the last one that is not. */
   readonly #values: unknown[] = [];
@@ -78,12 +83,12 @@ export class History {
     this.#f[index] = this.#fs.code(op.f);
     this.#key[index] = op.key === undefined ? NONE : this.#keys.code(op.key);
     this.#error[index] = op.error === undefined ? NONE : this.#errors.code(op.error);
-    this.#node[index] = op.node === undefined ? NONE : this.#nodes.code(op.node);
+    if (op.node !== undefined) this.#node[index] = this.#nodes.code(op.node) + 1;
     this.#timeNs[index] = op.timeNs;
     const packedAt = this.#packer.pack(op.value);
     this.#packedAt[index] = packedAt;
     const polledAt = packedAt === NONE ? this.#polls.pack(op.value) : NONE;
-    this.#polledAt[index] = polledAt;
+    if (polledAt !== NONE) this.#polledAt[index] = polledAt + 1;
     if (packedAt === NONE && polledAt === NONE) this.#keep(index, op.value);
     this.#pairUp(index, process, op);
     this.#length = index + 1;
@@ -144,7 +149,7 @@ export class History {
   valueAt(index: number): unknown {
     const at = this.#packedAt[index]!;
     if (at !== NONE) return this.#packer.unpack(at);
-    const polledAt = this.#polledAt[index]!;
+    const polledAt = this.#polledAt[index]! - 1;
     return polledAt === NONE ? this.#values[index] : this.#polls.unpack(polledAt);
   }
 
@@ -171,7 +176,7 @@ export class History {
   }
 
   #nodeAt(index: number): string | undefined {
-    const code = this.#node[index]!;
+    const code = this.#node[index]! - 1;
     return code === NONE ? undefined : this.#nodes.values[code];
   }
 
