@@ -58,6 +58,13 @@ describe('the invariants of a target', () => {
     ]);
   });
 
+  it.each(['in-timer', 'in-invoke'])('include that no client throws %s', async (clientFails) => {
+    const { reasons } = await test({ clientFails });
+    expect(reasons[0]).toMatch(
+      /^invariants: client-error .*: client c\d+ threw: assertion failed: no such state$/,
+    );
+  });
+
   it('wait for a liveness invariant, and leave the wait out of the trace and the duration', async () => {
     const [prompt, late] = [await test({}), await test({ busyUntilMs: 59_000 })];
     expect(late.valid).toBe(true);

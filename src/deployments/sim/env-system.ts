@@ -1,6 +1,7 @@
 /** A target on `Env` in the simulator: its nodes and each of its clients are processes of the world. */
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
+import { FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Completion, Invocation } from '../../core/op.ts';
 import type { CheckResult } from '../../core/verdict.ts';
@@ -78,6 +79,14 @@ export class EnvSystem implements SimSystem {
     return this.#open(`c${process}`, factory, node, `t${process % this.#spec.concurrency}`);
   }
 
+  /** The history shows only an indeterminate operation, or nothing if none was in flight. */
+  #onClientError(id: string, error: unknown): void {
+    const message = messageOf(error);
+    const text = `client-error ${JSON.stringify({ message, stack: error instanceof Error ? error.stack : '' })}`;
+    this.#spec.onLog({ node: id, timeNs: this.#world.nowNs, text });
+    this.#invariants?.onClientError(id, message);
+  }
+
   /** The label keys its noise. */
   #open<M>(id: string, factory: ClientFactory<M>, node: NodeId, label = id): Client {
     const running = this.#world.spawn(this.#world.addMachine(id, label, null));
@@ -86,12 +95,20 @@ export class EnvSystem implements SimSystem {
     const tracker = new ServingNodeTracker(env, program);
     running.handler = tracker;
     let current: ((completion: Completion) => void) | null = null;
-    running.onExit = () => current?.({ type: 'info', error: 'client-error' });
+    running.onExit = (error) => {
+      this.#onClientError(id, error);
+      current?.({ type: 'info', error: 'client-error' });
+    };
     return {
       invoke: (op: Invocation, done: (completion: Completion) => void) => {
         current = done;
         tracker.reset();
-        asProgram(running.assertionSink, () => program.invoke(op, done));
+        try {
+          asProgram(running.assertionSink, () => program.invoke(op, done));
+        } catch (error) {
+          if (!(error instanceof FaultlineError)) this.#onClientError(id, error);
+          throw error;
+        }
       },
       get servingNode() {
         return tracker.node;

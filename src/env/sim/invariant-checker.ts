@@ -116,6 +116,10 @@ export class InvariantChecker implements WorldObserver {
     }
   }
 
+  onClientError(client: string, message: string): void {
+    this.#record({ invariant: 'client-error', message: `client ${client} threw: ${message}`, nodes: [] });
+  }
+
   /** Polls the monitors' `eventually` in virtual time, until each has held once or the time is up. */
   settle(done: () => void): void {
     const endNs = this.#world.nowNs;

@@ -30,7 +30,7 @@ export class Process {
   callsLeft = Number.POSITIVE_INFINITY;
 
   /** Called when a client's program throws. A node has none; the world records its exit. */
-  onExit: (() => void) | null = null;
+  onExit: ((error: unknown) => void) | null = null;
 
   /** Called once when it has ended, for whatever reason. */
   onEnd: (() => void) | null = null;

@@ -442,7 +442,7 @@ export class SimWorld {
     this.#end(machine);
     this.trace.add(this.nowNs, KIND.crash, machine.index, hashString(messageOf(error)));
     if (process.onExit !== null) {
-      process.onExit();
+      process.onExit(error);
       return;
     }
     this.exits.push({ node: machine.id, timeNs: this.nowNs, reason: messageOf(error) });
