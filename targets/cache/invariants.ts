@@ -27,7 +27,7 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
     this.#checkLeases(id, program);
   }
 
-  eventually(): void {
+  atEnd(): void {
     for (const { id, program } of this.#cluster.nodes) {
       const message = program instanceof Cache ? program.memory.inconsistency() : null;
       if (message !== null) this.#cluster.fail({ invariant: 'memory-accounting', message, nodes: [id] });
