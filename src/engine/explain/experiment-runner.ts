@@ -75,11 +75,16 @@ export class ExperimentRunner {
 
 function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): StateInvariants<unknown> {
   return (cluster) =>
-    [probes.suspended(() => invariants(cluster))].flat().map((monitor) => ({
-      afterTurn: (node) => probes.suspended(() => monitor.afterTurn?.(node)),
-      onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
-      eventually: () => probes.suspended(() => monitor.eventually?.()),
-    }));
+    [probes.suspended(() => invariants(cluster))].flat().map(
+      (monitor): Required<typeof monitor> => ({
+        afterTurn: (node) => probes.suspended(() => monitor.afterTurn?.(node)),
+        onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
+        onMessage: (node, from, message) => probes.suspended(() => monitor.onMessage?.(node, from, message)),
+        onLog: (node, event) => probes.suspended(() => monitor.onLog?.(node, event)),
+        eventually: () => probes.suspended(() => monitor.eventually?.()),
+        atEnd: () => probes.suspended(() => monitor.atEnd?.()),
+      }),
+    );
 }
 
 /** A fix may turn a wrong success into a rightful rejection. */
