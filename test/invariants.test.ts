@@ -58,6 +58,15 @@ describe('the invariants of a target', () => {
     ]);
   });
 
+  it('see the replies to clients that have given up', async () => {
+    const pause = { fault: 'pause', on: ['n1'], atS: 0.1, forS: 0.3, settings: {}, line: 1 };
+    const options = { schedule: { file: 'faults.yaml', faults: [pause] }, opTimeoutS: 0.1 };
+    const { result, counts } = await test({ isReporting: true }, 'monitored.ts', options);
+    const { messages, replies } = JSON.parse(result.anomalies[0].message.replace(/^.*? s: /, ''));
+    expect(counts.info).toBeGreaterThan(0);
+    expect(replies).toBe(messages);
+  });
+
   it.each(['in-timer', 'in-invoke'])('include that no client throws %s', async (clientFails) => {
     const { reasons } = await test({ clientFails });
     expect(reasons[0]).toMatch(

@@ -96,6 +96,11 @@ export class InvariantChecker implements WorldObserver {
     }
   }
 
+  /** The node cannot know that the client is gone, so a monitor sees an ordinary send. */
+  onUndeliverable(from: Machine, to: NodeId, message: unknown): void {
+    this.onSend(from, to, message);
+  }
+
   onMessage(machine: Machine, from: NodeId, message: unknown): void {
     const node = this.#nodes[machine.index] as RunningNode<unknown>;
     if (node.program === null) return;

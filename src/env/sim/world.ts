@@ -54,6 +54,8 @@ export interface WorldObserver {
   afterTurn(machine: Machine): void;
   /** `message` is undefined for a packet of a Node program. */
   onSend(from: Machine, to: NodeId, message: unknown): void;
+  /** Instead of `onSend`, if the recipient is a client that has been closed. */
+  onUndeliverable?(from: Machine, to: NodeId, message: unknown): void;
   onMessage?(machine: Machine, from: NodeId, message: unknown): void;
   onLog?(machine: Machine, event: LogEvent): void;
   onHappening?(machine: Machine, what: NodeHappening): void;
@@ -253,9 +255,13 @@ export class SimWorld {
   send<M>(process: Process, toId: NodeId, message: M, protocol: Protocol<M>): void {
     const to = this.#machines.get(toId);
     const digest = this.#copier.encode(message, protocol);
-    if (to === undefined) return;
     const envelope = this.#copier.envelope(protocol, digest, this.#turn);
     const from = process.machine;
+    if (to === undefined) {
+      if (from.storage !== null)
+        for (const each of this.observers) each.onUndeliverable?.(from, toId, envelope.message);
+      return;
+    }
     if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, envelope.message);
     if (from.storage === null || to.storage === null) this.#carry(from, to, envelope);
     else this.#carryNumbered(from, to, envelope);
