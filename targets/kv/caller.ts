@@ -4,6 +4,7 @@
  */
 import type { Completion, Env, NodeId, Timer } from '../../src/index.ts';
 import { NOTHING_SEEN } from '../shared/version-vector.ts';
+import { collidingName } from './clients/key-names.ts';
 import type { Message } from './messages.ts';
 import type { Reply, Request } from './requests.ts';
 
@@ -44,6 +45,7 @@ interface PendingCall {
 
 export class Caller {
   readonly #env: Env<Message>;
+  readonly #nameOf: (key: string) => string;
   #node: number;
   #lastId = 0;
   #call: PendingCall | null = null;
@@ -51,6 +53,7 @@ export class Caller {
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#nameOf = env.settings.keyNames === 'colliding' ? collidingName : String;
     this.#node = env.nodes.indexOf(node);
   }
 
@@ -70,7 +73,7 @@ export class Caller {
     if (call.requests[0]!.f === 'get') this.#wait(READ_MS, this.#tryNext);
     else this.#wait(WRITE_MS, () => this.#end('timeout'));
     call.firstId = this.#lastId + 1;
-    const requests = call.requests.map((request) => ({ ...request, id: ++this.#lastId }));
+    const requests = call.requests.map((request) => ({ ...request, key: this.#nameOf(request.key), id: ++this.#lastId }));
     const items = requests.filter((_, i) => call.replies[i] === undefined);
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'requests', items });
   };

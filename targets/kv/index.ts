@@ -9,7 +9,7 @@ import { StalenessClient } from './clients/staleness.ts';
 import { WeakClient } from './clients/weak.ts';
 import { commands } from './commands.ts';
 import { MAJORITY } from './eventual/quorum.ts';
-import { invariants } from './invariants.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { KvNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

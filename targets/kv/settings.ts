@@ -52,9 +52,21 @@ export const SETTINGS = {
     simulated: [8, 16_384],
     min: 1,
   },
+  loadFactor: {
+    doc: "keys per chain at which a partition's hash table doubles",
+    default: 1,
+    guided: [1, 0.002],
+    min: 0.001,
+  },
+  keyNames: {
+    doc: 'plain: as the workload names them; colliding: clients rename keys so that they share a few hash chains',
+    default: 'plain',
+    choices: ['plain', 'colliding'],
+    guided: ['plain', 'plain', 'colliding'],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums'> | 'segmentBytes' | 'prefetchKeys';
+type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames'> | 'segmentBytes' | 'prefetchKeys';
 
 export type KvSettings = { readonly [Name in NumberName]: number } & { readonly quorums: string };
 

@@ -23,7 +23,7 @@ class StalenessByWallClock extends BoundedStaleness {
       this.#peerTimeMs.set(from, heartbeat.stamp);
   }
 
-  protected override freshMs(owner: number): number {
+  override freshMs(owner: number): number {
     const ageMs = this.core.env.now() - (this.#peerTimeMs.get(owner) ?? Number.NEGATIVE_INFINITY);
     return this.core.env.monotonic() - ageMs;
   }

@@ -44,7 +44,8 @@ export class BoundedStaleness {
     return owners.every((owner) => owner === this.core.self || this.freshMs(owner) >= startedMs);
   }
 
-  protected freshMs(owner: number): number {
+  /** The latest local time at which this node had all of the owner's writes. */
+  freshMs(owner: number): number {
     return this.#freshMs[owner]!;
   }
 

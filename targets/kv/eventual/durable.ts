@@ -43,7 +43,7 @@ export interface StorageOwner {
 }
 
 export class ReplicaStorage implements StateOwner {
-  readonly store = new Store();
+  readonly store: Store;
   readonly journal: DurableState;
   readonly #env: Env<Message>;
   readonly #owner: StorageOwner;
@@ -53,7 +53,8 @@ export class ReplicaStorage implements StateOwner {
   constructor(env: Env<Message>, owner: StorageOwner) {
     this.#env = env;
     this.#owner = owner;
-    const { segmentBytes } = settingsOf(env);
+    const { segmentBytes, loadFactor } = settingsOf(env);
+    this.store = new Store(loadFactor);
     this.journal = new DurableState(env, { name: 'eventual', segmentBytes, owner: this });
   }
 

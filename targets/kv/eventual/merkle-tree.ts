@@ -31,6 +31,8 @@ function bucketOf(hash: number, buckets: number): number {
 
 export class MerkleTree {
   readonly #cells: Cells;
+  /** The keys per chain at which the table doubles. */
+  readonly #loadFactor: number;
   #chains = new Int32Array(LEAVES).fill(NO_CELL);
   /** During a rehash, the old table. It holds the leaves from `#moved` on. */
   #smaller = this.#chains;
@@ -41,7 +43,8 @@ export class MerkleTree {
   readonly positions = new Float64Array(LEAVES).fill(-1);
   size = 0;
 
-  constructor(cells: Cells) {
+  constructor(cells: Cells, loadFactor: number) {
+    this.#loadFactor = loadFactor;
     this.#cells = cells;
   }
 
@@ -80,7 +83,7 @@ export class MerkleTree {
 
   add(cell: number): void {
     if (this.#moved < LEAVES) this.#moveLeaf();
-    else if (this.size >= this.#chains.length) {
+    else if (this.size >= this.#loadFactor * this.#chains.length) {
       this.#chains = new Int32Array(2 * this.#smaller.length).fill(NO_CELL);
       this.#moved = 0;
     }

@@ -56,10 +56,13 @@ export class Reads {
     const id = this.#core.nextId();
     const partition = this.#core.store.partitionOf(key);
     const groups = this.#core.ring.groupsOf(partition);
-    this.#pending.set(id, { requester, request, groups, startedMs, responses, result: null });
+    const pending: PendingRead = { requester, request, groups, startedMs, responses, result: null };
+    this.#pending.set(id, pending);
     const read: ReplicaRead = { kind: 'read', id, key, seen: state.seen };
     for (const owner of this.#core.ring.ownersOf(partition))
       if (owner !== this.#core.self) this.#core.send(owner, read);
+    // A key's only owner is a quorum by itself.
+    if (isQuorum(groups, replicas, (node) => responses.has(node))) this.#resolve(id, pending);
   }
 
   /** Sends siblings only if the coordinator has not seen them all. */

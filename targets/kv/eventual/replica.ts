@@ -6,7 +6,6 @@
 
 import { assert, type Env, type NodeId, type Reader } from '../../../src/index.ts';
 import type { Backlog } from '../../shared/drained.ts';
-import type { JournalPositions } from '../../shared/durable-progress.ts';
 import type { Message } from '../messages.ts';
 import type { Request } from '../requests.ts';
 import { HEARTBEAT_MS } from '../settings.ts';
@@ -15,13 +14,11 @@ import { BoundedStaleness } from './bounded-staleness.ts';
 import { ReplicaCore, type Requester } from './core.ts';
 import { RECORD } from './durable.ts';
 import { Handoff } from './handoff.ts';
-import type { InboundStream } from './inbound-stream.ts';
 import type { Heartbeat, PeerItem } from './messages.ts';
 import { Reads } from './reads.ts';
 import type { Ring, RingState } from './ring.ts';
 import type { RingStep } from './ring-machine.ts';
 import { Sessions } from './sessions.ts';
-import type { Store } from './store.ts';
 import { Streams } from './streams.ts';
 import { TombstoneGc } from './tombstone-gc.ts';
 import { Writes } from './writes.ts';
@@ -33,6 +30,15 @@ const EPOCH_INDEPENDENT: readonly PeerItem['kind'][] = ['ring-update', 'forward'
 const COMPONENTS = { ReplicaCore, Streams, Writes, Reads, BoundedStaleness, AntiEntropy, Handoff } as const;
 export type Components = typeof COMPONENTS;
 
+/** The components that invariants read. */
+export interface ReplicaParts {
+  readonly core: ReplicaCore;
+  readonly streams: Streams;
+  readonly reads: Reads;
+  readonly staleness: BoundedStaleness;
+  readonly tombstoneGc: TombstoneGc;
+}
+
 export class Replica {
   protected readonly core: ReplicaCore;
   protected readonly tombstoneGc: TombstoneGc;
@@ -43,6 +49,7 @@ export class Replica {
   readonly #sessions: Sessions;
   readonly #antiEntropy: AntiEntropy;
   readonly #handoff: Handoff;
+  readonly #parts: ReplicaParts;
 
   constructor(env: Env<Message>, overrides: Partial<Components> = {}) {
     const parts = { ...COMPONENTS, ...overrides };
@@ -65,6 +72,7 @@ export class Replica {
     );
     this.#antiEntropy = new parts.AntiEntropy(core, streams);
     this.#handoff = new parts.Handoff(core, streams, this.#antiEntropy);
+    this.#parts = { core, streams, reads: this.#reads, staleness: this.#staleness, tombstoneGc: this.tombstoneGc };
   }
 
   // ---- events -----------------------------------------------------------------------------------
@@ -241,14 +249,9 @@ export class Replica {
     return this.#handoff.nextStep();
   }
 
-  /** For invariants: the journal and the streams that it records. Null while the replica is not running. */
-  get received(): { readonly journal: JournalPositions; readonly streams: readonly InboundStream[] } | null {
-    return this.core.isRunning ? { journal: this.core.journal, streams: this.#streams.inbound } : null;
-  }
-
   /** For invariants. Null while the replica is not running. */
-  get data(): { readonly ring: Ring; readonly store: Store } | null {
-    return this.core.isRunning ? this.core : null;
+  get parts(): ReplicaParts | null {
+    return this.core.isRunning ? this.#parts : null;
   }
 
   /** For invariants. */

@@ -42,6 +42,11 @@ export class Store {
   /** Counts cell allocations and removals, to invalidate cached lookups. */
   #moves = 0;
   readonly #prefetched: number[] = [];
+  readonly #loadFactor: number;
+
+  constructor(loadFactor = 1) {
+    this.#loadFactor = loadFactor;
+  }
 
   /** Memory allocated for keys and values. */
   get bytes(): number {
@@ -117,7 +122,7 @@ export class Store {
   set(record: RecordView, position: number): void {
     const cells = this.#cells;
     const partition = partitionOfHash(record.hash);
-    this.#trees[partition] ??= new MerkleTree(cells);
+    this.#trees[partition] ??= new MerkleTree(cells, this.#loadFactor);
     const tree = this.#trees[partition];
     const cell = this.#emptyCellFor(record, tree);
     cells.fill(cell, record, position);

@@ -8,7 +8,7 @@ import type { Message } from '../messages.ts';
 import { nextChange } from './placement.ts';
 
 /** Voters per shard, capped at the number of nodes. */
-const REPLICAS = 3;
+export const REPLICAS = 3;
 
 export function shardCount({ settings }: Pick<Env<Message>, 'settings'>): number {
   return Number(settings.shards);

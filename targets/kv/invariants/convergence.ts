@@ -1,0 +1,71 @@
+/** Replicas converge, and the Merkle trees that they compare describe their keys. */
+import type { NodeId } from '../../../src/index.ts';
+import { LEAVES, PARTITIONS } from '../eventual/merkle-tree.ts';
+import type { Store } from '../eventual/store.ts';
+import type { Cluster, Monitor } from './observed-replica.ts';
+
+/** Membership changes end, the owners of a partition have the same keys, and no other node has any. */
+export function convergence(cluster: Cluster): Monitor {
+  const fail = (message: string, nodes: readonly NodeId[]) =>
+    cluster.fail({ invariant: 'replica-convergence', message, nodes });
+  return {
+    eventually() {
+      const replicas = cluster.nodes.flatMap(({ id, program }, index) => {
+        const data = program?.replica.parts?.core ?? null;
+        return data === null ? [] : [{ id, index, ring: data.ring, store: data.store }];
+      });
+      // A node that is down is a finding of its own, and the others wait for it.
+      if (replicas.length < cluster.nodes.length) return;
+      const { ring } = replicas.reduce((a, b) => (b.ring.epoch > a.ring.epoch ? b : a));
+      const changing = ring.state.members.find(({ phase }) => phase !== 'member');
+      if (changing !== undefined) {
+        const { id } = replicas[changing.node]!;
+        return fail(`${id} is still ${changing.phase}`, [id]);
+      }
+      for (let partition = 0; partition < PARTITIONS; partition++) {
+        const owner = replicas[ring.ownersOf(partition)[0] ?? 0]!;
+        const expected = digestOf(owner.store, partition);
+        for (const { id, index, store } of replicas) {
+          const isOwner = ring.owns(index, partition);
+          if (digestOf(store, partition) === (isOwner ? expected : EMPTY)) continue;
+          const what = isOwner ? `differs from ${owner.id} in` : 'has not handed off';
+          return fail(`${id} ${what} partition ${partition}`, isOwner ? [id, owner.id] : [id]);
+        }
+      }
+    },
+    atEnd() {
+      for (const { id, program } of cluster.nodes) {
+        const store = program?.replica.parts?.core.store;
+        if (store !== undefined) checkIndex(cluster, id, store);
+      }
+    },
+  };
+}
+
+const EMPTY = '0 0';
+
+function digestOf(store: Store, partition: number): string {
+  const { low, high } = store.sumOf(partition);
+  return `${low} ${high}`;
+}
+
+/** Anti-entropy trusts the sums of the Merkle tree, and never looks at the keys under an equal one. */
+function checkIndex(cluster: Cluster, id: NodeId, store: Store): void {
+  let keys = 0;
+  for (let leaf = 0; leaf < PARTITIONS * LEAVES; leaf++) {
+    const sum = store.leafAt(leaf);
+    if (sum === undefined) continue;
+    const digests = store.digestsAt(leaf);
+    keys += digests.length;
+    const rest = digests.reduce((all, { low, high }) => ({ low: all.low - low, high: all.high - high }), sum);
+    if ((rest.low | rest.high) !== 0)
+      cluster.fail({
+        invariant: 'merkle-tree',
+        message: `leaf ${leaf} is not the sum of its keys`,
+        nodes: [id],
+      });
+  }
+  if (keys === store.size) return;
+  const message = `the leaves hold ${keys} keys, but the store counts ${store.size}`;
+  cluster.fail({ invariant: 'merkle-tree', message, nodes: [id] });
+}

@@ -1,0 +1,90 @@
+/** Only durable data leaves a replica, it acknowledges only durable data, and a restart recovers all of that. */
+import { covers, type VersionVector } from '../../shared/version-vector.ts';
+import type { KeyState } from '../eventual/key-state.ts';
+import type { PeerItem } from '../eventual/messages.ts';
+import type { Disk } from './ground-truth.ts';
+import { formatState } from './key-mirror.ts';
+import { eachVersion, type ObservedReplica, type ReplicaCheck } from './observed-replica.ts';
+
+export class DurabilityCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+    const { previousDisk } = replica.keys;
+    if (previousDisk === undefined) return;
+    this.#checkProgress(previousDisk);
+    this.#checkKeys(previousDisk);
+  }
+
+  #checkProgress({ progress }: Disk): void {
+    if (progress === null) return;
+    const { core, parts, ring } = this.#replica;
+    if (ring.epoch < progress.epoch) this.#lost(`the ring of epoch ${progress.epoch}`);
+    if (core.latestSeq < progress.latestSeq) this.#lost(`the sequence number ${progress.latestSeq}`);
+    if (ring.epoch !== progress.epoch) return;
+    const peer = progress.received.findIndex((to, node) => parts.streams.inbound[node]!.to < to);
+    if (peer >= 0) this.#lost(`its position in the stream of ${this.#replica.nameOf(peer)}`);
+  }
+
+  #checkKeys({ keys, unsynced, touched, progress }: Disk): void {
+    const replica = this.#replica;
+    const { core, ring, truth } = replica;
+    const isNewMember = progress !== null && progress.replicaId !== core.replicaId;
+    for (const [key, state] of keys) {
+      if (covers(replica.seenOf(key), state.seen)) continue;
+      if (unsynced.some((change) => change.key === key && change.state === undefined)) continue;
+      // The turn of the crash was not observed, and may have purged or handed off the key.
+      if (state.siblings.length === 0) truth.onPurged(key, state.seen);
+      else if (!isNewMember && ring.owns(core.self, core.store.partitionOf(key)))
+        this.#lost(`${key} as ${formatState(state)}`);
+    }
+    for (const [key] of replica.keys.entries())
+      if (!keys.has(key) && !touched.has(key) && !unsynced.some((change) => change.key === key))
+        this.#lost(`the removal of ${key}`);
+  }
+
+  #lost(what: string): void {
+    this.#replica.fail('recovery', `lost ${what} in a restart, although it was durable`);
+  }
+
+  onItem(from: number, item: PeerItem): void {
+    const replica = this.#replica;
+    if (item.kind === 'read') {
+      const known = replica.isStoreUnchanged ? replica.stateOf(item.key) : null;
+      replica.expect(from, `a reply to its read of ${item.key}`, (sent) => {
+        if (sent.kind !== 'read-reply' || sent.id !== item.id) return false;
+        this.#requireDurable('revealed', item.key, sent.state.seen);
+        if (known !== null && !replica.isRingChanging) this.#checkRead(known, item.seen, sent.state);
+        return true;
+      });
+    } else if (item.kind === 'read-repair' || item.kind === 'repair-data') {
+      replica.expect(from, `an acknowledgement of its ${item.kind}`, (sent) => {
+        const isAck =
+          item.kind === 'read-repair'
+            ? sent.kind === 'read-repair-ack' && sent.id === item.id
+            : sent.kind === 'repair-ack' && sent.packet === item.packet;
+        if (isAck) eachVersion(item.records, (key, seen) => this.#requireDurable('acknowledged', key, seen));
+        return isAck;
+      });
+    }
+  }
+
+  /** A reply carries the values exactly if the coordinator may lack one. */
+  #checkRead(known: KeyState, theirs: VersionVector, sent: KeyState): void {
+    const count = covers(theirs, known.seen) ? 0 : known.siblings.length;
+    if (covers(known.seen, sent.seen) && covers(sent.seen, known.seen) && sent.siblings.length !== count)
+      this.#replica.fail('peer-replies', `answered a read at [${theirs}] with ${formatState(sent)}`);
+  }
+
+  onSendItem(_to: number, item: PeerItem): void {
+    if ('records' in item) eachVersion(item.records, (key, seen) => this.#requireDurable('revealed', key, seen));
+  }
+
+  #requireDurable(did: 'revealed' | 'acknowledged', key: string, seen: VersionVector): void {
+    const { truth, core } = this.#replica;
+    if (truth.hasStored(core.self, key, seen)) return;
+    const invariant = did === 'revealed' ? 'durable-sends' : 'durable-acks';
+    this.#replica.fail(invariant, `${did} ${key} at [${seen}] before it was synced`);
+  }
+}

@@ -1,0 +1,82 @@
+/** A replica gives up keys, and takes a step of a ring change, only once the data is where it belongs. */
+import type { KeyState } from '../eventual/key-state.ts';
+import { PARTITIONS } from '../eventual/merkle-tree.ts';
+import type { PeerItem } from '../eventual/messages.ts';
+import type { Message } from '../messages.ts';
+import { shardCount } from '../strong/shards.ts';
+import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
+
+export class HandoffCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+  /** By peer, the last epoch in which it reported this replica as in sync. */
+  readonly #inSyncEpochs = new Map<number, number>();
+  /** The shards that have removed this node, as `epoch shard`. */
+  readonly #free = new Set<string>();
+  #replicaId: number;
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+    this.#replicaId = replica.core.replicaId;
+  }
+
+  onItem(from: number, item: PeerItem): void {
+    if (item.kind === 'heartbeat' && item.isInSync) this.#inSyncEpochs.set(from, this.#replica.adoptedEpoch);
+  }
+
+  onOtherMessage(message: Message): void {
+    if (message.kind === 'free') this.#free.add(`${message.epoch} ${message.shard}`);
+  }
+
+  onKeyChanged(key: string, before: KeyState, after: KeyState | undefined): void {
+    const replica = this.#replica;
+    const { core, ring, truth } = replica;
+    if (after !== undefined || core.replicaId !== this.#replicaId) return;
+    const owners = ring.ownersOf(core.store.partitionOf(key));
+    const lacking = owners.find((owner) => !truth.hasStored(owner, key, before.seen));
+    if (lacking !== undefined) this.#fail(`dropped ${key} at [${before.seen}], which its owner ${replica.nameOf(lacking)} lacks`);
+  }
+
+  afterTurn(): void {
+    const { core, isPeerTurn } = this.#replica;
+    if (core.ring === this.#checkedRing) return;
+    this.#checkedRing = core.ring;
+    if (this.#replicaId >= 0 && core.replicaId !== this.#replicaId && !isPeerTurn && core.store.size > 0)
+      this.#fail('has left the ring, but keeps its keys');
+    this.#replicaId = core.replicaId;
+  }
+
+  #checkedRing: unknown = null;
+
+  onSendOther(message: Message): void {
+    if (message.kind !== 'step') return;
+    const { f, epoch } = message.step;
+    if (f === 'ready') this.#checkReady(epoch);
+    else if (f === 'empty') this.#checkEmpty(epoch);
+  }
+
+  /** Every acknowledged write is on a majority of the old owners. */
+  #checkReady(epoch: number): void {
+    const { core, ring } = this.#replica;
+    const gained = Array.from({ length: PARTITIONS }, (_, partition) => ring.groupsOf(partition)).filter(
+      ([before, after]) => after?.includes(core.self) && !before!.includes(core.self),
+    );
+    if (gained.length === 0) this.#fail('reports that it is ready, but gains no partition');
+    for (const [before] of gained) {
+      const sources = before!.filter((node) => this.#inSyncEpochs.get(node) === epoch);
+      if (2 * sources.length <= before!.length) this.#fail(`reports that it is ready, but is in sync with ${sources.length} of ${before!.length} old owners`);
+    }
+  }
+
+  #checkEmpty(epoch: number): void {
+    const { core, ring, parts, cluster } = this.#replica;
+    if (ring.memberAt(core.self)?.phase !== 'emptying') this.#fail('reports that it is empty, but is not leaving');
+    if (ring.state.members.some(({ node }) => node !== core.self && !parts.streams.outbound[node]!.isInSync))
+      this.#fail('reports that it is empty before all members are in sync with it');
+    for (let shard = 0; shard < shardCount(cluster); shard++)
+      if (!this.#free.has(`${epoch} ${shard}`)) this.#fail(`reports that it is empty before shard ${shard} has removed it`);
+  }
+
+  #fail(what: string): void {
+    this.#replica.fail('handoff', what);
+  }
+}

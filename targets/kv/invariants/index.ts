@@ -1,0 +1,41 @@
+/** The invariants of Raft for each shard and for the ring's group, and those of the eventual replicas. */
+import { RaftInvariants } from '../../raft/index.ts';
+import { drained } from '../../shared/drained.ts';
+import type { Message } from '../messages.ts';
+import type { KvNode } from '../node.ts';
+import { shardCount } from '../strong/shards.ts';
+import { AntiEntropyCheck } from './anti-entropy.ts';
+import { convergence } from './convergence.ts';
+import { DurabilityCheck } from './durability.ts';
+import { HandoffCheck } from './handoff.ts';
+import { type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { sessionTokens, uniqueDots } from './replies.ts';
+import { RequestsCheck } from './requests.ts';
+import { ringChanges } from './ring.ts';
+import { StalenessCheck } from './staleness.ts';
+import { StreamsCheck } from './streams.ts';
+import { TombstoneGcCheck } from './tombstone-gc.ts';
+
+const CHECKS = [DurabilityCheck, StreamsCheck, AntiEntropyCheck, TombstoneGcCheck, HandoffCheck, StalenessCheck, RequestsCheck];
+
+export function invariants(cluster: Cluster): Monitor[] {
+  const ring = new RaftInvariants<KvNode, Message>(cluster, {
+    name: 'the ring',
+    groupOf: (node) => node.ringGroup,
+    messageOf: (sent) => (sent.kind === 'ring' ? sent.message : undefined),
+  });
+  const shards = Array.from({ length: shardCount(cluster) }, (_, shard) => shardInvariants(cluster, shard));
+  const eventual = [uniqueDots, sessionTokens, convergence, ringChanges].map((monitor) => monitor(cluster));
+  return [ring, ...shards, ...eventual, replicaChecks(cluster, CHECKS), drained(cluster, (node) => node.replica.backlog())];
+}
+
+function shardInvariants(cluster: Cluster, shard: number): Monitor {
+  return new RaftInvariants<KvNode, Message>(cluster, {
+    name: `shard ${shard}`,
+    groupOf: (node) => node.shard(shard)?.group,
+    messageOf: (sent) => (sent.kind === 'strong' && sent.shard === shard ? sent.message : undefined),
+    stateOf: (node) => node.shard(shard)!.replicatedState(),
+    digestOf: (node) => node.shard(shard)!.digest(),
+  });
+}
+

@@ -1,0 +1,246 @@
+/**
+ * One start of a replica, as its checks see it: its messages item by item, and a copy of its keys. Streams,
+ * read repair and anti-entropy hide each other's failures, so each has a check of its own, which compares what
+ * the component claims with the ground truth.
+ */
+import { type InvariantMonitor, type NodeId, type ObservedCluster, Reader, type RunningNode } from '../../../src/index.ts';
+import { DueMessages } from '../../shared/due-messages.ts';
+import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
+import type { ReplicaCore } from '../eventual/core.ts';
+import { type KeyState, skipState, UNWRITTEN } from '../eventual/key-state.ts';
+import type { PeerItem } from '../eventual/messages.ts';
+import type { ReplicaParts } from '../eventual/replica.ts';
+import type { Ring } from '../eventual/ring.ts';
+import type { Message } from '../messages.ts';
+import type { KvNode } from '../node.ts';
+import type { Reply, Request } from '../requests.ts';
+import { FAILURE_TIMEOUT_MS } from '../settings.ts';
+import { GroundTruth } from './ground-truth.ts';
+import { KeyMirror } from './key-mirror.ts';
+
+export type Cluster = ObservedCluster<KvNode>;
+export type Monitor = InvariantMonitor<KvNode, Message>;
+
+/** The invariants of one component. Peers are indexes in `cluster.nodes`. */
+export interface ReplicaCheck {
+  /** Before the replica handles a message, for each item of its own ring epoch. */
+  onItem?(from: number, item: PeerItem): void;
+  onRequest?(client: NodeId, request: Request, isForwarded: boolean): void;
+  /** Messages that are not for the eventual replica. */
+  onOtherMessage?(message: Message): void;
+  onSendItem?(to: number, item: PeerItem): void;
+  onSendOther?(message: Message): void;
+  onReply?(client: NodeId, reply: Reply): void;
+  onRingChanged?(): void;
+  /** At the end of the turn. `after` is undefined if the key was removed. */
+  onKeyChanged?(key: string, before: KeyState, after: KeyState | undefined): void;
+  /** After each turn in which the replica may have acted. */
+  afterTurn?(): void;
+  eventually?(): void;
+}
+
+export type CheckClass = new (replica: ObservedReplica) => ReplicaCheck;
+
+/** Calls `visit` with the key and the version vector of each record. */
+export function eachVersion(records: Uint8Array, visit: (key: string, seen: VersionVector) => void): void {
+  const from = new Reader(records);
+  while (from.remaining > 0) {
+    const key = from.string();
+    const { offset } = from;
+    const seen = readVector(from);
+    skipState(from.reset(records, offset));
+    visit(key, seen);
+  }
+}
+
+export class ObservedReplica {
+  readonly cluster: Cluster;
+  readonly truth: GroundTruth;
+  readonly id: NodeId;
+  readonly parts: ReplicaParts;
+  readonly core: ReplicaCore;
+  readonly keys: KeyMirror;
+  /** The ring as of the last event. */
+  ring: Ring;
+  /** True while the replica handles a message from a peer. */
+  isPeerTurn = false;
+  /** False once an item of the current message may have changed the store. */
+  isStoreUnchanged = true;
+  readonly #checks: readonly ReplicaCheck[];
+  readonly #due = new DueMessages<PeerItem>();
+  readonly #contactMs: number[];
+  /** The keys of the quorum reads in flight, by id. */
+  readonly #readKeys = new Map<number, string>();
+  #hasActed = true;
+  #position = 0;
+  #durable = 0;
+
+  constructor(node: RunningNode<KvNode>, cluster: Cluster, truth: GroundTruth, checks: readonly CheckClass[]) {
+    this.cluster = cluster;
+    this.truth = truth;
+    this.id = node.id;
+    this.parts = node.program.replica.parts!;
+    this.core = this.parts.core;
+    this.ring = this.core.ring;
+    this.#contactMs = cluster.nodes.map(() => Number.NEGATIVE_INFINITY);
+    this.keys = new KeyMirror(this, node.diskLosses, (key, before, after) => {
+      for (const check of this.#checks) check.onKeyChanged?.(key, before, after);
+    });
+    this.#checks = checks.map((Check) => new Check(this));
+  }
+
+  get nowMs(): number {
+    return this.core.env.monotonic();
+  }
+
+  nameOf(node: number): NodeId {
+    return this.cluster.nodes[node]!.id;
+  }
+
+  /** What the failure detector should say. */
+  isReachable(node: number): boolean {
+    return node === this.core.self || this.nowMs - this.#contactMs[node]! <= FAILURE_TIMEOUT_MS;
+  }
+
+  /** The key's version vector at the end of the last turn. */
+  seenOf(key: string): VersionVector {
+    return this.keys.get(key)?.state.seen ?? NOTHING_SEEN;
+  }
+
+  stateOf(key: string): KeyState {
+    return this.keys.get(key)?.state ?? UNWRITTEN;
+  }
+
+  fail(invariant: string, what: string): void {
+    this.cluster.fail({ invariant, message: `${this.id} ${what}`, nodes: [this.id] });
+  }
+
+  /** The replica must send such an item once the current turn is durable. */
+  expect(to: number, what: string, matches: (item: PeerItem) => boolean): void {
+    this.#due.expect(this.nameOf(to), what, matches);
+  }
+
+  onMessage(from: NodeId, message: Message): void {
+    if (message.kind === 'requests') for (const request of message.items) this.#onRequest(from, request, false);
+    else if (message.kind === 'eventual') this.#onItems(this.core.env.nodes.indexOf(from), message.epoch, message.items);
+    else if (message.kind !== 'strong' && message.kind !== 'ring')
+      for (const check of this.#checks) check.onOtherMessage?.(message);
+  }
+
+  #onRequest(client: NodeId, request: Request, isForwarded: boolean): void {
+    this.#hasActed = true;
+    for (const check of this.#checks) check.onRequest?.(client, request, isForwarded);
+    if (request.f !== 'get') this.#touch(request.key);
+  }
+
+  #onItems(from: number, epoch: number, items: readonly PeerItem[]): void {
+    this.#hasActed = true;
+    this.isPeerTurn = true;
+    let ownEpoch = this.ring.epoch;
+    if (epoch === ownEpoch) this.#contactMs[from] = this.nowMs;
+    if (epoch < ownEpoch) this.expect(from, 'its newer ring', ({ kind }) => kind === 'ring-update');
+    for (const item of items) {
+      if (item.kind === 'ring-update' && ownEpoch > 0) ownEpoch = Math.max(ownEpoch, item.ring.epoch);
+      this.adoptedEpoch = ownEpoch;
+      if (item.kind === 'forward') this.#onRequest(item.client, item.request, true);
+      else if (epoch === ownEpoch || item.kind === 'forward-reply') this.#onItem(from, item);
+    }
+  }
+
+  /** The epoch that the replica has once it has handled the items so far. */
+  adoptedEpoch = 0;
+
+  /** True if an earlier item of the current message changes the ring, so that `ring` does not apply. */
+  get isRingChanging(): boolean {
+    return this.adoptedEpoch > this.ring.epoch;
+  }
+
+  #onItem(from: number, item: PeerItem): void {
+    for (const check of this.#checks) check.onItem?.(from, item);
+    if (item.kind === 'gc-vote') this.isStoreUnchanged = false;
+    else if (item.kind === 'read-reply') this.#touch(this.#readKeys.get(item.id));
+    else if ('records' in item && item.kind !== 'gc-proposal') eachVersion(item.records, (key) => this.#touch(key));
+  }
+
+  #touch(key: string | undefined): void {
+    this.isStoreUnchanged = false;
+    if (key !== undefined) this.keys.disk.touched.add(key);
+  }
+
+  onSend(to: NodeId, message: Message): void {
+    if (message.kind === 'strong' || message.kind === 'ring') return;
+    this.#hasActed = true;
+    this.#catchUp();
+    if (message.kind === 'replies') for (const reply of message.items) this.#onReply(to, reply);
+    else if (message.kind !== 'eventual') for (const check of this.#checks) check.onSendOther?.(message);
+    else {
+      const peer = this.core.env.nodes.indexOf(to);
+      for (const item of message.items) {
+        this.#due.onSend(to, item);
+        if (item.kind === 'read') this.#readKeys.set(item.id, item.key);
+        if (item.kind === 'forward-reply') this.#onReply(item.client, item.reply);
+        else for (const check of this.#checks) check.onSendItem?.(peer, item);
+      }
+    }
+  }
+
+  #onReply(client: NodeId, reply: Reply): void {
+    for (const check of this.#checks) check.onReply?.(client, reply);
+  }
+
+  #catchUp(): void {
+    this.keys.markDurable();
+    if (this.ring === this.core.ring) return;
+    this.ring = this.core.ring;
+    for (const check of this.#checks) check.onRingChanged?.();
+  }
+
+  afterTurn(): void {
+    const { journal } = this.core;
+    // Most turns belong to a Raft group.
+    if (!this.#hasActed && journal.position === this.#position && journal.durable === this.#durable) return;
+    this.#catchUp();
+    this.keys.update();
+    for (const check of this.#checks) check.afterTurn?.();
+    if (this.ring.epoch < this.adoptedEpoch) this.fail('ring-changes', `ignored the ring of epoch ${this.adoptedEpoch}`);
+    const overdue = this.#due.overdue(journal);
+    if (overdue !== null) this.fail('peer-replies', overdue);
+    if (this.#readKeys.size > 0 && this.parts.reads.pendingCount === 0) this.#readKeys.clear();
+    this.#position = journal.position;
+    this.#durable = journal.durable;
+    this.#hasActed = false;
+    this.isPeerTurn = false;
+    this.isStoreUnchanged = true;
+  }
+
+  eventually(): void {
+    for (const check of this.#checks) check.eventually?.();
+  }
+}
+
+/** Runs the checks on every start of every replica, from the end of its recovery. */
+export function replicaChecks(cluster: Cluster, checks: readonly CheckClass[]): Monitor {
+  const truth = new GroundTruth(cluster.nodes.length);
+  const latest: ObservedReplica[] = [];
+  const observed = (node: RunningNode<KvNode>): ObservedReplica | undefined => {
+    const { parts } = node.program.replica;
+    if (parts === null) return undefined;
+    const { self } = parts.core;
+    if (latest[self]?.parts !== parts) latest[self] = new ObservedReplica(node, cluster, truth, checks);
+    return latest[self];
+  };
+  const running = () => latest.filter(({ parts }, node) => cluster.nodes[node]!.program?.replica.parts === parts);
+  return {
+    onMessage: (node, from, message) => observed(node)?.onMessage(from, message),
+    onSend: (node, to, message) => observed(node)?.onSend(to, message),
+    afterTurn: (node) => observed(node)?.afterTurn(),
+    eventually() {
+      const replicas = running();
+      // A node that is down is a finding of its own, and the others wait for it.
+      if (replicas.length === cluster.nodes.length) for (const replica of replicas) replica.eventually();
+    },
+    atEnd() {
+      for (const replica of running()) replica.keys.checkAll();
+    },
+  };
+}

@@ -1,0 +1,44 @@
+/** What holds for every state that a client receives. */
+import { hashBytes, type NodeId } from '../../../src/index.ts';
+import { covers } from '../../shared/version-vector.ts';
+import type { Sibling } from '../eventual/key-state.ts';
+import type { Cluster, Monitor } from './observed-replica.ts';
+
+/** A dot identifies one write. If it were used twice, a merge would silently drop one of the two values. */
+export function uniqueDots(cluster: Cluster): Monitor {
+  const seen = new Map<string, { readonly hash: number; readonly on: NodeId }>();
+  const check = (on: NodeId, { node, seq, value }: Sibling) => {
+    const dot = `(${node}, ${seq})`;
+    const hash = hashBytes(value, 0, value.length);
+    const first = seen.get(dot);
+    if (first === undefined) seen.set(dot, { hash, on });
+    else if (first.hash !== hash) {
+      const message = `${first.on} and ${on} returned different values for the dot ${dot}`;
+      cluster.fail({ invariant: 'unique-dots', message, nodes: [first.on, on] });
+    }
+  };
+  return {
+    onSend({ id }, _to, message) {
+      if (message.kind !== 'replies') return;
+      for (const { state } of message.items) for (const sibling of state.siblings) check(id, sibling);
+    },
+  };
+}
+
+/** A session depends on what it has read, and on everything that the writers of that depended on. */
+export function sessionTokens(cluster: Cluster): Monitor {
+  return {
+    onSend({ id }, to, message) {
+      if (message.kind !== 'replies') return;
+      for (const { session, state } of message.items) {
+        if (session === null) continue;
+        const needed = [state.seen, ...state.siblings.map(({ dependencies }) => dependencies)];
+        const missing = needed.find((vector) => !covers(session, vector));
+        if (missing === undefined) continue;
+        const text = `${id} gave ${to} the token [${session}] for a state that depends on [${missing}]`;
+        cluster.fail({ invariant: 'session-tokens', message: text });
+      }
+    },
+  };
+}
+

@@ -1,0 +1,105 @@
+/** A replica never overestimates how fresh it is, and serves a bounded read locally exactly when it may. */
+import type { NodeId } from '../../../src/index.ts';
+import { covers } from '../../shared/version-vector.ts';
+import type { PeerItem } from '../eventual/messages.ts';
+import type { Reply, Request } from '../requests.ts';
+import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
+
+/** Many heartbeats. */
+const IDLE_AGE_MS_MAX = 1000;
+
+export class StalenessCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+  /** By peer, the local time of the last heartbeat whose writes the replica had. It knows nothing later. */
+  readonly #caughtUpMs: number[];
+  /** The peer whose heartbeat the current turn handles, and the latest write that it reported. */
+  #heartbeat: { readonly from: number; readonly latest: number } | null = null;
+  /** The bounded reads of the current turn that have not been raised to quorum reads. */
+  #reads: { readonly request: Request; readonly ageMs: number; readonly isOnQuorum: boolean }[] = [];
+  /** By client, its bounded read that the replica coordinates. */
+  readonly #pending = new Map<NodeId, Request>();
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+    this.#caughtUpMs = replica.cluster.nodes.map(() => Number.NEGATIVE_INFINITY);
+  }
+
+  onItem(from: number, item: PeerItem): void {
+    if (item.kind === 'heartbeat') this.#heartbeat = { from, latest: Math.min(item.latest, this.#heartbeat?.latest ?? item.latest) };
+  }
+
+  onRingChanged(): void {
+    if (!this.#replica.isPeerTurn) this.#caughtUpMs.fill(Number.NEGATIVE_INFINITY);
+    this.#reads = [];
+    this.#pending.clear();
+  }
+
+  onRequest(client: NodeId, request: Request): void {
+    const { core, ring, parts, nowMs, isStoreUnchanged } = this.#replica;
+    if (request.f !== 'get' || request.staleMs === null || request.session !== null) return;
+    const partition = core.store.partitionOf(request.key);
+    const peers = ring.ownersOf(partition).filter((owner) => owner !== core.self);
+    if (!ring.coordinatorsOf(partition).includes(core.self) || peers.length === 0) return;
+    this.#pending.set(client, request);
+    // Earlier items of the message change what the replica knows.
+    if (!isStoreUnchanged || this.#heartbeat !== null) return;
+    const ageMs = nowMs - Math.min(...peers.map((owner) => parts.staleness.freshMs(owner)));
+    const isOnQuorum = core.store.isOnQuorum(request.key);
+    this.#reads.push({ request, ageMs, isOnQuorum });
+  }
+
+  onSendItem(_to: number, item: PeerItem): void {
+    if (item.kind !== 'read' || this.#reads.length === 0) return;
+    const index = this.#reads.findIndex(({ request }) => request.key === item.key);
+    const [read] = index < 0 ? [] : this.#reads.splice(index, 1);
+    if (read?.isOnQuorum && 2 * read.ageMs < read.request.staleMs! && !this.#replica.isPeerTurn)
+      this.#fail(`read ${item.key} from a quorum, although its own state was fresh`);
+  }
+
+  onReply(client: NodeId, { id, status, state }: Reply): void {
+    const request = this.#pending.get(client);
+    if (request?.id !== id) return;
+    this.#pending.delete(client);
+    const { core, ring, truth } = this.#replica;
+    // After a ring change, a majority of the former owners may have the state.
+    if (status !== 'ok' || ring.epoch > 1) return;
+    const { key } = request;
+    const owners = ring.ownersOf(core.store.partitionOf(key));
+    if (2 * owners.filter((owner) => truth.hasStored(owner, key, state.seen)).length <= owners.length)
+      this.#fail(`returned ${key} at [${state.seen}], which only a minority has`);
+    if (covers(state.seen, core.store.seenOf(key)) && !core.store.isOnQuorum(key))
+      this.#fail(`forgot that a quorum has its state of ${key}`);
+  }
+
+  afterTurn(): void {
+    const { parts, nowMs, core } = this.#replica;
+    if (this.#heartbeat !== null) {
+      const { from, latest } = this.#heartbeat;
+      if (parts.streams.inbound[from]!.watermark >= latest) this.#caughtUpMs[from] = nowMs;
+      this.#heartbeat = null;
+      for (const peer of core.others) this.#checkFreshness(peer);
+    }
+    if (this.#reads.length === 0) return;
+    for (const { request, ageMs, isOnQuorum } of this.#reads.splice(0))
+      if (ageMs > request.staleMs! || !isOnQuorum)
+        this.#fail(`read ${request.key} locally, ${isOnQuorum ? `${Math.round(ageMs)} ms stale` : 'although no quorum is known to have it'}`);
+  }
+
+  #checkFreshness(peer: number): void {
+    const excessMs = this.#replica.parts.staleness.freshMs(peer) - this.#caughtUpMs[peer]!;
+    // The tolerance is for rounding.
+    if (excessMs > 1) this.#fail(`takes its copy of the writes of ${this.#replica.nameOf(peer)} to be fresher than any heartbeat showed`);
+  }
+
+  eventually(): void {
+    const { core, ring, parts, nowMs } = this.#replica;
+    if (ring.memberAt(core.self) === undefined) return;
+    for (const { node } of ring.state.members)
+      if (node !== core.self && nowMs - parts.staleness.freshMs(node) > IDLE_AGE_MS_MAX)
+        this.#fail(`does not know that it has the writes of ${this.#replica.nameOf(node)}`);
+  }
+
+  #fail(what: string): void {
+    this.#replica.fail('bounded-staleness', what);
+  }
+}
