@@ -16,6 +16,12 @@ const ATTEMPTS_MAX = 12;
 
 export type ToCompletion = (reply: Reply, node: NodeId) => Completion;
 
+export interface CallerOptions {
+  readonly keepsSession?: boolean;
+  /** The first session token. With null, replies carry no version vector. */
+  readonly token?: VersionVector | null;
+}
+
 interface PendingCall {
   readonly commands: readonly Command[];
   readonly isRead: boolean;
@@ -30,17 +36,22 @@ export class Caller {
   readonly #home: number;
   #node: number;
   readonly #keepsSession: boolean;
-  #session: VersionVector = NOTHING_SEEN;
+  #session: VersionVector | null;
   #lastId = 0;
   #pending: PendingCall | null = null;
   #timer: Timer | null = null;
 
   /** With a session, the client never reads state older than it has already seen, on any node. */
-  constructor(env: Env<Message>, node: NodeId, { keepsSession = false } = {}) {
+  constructor(
+    env: Env<Message>,
+    node: NodeId,
+    { keepsSession = false, token = NOTHING_SEEN }: CallerOptions = {},
+  ) {
     this.#env = env;
     this.#home = env.nodes.indexOf(node);
     this.#node = this.#home;
     this.#keepsSession = keepsSession;
+    this.#session = token;
   }
 
   /** Only one call may be in flight. `toCompletion` converts the reply to a completion. */
@@ -79,7 +90,7 @@ export class Caller {
     if (reply.status === 'behind') this.#wait(BACKOFF_MS, this.#failOver);
     else if (reply.status === 'rejected') this.#end({ type: 'fail', error: 'malformed-request' });
     else {
-      if (this.#keepsSession) this.#session = joined(this.#session, reply.seen);
+      if (this.#keepsSession) this.#session = joined(this.#session ?? NOTHING_SEEN, reply.seen);
       this.#end(this.#pending.toCompletion(reply, from));
     }
   }

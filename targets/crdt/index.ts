@@ -7,7 +7,7 @@ import { MembershipClient } from './clients/membership.ts';
 import { MonotonicClient } from './clients/monotonic.ts';
 import { SequenceClient } from './clients/sequence.ts';
 import { commands } from './commands.ts';
-import { invariants } from './invariants.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { CrdtNode } from './node.ts';
 import { distanceMs } from './regions.ts';

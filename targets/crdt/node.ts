@@ -6,7 +6,7 @@ import type { Heartbeat, Message, PeerItem } from './messages.ts';
 import { AntiEntropy } from './replica/anti-entropy.ts';
 import { Broadcast } from './replica/broadcast.ts';
 import { Membership } from './replica/membership.ts';
-import { Peers } from './replica/peers.ts';
+import { Peers, type ReplicaContext } from './replica/peers.ts';
 import { RequestHandler } from './replica/request-handler.ts';
 import { ReplicaState } from './replica/state.ts';
 import { TombstoneGc } from './replica/tombstone-gc.ts';
@@ -15,7 +15,15 @@ import { HEARTBEAT_MS } from './settings.ts';
 /** The classes of the components that planted bugs replace. */
 const PARTS = { ReplicaState, Broadcast, TombstoneGc, RequestHandler } as const;
 
+/** The components that invariants read. */
+export interface ReplicaParts extends ReplicaContext {
+  readonly broadcast: Broadcast;
+  readonly membership: Membership;
+}
+
 export class CrdtNode implements NodeProgram<Message> {
+  /** For invariants. */
+  readonly parts: ReplicaParts;
   readonly #env: Env<Message>;
   readonly #state: ReplicaState;
   readonly #peers: Peers;
@@ -39,6 +47,7 @@ export class CrdtNode implements NodeProgram<Message> {
     this.#membership = new Membership(context);
     this.#tombstoneGc = new parts.TombstoneGc(context);
     this.#requests = new parts.RequestHandler(context, this.#membership);
+    this.parts = { ...context, broadcast: this.#broadcast, membership: this.#membership };
   }
 
   onStart(): void {

@@ -24,6 +24,12 @@ export const SETTINGS = {
     default: 32 << 20,
     simulated: [500, 65_536, 32 << 20],
   },
+  partBytes: {
+    doc: 'size of one part of an anti-entropy transfer',
+    default: 1 << 20,
+    guided: [150, 1 << 20],
+    min: 1,
+  },
   delivery: {
     doc:
       'causal: an update is visible only after its dependencies; arrival: it is visible on arrival, in FIFO ' +
@@ -35,10 +41,11 @@ export const SETTINGS = {
   requests: {
     doc:
       'plain: one command for each operation; varied: clients keep an OR-set as the fields of a map, and read ' +
-      'back where an insert landed',
+      'back where an insert landed; probing: the crdt client sends no session token, and adds random ' +
+      'commands on other objects to its updates',
     default: 'plain',
-    choices: ['plain', 'varied'],
-    guided: { crdt: ['plain', 'varied'], sequence: ['plain', 'varied'] },
+    choices: ['plain', 'varied', 'probing'],
+    guided: { crdt: ['probing', 'varied', 'probing', 'plain'], sequence: ['plain', 'varied'] },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

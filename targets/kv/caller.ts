@@ -73,7 +73,11 @@ export class Caller {
     if (call.requests[0]!.f === 'get') this.#wait(READ_MS, this.#tryNext);
     else this.#wait(WRITE_MS, () => this.#end('timeout'));
     call.firstId = this.#lastId + 1;
-    const requests = call.requests.map((request) => ({ ...request, key: this.#nameOf(request.key), id: ++this.#lastId }));
+    const requests = call.requests.map((request) => ({
+      ...request,
+      key: this.#nameOf(request.key),
+      id: ++this.#lastId,
+    }));
     const items = requests.filter((_, i) => call.replies[i] === undefined);
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'requests', items });
   };

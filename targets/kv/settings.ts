@@ -59,14 +59,17 @@ export const SETTINGS = {
     min: 0.001,
   },
   keyNames: {
-    doc: 'plain: as the workload names them; colliding: clients rename keys so that they share a few hash chains',
+    doc: 'plain: as the workload names them; colliding: renamed so that they share a few hash chains',
     default: 'plain',
     choices: ['plain', 'colliding'],
     guided: ['plain', 'plain', 'colliding'],
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames'> | 'segmentBytes' | 'prefetchKeys';
+type NumberName =
+  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames'>
+  | 'segmentBytes'
+  | 'prefetchKeys';
 
 export type KvSettings = { readonly [Name in NumberName]: number } & { readonly quorums: string };
 

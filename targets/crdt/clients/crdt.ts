@@ -7,13 +7,17 @@ import type { Message } from '../messages.ts';
 import type { Command } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
 import type { MapField } from '../types/map.ts';
+import { probe } from './probes.ts';
 
 export class CrdtClient implements ClientProgram<Message> {
   readonly #caller: Caller;
   readonly #isVaried: boolean;
+  readonly #probe: () => readonly Command[];
 
   constructor(env: Env<Message>, node: NodeId) {
-    this.#caller = new Caller(env, node);
+    const isProbing = settingsOf(env).requests === 'probing';
+    this.#caller = new Caller(env, node, isProbing ? { token: null } : {});
+    this.#probe = () => (isProbing ? probe(env.random) : []);
     this.#isVaried = settingsOf(env).requests === 'varied';
   }
 
@@ -26,11 +30,15 @@ export class CrdtClient implements ClientProgram<Message> {
     const command = isMap
       ? onFields(f, String(key), text)
       : { f, type, ...addressOf(String(key)), at, value: written };
-    this.#caller.call([command], done, ({ values: [result], seen }, replica) => {
-      if (f !== 'read') return { type: 'ok', value: { replica } };
-      const read = isMap ? (result as readonly MapField[]).map(({ path }) => path[0]) : result;
-      return { type: 'ok', value: { value: numbersIn(read), replica, seen } };
-    });
+    this.#caller.call(
+      f === 'read' ? [command] : [command, ...this.#probe()],
+      done,
+      ({ values: [result], seen }, replica) => {
+        if (f !== 'read') return { type: 'ok', value: { replica } };
+        const read = isMap ? (result as readonly MapField[]).map(({ path }) => path[0]) : result;
+        return { type: 'ok', value: { value: numbersIn(read), replica, ...(seen.length > 0 && { seen }) } };
+      },
+    );
   }
 
   onMessage(from: NodeId, message: Message): void {

@@ -14,6 +14,7 @@ import { readObject } from '../data/object-codec.ts';
 import type { Watcher } from '../data/store.ts';
 import type { StoredObject } from '../data/stored-object.ts';
 import type { Compare, Message, More, Part } from '../messages.ts';
+import { settingsOf } from '../settings.ts';
 import { bytesOf, hasLeaf, OutboundTransfer } from './outbound-transfer.ts';
 import type { Peers, ReplicaContext } from './peers.ts';
 import type { ReplicaState } from './state.ts';
@@ -139,7 +140,8 @@ export class AntiEntropy {
     if (this.#outbound.get(from)?.round !== round) {
       state.seal();
       this.#outbound.get(from)?.close();
-      const options = { round, digests, seen: state.seen.slice(), early: state.early.list() };
+      const { partBytes } = settingsOf(this.#env);
+      const options = { round, digests, seen: state.seen.slice(), early: state.early.list(), partBytes };
       this.#outbound.set(from, new OutboundTransfer(state.store, options));
     }
     this.onMore(from, { round, number: 0 });

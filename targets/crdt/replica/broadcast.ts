@@ -57,6 +57,11 @@ export class Broadcast implements BatchListener {
     }));
   }
 
+  /** For invariants. */
+  backlogOf(origin: number): Backlog {
+    return this.#streams[origin]!.backlog;
+  }
+
   get bufferedCount(): number {
     return this.#streams.reduce((sum, { buffered }) => sum + buffered.size, 0);
   }

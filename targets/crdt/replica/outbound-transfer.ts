@@ -9,7 +9,6 @@ import type { Store } from '../data/store.ts';
 import { LEAVES } from '../data/stored-object.ts';
 import type { Part } from '../messages.ts';
 
-const PART_BYTES = 1 << 20;
 const NOTHING = new Uint8Array(0);
 
 export interface OutboundTransferOptions {
@@ -18,6 +17,7 @@ export interface OutboundTransferOptions {
   readonly digests: Uint8Array;
   readonly seen: VersionVector;
   readonly early: readonly Dot[];
+  readonly partBytes: number;
 }
 
 export class OutboundTransfer {
@@ -29,12 +29,12 @@ export class OutboundTransfer {
   #next: Uint8Array | null;
   #last: Part | null = null;
 
-  constructor(store: Store, { round, digests, seen, early }: OutboundTransferOptions) {
+  constructor(store: Store, { round, digests, seen, early, partBytes }: OutboundTransferOptions) {
     this.round = round;
     this.#seen = seen;
     this.#early = early;
     this.#leaves = differentLeaves(digests, bytesOf(store.digests()));
-    this.#objects = new Snapshot(store, PART_BYTES, ({ leaf }) => hasLeaf(this.#leaves, leaf));
+    this.#objects = new Snapshot(store, partBytes, ({ leaf }) => hasLeaf(this.#leaves, leaf));
     this.#next = this.#objects.next();
   }
 

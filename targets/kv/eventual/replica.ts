@@ -72,7 +72,13 @@ export class Replica {
     );
     this.#antiEntropy = new parts.AntiEntropy(core, streams);
     this.#handoff = new parts.Handoff(core, streams, this.#antiEntropy);
-    this.#parts = { core, streams, reads: this.#reads, staleness: this.#staleness, tombstoneGc: this.tombstoneGc };
+    this.#parts = {
+      core,
+      streams,
+      reads: this.#reads,
+      staleness: this.#staleness,
+      tombstoneGc: this.tombstoneGc,
+    };
   }
 
   // ---- events -----------------------------------------------------------------------------------

@@ -1,4 +1,7 @@
-/** Anti-entropy narrows down exactly what differs, runs only when it is due, and leaves the peer with all data. */
+/**
+ * Anti-entropy narrows down exactly what differs, runs only when it is due, and leaves the peer with all
+ * data.
+ */
 import { LEAVES, PARTITIONS, type Sum } from '../eventual/merkle-tree.ts';
 import type { Keys, Leaves, PeerItem, Roots, SumAt } from '../eventual/messages.ts';
 import { REQUEST_TIMEOUT_MS } from '../settings.ts';
@@ -72,13 +75,15 @@ export class AntiEntropyCheck implements ReplicaCheck {
 
   #checkLeaves(peer: number, { partitions, sums }: Leaves, differing: readonly SumAt[]): void {
     const expected = differing.map(({ at }) => at);
-    if (partitions.join() !== expected.join()) this.#fail(peer, `reported the partitions [${partitions}] as different, not [${expected}]`);
+    if (partitions.join() !== expected.join())
+      this.#fail(peer, `reported the partitions [${partitions}] as different, not [${expected}]`);
     const rest = new Map(differing.map(({ at, low, high }) => [at, { low, high }]));
     for (const { at, low, high } of sums) {
       const { low: restLow, high: restHigh } = rest.get(Math.floor(at / LEAVES)) ?? ZERO;
       rest.set(Math.floor(at / LEAVES), { low: (restLow - low) | 0, high: (restHigh - high) | 0 });
     }
-    if (![...rest.values()].every((sum) => isSame(sum))) this.#fail(peer, 'sent leaves that do not add up to their roots');
+    if (![...rest.values()].every((sum) => isSame(sum)))
+      this.#fail(peer, 'sent leaves that do not add up to their roots');
   }
 
   #expectFetch(from: number, { round, leaves, digests }: Keys): void {
@@ -86,8 +91,10 @@ export class AntiEntropyCheck implements ReplicaCheck {
     const own = this.#isStoreKnown ? leaves.flatMap((at) => store.digestsAt(at)) : null;
     this.#replica.expect(from, 'a request for the keys that differ', (sent) => {
       if (sent.kind !== 'fetch-keys' || sent.round !== round) return false;
-      const missing = own && digests.flatMap((digest, i) => (own.some((each) => isSame(each, digest)) ? [] : i));
-      if (missing !== null && missing.join() !== sent.keys.join()) this.#fail(from, `requested the keys [${sent.keys}], not [${missing}]`);
+      const missing =
+        own && digests.flatMap((digest, i) => (own.some((each) => isSame(each, digest)) ? [] : i));
+      if (missing !== null && missing.join() !== sent.keys.join())
+        this.#fail(from, `requested the keys [${sent.keys}], not [${missing}]`);
       return true;
     });
   }
@@ -107,22 +114,35 @@ export class AntiEntropyCheck implements ReplicaCheck {
     const { nowMs, ring } = this.#replica;
     // What a turn sends after a ring change may have been decided before it.
     if (nowMs === this.#ringChangedMs) return;
-    if (sums.some(({ at }) => !ring.owns(peer, at))) this.#fail(peer, 'compared a partition that the peer does not own');
-    if (!this.#replica.isPeerTurn && !this.#replica.isReachable(peer)) this.#fail(peer, 'started although the peer seems down');
+    if (sums.some(({ at }) => !ring.owns(peer, at)))
+      this.#fail(peer, 'compared a partition that the peer does not own');
+    if (!this.#replica.isPeerTurn && !this.#replica.isReachable(peer))
+      this.#fail(peer, 'started although the peer seems down');
     if (last !== undefined) this.#checkIsDue(peer, last);
     const unacknowledged = new Set<number>();
-    this.#rounds.set(peer, { number, startedMs: nowMs, awaits: 'leaves', leaves: null, offeredKeys: 0, lastReplyMs: 0, unacknowledged });
+    this.#rounds.set(peer, {
+      number,
+      startedMs: nowMs,
+      awaits: 'leaves',
+      leaves: null,
+      offeredKeys: 0,
+      lastReplyMs: 0,
+      unacknowledged,
+    });
   }
 
   #checkIsDue(peer: number, last: Round): void {
     const { nowMs, core, parts, isPeerTurn } = this.#replica;
     const isOpen = last.awaits !== null || last.unacknowledged.size > 0;
-    if (isOpen && nowMs - last.startedMs < REQUEST_TIMEOUT_MS) this.#fail(peer, 'abandoned a round before its timeout');
+    if (isOpen && nowMs - last.startedMs < REQUEST_TIMEOUT_MS)
+      this.#fail(peer, 'abandoned a round before its timeout');
     else if (isPeerTurn) {
-      if (last.offeredKeys < core.settings.antiEntropyKeys) this.#fail(peer, 'continued after a round that was not full');
+      if (last.offeredKeys < core.settings.antiEntropyKeys)
+        this.#fail(peer, 'continued after a round that was not full');
     } else if (!isOpen && last.offeredKeys === 0 && parts.streams.outbound[peer]!.isInSync) {
       const idleMs = nowMs - last.lastReplyMs;
-      if (idleMs < core.settings.antiEntropyMs - 1 && !this.#hasHints()) this.#fail(peer, `ran again after only ${Math.round(idleMs)} ms`);
+      if (idleMs < core.settings.antiEntropyMs - 1 && !this.#hasHints())
+        this.#fail(peer, `ran again after only ${Math.round(idleMs)} ms`);
     }
   }
 
@@ -135,7 +155,8 @@ export class AntiEntropyCheck implements ReplicaCheck {
 
   #checkInterval(peer: number, last: Round | undefined): void {
     const { cluster, core, nowMs } = this.#replica;
-    if (cluster.isFaultFree && nowMs - (last?.startedMs ?? 0) > core.settings.antiEntropyMs + SLACK_MS) this.#fail(peer, 'has missed its interval');
+    if (cluster.isFaultFree && nowMs - (last?.startedMs ?? 0) > core.settings.antiEntropyMs + SLACK_MS)
+      this.#fail(peer, 'has missed its interval');
   }
 
   #onSendKeys(peer: number, { leaves, digests }: Keys, round: Round): void {
@@ -145,8 +166,10 @@ export class AntiEntropyCheck implements ReplicaCheck {
     Object.assign(round, { awaits: 'fetch-keys', offeredKeys: digests.length });
     if (!isStoreUnchanged || round.leaves === null) return;
     const { partitions } = round.leaves;
-    const differs = (at: number) => partitions.includes(Math.floor(at / LEAVES)) && !isSame(core.store.leafAt(at), theirs.get(at));
-    if (digests.length === 0 || !leaves.every(differs)) this.#fail(peer, 'offered the keys of a leaf that does not differ');
+    const differs = (at: number) =>
+      partitions.includes(Math.floor(at / LEAVES)) && !isSame(core.store.leafAt(at), theirs.get(at));
+    if (digests.length === 0 || !leaves.every(differs))
+      this.#fail(peer, 'offered the keys of a leaf that does not differ');
     else if (digests.length - core.store.keysAt(leaves.at(-1)!).length >= core.settings.antiEntropyKeys)
       this.#fail(peer, `offered ${digests.length} keys in one round`);
   }
@@ -167,7 +190,10 @@ export class AntiEntropyCheck implements ReplicaCheck {
     for (const [key, { state, partition, position }] of replica.keys.entries()) {
       if (position > comparedAt && (hasCompared || replica.isPeerTurn)) continue;
       if (replica.ring.owns(peer, partition) && !replica.truth.hasStored(peer, key, state.seen))
-        replica.fail('in-sync', `takes ${replica.nameOf(peer)} to be in sync, but it lacks ${key} at [${state.seen}]`);
+        replica.fail(
+          'in-sync',
+          `takes ${replica.nameOf(peer)} to be in sync, but it lacks ${key} at [${state.seen}]`,
+        );
     }
   }
 

@@ -1,4 +1,6 @@
-/** Only durable data leaves a replica, it acknowledges only durable data, and a restart recovers all of that. */
+/**
+ * Only durable data leaves a replica, it acknowledges only durable data, and a restart recovers all of that.
+ */
 import { covers, type VersionVector } from '../../shared/version-vector.ts';
 import type { KeyState } from '../eventual/key-state.ts';
 import type { PeerItem } from '../eventual/messages.ts';
@@ -78,7 +80,8 @@ export class DurabilityCheck implements ReplicaCheck {
   }
 
   onSendItem(_to: number, item: PeerItem): void {
-    if ('records' in item) eachVersion(item.records, (key, seen) => this.#requireDurable('revealed', key, seen));
+    if ('records' in item)
+      eachVersion(item.records, (key, seen) => this.#requireDurable('revealed', key, seen));
   }
 
   #requireDurable(did: 'revealed' | 'acknowledged', key: string, seen: VersionVector): void {

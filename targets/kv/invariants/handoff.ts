@@ -33,19 +33,16 @@ export class HandoffCheck implements ReplicaCheck {
     if (after !== undefined || core.replicaId !== this.#replicaId) return;
     const owners = ring.ownersOf(core.store.partitionOf(key));
     const lacking = owners.find((owner) => !truth.hasStored(owner, key, before.seen));
-    if (lacking !== undefined) this.#fail(`dropped ${key} at [${before.seen}], which its owner ${replica.nameOf(lacking)} lacks`);
+    if (lacking !== undefined)
+      this.#fail(`dropped ${key} at [${before.seen}], which its owner ${replica.nameOf(lacking)} lacks`);
   }
 
   afterTurn(): void {
     const { core, isPeerTurn } = this.#replica;
-    if (core.ring === this.#checkedRing) return;
-    this.#checkedRing = core.ring;
     if (this.#replicaId >= 0 && core.replicaId !== this.#replicaId && !isPeerTurn && core.store.size > 0)
       this.#fail('has left the ring, but keeps its keys');
     this.#replicaId = core.replicaId;
   }
-
-  #checkedRing: unknown = null;
 
   onSendOther(message: Message): void {
     if (message.kind !== 'step') return;
@@ -63,17 +60,22 @@ export class HandoffCheck implements ReplicaCheck {
     if (gained.length === 0) this.#fail('reports that it is ready, but gains no partition');
     for (const [before] of gained) {
       const sources = before!.filter((node) => this.#inSyncEpochs.get(node) === epoch);
-      if (2 * sources.length <= before!.length) this.#fail(`reports that it is ready, but is in sync with ${sources.length} of ${before!.length} old owners`);
+      if (2 * sources.length <= before!.length)
+        this.#fail(
+          `reports that it is ready, but is in sync with ${sources.length} of ${before!.length} old owners`,
+        );
     }
   }
 
   #checkEmpty(epoch: number): void {
     const { core, ring, parts, cluster } = this.#replica;
-    if (ring.memberAt(core.self)?.phase !== 'emptying') this.#fail('reports that it is empty, but is not leaving');
+    if (ring.memberAt(core.self)?.phase !== 'emptying')
+      this.#fail('reports that it is empty, but is not leaving');
     if (ring.state.members.some(({ node }) => node !== core.self && !parts.streams.outbound[node]!.isInSync))
       this.#fail('reports that it is empty before all members are in sync with it');
     for (let shard = 0; shard < shardCount(cluster); shard++)
-      if (!this.#free.has(`${epoch} ${shard}`)) this.#fail(`reports that it is empty before shard ${shard} has removed it`);
+      if (!this.#free.has(`${epoch} ${shard}`))
+        this.#fail(`reports that it is empty before shard ${shard} has removed it`);
   }
 
   #fail(what: string): void {

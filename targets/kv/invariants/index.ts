@@ -16,7 +16,15 @@ import { StalenessCheck } from './staleness.ts';
 import { StreamsCheck } from './streams.ts';
 import { TombstoneGcCheck } from './tombstone-gc.ts';
 
-const CHECKS = [DurabilityCheck, StreamsCheck, AntiEntropyCheck, TombstoneGcCheck, HandoffCheck, StalenessCheck, RequestsCheck];
+const CHECKS = [
+  DurabilityCheck,
+  StreamsCheck,
+  AntiEntropyCheck,
+  TombstoneGcCheck,
+  HandoffCheck,
+  StalenessCheck,
+  RequestsCheck,
+];
 
 export function invariants(cluster: Cluster): Monitor[] {
   const ring = new RaftInvariants<KvNode, Message>(cluster, {
@@ -26,7 +34,13 @@ export function invariants(cluster: Cluster): Monitor[] {
   });
   const shards = Array.from({ length: shardCount(cluster) }, (_, shard) => shardInvariants(cluster, shard));
   const eventual = [uniqueDots, sessionTokens, convergence, ringChanges].map((monitor) => monitor(cluster));
-  return [ring, ...shards, ...eventual, replicaChecks(cluster, CHECKS), drained(cluster, (node) => node.replica.backlog())];
+  return [
+    ring,
+    ...shards,
+    ...eventual,
+    replicaChecks(cluster, CHECKS),
+    drained(cluster, (node) => node.replica.backlog()),
+  ];
 }
 
 function shardInvariants(cluster: Cluster, shard: number): Monitor {
@@ -38,4 +52,3 @@ function shardInvariants(cluster: Cluster, shard: number): Monitor {
     digestOf: (node) => node.shard(shard)!.digest(),
   });
 }
-

@@ -1,4 +1,6 @@
-/** A copy of a replica's keys in a plain map: the reference model of its store, and of what its disk holds. */
+/**
+ * A copy of a replica's keys in a plain map: the reference model of its store, and of what its disk holds.
+ */
 import { advanced, covers, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import { type KeyState, UNWRITTEN } from '../eventual/key-state.ts';
 import { LEAVES, PARTITIONS } from '../eventual/merkle-tree.ts';
@@ -139,7 +141,8 @@ export class KeyMirror {
   checkAll(): void {
     const { store } = this.#replica.core;
     const listed = keysIn(store);
-    if (listed.sort().join() !== [...this.#keys.keys()].sort().join()) this.#fail('lists other keys than it has');
+    if (listed.sort().join() !== [...this.#keys.keys()].sort().join())
+      this.#fail('lists other keys than it has');
     for (const [key, { state }] of this.#keys) {
       const [expected, actual] = [formatState(state), formatState(store.stateOf(key))];
       if (actual !== expected) this.#fail(`has ${key} as ${actual}, but stored ${expected}`);

@@ -1,9 +1,15 @@
 /**
  * One start of a replica, as its checks see it: its messages item by item, and a copy of its keys. Streams,
- * read repair and anti-entropy hide each other's failures, so each has a check of its own, which compares what
- * the component claims with the ground truth.
+ * read repair and anti-entropy hide each other's failures, so each has a check of its own, which compares
+ * what the component claims with the ground truth.
  */
-import { type InvariantMonitor, type NodeId, type ObservedCluster, Reader, type RunningNode } from '../../../src/index.ts';
+import {
+  type InvariantMonitor,
+  type NodeId,
+  type ObservedCluster,
+  Reader,
+  type RunningNode,
+} from '../../../src/index.ts';
 import { DueMessages } from '../../shared/due-messages.ts';
 import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
 import type { ReplicaCore } from '../eventual/core.ts';
@@ -62,6 +68,8 @@ export class ObservedReplica {
   readonly keys: KeyMirror;
   /** The ring as of the last event. */
   ring: Ring;
+  /** The epoch that the replica has once it has handled the items so far. */
+  adoptedEpoch = 0;
   /** True while the replica handles a message from a peer. */
   isPeerTurn = false;
   /** False once an item of the current message may have changed the store. */
@@ -75,7 +83,12 @@ export class ObservedReplica {
   #position = 0;
   #durable = 0;
 
-  constructor(node: RunningNode<KvNode>, cluster: Cluster, truth: GroundTruth, checks: readonly CheckClass[]) {
+  constructor(
+    node: RunningNode<KvNode>,
+    cluster: Cluster,
+    truth: GroundTruth,
+    checks: readonly CheckClass[],
+  ) {
     this.cluster = cluster;
     this.truth = truth;
     this.id = node.id;
@@ -121,8 +134,10 @@ export class ObservedReplica {
   }
 
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind === 'requests') for (const request of message.items) this.#onRequest(from, request, false);
-    else if (message.kind === 'eventual') this.#onItems(this.core.env.nodes.indexOf(from), message.epoch, message.items);
+    if (message.kind === 'requests')
+      for (const request of message.items) this.#onRequest(from, request, false);
+    else if (message.kind === 'eventual')
+      this.#onItems(this.core.env.nodes.indexOf(from), message.epoch, message.items);
     else if (message.kind !== 'strong' && message.kind !== 'ring')
       for (const check of this.#checks) check.onOtherMessage?.(message);
   }
@@ -147,9 +162,6 @@ export class ObservedReplica {
     }
   }
 
-  /** The epoch that the replica has once it has handled the items so far. */
-  adoptedEpoch = 0;
-
   /** True if an earlier item of the current message changes the ring, so that `ring` does not apply. */
   get isRingChanging(): boolean {
     return this.adoptedEpoch > this.ring.epoch;
@@ -159,7 +171,8 @@ export class ObservedReplica {
     for (const check of this.#checks) check.onItem?.(from, item);
     if (item.kind === 'gc-vote') this.isStoreUnchanged = false;
     else if (item.kind === 'read-reply') this.#touch(this.#readKeys.get(item.id));
-    else if ('records' in item && item.kind !== 'gc-proposal') eachVersion(item.records, (key) => this.#touch(key));
+    else if ('records' in item && item.kind !== 'gc-proposal')
+      eachVersion(item.records, (key) => this.#touch(key));
   }
 
   #touch(key: string | undefined): void {
@@ -202,7 +215,8 @@ export class ObservedReplica {
     this.#catchUp();
     this.keys.update();
     for (const check of this.#checks) check.afterTurn?.();
-    if (this.ring.epoch < this.adoptedEpoch) this.fail('ring-changes', `ignored the ring of epoch ${this.adoptedEpoch}`);
+    if (this.ring.epoch < this.adoptedEpoch)
+      this.fail('ring-changes', `ignored the ring of epoch ${this.adoptedEpoch}`);
     const overdue = this.#due.overdue(journal);
     if (overdue !== null) this.fail('peer-replies', overdue);
     if (this.#readKeys.size > 0 && this.parts.reads.pendingCount === 0) this.#readKeys.clear();
@@ -229,7 +243,8 @@ export function replicaChecks(cluster: Cluster, checks: readonly CheckClass[]): 
     if (latest[self]?.parts !== parts) latest[self] = new ObservedReplica(node, cluster, truth, checks);
     return latest[self];
   };
-  const running = () => latest.filter(({ parts }, node) => cluster.nodes[node]!.program?.replica.parts === parts);
+  const running = () =>
+    latest.filter(({ parts }, node) => cluster.nodes[node]!.program?.replica.parts === parts);
   return {
     onMessage: (node, from, message) => observed(node)?.onMessage(from, message),
     onSend: (node, to, message) => observed(node)?.onSend(to, message),

@@ -41,4 +41,3 @@ export function sessionTokens(cluster: Cluster): Monitor {
     },
   };
 }
-

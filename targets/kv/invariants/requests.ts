@@ -78,7 +78,13 @@ export class RequestsCheck implements ReplicaCheck {
     }
     const open: OpenRequest = {
       ...{ client, request, receivedMs: replica.nowMs, epoch: ring.epoch, groups: ring.groupsOf(partition) },
-      ...{ seen: replica.seenOf(request.key), failure: null, fallbacks: [], seq: 0, position: Number.POSITIVE_INFINITY },
+      ...{
+        seen: replica.seenOf(request.key),
+        failure: null,
+        fallbacks: [],
+        seq: 0,
+        position: Number.POSITIVE_INFINITY,
+      },
       ...{ replicas: request.replicas, responses: null, result: null, isAnswered: false },
     };
     this.#open.set(client, (this.#open.get(client) ?? new Map()).set(request.id, open));
@@ -95,8 +101,13 @@ export class RequestsCheck implements ReplicaCheck {
 
   #expectForward(client: NodeId, { id }: Request, coordinators: OwnerGroup): void {
     const replica = this.#replica;
-    const isForward = (sent: PeerItem) => sent.kind === 'forward' && sent.client === client && sent.request.id === id;
-    replica.expect(coordinators.find((node) => replica.isReachable(node))!, `the request ${id} of ${client}`, isForward);
+    const isForward = (sent: PeerItem) =>
+      sent.kind === 'forward' && sent.client === client && sent.request.id === id;
+    replica.expect(
+      coordinators.find((node) => replica.isReachable(node))!,
+      `the request ${id} of ${client}`,
+      isForward,
+    );
   }
 
   #isWritable(open: OpenRequest, partition: number): boolean {
@@ -105,11 +116,20 @@ export class RequestsCheck implements ReplicaCheck {
     const isReachable = (node: number) => replica.isReachable(node);
     const owners = ring.ownersOf(partition);
     open.fallbacks = parts.streams.fallbacksOf(partition);
-    const spare = ring.state.members.map(({ node }) => node).filter((node) => !owners.includes(node) && isReachable(node));
-    const missing = core.settings.quorums === 'sloppy' ? owners.length - owners.filter(isReachable).length : 0;
+    const spare = ring.state.members
+      .map(({ node }) => node)
+      .filter((node) => !owners.includes(node) && isReachable(node));
+    const missing =
+      core.settings.quorums === 'sloppy' ? owners.length - owners.filter(isReachable).length : 0;
     const count = Math.min(missing, spare.length);
-    if (open.fallbacks.length !== count || spare.filter((node) => open.fallbacks.includes(node)).length !== count)
-      replica.fail('quorums', `chose the fallbacks [${open.fallbacks}] among [${spare}] for ${missing} unreachable owners`);
+    if (
+      open.fallbacks.length !== count ||
+      spare.filter((node) => open.fallbacks.includes(node)).length !== count
+    )
+      replica.fail(
+        'quorums',
+        `chose the fallbacks [${open.fallbacks}] among [${spare}] for ${missing} unreachable owners`,
+      );
     return isQuorum(open, isReachable, count);
   }
 
@@ -124,19 +144,23 @@ export class RequestsCheck implements ReplicaCheck {
 
   #hasCaughtUp(token: VersionVector): boolean {
     const { nextReplicaId } = this.#replica.ring.state;
-    return token.every((seq, id) => seq === 0 || id < nextReplicaId) && this.#laggingBehind(token).length === 0;
+    return (
+      token.every((seq, id) => seq === 0 || id < nextReplicaId) && this.#laggingBehind(token).length === 0
+    );
   }
 
   #expectPolls(token: VersionVector): void {
     for (const peer of this.#laggingBehind(token))
-      if (!this.#polled.has(peer)) this.#replica.expect(peer, 'a request for a heartbeat', ({ kind }) => kind === 'heartbeat-request');
+      if (!this.#polled.has(peer))
+        this.#replica.expect(peer, 'a request for a heartbeat', ({ kind }) => kind === 'heartbeat-request');
   }
 
   onItem(from: number, item: PeerItem): void {
     if (item.kind === 'heartbeat') this.#polled.delete(from);
     if (item.kind !== 'read-reply' && item.kind !== 'read-repair-ack') return;
     const open = this.#quorumReads.get(item.id);
-    if (open === undefined || this.#replica.isRingChanging || this.#isExpired(open, REQUEST_TIMEOUT_MS - 1)) return;
+    if (open === undefined || this.#replica.isRingChanging || this.#isExpired(open, REQUEST_TIMEOUT_MS - 1))
+      return;
     const responses = open.responses!;
     if (item.kind === 'read-reply') {
       responses.set(from, item.state.seen);
@@ -144,25 +168,34 @@ export class RequestsCheck implements ReplicaCheck {
       open.result = [...responses.values()].reduce(joined);
     } else if (open.result === null) return;
     else responses.set(from, open.result);
-    const has = (node: number) => node === this.#replica.core.self || (responses.has(node) && covers(responses.get(node)!, open.result!));
+    const has = (node: number) =>
+      node === this.#replica.core.self || (responses.has(node) && covers(responses.get(node)!, open.result!));
     if (isQuorum(open, has)) {
       this.#quorumReads.delete(item.id);
       this.#due.push(open);
     } else if (item.kind === 'read-reply')
       for (const owner of responses.keys())
-        if (!has(owner)) this.#replica.expect(owner, `a repair of ${open.request.key}`, (sent) => sent.kind === 'read-repair' && sent.id === item.id);
+        if (!has(owner))
+          this.#replica.expect(
+            owner,
+            `a repair of ${open.request.key}`,
+            (sent) => sent.kind === 'read-repair' && sent.id === item.id,
+          );
   }
 
   onSendItem(to: number, item: PeerItem): void {
     if (item.kind === 'read' && !this.#quorumReads.has(item.id)) this.#onQuorumRead(item);
     else if (item.kind === 'heartbeat-request') {
-      if (this.#polled.has(to)) this.#replica.fail('requests', `requested a second heartbeat from ${this.#replica.nameOf(to)}`);
+      if (this.#polled.has(to))
+        this.#replica.fail('requests', `requested a second heartbeat from ${this.#replica.nameOf(to)}`);
       this.#polled.add(to);
     }
   }
 
   #onQuorumRead({ id, key, seen }: ReplicaRead): void {
-    const candidates = this.#arrived.filter(({ request, responses }) => request.f === 'get' && request.key === key && responses === null);
+    const candidates = this.#arrived.filter(
+      ({ request, responses }) => request.f === 'get' && request.key === key && responses === null,
+    );
     // Of several reads of one key, some may be local.
     if (candidates.length !== 1 || candidates[0]!.epoch !== this.#replica.ring.epoch) return;
     const open = candidates[0]!;
@@ -211,11 +244,10 @@ export class RequestsCheck implements ReplicaCheck {
   #checkSuccess(open: OpenRequest, { state: { seen } }: Reply): void {
     const replica = this.#replica;
     const { truth, ring, core } = replica;
-    const { replicas } = open;
     const { f, key, session } = open.request;
     const has = (node: number) => truth.hasStored(node, key, seen);
     if (!isQuorum(open, has, open.fallbacks.filter(has).length) || !has(core.self))
-      replica.fail('quorums', `completed a ${f} of ${key} at [${seen}] before it was durable on ${replicas === MAJORITY ? 'a majority' : `${replicas} replicas`}`);
+      replica.fail('quorums', `completed a ${f} of ${key} at [${seen}] before it was durable on a quorum`);
     if (f !== 'get') return;
     if (!covers(joined(seen, truth.purged(key)), open.seen) && !replica.isPeerTurn)
       replica.fail('quorums', `returned ${key} at [${seen}], although it had [${open.seen}]`);
@@ -226,11 +258,14 @@ export class RequestsCheck implements ReplicaCheck {
   afterTurn(): void {
     const { journal } = this.#replica.core;
     if (this.#arrived.length > 0) for (const open of this.#arrived.splice(0)) this.#classify(open);
-    if (this.#sessionReads.length > 0) this.#sessionReads = this.#sessionReads.filter((open) => this.#isWaiting(open));
+    if (this.#sessionReads.length > 0)
+      this.#sessionReads = this.#sessionReads.filter((open) => this.#isWaiting(open));
     this.#checkOldestWrite();
     const due = this.#due;
-    for (let i = due.length - 1; i >= 0 && due[i]!.position > journal.position; i--) due[i]!.position = journal.position;
-    while (due.length > 0 && (due[0]!.isAnswered || due[0]!.position <= journal.durable)) this.#requireAnswered(due.shift()!);
+    for (let i = due.length - 1; i >= 0 && due[i]!.position > journal.position; i--)
+      due[i]!.position = journal.position;
+    while (due.length > 0 && (due[0]!.isAnswered || due[0]!.position <= journal.durable))
+      this.#requireAnswered(due.shift()!);
   }
 
   #classify(open: OpenRequest): void {
@@ -263,9 +298,15 @@ export class RequestsCheck implements ReplicaCheck {
     const { core, parts } = this.#replica;
     const has = (node: number) => {
       const { start, acked } = parts.streams.outbound[node]!;
-      return node === core.self ? open.position <= core.journal.durable : start < open.seq && open.seq <= acked;
+      return node === core.self
+        ? open.position <= core.journal.durable
+        : start < open.seq && open.seq <= acked;
     };
-    if (isQuorum(open, has, open.fallbacks.filter(has).length) || this.#isExpired(open, REQUEST_TIMEOUT_MS + 1)) this.#requireAnswered(open);
+    if (
+      isQuorum(open, has, open.fallbacks.filter(has).length) ||
+      this.#isExpired(open, REQUEST_TIMEOUT_MS + 1)
+    )
+      this.#requireAnswered(open);
   }
 
   eventually(): void {
@@ -273,6 +314,7 @@ export class RequestsCheck implements ReplicaCheck {
   }
 
   #requireAnswered({ isAnswered, client, request }: OpenRequest): void {
-    if (!isAnswered) this.#replica.fail('requests', `did not reply to the ${request.f} of ${request.key} by ${client}`);
+    if (!isAnswered)
+      this.#replica.fail('requests', `did not reply to the ${request.f} of ${request.key} by ${client}`);
   }
 }

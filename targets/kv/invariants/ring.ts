@@ -1,4 +1,7 @@
-/** The ring changes one member at a time, on request and in the steps of `ring-machine.ts`; the Raft groups follow it. */
+/**
+ * The ring changes one member at a time, on request and in the steps of `ring-machine.ts`; the Raft groups
+ * follow it.
+ */
 import type { NodeId, RunningNode } from '../../../src/index.ts';
 import type { RaftGroup } from '../../raft/index.ts';
 import { PARTITIONS } from '../eventual/merkle-tree.ts';
@@ -36,13 +39,17 @@ class RingChanges implements Monitor {
   /** The steps that nodes and operators have submitted. */
   readonly #steps = new Set<string>();
   /** By node: its current start, its ring, and the latest epoch anywhere when it started. */
-  readonly #nodes = new Map<NodeId, { readonly program: KvNode; readonly latestEpoch: number; ring: Ring | null }>();
+  readonly #nodes = new Map<
+    NodeId,
+    { readonly program: KvNode; readonly latestEpoch: number; ring: Ring | null }
+  >();
   /** The latest request of each operator. */
   readonly #requests = new Map<NodeId, OperatorRequest>();
   /** The leader that has received operators' requests since its last reply. */
   #unanswered = { group: null as RaftGroup | null, term: 0, count: 0 };
   /** A step that the leader must propose in the current turn. */
-  #applicable: { readonly step: RingStep; readonly group: RaftGroup; readonly lastIndex: number } | null = null;
+  #applicable: { readonly step: RingStep; readonly group: RaftGroup; readonly lastIndex: number } | null =
+    null;
   #lastActivityMs = Number.NEGATIVE_INFINITY;
 
   constructor(cluster: Cluster) {
@@ -50,12 +57,12 @@ class RingChanges implements Monitor {
   }
 
   onMessage({ program }: Node, from: NodeId, message: Message): void {
-    if (message.kind !== 'operator' && message.kind !== 'step') return;
+    if (message.kind !== 'operator') return;
     const { step } = message;
     const { ringGroup: group } = program;
     const { epoch, members } = program.replica.ringState;
-    if (message.kind === 'operator') this.#steps.add(nameOfStep(step));
-    if (!group.isLeader || epoch === 0 || message.kind !== 'operator') return;
+    this.#steps.add(nameOfStep(step));
+    if (!group.isLeader || epoch === 0) return;
     this.#requests.set(from, message);
     const last = this.#unanswered;
     const isSameLeader = last.group === group && last.term === group.currentTerm;
@@ -64,7 +71,12 @@ class RingChanges implements Monitor {
     const isChange = step.f === 'join' ? !isMember : step.f === 'leave' && isMember && members.length > 1;
     // The leader's state machine may still be replaying its log.
     if (group.pendingCount > 0 || program.replica.parts === null) return;
-    if (isChange && step.epoch === epoch && epoch === this.#rings.length - 1 && members.every(({ phase }) => phase === 'member'))
+    if (
+      isChange &&
+      step.epoch === epoch &&
+      epoch === this.#rings.length - 1 &&
+      members.every(({ phase }) => phase === 'member')
+    )
       this.#applicable = { step, group, lastIndex: group.log.lastIndex };
   }
 
@@ -73,7 +85,8 @@ class RingChanges implements Monitor {
     else if (message.kind === 'standing') this.#checkStanding(node, to, message);
     else if (message.kind === 'free') {
       const { voters, learners } = node.program.shard(message.shard)!.group.membership;
-      if ([...voters, ...learners].includes(to)) this.#fail(`${node.id} releases ${to}, which is still in shard ${message.shard}`);
+      if ([...voters, ...learners].includes(to))
+        this.#fail(`${node.id} releases ${to}, which is still in shard ${message.shard}`);
     } else if (message.kind !== 'operator') return;
     this.#lastActivityMs = this.#cluster.timeMs;
   }
@@ -86,9 +99,14 @@ class RingChanges implements Monitor {
     const subject = this.#cluster.nodes[request.step.node]!.id;
     const phase = ring.memberAt(request.step.node)?.phase ?? 'out';
     const members = program.ringGroup.stableMembers()?.members;
-    const role = members?.voters.includes(subject) ? 'member' : members?.learners.includes(subject) === false ? 'out' : null;
+    const role = members?.voters.includes(subject)
+      ? 'member'
+      : members?.learners.includes(subject) === false
+        ? 'out'
+        : null;
     const expected = phase !== role ? 'changing' : phase === 'member' ? 'in' : 'out';
-    if (reply.standing !== expected) this.#fail(`${id} reports ${subject} as "${reply.standing}", but it is "${expected}"`);
+    if (reply.standing !== expected)
+      this.#fail(`${id} reports ${subject} as "${reply.standing}", but it is "${expected}"`);
   }
 
   afterTurn({ id, program }: Node): void {
@@ -101,8 +119,11 @@ class RingChanges implements Monitor {
     const ring = program.replica.parts?.core.ring;
     if (ring === undefined || ring === known.ring) return;
     if (known.ring?.epoch === 0 && ring.epoch < known.latestEpoch)
-      this.#fail(`${id} started empty and adopted epoch ${ring.epoch}, although ${known.latestEpoch} existed`);
-    if (ring.epoch <= (known.ring?.epoch ?? -1)) this.#fail(`${id} went from epoch ${known.ring!.epoch} to ${ring.epoch}`);
+      this.#fail(
+        `${id} started empty and adopted epoch ${ring.epoch}, although ${known.latestEpoch} existed`,
+      );
+    if (ring.epoch <= (known.ring?.epoch ?? -1))
+      this.#fail(`${id} went from epoch ${known.ring!.epoch} to ${ring.epoch}`);
     known.ring = ring;
     if (ring.epoch > 0) this.#onRing(id, ring);
   }
@@ -110,13 +131,15 @@ class RingChanges implements Monitor {
   #checkProposed(id: NodeId, program: KvNode): void {
     const { step, group, lastIndex } = this.#applicable!;
     this.#applicable = null;
-    if (program.ringGroup === group && group.log.lastIndex === lastIndex) this.#fail(`${id} leads the ring, but ignored the step "${nameOfStep(step)}"`);
+    if (program.ringGroup === group && group.log.lastIndex === lastIndex)
+      this.#fail(`${id} leads the ring, but ignored the step "${nameOfStep(step)}"`);
   }
 
   #onRing(id: NodeId, ring: Ring): void {
     const same = this.#rings[ring.epoch];
     if (same !== undefined) {
-      if (formatMembers(same) !== formatMembers(ring)) this.#fail(`${id} has another ring of epoch ${ring.epoch} than others`);
+      if (formatMembers(same) !== formatMembers(ring))
+        this.#fail(`${id} has another ring of epoch ${ring.epoch} than others`);
       return;
     }
     this.#rings[ring.epoch] = ring;
@@ -129,17 +152,22 @@ class RingChanges implements Monitor {
   #checkOwners(ring: Ring): void {
     const { members, nextReplicaId } = ring.state;
     const changing = members.filter(({ phase }) => phase !== 'member');
-    if (changing.length > 1 || members.some(({ replicaId }) => replicaId >= nextReplicaId)) this.#fail(`the ring has the members ${formatMembers(ring)}`);
-    const among = (phase: string) => members.filter((each) => each.phase === 'member' || each.phase === phase).map(({ node }) => node);
+    if (changing.length > 1 || members.some(({ replicaId }) => replicaId >= nextReplicaId))
+      this.#fail(`the ring has the members ${formatMembers(ring)}`);
+    const among = (phase: string) =>
+      members.filter((each) => each.phase === 'member' || each.phase === phase).map(({ node }) => node);
     const [old, next] = [among('leaving'), among('joining')];
     const isValid = (group: readonly number[], nodes: readonly number[]) =>
       group.length === Math.min(Number(this.#cluster.settings.replicas), nodes.length) &&
       nodes.filter((node) => group.includes(node)).length === group.length;
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const groups = ring.groupsOf(partition);
-      const isMinimal = groups.length === 1 || groups.filter((group) => group.includes(changing[0]?.node ?? -1)).length === 1;
+      const isMinimal =
+        groups.length === 1 || groups.filter((group) => group.includes(changing[0]?.node ?? -1)).length === 1;
       if (!isValid(groups[0]!, old) || !isValid(groups.at(-1)!, next) || !isMinimal)
-        this.#fail(`partition ${partition} has the owners [${groups.join('], [')}] among ${formatMembers(ring)}`);
+        this.#fail(
+          `partition ${partition} has the owners [${groups.join('], [')}] among ${formatMembers(ring)}`,
+        );
     }
   }
 
@@ -159,24 +187,42 @@ class RingChanges implements Monitor {
       };
       return [transitions[`${was?.phase ?? 'out'} ${is?.phase ?? 'out'}`]?.() ?? false];
     });
-    if (changed.length !== 1 || !changed[0]) this.#fail(`the ring went from ${formatMembers(before)} to ${formatMembers(after)} without the steps for that`);
+    if (changed.length !== 1 || !changed[0])
+      this.#fail(
+        `the ring went from ${formatMembers(before)} to ${formatMembers(after)} without the steps for that`,
+      );
   }
 
   eventually(): void {
     const cluster = this.#cluster;
-    const ring = this.#rings.at(-1);
     // A node that is down is a finding of its own, and the others wait for it.
     if (cluster.nodes.some(({ program }) => !program?.replica.parts)) return;
-    if (ring === undefined) return this.#fail('there is no ring');
-    if (cluster.timeMs - this.#lastActivityMs < QUIET_MS) return this.#fail('nodes still exchange steps of a ring change');
+    if (cluster.timeMs - this.#lastActivityMs < QUIET_MS)
+      this.#fail('nodes still exchange steps of a ring change');
     const { group, term, count } = this.#unanswered;
-    const isLeading = cluster.nodes.some(({ program }) => program!.ringGroup === group) && group!.isLeader && group!.currentTerm === term;
-    if (isLeading && count > UNANSWERED_MAX) return this.#fail(`the ring's leader has not answered ${count} requests of operators`);
+    const isLeading =
+      cluster.nodes.some(({ program }) => program!.ringGroup === group) &&
+      group!.isLeader &&
+      group!.currentTerm === term;
+    if (isLeading && count > UNANSWERED_MAX)
+      this.#fail(`the ring's leader has not answered ${count} requests of operators`);
+    const ring = this.#rings.at(-1);
+    if (ring === undefined) this.#fail('there is no ring');
+    else this.#checkMembers(ring);
+  }
+
+  #checkMembers(ring: Ring): void {
+    const cluster = this.#cluster;
     const members = ring.state.members.map(({ node }) => cluster.nodes[node]!);
     const behind = members.find(({ program }) => program!.replica.ringState.epoch !== ring.epoch);
-    if (behind !== undefined) return this.#fail(`${behind.id} lacks the ring of epoch ${ring.epoch}`);
+    if (behind !== undefined) this.#fail(`${behind.id} lacks the ring of epoch ${ring.epoch}`);
     const ids = members.map(({ id }) => id);
-    this.#checkVoters('the ring', members.map(({ program }) => program!.ringGroup), ids, ids.length);
+    this.#checkVoters(
+      'the ring',
+      members.map(({ program }) => program!.ringGroup),
+      ids,
+      ids.length,
+    );
     for (let shard = 0; shard < shardCount(cluster); shard++) {
       const groups = members.map(({ program }) => program!.shard(shard)?.group);
       if (groups.includes(undefined)) this.#fail(`a member has not started shard ${shard}`);
@@ -184,7 +230,12 @@ class RingChanges implements Monitor {
     }
   }
 
-  #checkVoters(name: string, groups: readonly (RaftGroup | undefined)[], members: readonly NodeId[], count: number): void {
+  #checkVoters(
+    name: string,
+    groups: readonly (RaftGroup | undefined)[],
+    members: readonly NodeId[],
+    count: number,
+  ): void {
     const voters = groups.find((group) => group?.isLeader)?.membership.voters ?? [];
     if (voters.length !== count || !voters.every((voter) => members.includes(voter)))
       this.#fail(`${name} has the voters [${voters}], not ${count} of [${members}]`);

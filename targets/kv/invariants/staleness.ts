@@ -25,7 +25,8 @@ export class StalenessCheck implements ReplicaCheck {
   }
 
   onItem(from: number, item: PeerItem): void {
-    if (item.kind === 'heartbeat') this.#heartbeat = { from, latest: Math.min(item.latest, this.#heartbeat?.latest ?? item.latest) };
+    if (item.kind === 'heartbeat')
+      this.#heartbeat = { from, latest: Math.min(item.latest, this.#heartbeat?.latest ?? item.latest) };
   }
 
   onRingChanged(): void {
@@ -82,13 +83,16 @@ export class StalenessCheck implements ReplicaCheck {
     if (this.#reads.length === 0) return;
     for (const { request, ageMs, isOnQuorum } of this.#reads.splice(0))
       if (ageMs > request.staleMs! || !isOnQuorum)
-        this.#fail(`read ${request.key} locally, ${isOnQuorum ? `${Math.round(ageMs)} ms stale` : 'although no quorum is known to have it'}`);
+        this.#fail(
+          `read ${request.key} locally, ${isOnQuorum ? `${Math.round(ageMs)} ms stale` : 'unknown to a quorum'}`,
+        );
   }
 
   #checkFreshness(peer: number): void {
     const excessMs = this.#replica.parts.staleness.freshMs(peer) - this.#caughtUpMs[peer]!;
     // The tolerance is for rounding.
-    if (excessMs > 1) this.#fail(`takes its copy of the writes of ${this.#replica.nameOf(peer)} to be fresher than any heartbeat showed`);
+    if (excessMs > 1)
+      this.#fail(`claims to be fresher than the heartbeats of ${this.#replica.nameOf(peer)} show`);
   }
 
   eventually(): void {

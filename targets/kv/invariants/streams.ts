@@ -43,7 +43,8 @@ export class StreamsCheck implements ReplicaCheck {
   onItem(from: number, item: PeerItem): void {
     const link = this.#links[from]!;
     if (item.kind === 'batch') this.#onBatch(from, item);
-    else if (item.kind === 'batch-ack' && item.start === link.start) link.acked = Math.max(link.acked, item.to);
+    else if (item.kind === 'batch-ack' && item.start === link.start)
+      link.acked = Math.max(link.acked, item.to);
     else if (item.kind === 'heartbeat-request')
       this.#replica.expect(from, 'the heartbeat that it requested', ({ kind }) => kind === 'heartbeat');
   }
@@ -65,7 +66,10 @@ export class StreamsCheck implements ReplicaCheck {
   #onSendAck(peer: number, { to }: BatchAck): void {
     const replica = this.#replica;
     if (this.#links[peer]!.received.isUnsynced(to, replica.core.journal))
-      replica.fail('durable-acks', `acknowledged the writes of ${replica.nameOf(peer)} up to ${to} before they were synced`);
+      replica.fail(
+        'durable-acks',
+        `acknowledged the writes of ${replica.nameOf(peer)} up to ${to} before they were synced`,
+      );
   }
 
   #onSendBatch(peer: number, { start, from, to, records }: Batch): void {
@@ -77,7 +81,8 @@ export class StreamsCheck implements ReplicaCheck {
     // A batch may wait for the disk while the ring changes.
     if (replica.ring.epoch > 1 || replica.core.settings.quorums !== 'strict') return;
     eachVersion(records, (key) => {
-      if (!replica.ring.owns(peer, replica.core.store.partitionOf(key))) this.#fail(peer, `carries ${key}, which it does not own`);
+      if (!replica.ring.owns(peer, replica.core.store.partitionOf(key)))
+        this.#fail(peer, `carries ${key}, which it does not own`);
     });
   }
 
@@ -103,9 +108,17 @@ export class StreamsCheck implements ReplicaCheck {
     if (watermark === link.watermark || replicaId < 0) return;
     link.watermark = watermark;
     const writes = replica.truth.writesOf(replicaId);
-    for (; link.checkedWrites < writes.length && writes[link.checkedWrites]!.seq <= watermark; link.checkedWrites++) {
+    for (
+      ;
+      link.checkedWrites < writes.length && writes[link.checkedWrites]!.seq <= watermark;
+      link.checkedWrites++
+    ) {
       const write = writes[link.checkedWrites]!;
-      if (!ring.coordinatorsOf(write.partition).includes(core.self) || replica.keys.hasWrite(replicaId, write)) continue;
+      if (
+        !ring.coordinatorsOf(write.partition).includes(core.self) ||
+        replica.keys.hasWrite(replicaId, write)
+      )
+        continue;
       const claim = `claims all writes of ${replica.nameOf(peer)} up to ${watermark}`;
       replica.fail('watermarks', `${claim}, but lacks the write ${write.seq} to ${write.key}`);
     }
@@ -115,7 +128,8 @@ export class StreamsCheck implements ReplicaCheck {
     const { core, parts } = this.#replica;
     const { start, sealed, acked, isBroken, unackedBytes } = parts.streams.outbound[peer]!;
     if (this.#hasNewRing || start !== link.start || isBroken !== link.isBroken) {
-      if (!this.#hasNewRing && !link.isBroken && !link.wasOverflowing) this.#fail(peer, 'was dropped although its backlog was within the limit');
+      if (!this.#hasNewRing && !link.isBroken && !link.wasOverflowing)
+        this.#fail(peer, 'was dropped although its backlog was within the limit');
       Object.assign(link, { start, isBroken, acked });
     }
     if (acked !== link.acked) this.#fail(peer, `counts ${acked} as acknowledged, not ${link.acked}`);
@@ -125,7 +139,8 @@ export class StreamsCheck implements ReplicaCheck {
     if (!link.wasOverflowing) link.overflow.ticks = 0;
     else if (this.#replica.nowMs - link.overflow.atMs > HEARTBEAT_MS) {
       link.overflow.atMs = this.#replica.nowMs;
-      if (++link.overflow.ticks > OVERFLOW_TICKS_MAX) this.#fail(peer, `keeps a backlog of ${unackedBytes} bytes`);
+      if (++link.overflow.ticks > OVERFLOW_TICKS_MAX)
+        this.#fail(peer, `keeps a backlog of ${unackedBytes} bytes`);
     }
   }
 
@@ -138,7 +153,10 @@ export class StreamsCheck implements ReplicaCheck {
       if (!isInSync || isBroken) this.#fail(node, isBroken ? 'is broken' : 'is not in sync');
       const latest = truth.writesOf(replicaId).at(-1)?.seq ?? 0;
       if (parts.streams.inbound[node]!.watermark < latest)
-        this.#replica.fail('watermarks', `has not reached the write ${latest} of ${this.#replica.nameOf(node)}`);
+        this.#replica.fail(
+          'watermarks',
+          `has not reached the write ${latest} of ${this.#replica.nameOf(node)}`,
+        );
     }
   }
 

@@ -34,7 +34,9 @@ export class TombstoneGcCheck implements ReplicaCheck {
   readonly #proposals = new Map<number, PeerProposal>();
   /** By peer, what its last heartbeat reported. */
   readonly #acceptances = new Map<number, readonly number[]>();
-  /** The proposals that all members have accepted, as `proposer id`, with the votes that are still allowed. */
+  /**
+   * The proposals that all members have accepted, as `proposer id`, with the votes that are still allowed.
+   */
   readonly #votes = new Map<string, number>();
   /** After a ring change in the middle of a message, the replica may know more than this check. */
   #isComplete = true;
@@ -70,7 +72,11 @@ export class TombstoneGcCheck implements ReplicaCheck {
   }
 
   #expectVeto(proposer: number, id: number): void {
-    this.#replica.expect(proposer, `a veto of the proposal ${id}`, (sent) => sent.kind === 'gc-vote' && sent.id === id && !sent.isAgreed);
+    this.#replica.expect(
+      proposer,
+      `a veto of the proposal ${id}`,
+      (sent) => sent.kind === 'gc-vote' && sent.id === id && !sent.isAgreed,
+    );
   }
 
   #onAcceptances(from: number, accepted: readonly number[]): void {
@@ -96,9 +102,11 @@ export class TombstoneGcCheck implements ReplicaCheck {
     const name = `${to} ${item.id}`;
     const votes = this.#votes.get(name) ?? 0;
     if (!item.isAgreed) {
-      if (this.#proposals.get(to)?.id === item.id && !this.#proposals.get(to)!.isNew) this.#proposals.delete(to);
+      if (this.#proposals.get(to)?.id === item.id && !this.#proposals.get(to)!.isNew)
+        this.#proposals.delete(to);
     } else if (votes > 1) this.#votes.set(name, votes - 1);
-    else if (!this.#votes.delete(name) && this.#isComplete) this.#fail(`voted for the proposal ${item.id} twice, or before all had accepted it`);
+    else if (!this.#votes.delete(name) && this.#isComplete)
+      this.#fail(`voted for the proposal ${item.id} twice, or before all had accepted it`);
   }
 
   /** A retransmission of the replica's own write could bring a deleted value back. */
@@ -107,7 +115,8 @@ export class TombstoneGcCheck implements ReplicaCheck {
     const seq = seen[core.replicaId] ?? 0;
     for (const peer of ring.ownersOf(core.store.partitionOf(key))) {
       const { acked, sealed, isBroken } = parts.streams.outbound[peer]!;
-      if (!isBroken && acked < seq && seq <= sealed) this.#fail(`${did} to purge ${key} while its write ${seq} is unacknowledged`);
+      if (!isBroken && acked < seq && seq <= sealed)
+        this.#fail(`${did} to purge ${key} while its write ${seq} is unacknowledged`);
     }
   }
 
@@ -115,13 +124,16 @@ export class TombstoneGcCheck implements ReplicaCheck {
     const { core, ring, truth } = this.#replica;
     if (after === undefined) {
       if (ring.owns(core.self, core.store.partitionOf(key))) this.#checkPurge(key, before);
-      else if (before.siblings.length === 0 && this.#isPurgeAgreed(key, before)) truth.onPurged(key, before.seen);
+      else if (before.siblings.length === 0 && this.#isPurgeAgreed(key, before))
+        truth.onPurged(key, before.seen);
       return;
     }
     const deleted = after.siblings.find(({ node, seq }) => hasSeen(truth.purged(key), node, seq));
-    if (deleted !== undefined) this.#fail(`stored the value ${deleted.node}:${deleted.seq} of ${key} after its tombstone was purged`);
+    if (deleted !== undefined)
+      this.#fail(`stored the value ${deleted.node}:${deleted.seq} of ${key} after its tombstone was purged`);
     if (this.#proposals.size === 0) return;
-    if (!after.siblings.some(({ node, seq }) => node !== core.replicaId && !hasSeen(before.seen, node, seq))) return;
+    if (!after.siblings.some(({ node, seq }) => node !== core.replicaId && !hasSeen(before.seen, node, seq)))
+      return;
     for (const [proposer, { id, tombstones, isNew }] of this.#proposals) {
       if (isNew || !tombstones.has(key)) continue;
       this.#proposals.delete(proposer);
@@ -138,7 +150,8 @@ export class TombstoneGcCheck implements ReplicaCheck {
       replica.fail('store-contents', `lost ${key}, which it owns`);
       return;
     }
-    if (!this.#isPurgeAgreed(key, tombstone)) this.#fail(`purged ${key} without the agreement of all members`);
+    if (!this.#isPurgeAgreed(key, tombstone))
+      this.#fail(`purged ${key} without the agreement of all members`);
     truth.onPurged(key, tombstone.seen);
     for (const { node } of ring.state.members) {
       const siblings = node === core.self ? [] : (truth.disks[node]?.keys.get(key)?.siblings ?? []);
@@ -150,7 +163,9 @@ export class TombstoneGcCheck implements ReplicaCheck {
   #isPurgeAgreed(key: string, { seen }: KeyState): boolean {
     const own = this.#own;
     if (this.#replica.ring.state.members.length === 1) return true;
-    return own !== null && !own.isVetoed && this.#isAgreed(own) && covers(own.tombstones.get(key) ?? [], seen);
+    return (
+      own !== null && !own.isVetoed && this.#isAgreed(own) && covers(own.tombstones.get(key) ?? [], seen)
+    );
   }
 
   #isAgreed({ agreed }: OwnProposal): boolean {
@@ -164,10 +179,12 @@ export class TombstoneGcCheck implements ReplicaCheck {
       if (!proposal.isNew) continue;
       proposal.isNew = false;
       const isAccepted = this.#replica.parts.tombstoneGc.accepted()[proposer] === proposal.id;
-      if (proposal.isAcceptable === true && !isAccepted) this.#fail(`rejected the proposal ${proposal.id} without a reason`);
+      if (proposal.isAcceptable === true && !isAccepted)
+        this.#fail(`rejected the proposal ${proposal.id} without a reason`);
       if (!isAccepted) this.#proposals.delete(proposer);
       else if (proposal.isAcceptable === null && this.#replica.isStoreUnchanged)
-        for (const key of proposal.tombstones.keys()) this.#requireDelivered('agreed', key, this.#replica.seenOf(key));
+        for (const key of proposal.tombstones.keys())
+          this.#requireDelivered('agreed', key, this.#replica.seenOf(key));
     }
   }
 

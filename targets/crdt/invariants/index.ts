@@ -1,15 +1,24 @@
 /** The invariants of the replicas. README.md lists them. */
 
-import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
-import { type Backlog, drained } from '../shared/drained.ts';
-import type { Store } from './data/store.ts';
-import type { CrdtNode } from './node.ts';
+import { type Backlog, drained } from '../../shared/drained.ts';
+import type { Store } from '../data/store.ts';
+import type { CrdtNode } from '../node.ts';
+import { BroadcastCheck } from './broadcast.ts';
+import { MembershipCheck } from './membership.ts';
+import { type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { RequestsCheck } from './requests.ts';
+import { StateCheck } from './state.ts';
+import { TransfersCheck } from './transfers.ts';
 
-type Cluster = ObservedCluster<CrdtNode>;
-type Monitor = InvariantMonitor<CrdtNode>;
+const CHECKS = [StateCheck, BroadcastCheck, TransfersCheck, MembershipCheck, RequestsCheck];
 
 export function invariants(cluster: Cluster): Monitor[] {
-  return [durableUpdates(cluster), convergence(cluster), drained(cluster, backlogOf)];
+  return [
+    durableUpdates(cluster),
+    convergence(cluster),
+    replicaChecks(cluster, CHECKS),
+    drained(cluster, backlogOf),
+  ];
 }
 
 /**

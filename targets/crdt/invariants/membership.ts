@@ -1,0 +1,104 @@
+/** A node leaves and joins only on request, once no update can be lost or missed, and says so truthfully. */
+import type { NodeId } from '../../../src/index.ts';
+import { covers, type VersionVector } from '../../shared/version-vector.ts';
+import type { Message, PeerItem } from '../messages.ts';
+import { isMember } from '../replica/members.ts';
+import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
+
+export class MembershipCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+  /** The epoch that an operator has asked the node to end. */
+  #requestedEpoch = -1;
+  /** By peer: the latest epoch of this node that it knows, and what it had when it first said so. */
+  readonly #confirmed = new Map<number, { readonly epoch: number; readonly seen: VersionVector }>();
+  #gossiped: VersionVector = [];
+  #isStatusDue = false;
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+  }
+
+  get #epoch(): number {
+    const { members, me } = this.#replica.parts.state;
+    return members.epochs[me]!;
+  }
+
+  /** The members that have not confirmed the epoch. */
+  #unaware(epoch: number): readonly number[] {
+    return this.#replica.parts.peers.members.filter((peer) => this.#confirmed.get(peer)?.epoch !== epoch);
+  }
+
+  onItem(from: number, item: PeerItem): void {
+    if (item.kind !== 'heartbeat') return;
+    const epoch = item.members.epochs[this.#replica.parts.state.me] ?? 0;
+    if (epoch > (this.#confirmed.get(from)?.epoch ?? -1))
+      this.#confirmed.set(from, { epoch, seen: item.seen });
+    this.#gossiped = item.members.epochs;
+  }
+
+  onClientMessage(_client: NodeId, message: Message): void {
+    if (message.kind !== 'membership-request') return;
+    this.#isStatusDue = true;
+    if (message.epoch === this.#epoch && message.f === (message.epoch % 2 === 0 ? 'leave' : 'join'))
+      this.#requestedEpoch = message.epoch;
+  }
+
+  onSendToClient(_client: NodeId, message: Message): void {
+    if (message.kind !== 'membership-status') return;
+    this.#isStatusDue = false;
+    const epoch = this.#epoch;
+    const isIn =
+      epoch % 2 === 0 && this.#replica.parts.state.members.isReady && this.#requestedEpoch !== epoch;
+    const expected = isIn ? 'in' : epoch % 2 === 1 && this.#unaware(epoch).length === 0 ? 'out' : 'changing';
+    if (message.status !== expected)
+      this.#fail(`reports that it is "${message.status}", but it is "${expected}"`);
+  }
+
+  onLog(name: string): void {
+    const { diskLosses, parts, reported } = this.#replica;
+    const { me, seen } = parts.state;
+    if (name === 'disk-lost' && diskLosses === 0) this.#fail('reports that it lost its disk');
+    else if (name === 'ready') this.#checkReady();
+    if (name !== 'left' && name !== 'joining') return;
+    if (this.#requestedEpoch !== this.#epoch - 1)
+      this.#fail(`entered epoch ${this.#epoch} without a request`);
+    if (parts.state.members.isReady) this.#fail(`is ready as soon as it enters epoch ${this.#epoch}`);
+    if (name === 'joining') {
+      if (this.#unaware(this.#epoch - 1).length > 0 || reported.some((each) => (each[me] ?? 0) > seen[me]!))
+        this.#fail('joins before it knows all of its own earlier updates');
+    } else if (
+      this.#replica.last.members.isReady &&
+      parts.peers.members.some((peer) => (reported[peer]![me] ?? 0) < seen[me]!)
+    )
+      this.#fail('left before all members had its updates');
+  }
+
+  #checkReady(): void {
+    const { state, env } = this.#replica.parts;
+    const confirmed = [...this.#confirmed.values()].filter(({ epoch }) => epoch === this.#epoch);
+    const isKnown =
+      this.#epoch > 0
+        ? this.#unaware(this.#epoch).length === 0
+        : 2 * (confirmed.length + 1) > env.nodes.length;
+    if (!isKnown || !confirmed.every(({ seen }) => covers(state.seen, seen)))
+      this.#fail('serves before it has caught up with the members');
+    if (!isMember(state.members, state.me) || !state.members.isInitialized)
+      this.#fail('serves although it is no member');
+  }
+
+  afterTurn(): void {
+    if (!covers(this.#replica.parts.state.members.epochs, this.#gossiped))
+      this.#fail(`ignored the epochs [${this.#gossiped}]`);
+    if (this.#isStatusDue) this.#fail('did not reply to an operator');
+  }
+
+  eventually(): void {
+    // The last member cannot leave.
+    if (this.#requestedEpoch === this.#epoch && this.#replica.parts.peers.members.length > 0)
+      this.#fail('has not made the change that was requested');
+  }
+
+  #fail(what: string): void {
+    this.#replica.fail('membership', what);
+  }
+}

@@ -1,0 +1,114 @@
+/** Each request is answered as soon as it may be, with results that are right and durable. */
+import type { NodeId } from '../../../src/index.ts';
+import { covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
+import type { Message } from '../messages.ts';
+import { WAIT_MS } from '../replica/request-handler.ts';
+import type { Reply, Request } from '../requests.ts';
+import { locationOf } from '../types/types.ts';
+import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
+import { isValid, wrongResult } from './semantics.ts';
+
+interface OpenRequest {
+  readonly client: NodeId;
+  readonly request: Request;
+  readonly receivedMs: number;
+  /** Whether the replica could serve it on arrival. */
+  readonly isServable: boolean;
+  /**
+   * The updates that it reads, and the result of its first command if that reads a last-writer-wins register.
+   */
+  readonly reads: VersionVector;
+  readonly latest: string | undefined;
+  /** The journal position at which the reply is due. */
+  position: number;
+}
+
+export class RequestsCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+  #open: OpenRequest[] = [];
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+  }
+
+  onClientMessage(client: NodeId, message: Message): void {
+    if (message.kind !== 'requests') return;
+    const { nowMs, parts } = this.#replica;
+    for (const request of message.items) {
+      const isServable = parts.membership.isServing && covers(parts.state.seen, request.session ?? []);
+      const { type, f, path } = request.commands[0]!;
+      const object =
+        isServable && f === 'read' ? parts.state.store.get(locationOf(request.commands[0]!).name) : undefined;
+      const reads = parts.state.seen.map(() => 0);
+      if (request.session === null)
+        for (const entries of object?.slots.values() ?? [])
+          for (const { origin, seq } of entries) reads[origin] = Math.max(reads[origin]!, seq);
+      const siblings = type === 'lww-register' && path.length === 0 ? object?.get('') : undefined;
+      const latest = siblings?.toSorted((a, b) => a.stamp - b.stamp || a.origin - b.origin).at(-1)?.value;
+      this.#open.push({
+        client,
+        request,
+        receivedMs: nowMs,
+        isServable,
+        reads,
+        latest,
+        position: Number.POSITIVE_INFINITY,
+      });
+    }
+  }
+
+  onSendToClient(client: NodeId, message: Message): void {
+    if (message.kind !== 'replies') return;
+    for (const reply of message.items) {
+      const index = this.#open.findIndex((open) => open.client === client && open.request.id === reply.id);
+      if (index >= 0) this.#checkReply(this.#open.splice(index, 1)[0]!, reply);
+    }
+  }
+
+  #checkReply(open: OpenRequest, { status, values, seen }: Reply): void {
+    const replica = this.#replica;
+    const { nowMs, parts, durable } = replica;
+    const { commands, session } = open.request;
+    if (status === 'behind') {
+      if (open.isServable || (parts.membership.isServing && nowMs - open.receivedMs < WAIT_MS - 1))
+        this.#fail('turned a request away without a reason');
+      return;
+    }
+    if ((status === 'ok') !== commands.every(isValid))
+      this.#fail(`replied "${status}" to ${commands.map(({ f, type }) => `${f} ${type}`).join(', ')}`);
+    if (status !== 'ok') return;
+    if (!covers(seen, session ?? []))
+      replica.fail('session-tokens', `served the token [${session}] at [${seen}]`);
+    const hasUpdate = commands.some(({ f }) => f === 'increment' || f === 'add');
+    const isSynced =
+      covers(durable.seen, seen) &&
+      open.reads.every((seq, origin) => seq === 0 || hasSeen(durable.seen, origin, seq));
+    if (!isSynced || (hasUpdate && open.isServable && open.position > parts.state.durable))
+      replica.fail('durable-sends', 'replied with updates that it had not synced');
+    const wrong = wrongResult(commands, values, replica.truth.cluster.settings.delivery === 'causal');
+    if (wrong !== null) replica.fail('data-types', wrong);
+    if (open.latest !== undefined && values[0] !== open.latest)
+      replica.fail('data-types', `read ${values[0]}, but the last writer wrote ${open.latest}`);
+  }
+
+  afterTurn(): void {
+    if (this.#open.length === 0) return;
+    const { nowMs, parts } = this.#replica;
+    const { state, membership } = parts;
+    for (const open of this.#open) {
+      if (open.position > state.journaled) {
+        const mayWait =
+          membership.isServing &&
+          !covers(state.seen, open.request.session ?? []) &&
+          nowMs - open.receivedMs <= WAIT_MS + 1;
+        if (!mayWait) open.position = state.journaled;
+      }
+      if (open.position <= state.durable)
+        this.#fail(`did not reply to the request ${open.request.id} of ${open.client}`);
+    }
+  }
+
+  #fail(what: string): void {
+    this.#replica.fail('requests', what);
+  }
+}

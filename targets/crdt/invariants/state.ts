@@ -1,0 +1,220 @@
+/** A replica's state equals the reference model, is causally closed and durable before anyone sees it. */
+import { covers, hasSeen } from '../../shared/version-vector.ts';
+import type { Dot } from '../data/entry.ts';
+import { Store } from '../data/store.ts';
+import type { PeerItem } from '../messages.ts';
+import type { Batch } from '../replica/batch.ts';
+import { TOMBSTONE } from '../types/data-type.ts';
+import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
+
+/** The resolution of the hybrid clock, and its cap. */
+const STAMPS_PER_MS = 1024;
+const AHEAD_MAX_MS = 60_000;
+
+export class StateCheck implements ReplicaCheck {
+  readonly #replica: ObservedReplica;
+  /** By peer, the offset of its wall clock from the local monotonic clock. */
+  readonly #offsetsMs = new Map<number, number>();
+  #hasMerged = false;
+  #isPeerTurn = false;
+
+  constructor(replica: ObservedReplica) {
+    this.#replica = replica;
+    const { state } = replica.parts;
+    const { log, replicas } = replica.truth;
+    const previous = replicas[state.me];
+    if (previous === undefined) return;
+    if (previous.diskLosses !== replica.diskLosses) {
+      // Updates that no peer has are lost with the disk, and their dots are used again.
+      const isKept = replicas.some(
+        (each, node) => node !== state.me && each.durable.seen[state.me]! >= log.lengthOf(state.me),
+      );
+      log.isComplete &&= isKept;
+      return;
+    }
+    const { seen, members, stamp } = previous.durable;
+    const isSameEpoch = state.members.epochs[state.me] === members.epochs[state.me];
+    const hasMembers =
+      covers(state.members.epochs, members.epochs) &&
+      (!isSameEpoch || state.members.isReady || !members.isReady);
+    if (!covers(state.seen, seen))
+      replica.fail('recovery', `recovered [${state.seen}], but [${seen}] was durable`);
+    if (!hasMembers || state.clock.last < stamp)
+      replica.fail('recovery', 'lost its membership or its clock in a restart');
+    if (replica.diskLosses === 0 || state.members.isReady) log.truncate(state.me, state.seen[state.me]!);
+    this.#logOwnUpdates();
+    this.atEnd();
+  }
+
+  #logOwnUpdates(): readonly Batch[] {
+    const { state, broadcast } = this.#replica.parts;
+    const { log } = this.#replica.truth;
+    const logged = log.lengthOf(state.me);
+    if (!log.isComplete || logged >= state.seen[state.me]!) return [];
+    const batches = broadcast.backlogOf(state.me).after(logged, Number.POSITIVE_INFINITY) ?? [];
+    for (const batch of batches) log.append(batch);
+    log.isComplete &&= log.lengthOf(state.me) === state.seen[state.me];
+    return batches;
+  }
+
+  onLog(name: string): void {
+    this.#hasMerged ||= name === 'caught-up';
+  }
+
+  onItem(from: number, item: PeerItem): void {
+    this.#isPeerTurn = true;
+    if (item.kind === 'heartbeat') this.#offsetsMs.set(from, item.nowMs - this.#replica.nowMs);
+  }
+
+  onSendItem(_to: number, item: PeerItem): void {
+    const { seen } = this.#replica.durable;
+    const isDurable =
+      item.kind === 'batch'
+        ? item.origin !== this.#replica.parts.state.me || hasSeen(seen, item.origin, item.to)
+        : !('seen' in item) || covers(seen, item.seen);
+    if (!isDurable)
+      this.#replica.fail('durable-sends', `sent a ${item.kind} with updates that it had not synced`);
+  }
+
+  afterTurn(): void {
+    const replica = this.#replica;
+    const { state } = replica.parts;
+    if (state.journaled !== replica.last.position) {
+      for (const batch of this.#logOwnUpdates()) this.#checkOwnBatch(batch);
+      if (replica.truth.log.isComplete) this.#checkNewUpdates();
+    } else if (!covers(replica.last.seen, state.seen))
+      replica.fail('recovery', 'applied updates without a journal record');
+    if (this.#hasMerged) this.atEnd();
+    this.#hasMerged = false;
+    this.#isPeerTurn = false;
+  }
+
+  #checkOwnBatch({ origin, from, to, after }: Batch): void {
+    const replica = this.#replica;
+    const { log } = replica.truth;
+    if (!replica.last.seen.every((seq, node) => node === origin || seq <= (after[node] ?? 0)))
+      replica.fail(
+        'causal-delivery',
+        `made an update at [${replica.last.seen}] that depends only on [${after}]`,
+      );
+    for (let seq = from + 1; seq <= to && log.isComplete; seq++) {
+      const { entry, replaces } = log.get({ origin, seq })!;
+      if (entry !== null && entry.stamp > TOMBSTONE && !this.#isPeerTurn) this.#checkStamp(entry.stamp);
+      if (entry === null)
+        for (const dot of replaces) if (log.get(dot)?.entry?.stamp === TOMBSTONE) this.#checkStable(dot);
+    }
+  }
+
+  /**
+   * A timestamp follows all that were observed, and otherwise the wall clock, capped by the peers' median.
+   */
+  #checkStamp(stamp: number): void {
+    const { nowMs, last, parts } = this.#replica;
+    const offsets = [...this.#offsetsMs.values()].sort((a, b) => a - b);
+    const medianMs = offsets[Math.ceil(offsets.length / 2) - 1] ?? Number.POSITIVE_INFINITY;
+    const wallMs = Math.max(0, Math.min(parts.env.now(), nowMs + medianMs + AHEAD_MAX_MS));
+    if (
+      stamp <= last.stamp ||
+      Math.abs(stamp / STAMPS_PER_MS - Math.max(wallMs, last.stamp / STAMPS_PER_MS)) > 2
+    )
+      this.#replica.fail(
+        'hybrid-clock',
+        `issued the timestamp ${stamp} at ${wallMs} ms, after ${last.stamp}`,
+      );
+  }
+
+  /** Every member has a purged tombstone, and nothing that is concurrent with it is still to arrive. */
+  #checkStable(dot: Dot): void {
+    const replica = this.#replica;
+    const { state, peers } = replica.parts;
+    // A joining member catches up on what is stable only before it serves.
+    if (state.members.epochs.some((epoch) => epoch > 0)) return;
+    for (const peer of peers.all) {
+      const other = replica.truth.replicas[peer];
+      if (other?.diskLosses !== 0) continue;
+      const next = replica.truth.log.get({ origin: peer, seq: state.seen[peer]! + 1 });
+      const isConcurrent =
+        next !== undefined && peer !== dot.origin && !hasSeen(next.after, dot.origin, dot.seq);
+      if (isConcurrent || !hasSeen(other.durable.seen, dot.origin, dot.seq))
+        replica.fail(
+          'tombstone-gc',
+          `purged the tombstone ${dot.origin}:${dot.seq} before it was stable on ${other.id}`,
+        );
+    }
+  }
+
+  #checkNewUpdates(): void {
+    const replica = this.#replica;
+    const { seen, clock, me } = replica.parts.state;
+    const isCausal = replica.truth.cluster.settings.delivery === 'causal';
+    for (let origin = 0; origin < seen.length; origin++) {
+      if (origin === me || seen[origin] === replica.last.seen[origin]) continue;
+      const update = replica.truth.log.get({ origin, seq: seen[origin]! });
+      if (update === undefined) continue;
+      if (isCausal && !covers(seen, update.after))
+        replica.fail(
+          'causal-delivery',
+          `is at [${seen}], but has an update that depends on [${update.after}]`,
+        );
+      if (!this.#hasMerged && (update.entry?.stamp ?? 0) > clock.last)
+        replica.fail('hybrid-clock', 'has applied an update that is later than its clock');
+    }
+  }
+
+  /** Also called after a recovery and a state transfer. */
+  atEnd(): void {
+    this.#checkIndexes();
+    const { log } = this.#replica.truth;
+    const { seen, store, early } = this.#replica.parts.state;
+    if (!log.isComplete || seen.some((seq, origin) => seq > log.lengthOf(origin))) return;
+    const { live, earlyRemovals } = log.stateAt(seen);
+    for (const { name, slots } of store.objects())
+      for (const [slot, entries] of slots)
+        for (const entry of entries) {
+          const update = log.get(entry);
+          const isSame =
+            update?.name === name &&
+            update.slot === slot &&
+            update.entry?.value === entry.value &&
+            update.entry.stamp === entry.stamp;
+          if (!isSame || !live.delete(update))
+            this.#fail(
+              `has the entry ${entry.origin}:${entry.seq} in ${name}, which [${seen}] does not yield`,
+            );
+        }
+    for (const { name, entry } of live)
+      this.#fail(`lacks the entry ${entry!.origin}:${entry!.seq} of ${name} at [${seen}]`);
+    if (early.size !== earlyRemovals || early.list().length !== earlyRemovals)
+      this.#fail(`has ${early.size} early removals, not ${earlyRemovals}`);
+  }
+
+  /** What the store maintains incrementally does not depend on the order of its changes. */
+  #checkIndexes(): void {
+    const { store } = this.#replica.parts.state;
+    const rebuilt = new Store();
+    for (const object of store.objects()) {
+      const { name, slots } = object;
+      const tombstones = [...slots]
+        .filter(([, entries]) => entries[0]?.stamp === TOMBSTONE)
+        .map(([slot]) => slot);
+      const indexed = store.tombstones.get(object);
+      if ((indexed?.size ?? 0) !== tombstones.length || tombstones.some((slot) => !indexed!.has(slot)))
+        this.#fail(`has a wrong index of the tombstones of ${name}`);
+      if (object.names().join() !== [...slots.keys()].sort().join())
+        this.#fail(`has a wrong index of the slots of ${name}`);
+      for (const [slot, entries] of slots)
+        for (const entry of entries) rebuilt.apply({ name, slot, replaces: [], entry }, 0);
+    }
+    const digests = rebuilt.digests();
+    const hasSameCounts =
+      rebuilt.size === store.size &&
+      rebuilt.entries === store.entries &&
+      rebuilt.tombstones.size === store.tombstones.size;
+    if (!hasSameCounts || store.digests().some((digest, i) => digest !== digests[i]))
+      this.#fail('has counts or digests that do not match its entries');
+  }
+
+  #fail(what: string): void {
+    this.#replica.fail('replica-state', what);
+  }
+}
