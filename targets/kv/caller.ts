@@ -4,7 +4,7 @@
  */
 import type { Completion, Env, NodeId, Timer } from '../../src/index.ts';
 import { NOTHING_SEEN } from '../shared/version-vector.ts';
-import { collidingName } from './clients/key-names.ts';
+import { collidingNames } from './clients/key-names.ts';
 import type { Message } from './messages.ts';
 import type { Reply, Request } from './requests.ts';
 
@@ -53,7 +53,7 @@ export class Caller {
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
-    this.#nameOf = env.settings.keyNames === 'colliding' ? collidingName : String;
+    this.#nameOf = env.settings.keyNames === 'colliding' ? collidingNames() : String;
     this.#node = env.nodes.indexOf(node);
   }
 

@@ -5,12 +5,18 @@ import type { Store } from '../data/store.ts';
 import type { CrdtNode } from '../node.ts';
 import { BroadcastCheck } from './broadcast.ts';
 import { MembershipCheck } from './membership.ts';
-import { type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
 import { RequestsCheck } from './requests.ts';
 import { StateCheck } from './state.ts';
 import { TransfersCheck } from './transfers.ts';
 
-const CHECKS = [StateCheck, BroadcastCheck, TransfersCheck, MembershipCheck, RequestsCheck];
+const CHECKS: readonly CheckClass[] = [
+  StateCheck,
+  BroadcastCheck,
+  TransfersCheck,
+  MembershipCheck,
+  RequestsCheck,
+];
 
 export function invariants(cluster: Cluster): Monitor[] {
   return [

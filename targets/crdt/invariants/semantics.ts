@@ -1,5 +1,4 @@
 /** The sequential specification of the data types, on plain values. It holds within one atomic request. */
-import { isDeepStrictEqual } from 'node:util';
 import type { Command } from '../requests.ts';
 import type { MapField } from '../types/map.ts';
 
@@ -17,7 +16,7 @@ const OPERATIONS: Readonly<Record<string, readonly string[]>> = {
 export function isValid({ type, f, key, path, at, value }: Command): boolean {
   if (path.length > 16 || key.length + path.join('').length + at.length + value.length > 65_536) return false;
   if (f === 'read' || OPERATIONS[type]?.includes(f) !== true) return f === 'read' && type in OPERATIONS;
-  if (type.endsWith('-counter')) return /^[1-9]\d*$/.test(value) && Number(value) < 2 ** 32;
+  if (type.endsWith('-counter')) return /^[1-9]\d*$/.test(value) && Number(value) <= 0xffff_ffff;
   return type !== 'sequence' || /^\d*$/.test(at);
 }
 
@@ -33,7 +32,7 @@ function applied({ type, f, at, value }: Command, before: unknown): unknown {
 
 function isSame(type: string, a: unknown, b: unknown): boolean {
   const normal = (value: unknown) => (type.endsWith('-set') ? (value as string[]).toSorted() : value);
-  return isDeepStrictEqual(normal(a), normal(b));
+  return JSON.stringify(normal(a)) === JSON.stringify(normal(b));
 }
 
 /** Describes the wrong result in a request that ends with a probe (`clients/probes.ts`), if there is one. */
@@ -52,7 +51,7 @@ export function wrongResult(
     return `turned ${JSON.stringify(before)} into ${JSON.stringify(after)} by ${what}`;
   if (path.length === 0) return null;
   const field = (fields as readonly MapField[]).find(
-    (each) => each.type === type && isDeepStrictEqual(each.path, path),
+    (each) => each.type === type && isSame('path', each.path, path),
   );
   return isSame(type, field?.value ?? [], after)
     ? null

@@ -4,14 +4,20 @@ import { hashBytes } from '../../../src/index.ts';
 /** The hashes in which these bits are zero fall into two leaves of two partitions. */
 const SHARED_BITS = 0x7ff0_0000;
 
-const names = new Map<string, string>();
+/** Returns a function that appends to a key the first suffix that makes it collide. */
+export function collidingNames(): (key: string) => string {
+  const names = new Map<string, string>();
+  return (key) => names.get(key) ?? names.set(key, collidingName(key)).get(key)!;
+}
 
-/** The key with the first suffix that makes it collide. */
-export function collidingName(key: string): string {
-  for (let suffix = 0; !names.has(key); suffix++) {
-    const name = `${key}/${suffix}`;
-    const bytes = Buffer.from(name);
-    if ((hashBytes(bytes, 0, bytes.length) & SHARED_BITS) === 0) names.set(key, name);
+function collidingName(key: string): string {
+  const bytes = Buffer.from(`${key}/@@@`);
+  const { length } = bytes;
+  // Each character of the suffix holds six bits.
+  for (let suffix = 0; (hashBytes(bytes, 0, length) & SHARED_BITS) !== 0; suffix++) {
+    bytes[length - 1] = 0x40 | (suffix & 0x3f);
+    bytes[length - 2] = 0x40 | ((suffix >> 6) & 0x3f);
+    bytes[length - 3] = 0x40 | ((suffix >> 12) & 0x3f);
   }
-  return names.get(key)!;
+  return bytes.toString();
 }

@@ -8,7 +8,7 @@ import { AntiEntropyCheck } from './anti-entropy.ts';
 import { convergence } from './convergence.ts';
 import { DurabilityCheck } from './durability.ts';
 import { HandoffCheck } from './handoff.ts';
-import { type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
 import { sessionTokens, uniqueDots } from './replies.ts';
 import { RequestsCheck } from './requests.ts';
 import { ringChanges } from './ring.ts';
@@ -16,7 +16,7 @@ import { StalenessCheck } from './staleness.ts';
 import { StreamsCheck } from './streams.ts';
 import { TombstoneGcCheck } from './tombstone-gc.ts';
 
-const CHECKS = [
+const CHECKS: readonly CheckClass[] = [
   DurabilityCheck,
   StreamsCheck,
   AntiEntropyCheck,

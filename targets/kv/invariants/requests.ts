@@ -8,6 +8,7 @@ import type { PeerItem, ReplicaRead } from '../eventual/messages.ts';
 import { MAJORITY } from '../eventual/quorum.ts';
 import type { OwnerGroup } from '../eventual/ring.ts';
 import { WAIT_MS } from '../eventual/sessions.ts';
+import { fallbacksIn } from '../eventual/sloppy-quorum.ts';
 import type { Reply, Request } from '../requests.ts';
 import { REQUEST_TIMEOUT_MS } from '../settings.ts';
 import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
@@ -112,10 +113,11 @@ export class RequestsCheck implements ReplicaCheck {
 
   #isWritable(open: OpenRequest, partition: number): boolean {
     const replica = this.#replica;
-    const { ring, core, parts } = replica;
+    const { ring, core } = replica;
     const isReachable = (node: number) => replica.isReachable(node);
     const owners = ring.ownersOf(partition);
-    open.fallbacks = parts.streams.fallbacksOf(partition);
+    // The replica's own failure detector has not seen the current message yet.
+    if (core.settings.quorums === 'sloppy') open.fallbacks = fallbacksIn(ring, partition, isReachable);
     const spare = ring.state.members
       .map(({ node }) => node)
       .filter((node) => !owners.includes(node) && isReachable(node));
