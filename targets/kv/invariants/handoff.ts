@@ -3,15 +3,12 @@ import type { KeyState } from '../eventual/key-state.ts';
 import { PARTITIONS } from '../eventual/merkle-tree.ts';
 import type { PeerItem } from '../eventual/messages.ts';
 import type { Message } from '../messages.ts';
-import { shardCount } from '../strong/shards.ts';
 import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
 
 export class HandoffCheck implements ReplicaCheck {
   readonly #replica: ObservedReplica;
   /** By peer, the last epoch in which it reported this replica as in sync. */
   readonly #inSyncEpochs = new Map<number, number>();
-  /** The shards that have removed this node, as `epoch shard`. */
-  readonly #free = new Set<string>();
   #replicaId: number;
 
   constructor(replica: ObservedReplica) {
@@ -21,10 +18,6 @@ export class HandoffCheck implements ReplicaCheck {
 
   onItem(from: number, item: PeerItem): void {
     if (item.kind === 'heartbeat' && item.isInSync) this.#inSyncEpochs.set(from, this.#replica.adoptedEpoch);
-  }
-
-  onOtherMessage(message: Message): void {
-    if (message.kind === 'free') this.#free.add(`${message.epoch} ${message.shard}`);
   }
 
   onKeyChanged(key: string, before: KeyState, after: KeyState | undefined): void {
@@ -48,7 +41,7 @@ export class HandoffCheck implements ReplicaCheck {
     if (message.kind !== 'step') return;
     const { f, epoch } = message.step;
     if (f === 'ready') this.#checkReady(epoch);
-    else if (f === 'empty') this.#checkEmpty(epoch);
+    else if (f === 'empty') this.#checkEmpty();
   }
 
   /** Every acknowledged write is on a majority of the old owners. */
@@ -67,15 +60,12 @@ export class HandoffCheck implements ReplicaCheck {
     }
   }
 
-  #checkEmpty(epoch: number): void {
-    const { core, ring, parts, cluster } = this.#replica;
+  #checkEmpty(): void {
+    const { core, ring, parts } = this.#replica;
     if (ring.memberAt(core.self)?.phase !== 'emptying')
       this.#fail('reports that it is empty, but is not leaving');
     if (ring.state.members.some(({ node }) => node !== core.self && !parts.streams.outbound[node]!.isInSync))
       this.#fail('reports that it is empty before all members are in sync with it');
-    for (let shard = 0; shard < shardCount(cluster); shard++)
-      if (!this.#free.has(`${epoch} ${shard}`))
-        this.#fail(`reports that it is empty before shard ${shard} has removed it`);
   }
 
   #fail(what: string): void {

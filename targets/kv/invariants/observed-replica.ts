@@ -32,8 +32,6 @@ export interface ReplicaCheck {
   /** Before the replica handles a message, for each item of its own ring epoch. */
   onItem?(from: number, item: PeerItem): void;
   onRequest?(client: NodeId, request: Request, isForwarded: boolean): void;
-  /** Messages that are not for the eventual replica. */
-  onOtherMessage?(message: Message): void;
   onSendItem?(to: number, item: PeerItem): void;
   onSendOther?(message: Message): void;
   onReply?(client: NodeId, reply: Reply): void;
@@ -138,8 +136,6 @@ export class ObservedReplica {
       for (const request of message.items) this.#onRequest(from, request, false);
     else if (message.kind === 'eventual')
       this.#onItems(this.core.env.nodes.indexOf(from), message.epoch, message.items);
-    else if (message.kind !== 'strong' && message.kind !== 'ring')
-      for (const check of this.#checks) check.onOtherMessage?.(message);
   }
 
   #onRequest(client: NodeId, request: Request, isForwarded: boolean): void {

@@ -43,6 +43,8 @@ class RingChanges implements Monitor {
     NodeId,
     { readonly program: KvNode; readonly latestEpoch: number; ring: Ring | null }
   >();
+  /** The nodes that a shard has released, as `node shard epoch`. */
+  readonly #freed = new Set<string>();
   /** The latest request of each operator. */
   readonly #requests = new Map<NodeId, OperatorRequest>();
   /** The leader that has received operators' requests since its last reply. */
@@ -56,7 +58,8 @@ class RingChanges implements Monitor {
     this.#cluster = cluster;
   }
 
-  onMessage({ program }: Node, from: NodeId, message: Message): void {
+  onMessage({ id, program }: Node, from: NodeId, message: Message): void {
+    if (message.kind === 'free') this.#freed.add(`${id} ${message.shard} ${message.epoch}`);
     if (message.kind !== 'operator') return;
     const { step } = message;
     const { ringGroup: group } = program;
@@ -81,7 +84,7 @@ class RingChanges implements Monitor {
   }
 
   onSend(node: Node, to: NodeId, message: Message): void {
-    if (message.kind === 'step') this.#steps.add(nameOfStep(message.step));
+    if (message.kind === 'step') this.#onStep(node.id, message.step);
     else if (message.kind === 'standing') this.#checkStanding(node, to, message);
     else if (message.kind === 'free') {
       const { voters, learners } = node.program.shard(message.shard)!.group.membership;
@@ -89,6 +92,14 @@ class RingChanges implements Monitor {
         this.#fail(`${node.id} releases ${to}, which is still in shard ${message.shard}`);
     } else if (message.kind !== 'operator') return;
     this.#lastActivityMs = this.#cluster.timeMs;
+  }
+
+  #onStep(id: NodeId, step: RingStep): void {
+    this.#steps.add(nameOfStep(step));
+    if (step.f !== 'empty') return;
+    for (let shard = 0; shard < shardCount(this.#cluster); shard++)
+      if (!this.#freed.has(`${id} ${shard} ${step.epoch}`))
+        this.#fail(`${id} reports that it is empty before shard ${shard} has removed it`);
   }
 
   #checkStanding({ id, program }: Node, to: NodeId, reply: Extract<Message, { kind: 'standing' }>): void {
