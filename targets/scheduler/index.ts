@@ -6,7 +6,8 @@ import { FairShareClient } from './clients/fair-share.ts';
 import { JobsClient } from './clients/jobs.ts';
 import { OperatorClient } from './clients/operator.ts';
 import { SchedulesClient } from './clients/schedules.ts';
-import { invariants } from './invariants.ts';
+import { Administrator } from './invariants/administrator.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { SchedulerNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -27,7 +28,10 @@ const scheduler: Target<Message> = {
     jobs: (env, node) => new JobsClient(env, node),
     effects: (env, node) => new EffectsClient(env, node),
     'fair-share': (env, node) => new FairShareClient(env, node),
-    schedules: (env, node) => new SchedulesClient(env, node),
+    schedules: (env, node) =>
+      env.settings.administrator === 'on'
+        ? new Administrator(env, node, (own) => new SchedulesClient(own, node))
+        : new SchedulesClient(env, node),
   },
 };
 

@@ -48,21 +48,29 @@ export const SETTINGS = {
     choices: ['ordinal', 'julian', 'weekday'],
     guided: { schedules: ['ordinal', 'julian', 'weekday'] },
   },
+  administrator: {
+    doc: 'whether each schedules client also sends random admin commands and jobs of other tenants',
+    default: 'off',
+    choices: ['off', 'on'],
+    guided: { schedules: ['off', 'on', 'on', 'on'] },
+  },
   retainedJobs: {
     formerName: 'endedKept',
     doc: 'number of finished jobs retained to deduplicate resubmissions',
     default: 100_000,
+    guided: { 'fair-share': [5, 100_000] },
     min: 1,
   },
   retainedLedgerEntries: {
     formerName: 'entriesKept',
     doc: 'number of released leases retained in the ledger',
     default: 100_000,
+    guided: { 'fair-share': [5, 100_000] },
     min: 1,
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type OwnName = Exclude<keyof typeof SETTINGS, keyof typeof RAFT_SETTINGS | 'zoneRules'>;
+type OwnName = Exclude<keyof typeof SETTINGS, keyof typeof RAFT_SETTINGS | 'zoneRules' | 'administrator'>;
 
 export type SchedulerSettings = { readonly [Name in OwnName]: number };
 

@@ -58,4 +58,9 @@ export class Submitter {
     if (message.kind === 'raft' && message.message.kind === 'reply')
       this.#callers[laneOf(message.message.session)]!.onReply(from, message.message);
   }
+
+  /** Stops retrying. Jobs that were already sent may still be accepted. */
+  close(): void {
+    for (const caller of this.#callers) caller.cancel();
+  }
 }

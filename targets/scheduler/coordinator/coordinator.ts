@@ -6,6 +6,7 @@
 
 import { type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../../raft/index.ts';
+import type { Backlog } from '../../shared/drained.ts';
 import {
   type Assignment,
   type Heartbeat,
@@ -15,7 +16,7 @@ import {
 } from '../messages.ts';
 import { type Command, command, type Report } from '../rules/commands.ts';
 import type { JobEvents } from '../rules/jobs.ts';
-import { Machine, type Rules } from '../rules/machine.ts';
+import { Machine, type MachineObserver, type Rules } from '../rules/machine.ts';
 import { queryCodec } from '../rules/queries.ts';
 import { type SchedulerSettings, settingsOf } from '../settings.ts';
 import type { Job, Lease, WorkerRecord } from '../state/records.ts';
@@ -32,6 +33,11 @@ const DOUBLINGS_MAX = 6;
 /** The instructions for one worker in one turn. */
 type PendingInstructions = { -readonly [Name in 'start' | 'stop' | 'gone']: Instructions[Name][number][] };
 
+/** For invariants. It must change nothing. */
+export interface CoordinatorObserver extends MachineObserver {
+  onProposed(request: Command): void;
+}
+
 export class Coordinator extends RaftServer {
   readonly #env: Env<Message>;
   readonly #settings: SchedulerSettings;
@@ -42,6 +48,7 @@ export class Coordinator extends RaftServer {
   readonly #waiters: Waiters;
   /** Tokens whose reports are proposed but not yet applied. */
   readonly #reported = new Set<number>();
+  #observer: CoordinatorObserver | null = null;
   #isLeading = false;
   /** The last known leader other than this node. */
   #predecessor = '';
@@ -79,6 +86,7 @@ export class Coordinator extends RaftServer {
   }
 
   protected decide(request: Command): void {
+    this.#observer?.onProposed(request);
     const writer = new Writer(64);
     command.encode(request, writer);
     this.propose(writer.bytesCopy());
@@ -123,6 +131,17 @@ export class Coordinator extends RaftServer {
   /** For invariants. */
   get tables(): Tables {
     return this.machine.tables;
+  }
+
+  /** For invariants. */
+  observe(observer: CoordinatorObserver): void {
+    this.#observer = observer;
+    this.machine.observer = observer;
+  }
+
+  /** For invariants: what an idle node must not accumulate. */
+  backlog(): Backlog {
+    return { 'watched jobs': this.#waiters.size };
   }
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */
@@ -171,7 +190,8 @@ export class Coordinator extends RaftServer {
 
   #assign({ token, job: id }: Lease, pending: PendingInstructions): void {
     const job = this.machine.tables.jobs.get(id);
-    if (job?.token !== token) return;
+    // A lease can be granted and released within one turn.
+    if (job?.token !== token || !this.machine.tables.leases.has(token)) return;
     const { task, input, failures } = job;
     const assignment: Assignment = { token, job: id, task, input, failures };
     pending.start.push(assignment);

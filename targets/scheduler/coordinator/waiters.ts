@@ -1,7 +1,7 @@
 /** Long polls for job completion, served by any node. On timeout the client gets the current state. */
 import type { Env, Timer } from '../../../src/index.ts';
 
-const WAIT_MS = 900;
+export const WAIT_MS = 900;
 
 interface Waiter {
   readonly queryBytes: Uint8Array;
@@ -16,6 +16,10 @@ export class Waiters {
   constructor(env: Pick<Env<never>, 'after'>, query: (queryBytes: Uint8Array) => Uint8Array) {
     this.#env = env;
     this.#query = query;
+  }
+
+  get size(): number {
+    return this.#byJob.size;
   }
 
   add(job: string, waiter: Waiter): void {

@@ -50,6 +50,8 @@ describe('cron', () => {
       '2024-03-31T01:00:00',
       '2024-04-01T00:30:00',
     ]);
+    expect(due('30 2 * * *', BERLIN, '2024-03-31T00:59:59', 1)).toEqual(['2024-03-31T01:00:00']);
+    expect(due('30 2 * * *', BERLIN, '2024-03-31T01:00:00', 1)).toEqual(['2024-04-01T00:30:00']);
   });
 
   it('keeps intervals across transitions', () => {

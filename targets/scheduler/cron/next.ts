@@ -13,7 +13,8 @@ const TRANSITIONS_MAX = 20;
 export function nextAfter(line: CronExpression, zone: Zone, afterS: number): number | null {
   let fromS = Math.floor(afterS) + 1;
   for (let i = 0; i < TRANSITIONS_MAX; i++) {
-    const around = transitionsAround(zone, fromS);
+    // A transition at the very first second is still ahead, because it may skip a due time.
+    const around = transitionsAround(zone, i === 0 ? fromS - 1 : fromS);
     const offsetS = around?.[0].afterS ?? zone.standardS;
     const localS = nextLocal(
       line,

@@ -166,6 +166,22 @@ describe('the scheduler state machine', () => {
     expect(ids).toEqual(['all@60', 'once@60', 'all@120', 'all@180']);
   });
 
+  it('does not repeat a run of a schedule that is deleted and created again', () => {
+    const fixture = new Fixture();
+    const schedule = parseSchedule({ id: 's', task: 'work', line: '* * * * *', cpu: 100 }, 0);
+    const planAndTick = () => {
+      fixture.do({ kind: 'unplan', schedule: 's' });
+      fixture.do({ kind: 'plan', schedule });
+      fixture.do({ kind: 'tick', nowS: 60 });
+    };
+    planAndTick();
+    planAndTick();
+    expect(fixture.running('default')).toBe(1);
+    fixture.end('s@60');
+    planAndTick();
+    expect([fixture.state('s@60'), fixture.running('default')]).toEqual(['done', 0]);
+  });
+
   it('defers a scheduled run while its tenant is at jobsMax, without holding up other tenants', () => {
     const fixture = new Fixture();
     fixture.do({ kind: 'tenant', tenant: parseTenant({ name: 'small', jobsMax: 2 }) });

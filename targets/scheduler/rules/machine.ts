@@ -29,10 +29,17 @@ export const RULES: Rules = {
   schedules: (tables, jobs, limits) => new Schedules(tables, jobs, limits),
 };
 
+/** For invariants, which cannot tell a turn's commands apart by its result. It must change nothing. */
+export interface MachineObserver {
+  onApplied(request: Command, rejections: readonly string[], index: number): void;
+  onQuery(request: Query, response: QueryResult): void;
+}
+
 const DONE: readonly string[] = [''];
 
 export class Machine implements StateMachine {
   readonly tables: Tables;
+  observer: MachineObserver | null = null;
   readonly #jobs: Jobs;
   readonly #placement: Placement;
   readonly #schedules: Schedules;
@@ -61,9 +68,11 @@ export class Machine implements StateMachine {
     return this.#schedules.canStart(nowS);
   }
 
-  apply(bytes: Uint8Array): Uint8Array {
-    const results = this.#execute(command.decode(new Reader(bytes)));
+  apply(bytes: Uint8Array, index = 0): Uint8Array {
+    const request = command.decode(new Reader(bytes));
+    const results = this.#execute(request);
     this.#placement.run();
+    this.observer?.onApplied(request, results, index);
     return encoded(rejections, results);
   }
 
@@ -134,7 +143,10 @@ export class Machine implements StateMachine {
   }
 
   query(bytes: Uint8Array): Uint8Array {
-    return encoded(result, this.#respond(queryCodec.decode(new Reader(bytes))));
+    const request = queryCodec.decode(new Reader(bytes));
+    const response = this.#respond(request);
+    this.observer?.onQuery(request, response);
+    return encoded(result, response);
   }
 
   #respond(request: Query): QueryResult {

@@ -89,7 +89,10 @@ export class Schedules {
 
   protected run(schedule: Schedule, nowS: number): void {
     const { dueS, missed } = schedule;
-    this.#jobs.enqueue({ ...schedule, id: this.runId(schedule), after: [] });
+    const id = this.runId(schedule);
+    // A schedule that was deleted and created again has forgotten its last run.
+    const hasRun = this.tables.jobs.has(id) || this.tables.ended.has(id);
+    if (!hasRun) this.#jobs.enqueue({ ...schedule, id, after: [] });
     const nextS = this.nextAfter(timesOf(schedule) as Times, missed === 'all' ? dueS : nowS);
     this.tables.putSchedule({ ...schedule, lastS: dueS, dueS: nextS ?? 0 });
   }

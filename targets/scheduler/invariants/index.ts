@@ -1,12 +1,14 @@
 /** The invariants of Raft for the coordinators, and those of leases and accounting. README.md lists them. */
 
-import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
-import { RaftInvariants } from '../raft/index.ts';
-import type { Message } from './messages.ts';
-import type { SchedulerNode } from './node.ts';
-import type { Lease } from './state/records.ts';
-import { plus, type Resources, ZERO_SIZE } from './state/resources.ts';
-import type { Tables } from './state/tables.ts';
+import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
+import { RaftInvariants } from '../../raft/index.ts';
+import { drained } from '../../shared/drained.ts';
+import type { Message } from '../messages.ts';
+import type { SchedulerNode } from '../node.ts';
+import type { Lease } from '../state/records.ts';
+import { plus, type Resources, ZERO_SIZE } from '../state/resources.ts';
+import type { Tables } from '../state/tables.ts';
+import { componentInvariants } from './node-monitor.ts';
 
 type Monitor = InvariantMonitor<SchedulerNode, Message>;
 
@@ -34,7 +36,14 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
   const onSend: Monitor['onSend'] = (_node, _to, message) => {
     if (message.kind === 'instructions') checkedIndex = Math.max(checkedIndex, message.index - 1);
   };
-  return [coordinators, { afterTurn, onSend }, workersInStep(cluster), accounting(cluster)];
+  return [
+    coordinators,
+    { afterTurn, onSend },
+    workersInStep(cluster),
+    accounting(cluster),
+    componentInvariants(cluster),
+    drained(cluster, (node) => node.server.backlog()),
+  ];
 }
 
 /** Every worker is available, and runs exactly the jobs that the leader has leased to it. */
@@ -43,8 +52,12 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
     eventually() {
       const tables = cluster.nodes.find(({ program }) => program?.server.group.isLeader)?.program?.server
         .tables;
+      if (tables === undefined) {
+        cluster.fail({ invariant: 'workers-in-step', message: 'there is no leader' });
+        return;
+      }
       cluster.nodes.forEach(({ id, program }, index) => {
-        if (tables === undefined || program === null) return;
+        if (program === null) return;
         const fail = (message: string) =>
           cluster.fail({ invariant: 'workers-in-step', message, nodes: [id] });
         const leased = [...tables.leases.values()].filter(({ node }) => node === 1 + index);
@@ -63,7 +76,7 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
 /** Quotas and fair shares are decided from counters, which must match the jobs and leases that they count. */
 function accounting(cluster: ObservedCluster<SchedulerNode>): Monitor {
   return {
-    eventually() {
+    atEnd() {
       for (const { id, program } of cluster.nodes) {
         const message = program?.server.group.inspect().appliedIndex && miscountIn(program.server.tables);
         if (message) cluster.fail({ invariant: 'accounting', message, nodes: [id] });

@@ -1,0 +1,102 @@
+/** Replays each command on the reference model when it is first applied, and compares the results. */
+import type { ObservedCluster } from '../../../src/index.ts';
+import { difference } from '../../shared/difference.ts';
+import type { Command } from '../rules/commands.ts';
+import type { Query, QueryResult } from '../rules/queries.ts';
+import { settingsOf } from '../settings.ts';
+import type { Tables } from '../state/tables.ts';
+import { ReferenceScheduler } from './reference-scheduler.ts';
+
+/** The small tables are compared once in this many commands, and all tables at the end. */
+const COMPARISON_INTERVAL = 64;
+
+export class Conformance {
+  readonly model: ReferenceScheduler;
+  readonly #cluster: ObservedCluster<unknown>;
+  /** The log index of the model's last command. */
+  #index = 0;
+  #commands = 0;
+  #hasDiverged = false;
+
+  constructor(cluster: ObservedCluster<unknown>) {
+    this.#cluster = cluster;
+    this.model = new ReferenceScheduler(settingsOf(cluster));
+  }
+
+  /** Whether the model has the state of a node whose last command has this index. */
+  isAt(index: number): boolean {
+    return index === this.#index && !this.#hasDiverged;
+  }
+
+  onApplied(
+    tables: Tables,
+    { command, rejections, index }: { command: Command; rejections: readonly string[]; index: number },
+  ): void {
+    if (index <= this.#index || this.#hasDiverged) return;
+    this.#index = index;
+    const { model } = this;
+    const accepted = model.apply(command);
+    const wrong = accepted.findIndex((isAccepted, i) => isAccepted !== (rejections[i] === ''));
+    const found =
+      wrong >= 0
+        ? `item ${wrong} is wrongly ${accepted[wrong] ? `rejected (${rejections[wrong]})` : 'accepted'}`
+        : this.#changesIn(tables, command);
+    const inTables = ++this.#commands % COMPARISON_INTERVAL === 0 ? this.#inSmallTables(tables) : undefined;
+    if ((found ?? inTables) !== undefined)
+      this.#fail(`after the command ${JSON.stringify(command)}, ${found ?? inTables}`);
+  }
+
+  #changesIn(tables: Tables, command: Command): string | undefined {
+    const { model } = this;
+    for (const { id } of model.changed) {
+      const [actual, expected] = [tables.jobs.get(id) ?? tables.ended.get(id), model.find(id)];
+      if (actual?.state !== expected?.state || actual?.token !== expected?.token)
+        return named(`job ${id}`, actual, expected);
+    }
+    for (const lease of model.leases) {
+      const actual = tables.leases.get(lease.token);
+      if (actual?.node !== lease.node || actual.isRevoked !== lease.isRevoked)
+        return named(`lease ${lease.token}`, actual, lease);
+    }
+    if (tables.sequence !== model.sequence) return named('sequence', tables.sequence, model.sequence);
+    if (command.kind !== 'plan') return undefined;
+    const { id } = command.schedule;
+    return named(`schedule ${id}`, tables.schedules.get(id), model.schedules.get(id));
+  }
+
+  #inSmallTables({ workers, tenants, leases, schedules, draining }: Tables): string | undefined {
+    const { model } = this;
+    return (
+      named('workers', [...workers.values()], model.workerRecords()) ??
+      named('tenants', [...tenants.values()], model.tenantRecords()) ??
+      named('leases', [...leases.values()], model.leases) ??
+      named('schedules', [...schedules.values()], [...model.schedules.values()]) ??
+      named('draining', [...draining], [...model.draining])
+    );
+  }
+
+  onQuery(query: Query, response: QueryResult): void {
+    const found = named('its result', response, this.model.query(query));
+    if (found !== undefined) this.#fail(`for the query ${JSON.stringify(query)}, ${found}`);
+  }
+
+  compareAll(tables: Tables): void {
+    const { jobs, ended, entries } = this.model;
+    const found =
+      this.#inSmallTables(tables) ??
+      named('jobs', [...tables.jobs.values()], [...jobs.values()]) ??
+      named('ended', [...tables.ended.values()], [...ended.values()]) ??
+      named('ledger', [...tables.entries.values()], entries);
+    if (found !== undefined) this.#fail(found);
+  }
+
+  #fail(message: string): void {
+    this.#hasDiverged = true;
+    this.#cluster.fail({ invariant: 'scheduling-rules', message });
+  }
+}
+
+function named(name: string, actual: unknown, expected: unknown): string | undefined {
+  const found = difference(actual, expected);
+  return found && name + found;
+}

@@ -1,0 +1,33 @@
+/** The component invariants of the scheduler: each reports a method that gives a wrong result. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from './contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+async function violations(): Promise<string[]> {
+  const scenario = await compiled.resolveScenario({
+    ...{ target: 'scheduler', workload: 'effects', nemesis: 'none' },
+    ...{ nodes: 3, rate: 30, timeLimitS: 2, recoveryS: 1, seed: 1 },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+it('a correct scheduler violates nothing', async () => {
+  expect(await violations()).toEqual([]);
+});
+
+it.each([
+  ['rules/jobs Jobs charge', undefined, 'scheduling-rules'],
+  ['coordinator/lessor Lessor isSilent', true, 'justified-commands'],
+  ['coordinator/coordinator Coordinator onReports', undefined, 'timely-action'],
+  ['rules/machine Machine takeEvents', 'no events', 'worker-instructions'],
+  ['worker/worker Worker endTurn', undefined, 'worker-obedience'],
+  ['coordinator/waiters Waiters onEnded', undefined, 'long-polls'],
+])('%s returning %s violates %s', async (method, result, invariant) => {
+  const [file, type, name] = method.split(' ');
+  const noEvents = { started: [], revoked: [], released: [], resting: [], ended: [] };
+  const module = compiled.load(`../targets/scheduler/${file}.js`);
+  vi.spyOn(module[type].prototype, name).mockReturnValue(result === 'no events' ? noEvents : result);
+  expect(await violations()).toContain(invariant);
+});
