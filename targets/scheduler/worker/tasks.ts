@@ -24,7 +24,8 @@ const work: Task = (env, { input, failures }, ended) => {
 const witnessed: Task = (env, job, ended) => {
   const act = () => env.log({ name: 'acts', job: job.job, token: job.token });
   act();
-  const halfMs = Number.parseInt(job.input, 10) / 2;
+  // A malformed input must not become a delay of NaN.
+  const halfMs = Number.parseInt(job.input, 10) / 2 || 0;
   const half = env.after(halfMs, act);
   const stop = work(env, job, (isDone) => {
     act();
