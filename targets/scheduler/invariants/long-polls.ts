@@ -13,6 +13,8 @@ interface Poll {
   /** Null for any other query, which does not wait. */
   readonly job: string | null;
   readonly dueMs: number;
+  /** A snapshot finishes jobs without notice, so a poll from before one may wait for its timeout. */
+  mayMissEnd?: true;
 }
 
 export class LongPolls {
@@ -20,7 +22,7 @@ export class LongPolls {
   readonly #node: SchedulerNode;
   #polls: Poll[] = [];
   readonly #sessions = new Map<string, number>();
-  /** The jobs that commands have finished in this turn. A snapshot finishes jobs without notice. */
+  /** The polled jobs that were finished after a command of this turn. */
   readonly #finished = new Set<string>();
 
   constructor(cluster: ObservedCluster<unknown>, node: SchedulerNode) {
@@ -44,6 +46,10 @@ export class LongPolls {
     if (job === null) this.#finished.add('');
     this.#sessions.set(session, sequence);
     this.#polls.push({ session, sequence, job, dueMs: this.#node.clock.monotonic() + WAIT_MS });
+  }
+
+  onRestored(): void {
+    for (const poll of this.#polls) poll.mayMissEnd = true;
   }
 
   onApplied(): void {
@@ -72,9 +78,10 @@ export class LongPolls {
 
   afterTurn(): void {
     if (this.#finished.size === 0) return;
-    for (const { job, session } of this.#polls)
+    for (const { job, session, mayMissEnd } of this.#polls)
       if (job === null) this.#fail(`a long poll of ${session} waits, although it has its result`);
-      else if (this.#finished.has(job)) this.#fail(`a long poll still waits for the finished job ${job}`);
+      else if (this.#finished.has(job) && !mayMissEnd)
+        this.#fail(`a long poll still waits for the finished job ${job}`);
     this.#finished.clear();
   }
 

@@ -99,6 +99,10 @@ class NodeMonitor implements CoordinatorObserver {
     leader?.keepStarved(this.#starved);
   }
 
+  onRestored(): void {
+    this.#polls.onRestored();
+  }
+
   onQuery(query: Query, response: QueryResult): void {
     if (this.isCurrent) this.#shared.conformance.onQuery(query, response);
   }
