@@ -6,7 +6,7 @@ import { BankClient } from './clients/bank.ts';
 import { CounterClient } from './clients/counter.ts';
 import { EffectsClient } from './clients/effects.ts';
 import { commands } from './commands.ts';
-import { invariants } from './invariants.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { StreamNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

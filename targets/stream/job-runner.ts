@@ -5,12 +5,13 @@ import { inVersion, type Job, versionOf } from './api/job.ts';
 import { openTopics } from './job-topics.ts';
 import { Manager, type ManagerOptions } from './manager/manager.ts';
 import type { StreamMessage } from './messages.ts';
+import type { RunnerObserver } from './observer.ts';
 import { Placement } from './runtime/placement.ts';
 import { type JobPartitions, openState } from './runtime/topics.ts';
 import { Worker, type WorkerOptions } from './runtime/worker.ts';
 
 /** A node that has been silent for this long is excluded from the job. */
-const HEARTBEAT_TIMEOUT_MS = 800;
+export const HEARTBEAT_TIMEOUT_MS = 800;
 const INCARNATIONS = 0x100_0000_0000;
 
 /** Factories for workers and managers. Planted bugs substitute their own. */
@@ -38,6 +39,7 @@ export interface JobRunnerOptions {
 }
 
 export class JobRunner {
+  observer: RunnerObserver | undefined;
   readonly #options: JobRunnerOptions;
   readonly #member: GroupMember;
   readonly #incarnation: number;
@@ -75,11 +77,16 @@ export class JobRunner {
 
   /** Sends heartbeats, starts or stops the manager, and drives timeouts. */
   tick(): void {
-    const { env, send } = this.#options;
+    if (this.observer === undefined) this.#tick();
+    else this.observer.aroundTick(() => this.#tick());
+  }
+
+  #tick(): void {
+    const { env } = this.#options;
     const incarnation = this.#incarnation;
     this.#lastHeartbeat.set(this.#self, { incarnation, ms: env.monotonic() });
     env.nodes.forEach((_, i) => {
-      if (i + 1 !== this.#self) send(i + 1, { kind: 'alive', incarnation });
+      if (i + 1 !== this.#self) this.#send(i + 1, { kind: 'alive', incarnation });
     });
     const manages = this.#partitions !== null && this.#member.has.has(this.#partitions.checkpoints);
     if (manages && this.#manager === null) this.#manager = this.#newManager();
@@ -96,6 +103,7 @@ export class JobRunner {
     return parts.manager({
       ...this.#options,
       partitions: this.#partitions!,
+      observer: this.observer,
       alive: () => this.#alive(),
       send: (to, message) => this.#send(to, message),
     });
@@ -112,6 +120,7 @@ export class JobRunner {
   }
 
   #send(to: number, message: StreamMessage): void {
+    this.observer?.onSend(to, message);
     if (to === this.#self) this.onMessage(this.#options.env.id, message);
     else this.#options.send(to, message);
   }
@@ -120,6 +129,11 @@ export class JobRunner {
 
   onMessage(from: NodeId, message: StreamMessage): void {
     const node = 1 + this.#options.env.nodes.indexOf(from);
+    if (this.observer === undefined) this.#handle(node, message);
+    else this.observer.aroundMessage(node, message, () => this.#handle(node, message));
+  }
+
+  #handle(node: number, message: StreamMessage): void {
     switch (message.kind) {
       case 'alive':
         this.#lastHeartbeat.set(node, {
@@ -177,6 +191,7 @@ export class JobRunner {
       sources,
       state,
       link,
+      observer: this.observer,
       openState: (topic, done) => openState(link, topic, { ...topics, partitions: keyGroups }, done),
       send: (to, message) => this.#send(to, message),
       notifyManager: (message) => this.#send(manager, message),

@@ -3,15 +3,18 @@
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
 import type { LogNode } from '../log/index.ts';
 import type { Job } from './api/job.ts';
-import { JOB_PARTS, type JobParts, JobRunner } from './job-runner.ts';
+import { JOB_PARTS, type JobParts, JobRunner, type JobRunnerOptions } from './job-runner.ts';
 import { JOBS } from './jobs/jobs.ts';
 import { LogHost } from './log-host.ts';
 import type { Message } from './messages.ts';
+import type { RunnerObserver } from './observer.ts';
 import { settingsOf } from './settings.ts';
 
 const TICK_MS = 100;
 
 export class StreamNode implements NodeProgram<Message> {
+  /** For invariants. */
+  newObserver: ((runner: JobRunner, options: JobRunnerOptions) => RunnerObserver) | null = null;
   readonly #env: Env<Message>;
   readonly #log: LogHost;
   readonly #parts: JobParts;
@@ -56,7 +59,7 @@ export class StreamNode implements NodeProgram<Message> {
   #startJob(job: number): void {
     const env = this.#env;
     const { checkpointMs, keyGroups, upgradeAfter, rebalanceMs } = settingsOf(env);
-    const runner = new JobRunner({
+    const options: JobRunnerOptions = {
       env: env as unknown as Env<never>,
       link: this.#log.link,
       job: this.#jobs[job]!,
@@ -67,7 +70,9 @@ export class StreamNode implements NodeProgram<Message> {
       rebalanceMs,
       parts: this.#parts,
       send: (to, message) => env.send(env.nodes[to - 1]!, { kind: 'stream', job, message }),
-    });
+    };
+    const runner = new JobRunner(options);
+    runner.observer = this.newObserver?.(runner, options);
     this.#runners.set(job, runner);
     runner.start();
   }

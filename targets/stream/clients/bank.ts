@@ -1,5 +1,5 @@
 /** The client for the `bank` workload. It reads the balances of the `bank` job as of one checkpoint. */
-import type { Env, Invocation, NodeId } from '../../../src/index.ts';
+import { assert, type Env, type Invocation, type NodeId } from '../../../src/index.ts';
 import { bank, INITIAL_BALANCE, type Transfer } from '../jobs/bank.ts';
 import type { Message } from '../messages.ts';
 import type { OutputEvent } from '../runtime/topics.ts';
@@ -32,8 +32,8 @@ export class BankClient extends JobClient {
       }
       this.#catchUp((events) => {
         const decision = events.find(({ key }) => key === id);
-        if (decision === undefined) done({ type: 'info', error: 'no-decision' });
-        else done(decision.value === true ? { type: 'ok' } : { type: 'fail', error: 'precondition-failed' });
+        assert(decision !== undefined, 'a checkpoint that has consumed a transfer outputs its decision');
+        done(decision.value === true ? { type: 'ok' } : { type: 'fail', error: 'precondition-failed' });
       });
     });
   }

@@ -8,12 +8,12 @@ import { distinct, join, session, sliding, tumbling, type Window, windowed } fro
 /** An input that only advances event time. */
 export const TICK = -1;
 
-const WINDOW_MS = 200;
+export const WINDOW_MS = 200;
 const SLIDE_MS = WINDOW_MS / 2;
-const SESSION_GAP_MS = 50;
+export const SESSION_GAP_MS = 50;
 const LATENESS_MS = 100;
-const ROOMS = 4;
-const HALVES_WITHIN_MS = 60_000;
+export const ROOMS = 4;
+export const HALVES_WITHIN_MS = 60_000;
 /** An event this far beyond the watermarks, in every partition, closes all windows. */
 export const ALL_ENDED_MS: number = 2 * LATENESS_MS + WINDOW_MS;
 
@@ -86,7 +86,7 @@ function windowJob(name: string, windows: Job['stages'][number]): Job {
 export const slidingEffects = windowJob('sliding', windowed(sliding(WINDOW_MS, SLIDE_MS), COLLECT));
 export const sessionEffects = windowJob('session', session(SESSION_GAP_MS, COLLECT));
 
-interface Half {
+export interface Half {
   readonly id: number;
   readonly isLeft: boolean;
 }

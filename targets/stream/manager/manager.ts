@@ -6,6 +6,7 @@
 import { type BrokerClient, Consumer, type NewTopic, Producer, readAll } from '../../log/index.ts';
 import { type Job, versionOf } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
+import type { RunnerObserver } from '../observer.ts';
 import {
   type CheckpointRecord,
   type JobPartitions,
@@ -16,7 +17,7 @@ import {
 import { findSavepoint, type NewSavepoint, Savepoints } from './savepoints.ts';
 
 /** How long a worker may take to deploy or to write a checkpoint. */
-const TIMEOUT_MS = 5000;
+export const TIMEOUT_MS = 5000;
 
 export interface ManagerOptions {
   readonly job: Job;
@@ -29,6 +30,7 @@ export interface ManagerOptions {
   readonly upgradeAfter: number;
   /** The job is rescaled once additional workers have been available for this long; 0 for never. */
   readonly rebalanceMs: number;
+  readonly observer?: RunnerObserver | undefined;
   /** The live nodes by number, with their incarnations. */
   alive(): ReadonlyMap<number, number>;
   send(to: number, message: StreamMessage): void;
@@ -84,6 +86,7 @@ export class Manager {
   }
 
   #restart(why: string): void {
+    this.#options.observer?.onRestart(why);
     const waitsFor = [...this.#workers.keys()].filter((worker) => !this.#replies.has(worker)).join(' ');
     this.#options.link.env.log({
       name: 'attempt-ended',
@@ -147,6 +150,7 @@ export class Manager {
     this.#workers = new Map(this.#options.alive());
     this.#moreSinceMs = Number.POSITIVE_INFINITY;
     this.#enter('deploying');
+    this.#options.observer?.onDeploy([...this.#workers.keys()]);
     this.#options.link.env.log({ name: 'deploys', attempt: this.#attempt, workers: this.#workers.size });
   }
 
@@ -304,6 +308,11 @@ export class Manager {
   /** Called when another node has become the manager. */
   stop(): void {
     this.#phase = 'stopped';
+  }
+
+  /** For invariants. */
+  get phase(): Phase {
+    return this.#phase;
   }
 
   get status(): { readonly attempt: number; readonly checkpoint: number; readonly workers: number } {

@@ -84,6 +84,12 @@ export class KeyedState {
     return this.#find(key)?.state;
   }
 
+  /** For invariants: what is held for a key, bypassing the cache. */
+  peek(key: string): StoredKey | undefined {
+    const entry = this.#entries.get(key);
+    return entry && { version: this.#version, state: entry.state, timers: entry.timers };
+  }
+
   set(key: string, state: unknown): void {
     this.#markDirty(key).state = state;
   }

@@ -10,6 +10,8 @@ const WAIT_MS = 100;
 export interface SourcePartOwner {
   readonly link: BrokerClient;
   sourceOf(partition: number): Source;
+  /** Announces the records whose events follow. */
+  onPolled(polled: Polled): void;
   onEvent(event: StreamEvent): void;
   /** The watermark of this worker's partitions has advanced. */
   onWatermark(timeMs: number): void;
@@ -53,7 +55,9 @@ export class SourcePart {
     });
   }
 
-  #onPolled({ next, partition, records }: Polled): void {
+  #onPolled(polled: Polled): void {
+    const { next, partition, records } = polled;
+    this.#owner.onPolled(polled);
     const source = this.#owner.sourceOf(partition);
     let latestMs = Number.NEGATIVE_INFINITY;
     for (const record of records)

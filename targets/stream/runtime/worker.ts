@@ -5,6 +5,7 @@
 import { type BrokerClient, type ProducerId, Table } from '../../log/index.ts';
 import type { Job, StreamEvent } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
+import type { RunnerObserver, WorkerObserver } from '../observer.ts';
 import { settingsOf } from '../settings.ts';
 import { Gate } from './gate.ts';
 import type { Item } from './item.ts';
@@ -28,6 +29,7 @@ export interface WorkerOptions {
   /** The topic to restore the state from. */
   readonly state: string;
   readonly link: BrokerClient;
+  readonly observer?: RunnerObserver | undefined;
   /** Opens a state topic and returns its partitions by key group. */
   openState(topic: string, done: (partitions: readonly number[]) => void): void;
   send(to: number, message: StreamMessage): void;
@@ -51,6 +53,7 @@ export class Worker {
   protected readonly options: WorkerOptions;
   readonly #stages: readonly Stage[];
   readonly #source: SourcePart;
+  readonly #observer: WorkerObserver | undefined;
   /** The output of the last stage since the last barrier. */
   readonly #output: OutputBuffer;
   /** The writes collected so far for the checkpoint in progress. */
@@ -72,12 +75,17 @@ export class Worker {
     const { job, self, placement, sources } = options;
     this.#output = new OutputBuffer(job);
     this.#stages = job.stages.map((_, stage) => this.#newStage(stage));
+    this.#observer = options.observer?.observeWorker(
+      options,
+      this.#stages.map(({ part }) => part),
+    );
     const sourceOf = (partition: number) =>
       job.sources.find(({ topic }) => options.partitions.sources.get(topic)!.includes(partition))!;
     this.#source = new SourcePart(
       {
         link: options.link,
         sourceOf,
+        onPolled: (polled) => this.#observer?.onPolled(polled),
         onEvent: (event) => this.#emit(0, event),
         onWatermark: (timeMs) => this.#broadcast(0, { kind: 'watermark', timeMs }),
         isFull: () => this.#isStopped || this.#isFull,
@@ -89,12 +97,19 @@ export class Worker {
   #newStage(stage: number): Stage {
     const { attempt, job, link, self, placement, send } = this.options;
     const part = new StagePart(job.stages[stage]!, {
-      onEmit: (event, hint) => this.#emit(stage + 1, event, hint),
+      onEmit: (event, hint) => {
+        this.#observer?.onEmit(stage, event);
+        this.#emit(stage + 1, event, hint);
+      },
     });
     const gate = this.newGate(placement.workers, {
-      onEvent: (event) => part.onEvent(event),
+      onEvent: (event) => {
+        part.onEvent(event);
+        this.#observer?.onEvent(stage, event);
+      },
       onWatermark: (timeMs) => {
         part.onWatermark(timeMs);
+        this.#observer?.onWatermark(stage, timeMs);
         this.#broadcast(stage + 1, { kind: 'watermark', timeMs });
       },
       onBarrier: (checkpoint) => this.#onBarrier(stage, checkpoint),
@@ -116,6 +131,7 @@ export class Worker {
     openState(state, (partitions) =>
       this.#restoreFrom(partitions, () => {
         if (state !== stateTopic(job.name)) for (const { part } of this.#stages) part.keys.markAllDirty();
+        this.#observer?.onRestored();
         done();
       }),
     );
@@ -162,6 +178,7 @@ export class Worker {
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
+    this.#observer?.onStart();
     this.#source.start();
   }
 
@@ -224,6 +241,7 @@ export class Worker {
   #injectBarrier(number: number, producer: ProducerId, savepointPartitions: readonly number[]): void {
     if (this.#isStopped || (this.#checkpoint !== null && this.#checkpoint.number >= number)) return;
     this.#checkpoint = { number, producer, sources: this.#source.offsets, savepointPartitions };
+    this.#observer?.onBarrierInjected(number, savepointPartitions.length > 0);
     this.#broadcast(0, { kind: 'barrier', checkpoint: number });
   }
 
@@ -232,6 +250,7 @@ export class Worker {
     const { savepointPartitions } = this.#checkpoint!;
     this.#writeState(stage, keys.takeChanges(), this.options.partitions.state);
     if (savepointPartitions.length > 0) this.#writeState(stage, keys.all(), savepointPartitions);
+    this.#observer?.onBarrier(stage, checkpoint);
     this.#broadcast(stage + 1, { kind: 'barrier', checkpoint });
     if (stage === this.#stages.length - 1) this.#writeAll(checkpoint);
   }
@@ -256,8 +275,10 @@ export class Worker {
     const { self, placement } = this.options;
     const { watermarkMs } = this.#stages[stage]!.part;
     const prefix = `${stage}/`;
-    for (const { key, stored } of keys)
+    for (const { key, stored } of keys) {
+      this.#observer?.onKeyWritten(stage, key, partitions !== this.options.partitions.state);
       this.#writes.add(partitions[placement.groupOf(key)]!, prefix + key, stateValue(this.stored(stored)));
+    }
     if (Number.isFinite(watermarkMs))
       for (const group of placement.groupsOf(self))
         this.#writes.add(partitions[group]!, prefix + WATERMARK, watermarkMs);
@@ -269,6 +290,7 @@ export class Worker {
 
   /** Adds output to the checkpoint's transaction. */
   protected writeOutput(events: readonly StreamEvent[], checkpoint: number): void {
+    this.#observer?.onOutput(events, checkpoint);
     for (const event of events)
       this.#writes.add(this.outputOf(event), event.key, outputValue(event, checkpoint));
   }
@@ -281,6 +303,7 @@ export class Worker {
     const { attempt, link, notifyManager } = this.options;
     this.writeOutput(this.#output.take(), checkpoint);
     this.#passed = checkpoint;
+    this.#observer?.onEncoded(checkpoint);
     const writes = this.#writes;
     this.#writes = new TransactionWriter();
     const { producer, sources } = this.#checkpoint!;
@@ -318,6 +341,7 @@ export class Worker {
     for (const { channels } of this.#stages) for (const channel of channels.values()) channel.flush();
     this.#encodeAhead();
     if (this.#isStarted) this.#source.resume();
+    this.#observer?.onTurnEnd();
   }
 
   tick(): void {

@@ -1,10 +1,12 @@
-/** The invariants of the embedded log, and the progress of the jobs. */
-import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
-import { logInvariants } from '../log/index.ts';
-import { SETTLING_TIMEOUT_MS_MAX } from '../shared/drained.ts';
-import type { Message } from './messages.ts';
-import type { StreamNode } from './node.ts';
-import { settingsOf } from './settings.ts';
+/** The invariants of the embedded log, and those of the jobs. README.md lists them. */
+import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
+import { logInvariants } from '../../log/index.ts';
+import { SETTLING_TIMEOUT_MS_MAX } from '../../shared/drained.ts';
+import type { Message } from '../messages.ts';
+import type { StreamNode } from '../node.ts';
+import { settingsOf } from '../settings.ts';
+import { JobModel } from './job-model.ts';
+import { RunnerMonitor } from './runner-monitor.ts';
 
 type Cluster = ObservedCluster<StreamNode>;
 type Monitor = InvariantMonitor<StreamNode, Message>;
@@ -14,7 +16,25 @@ export function invariants(cluster: Cluster): Monitor[] {
     brokerOf: (node) => node.broker,
     messageOf: (sent) => (sent.kind === 'log' ? sent.message : undefined),
   });
-  return [...log, rebalanced(cluster)];
+  return [...log, jobs(cluster), rebalanced(cluster)];
+}
+
+/** Attaches an observer to every runner. A node starts none in its first turn, before it has read its log. */
+function jobs(cluster: Cluster): Monitor {
+  const models = new Map<string, JobModel>();
+  const newObserver: StreamNode['newObserver'] = (runner, options) => {
+    const model = models.get(runner.jobName) ?? new JobModel(cluster, options.job);
+    models.set(runner.jobName, model);
+    return new RunnerMonitor({ cluster, model, runner, env: options.env });
+  };
+  return {
+    afterTurn({ program }) {
+      program.newObserver = newObserver;
+    },
+    onMessage(_node, _from, message) {
+      if (message.kind === 'savepoint') models.get(message.job)?.onSavepointRequested();
+    },
+  };
 }
 
 /** Each job ends up with one manager, which has spread it over all nodes. */

@@ -1,0 +1,134 @@
+/** The state of a job as of its last committed checkpoint, and what its attempts have done since. */
+import type { ObservedCluster } from '../../../src/index.ts';
+import type { Job } from '../api/job.ts';
+import type { SourceOffset } from '../messages.ts';
+import type { StoredKey } from '../runtime/keyed-state.ts';
+import { REFERENCE_STAGES, type ReferenceStage } from './reference-stages.ts';
+
+/** What the reference stage remembers of a key, and what the real one held at the last barrier. */
+export interface KeyModel {
+  readonly memory: unknown;
+  readonly stored: StoredKey | undefined;
+}
+
+/** What the workers of an attempt contribute to one checkpoint. */
+export class Cut {
+  readonly changes: [stage: number, key: string, KeyModel][] = [];
+  readonly sources: SourceOffset[] = [];
+  /** The lowest watermark that a worker had announced at its barrier. */
+  watermarkMs = Number.POSITIVE_INFINITY;
+  /** By stage and worker: the events on their way there, as JSON with counts. */
+  readonly #inFlight = new Map<string, Map<string, number>>();
+
+  inFlightTo(stage: number, worker: number): Map<string, number> {
+    const events = this.#inFlight.get(`${stage} ${worker}`) ?? new Map<string, number>();
+    this.#inFlight.set(`${stage} ${worker}`, events);
+    return events;
+  }
+}
+
+export class Attempt {
+  /** The checkpoint that it starts from. */
+  readonly base: number;
+  readonly cuts = new Map<number, Cut>();
+  readonly #cluster: ObservedCluster<unknown>;
+  readonly #workers = new Set<number>();
+  /** Null once the attempt has committed. Until then it may be fenced, and have restored a later state. */
+  #held: Map<string, string> | null = new Map();
+  /** A node has restarted and joined it again. The manager will end it. */
+  #isDoomed = false;
+
+  constructor(cluster: ObservedCluster<unknown>, base: number) {
+    this.#cluster = cluster;
+    this.base = base;
+  }
+
+  onWorker(worker: number): void {
+    this.#isDoomed ||= this.#workers.has(worker);
+    this.#workers.add(worker);
+  }
+
+  cut(checkpoint: number): Cut {
+    const cut = this.cuts.get(checkpoint) ?? new Cut();
+    this.cuts.set(checkpoint, cut);
+    return cut;
+  }
+
+  fail(invariant: string, message: string): void {
+    if (this.#isDoomed) return;
+    if (this.#held === null) this.#cluster.fail({ invariant, message });
+    else if (!this.#held.has(invariant)) this.#held.set(invariant, message);
+  }
+
+  onCommitted(): void {
+    for (const [invariant, message] of this.#held ?? []) this.#cluster.fail({ invariant, message });
+    this.#held = null;
+  }
+}
+
+export class JobModel {
+  readonly job: Job;
+  /** Undefined for a job that is not bundled. */
+  readonly references: readonly ReferenceStage[] | undefined;
+  /** By stage. */
+  readonly keys: readonly Map<string, KeyModel>[];
+  checkpoint = 0;
+  /** Empty before the first checkpoint. */
+  sources: readonly SourceOffset[] = [];
+  watermarkMs = Number.NEGATIVE_INFINITY;
+  /** The virtual time at which a manager last started or stopped. */
+  managerChangedMs = 0;
+  #hasSavepointRequests = false;
+  readonly #cluster: ObservedCluster<unknown>;
+  readonly #attempts = new Map<number, Attempt>();
+
+  constructor(cluster: ObservedCluster<unknown>, job: Job) {
+    this.#cluster = cluster;
+    this.job = job;
+    this.references = REFERENCE_STAGES.get(job);
+    this.keys = job.stages.map(() => new Map());
+  }
+
+  get hasSavepointRequests(): boolean {
+    return this.#hasSavepointRequests;
+  }
+
+  onSavepointRequested(): void {
+    this.#hasSavepointRequests = true;
+  }
+
+  attempt(number: number): Attempt | undefined {
+    return this.#attempts.get(number);
+  }
+
+  onDeploy(attempt: number, base: number): void {
+    this.onCommitted(base);
+    if (!this.#attempts.has(attempt)) this.#attempts.set(attempt, new Attempt(this.#cluster, base));
+  }
+
+  /** A manager knows that this checkpoint is committed. */
+  onCommitted(checkpoint: number): void {
+    while (this.references !== undefined && this.checkpoint < checkpoint) {
+      const next = ++this.checkpoint;
+      // Any attempt after the one that committed it starts from it.
+      const writers = [...this.#attempts].filter(([, { cuts }]) => cuts.has(next));
+      const attempt = this.#attempts.get(Math.max(...writers.map(([number]) => number)));
+      if (attempt === undefined) {
+        const message = `no worker has written checkpoint ${next}`;
+        this.#cluster.fail({ invariant: 'checkpoint-round-trip', message });
+        continue;
+      }
+      attempt.onCommitted();
+      this.#apply(attempt.cut(next));
+      attempt.cuts.delete(next);
+    }
+  }
+
+  #apply({ changes, sources, watermarkMs }: Cut): void {
+    for (const [stage, key, model] of changes)
+      if (model.memory === undefined && model.stored === undefined) this.keys[stage]!.delete(key);
+      else this.keys[stage]!.set(key, model);
+    this.sources = sources;
+    this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
+  }
+}

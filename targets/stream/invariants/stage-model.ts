@@ -1,0 +1,140 @@
+/** Runs a reference stage beside one stage of one worker, and compares their results and state. */
+import { difference } from '../../shared/difference.ts';
+import type { StreamEvent } from '../api/job.ts';
+import type { StagePart } from '../runtime/stage-part.ts';
+import type { KeyModel } from './job-model.ts';
+import type { ReferenceStage, Step } from './reference-stages.ts';
+
+export interface StageModelOptions {
+  readonly part: StagePart;
+  readonly reference: ReferenceStage;
+  /** Its keys and watermark in the last checkpoint. */
+  readonly keys: Map<string, KeyModel>;
+  readonly watermarkMs: number;
+  fail(invariant: string, message: string): void;
+}
+
+export class StageModel {
+  readonly #options: StageModelOptions;
+  readonly #keys: Map<string, KeyModel>;
+  #watermarkMs: number;
+  /** Sorted by time. Entries may be stale. */
+  readonly #due: { readonly dueMs: number; readonly key: string }[] = [];
+  #emitted: StreamEvent[] = [];
+  /** The keys that have been used or written since the last barrier. */
+  readonly #touched = new Set<string>();
+  #saved = 0;
+
+  constructor(options: StageModelOptions) {
+    this.#options = options;
+    this.#keys = options.keys;
+    this.#watermarkMs = options.watermarkMs;
+    const { dueMs } = options.reference;
+    if (dueMs === undefined) return;
+    for (const [key, { memory }] of this.#keys)
+      if (memory !== undefined) this.#due.push({ dueMs: dueMs(memory), key });
+    this.#due.sort((a, b) => a.dueMs - b.dueMs);
+  }
+
+  onRestored(): void {
+    const { part, fail } = this.#options;
+    const compare = (name: string, actual: unknown, expected: unknown) => {
+      const found = difference(actual, expected);
+      if (found !== undefined) fail('checkpoint-round-trip', `the restored ${name}${found}`);
+    };
+    compare('watermark', part.watermarkMs, this.#watermarkMs);
+    compare('number of keys', part.keys.size, this.#keys.size);
+    for (const [key, { stored }] of this.#keys) {
+      const actual = part.keys.peek(key);
+      // Migrated state has another form. The stage's results show whether it is right.
+      compare(
+        `key "${key}"`,
+        actual,
+        actual?.version === stored?.version ? stored : { timers: stored?.timers },
+      );
+    }
+  }
+
+  onEmit(event: StreamEvent): void {
+    this.#emitted.push(event);
+  }
+
+  onEvent(event: StreamEvent): void {
+    const { key } = event;
+    const step: Step = { key, watermarkMs: this.#watermarkMs, emitted: [] };
+    this.#remember(key, this.#options.reference.onEvent(this.#keys.get(key)?.memory, event, step));
+    this.#expect(step.emitted, event);
+  }
+
+  onWatermark(watermarkMs: number): void {
+    const emitted: StreamEvent[] = [];
+    if (watermarkMs > this.#watermarkMs) {
+      this.#watermarkMs = watermarkMs;
+      let count = 0;
+      while (count < this.#due.length && this.#due[count]!.dueMs <= watermarkMs) count++;
+      const { dueMs, onDue } = this.#options.reference;
+      for (const key of new Set(this.#due.splice(0, count).map(({ key }) => key))) {
+        const memory = this.#keys.get(key)?.memory;
+        if (memory !== undefined && dueMs!(memory) <= watermarkMs)
+          this.#remember(key, onDue!(memory, { key, watermarkMs, emitted }));
+      }
+      emitted.sort((a, b) => a.timeMs - b.timeMs || (a.key < b.key ? -1 : 1));
+    }
+    this.#expect(emitted, { watermarkMs });
+  }
+
+  #remember(key: string, memory: unknown): void {
+    this.#keys.set(key, { memory, stored: this.#keys.get(key)?.stored });
+    this.#touched.add(key);
+    const dueMs = memory === undefined ? undefined : this.#options.reference.dueMs?.(memory);
+    if (dueMs !== undefined)
+      this.#due.splice(this.#due.findLastIndex((each) => each.dueMs <= dueMs) + 1, 0, { dueMs, key });
+  }
+
+  #expect(expected: readonly StreamEvent[], input: object): void {
+    if (expected.length + this.#emitted.length === 0) return;
+    const {
+      reference: { normalize },
+      fail,
+    } = this.#options;
+    const emitted = this.#emitted;
+    this.#emitted = [];
+    const actual = normalize ? emitted.map((each) => ({ ...each, value: normalize(each.value) })) : emitted;
+    const found = difference(actual, expected);
+    if (found !== undefined) fail('job-results', `after ${JSON.stringify(input)}, what it emits${found}`);
+  }
+
+  onKeyWritten(key: string, isSavepoint: boolean): void {
+    if (isSavepoint) this.#saved++;
+    else if (!this.#touched.has(key)) {
+      const hasTimerFired = this.#keys.get(key)?.stored?.timers.some((ms) => ms <= this.#watermarkMs);
+      if (!hasTimerFired) this.#options.fail('worker-economy', `the unchanged key "${key}" is written`);
+      this.#touched.add(key);
+    }
+  }
+
+  /** `sourcesMs` is the watermark of all sources at this barrier. Returns the changes since the last one. */
+  onBarrier(sourcesMs: number, isSavepoint: boolean): [string, KeyModel][] {
+    const { part, fail, watermarkMs: restoredMs } = this.#options;
+    const expectedMs = Math.max(restoredMs, sourcesMs);
+    if (part.watermarkMs !== expectedMs)
+      fail('consistent-cut', `the watermark at a barrier is ${part.watermarkMs}, not ${expectedMs}`);
+    const changes = [...this.#touched].map((key): [string, KeyModel] => {
+      const model = { memory: this.#keys.get(key)?.memory, stored: part.keys.peek(key) };
+      const { state, timers = [] } = model.stored ?? {};
+      if ((state === undefined) !== (model.memory === undefined))
+        fail('job-results', `the key "${key}" has ${state === undefined ? 'no' : 'needless'} state`);
+      if (new Set(timers).size < timers.length) fail('worker-economy', `the key "${key}" has a timer twice`);
+      if (model.memory === undefined && timers.length === 0) this.#keys.delete(key);
+      else this.#keys.set(key, model);
+      return [key, model];
+    });
+    this.#touched.clear();
+    const { size } = this.#keys;
+    if (part.keys.size !== size) fail('worker-economy', `it holds ${part.keys.size} keys, but needs ${size}`);
+    if (this.#saved !== (isSavepoint ? size : 0))
+      fail('checkpoint-round-trip', `a savepoint gets ${this.#saved} of ${size} keys`);
+    this.#saved = 0;
+    return changes;
+  }
+}

@@ -1,0 +1,197 @@
+/** Follows each event through one worker, from the record that is read to the checkpoint that outputs it. */
+import type { Polled } from '../../log/index.ts';
+import { difference } from '../../shared/difference.ts';
+import type { StreamEvent } from '../api/job.ts';
+import type { SourceOffset } from '../messages.ts';
+import type { WorkerObserver } from '../observer.ts';
+import type { StagePart } from '../runtime/stage-part.ts';
+import { contentOf } from '../runtime/topics.ts';
+import type { WorkerOptions } from '../runtime/worker.ts';
+import { settingsOf } from '../settings.ts';
+import type { Attempt, JobModel } from './job-model.ts';
+import { StageModel } from './stage-model.ts';
+
+export class WorkerModel implements WorkerObserver {
+  readonly #options: WorkerOptions;
+  readonly #attempt: Attempt;
+  readonly #parts: readonly StagePart[];
+  readonly #stages: readonly StageModel[];
+  readonly #changesMax: number;
+  readonly #offsets: Map<number, SourceOffset>;
+  #offsetsAtBarrier: readonly SourceOffset[] = [];
+  /** The last barrier that has passed the sources, each stage, and the output. */
+  #injected: number;
+  readonly #passed: number[];
+  #encoded: number;
+  #isSavepoint = false;
+  #isStarted = false;
+  /** The partitions that it has read since it was replaced; null until then. */
+  #readWhenReplaced: Set<number> | null = null;
+  /** Since the last checkpoint: what the last stage has emitted, and what has been output. */
+  #results: StreamEvent[] = [];
+  #output: StreamEvent[] = [];
+
+  constructor(job: JobModel, options: WorkerOptions, parts: readonly StagePart[]) {
+    const { self, placement, sources, link } = options;
+    const attempt = job.attempt(options.attempt)!;
+    this.#options = options;
+    this.#attempt = attempt;
+    this.#parts = parts;
+    this.#changesMax = settingsOf(link.env).changesMax;
+    this.#offsets = new Map(placement.shareOf(self, sources).map((each) => [each.partition, each]));
+    this.#injected = attempt.base;
+    this.#encoded = attempt.base;
+    this.#passed = parts.map(() => attempt.base);
+    attempt.onWorker(self);
+    this.#stages = parts.map(
+      (part, stage) =>
+        new StageModel({
+          part,
+          reference: job.references![stage]!,
+          keys: new Map([...job.keys[stage]!].filter(([key]) => placement.workerOf(key) === self)),
+          watermarkMs: job.watermarkMs,
+          fail: (invariant, message) => this.#fail(invariant, `in stage ${stage}, ${message}`),
+        }),
+    );
+    this.#compare('checkpoint-round-trip', 'the checkpoint to start from', attempt.base, job.checkpoint);
+    if (job.checkpoint > 0)
+      this.#compare('checkpoint-round-trip', 'the list of offsets', sorted(sources), sorted(job.sources));
+  }
+
+  #fail(invariant: string, message: string): void {
+    const { job, self, attempt } = this.#options;
+    this.#attempt.fail(invariant, `worker ${self} of ${job.name}, attempt ${attempt}: ${message}`);
+  }
+
+  #compare(invariant: string, name: string, actual: unknown, expected: unknown): void {
+    const found = difference(actual, expected);
+    if (found !== undefined) this.#fail(invariant, name + found);
+  }
+
+  onRestored(): void {
+    for (const stage of this.#stages) stage.onRestored();
+  }
+
+  onStart(): void {
+    if (this.#isStarted) this.#fail('worker-economy', 'it starts twice');
+    this.#isStarted = true;
+  }
+
+  onReplaced(): void {
+    this.#readWhenReplaced = new Set();
+  }
+
+  // ---- events -----------------------------------------------------------------------------------
+
+  onPolled({ partition, next, records }: Polled): void {
+    const { job, partitions } = this.#options;
+    if (!this.#isStarted) this.#fail('consistent-cut', 'it reads before the manager has started it');
+    // One poll may have been in flight.
+    if (this.#readWhenReplaced?.has(partition))
+      this.#fail('worker-economy', 'it reads although it is replaced');
+    this.#readWhenReplaced?.add(partition);
+    const source = job.sources.find(({ topic }) => partitions.sources.get(topic)!.includes(partition))!;
+    let { watermarkMs } = this.#offsets.get(partition)!;
+    for (const event of records.flatMap((record) => source.read(contentOf(record)))) {
+      watermarkMs = Math.max(watermarkMs, event.timeMs - source.latenessMs);
+      this.#send(0, this.#injected, event);
+    }
+    this.#offsets.set(partition, { partition, offset: next, watermarkMs });
+  }
+
+  #send(stage: number, afterBarrier: number, event: StreamEvent): void {
+    const to = this.#options.placement.workerOf(event.key);
+    const inFlight = this.#attempt.cut(afterBarrier + 1).inFlightTo(stage, to);
+    const text = textOf(event);
+    inFlight.set(text, (inFlight.get(text) ?? 0) + 1);
+  }
+
+  onEmit(stage: number, event: StreamEvent): void {
+    this.#stages[stage]!.onEmit(event);
+    if (stage + 1 < this.#stages.length) this.#send(stage + 1, this.#passed[stage]!, event);
+    else this.#results.push(event);
+  }
+
+  onEvent(stage: number, event: StreamEvent): void {
+    const inFlight = this.#attempt.cut(this.#passed[stage]! + 1).inFlightTo(stage, this.#options.self);
+    const text = textOf(event);
+    const count = inFlight.get(text) ?? 0;
+    if (count === 0) this.#fail('consistent-cut', `stage ${stage} gets ${text}, not sent since the barrier`);
+    if (count > 1) inFlight.set(text, count - 1);
+    else inFlight.delete(text);
+    this.#stages[stage]!.onEvent(event);
+  }
+
+  onWatermark(stage: number, timeMs: number): void {
+    this.#stages[stage]!.onWatermark(timeMs);
+  }
+
+  // ---- checkpoints ------------------------------------------------------------------------------
+
+  onBarrierInjected(checkpoint: number, isSavepoint: boolean): void {
+    this.#compare('consistent-cut', 'the next barrier', checkpoint, this.#injected + 1);
+    this.#injected = checkpoint;
+    this.#isSavepoint = isSavepoint;
+    this.#offsetsAtBarrier = [...this.#offsets.values()];
+    const cut = this.#attempt.cut(checkpoint);
+    cut.sources.push(...this.#offsetsAtBarrier);
+    const announced = this.#offsetsAtBarrier.map(({ watermarkMs }) => watermarkMs);
+    cut.watermarkMs = this.#isStarted ? Math.min(cut.watermarkMs, ...announced) : Number.NEGATIVE_INFINITY;
+  }
+
+  onKeyWritten(stage: number, key: string, isSavepoint: boolean): void {
+    this.#stages[stage]!.onKeyWritten(key, isSavepoint);
+  }
+
+  onBarrier(stage: number, checkpoint: number): void {
+    const cut = this.#attempt.cut(checkpoint);
+    this.#passed[stage] = checkpoint;
+    const [missing] = cut.inFlightTo(stage, this.#options.self).keys();
+    if (missing !== undefined)
+      this.#fail('consistent-cut', `barrier ${checkpoint} passes stage ${stage} before ${missing}`);
+    for (const [key, model] of this.#stages[stage]!.onBarrier(cut.watermarkMs, this.#isSavepoint))
+      cut.changes.push([stage, key, model]);
+  }
+
+  onOutput(events: readonly StreamEvent[], checkpoint: number): void {
+    this.#compare('job-results', 'the checkpoint of its output', checkpoint, this.#encoded + 1);
+    if (checkpoint > this.#injected && events.length <= this.#changesMax)
+      this.#fail('worker-economy', `it encodes only ${events.length} results early`);
+    if (this.#options.job.output === 'latest')
+      this.#compare('worker-economy', 'the number of results', events.length, latestOf(events).length);
+    for (const event of events) this.#output.push(event);
+  }
+
+  onEncoded(checkpoint: number): void {
+    const select = this.#options.job.output === 'latest' ? latestOf : (events: StreamEvent[]) => events;
+    this.#compare('job-results', `output ${checkpoint}`, select(this.#output), select(this.#results));
+    this.#encoded = checkpoint;
+    this.#results = [];
+    this.#output = [];
+  }
+
+  /** The worker has told the manager these offsets. */
+  onWritten(checkpoint: number, sources: readonly SourceOffset[]): void {
+    if (checkpoint === this.#injected)
+      this.#compare('consistent-cut', 'the list of offsets', sources, this.#offsetsAtBarrier);
+  }
+
+  onTurnEnd(): void {
+    if (this.#encoded !== this.#injected || this.#encoded === this.#attempt.base) return;
+    let buffered = this.#options.job.output === 'latest' ? 0 : this.#results.length - this.#output.length;
+    for (const { keys } of this.#parts) buffered = Math.max(buffered, keys.changedCount);
+    if (buffered > this.#changesMax) this.#fail('worker-economy', `it buffers ${buffered} changes`);
+  }
+}
+
+function textOf({ key, value, timeMs }: StreamEvent): string {
+  return JSON.stringify([key, value, timeMs]);
+}
+
+function latestOf(events: readonly StreamEvent[]): StreamEvent[] {
+  return [...new Map(events.map((event) => [event.key, event])).values()];
+}
+
+function sorted(sources: readonly SourceOffset[]): SourceOffset[] {
+  return sources.toSorted((a, b) => a.partition - b.partition);
+}

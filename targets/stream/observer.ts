@@ -1,0 +1,36 @@
+/** What the invariants see of a job, including messages to the same node. Observers must change nothing. */
+import type { Polled } from '../log/index.ts';
+import type { StreamEvent } from './api/job.ts';
+import type { StreamMessage } from './messages.ts';
+import type { StagePart } from './runtime/stage-part.ts';
+import type { WorkerOptions } from './runtime/worker.ts';
+
+/** Observes one job on one node. Nodes are given by number. */
+export interface RunnerObserver {
+  onSend(to: number, message: StreamMessage): void;
+  /** `handle` must be called once. */
+  aroundMessage(from: number, message: StreamMessage, handle: () => void): void;
+  aroundTick(tick: () => void): void;
+  onDeploy(workers: readonly number[]): void;
+  onRestart(why: string): void;
+  observeWorker(options: WorkerOptions, stages: readonly StagePart[]): WorkerObserver | undefined;
+}
+
+export interface WorkerObserver {
+  onRestored(): void;
+  onStart(): void;
+  /** Called before the records are processed. */
+  onPolled(polled: Polled): void;
+  onBarrierInjected(checkpoint: number, isSavepoint: boolean): void;
+  /** A stage has emitted an event. The next two methods follow once it has handled its input. */
+  onEmit(stage: number, event: StreamEvent): void;
+  onEvent(stage: number, event: StreamEvent): void;
+  onWatermark(stage: number, timeMs: number): void;
+  onKeyWritten(stage: number, key: string, isSavepoint: boolean): void;
+  /** A stage has written its state for the checkpoint. */
+  onBarrier(stage: number, checkpoint: number): void;
+  onOutput(events: readonly StreamEvent[], checkpoint: number): void;
+  /** The worker has encoded all of the checkpoint. */
+  onEncoded(checkpoint: number): void;
+  onTurnEnd(): void;
+}
