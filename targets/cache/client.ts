@@ -3,7 +3,7 @@
  * had no effect and is retried. A write that times out is not retried, because it might then be applied
  * twice.
  */
-import { type Env, type NodeId, Reader, type Timer, Writer } from '../../src/index.ts';
+import { assert, type Env, type NodeId, Reader, type Timer, Writer } from '../../src/index.ts';
 import type { Message } from './messages.ts';
 import { F, isRead, type Reply, type Request, readReply, STATUS, writeRequest } from './requests.ts';
 import { Ring } from './ring/ring.ts';
@@ -87,6 +87,7 @@ export class CacheClient {
     const call = this.#call!;
     const { request } = call;
     const nodes = this.#nodesFor(request);
+    assert(nodes.length === this.#caches.length, 'a request can fail over to every cache');
     if (call.attempts >= ROUNDS * nodes.length) {
       this.#end('rejected');
       return;
@@ -147,8 +148,15 @@ export class CacheClient {
   }
 
   #end(outcome: Outcome): void {
-    const { done } = this.#call!;
+    const { done, request, attempts } = this.#call!;
+    assert(
+      outcome !== 'rejected' || attempts === ROUNDS * this.#caches.length,
+      'a request fails after all its rounds',
+    );
+    assert(outcome !== 'timeout' || !isRead(request.f), 'a read that times out is retried');
+    assert(typeof outcome === 'string' || outcome.status !== STATUS.rejected, 'a rejection is retried');
     this.close();
+    assert(this.#call === null, 'a request ends once');
     done(outcome);
   }
 

@@ -1,16 +1,13 @@
 /** The `cache` target: a distributed cache in front of a backing store. See README.md. */
 
-import type { ObservedCluster, Target } from '../../src/index.ts';
-import { drained } from '../shared/drained.ts';
-import type { Cache } from './caching/cache.ts';
+import type { Target } from '../../src/index.ts';
 import { HotReadsClient } from './clients/hot-reads.ts';
 import { RegisterClient } from './clients/register.ts';
 import { commands } from './commands.ts';
-import { CacheInvariants } from './invariants.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { programOf } from './node.ts';
 import { SETTINGS } from './settings.ts';
-import type { BackingStore } from './store/backing-store.ts';
 
 const cache: Target<Message> = {
   name: 'cache',
@@ -20,10 +17,7 @@ const cache: Target<Message> = {
   protocol,
   nodeCount: 5,
   program: (env) => programOf(env),
-  invariants: (cluster: ObservedCluster<Cache | BackingStore>) => [
-    new CacheInvariants(cluster),
-    drained(cluster, (node) => node.backlog()),
-  ],
+  invariants,
   settings: SETTINGS,
   operator: commands,
   clients: {

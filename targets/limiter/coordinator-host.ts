@@ -87,6 +87,11 @@ export class CoordinatorHost {
     this.#waiting = [];
   }
 
+  /** For invariants. */
+  get options(): CoordinatorHostOptions {
+    return this.#parts;
+  }
+
   get coordinator(): Coordinator | null {
     return this.#coordinator;
   }

@@ -6,7 +6,7 @@ import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
 import { UsageClient } from './clients/usage.ts';
 import { commands } from './commands.ts';
-import { invariants } from './invariants.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { LimiterNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

@@ -188,6 +188,19 @@ export class LimiterNode implements NodeProgram<Message> {
   }
 
   /** For invariants. */
+  inspect() {
+    const { admission } = this.#queries;
+    return {
+      env: this.#env,
+      ledger: this.#ledger,
+      host: this.#host,
+      gate: this.#gate,
+      meter: this.#meter,
+      admission,
+    };
+  }
+
+  /** For invariants. */
   get server(): RaftServer {
     return this.#raft;
   }

@@ -271,6 +271,24 @@ export class Cache implements NodeProgram<Message> {
   }
 
   /** For invariants. */
+  inspect() {
+    return {
+      env: this.#env,
+      stores: this.#stores,
+      entries: this.#entries,
+      replies: this.#replies,
+      loads: this.#loads,
+      writeThrough: this.#writeThrough,
+      writeBehind: this.#writeBehind,
+      hot: this.#hot,
+    };
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** For invariants. */
   backlog(): Backlog {
     return {
       'pending loads': this.#loads.pendingCount,

@@ -51,6 +51,10 @@ export class UnflushedKeys implements StateOwner {
     return this.#keys.size;
   }
 
+  get position(): number {
+    return this.#state.position;
+  }
+
   get durable(): number {
     return this.#state.durable;
   }

@@ -18,13 +18,13 @@ import { UnflushedKeys } from './unflushed.ts';
 type Owned = Extract<ToCache, { kind: 'owned' }>;
 
 /** The retransmission interval. */
-const RETRY_MS = 150;
+export const RETRY_MS = 150;
 /** A key that has been idle for this long is returned to its store. */
-const IDLE_MS = 2000;
+export const IDLE_MS = 2000;
 /** Owned keys may use this fraction of the memory budget, in addition to the cached entries. */
-const SHARE = 0.25;
+export const SHARE = 0.25;
 /** Estimated overhead per owned key. */
-const KEY_BYTES = 256;
+export const KEY_BYTES = 256;
 
 /** A key that this cache owns or is returning. */
 interface OwnKey {
@@ -82,6 +82,13 @@ export class WriteBehind {
     this.#replies = replies;
     this.#timeoutMs = timeoutMs;
     this.#unflushed = new UnflushedKeys(env, { onDurable: () => this.#onDurable(), onDiskError });
+  }
+
+  /** For invariants. */
+  inspect() {
+    const owned: ReadonlyMap<string, Readonly<OwnKey>> = this.#own;
+    const acquiring: ReadonlyMap<string, Readonly<OwnershipRequest>> = this.#acquiring;
+    return { owned, acquiring, journal: this.#unflushed };
   }
 
   /** The keys that this cache owns or is acquiring. */

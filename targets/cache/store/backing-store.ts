@@ -186,6 +186,21 @@ export class BackingStore implements NodeProgram<Message> {
   }
 
   /** For invariants. */
+  inspect() {
+    return {
+      env: this.#env,
+      records: this.#records,
+      sessions: this.#sessions,
+      links: this.#links,
+      ownership: this.#ownership,
+    };
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** For invariants. */
   backlog(): Backlog {
     return {
       'locked keys': this.#locks.size,

@@ -5,7 +5,7 @@
 import type { Policy } from './policy.ts';
 import { copied, Links, NONE, SlotList } from './slot-lists.ts';
 
-const HITS_MAX = 63;
+export const HITS_MAX = 63;
 
 export class Lfu implements Policy {
   readonly #links = new Links();

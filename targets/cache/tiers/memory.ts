@@ -8,8 +8,8 @@ import type { Policy } from './policy.ts';
 import { copied, NONE } from './slot-lists.ts';
 
 /** The overhead of a slot and its hash bucket, which counts towards the budget. */
-const SLOT_BYTES = 80;
-const SLOTS_MIN = 32;
+export const SLOT_BYTES = 80;
+export const SLOTS_MIN = 32;
 /**
  * A slot's fields share one 64-byte cache line. `chain` is the next slot in the bucket or free list, plus
  * one.

@@ -128,6 +128,11 @@ export class Coordinator {
   }
 
   /** For invariants. */
+  hasBudget(key: string): boolean {
+    return this.budgets.known(key) !== undefined;
+  }
+
+  /** For invariants. */
   get sessions(): ReadonlyMap<NodeId, Readonly<Session>> {
     return this.#sessions;
   }

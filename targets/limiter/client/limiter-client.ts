@@ -3,7 +3,7 @@
  * a node does not respond, the client fails over to another. A retried request may be charged twice, but the
  * limit is never exceeded.
  */
-import { BadInputError, type Env, type NodeId } from '../../../src/index.ts';
+import { assert, BadInputError, type Env, type NodeId } from '../../../src/index.ts';
 import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import { PendingRequests } from '../pending-requests.ts';
@@ -55,9 +55,15 @@ export class LimiterClient {
     this.#toSend.push(this.#pending.add({ request, done, sinceMs: nowMs, sentMs: nowMs, isRejected: false }));
     if (this.#inFlight < IN_FLIGHT_MAX) this.#send();
     if (!this.#isTicking) this.#scheduleTick();
+    assert(this.#isTicking, 'a pending request needs a timer');
+    assert(
+      this.#toSend.length === 0 || this.#inFlight >= IN_FLIGHT_MAX,
+      'only a full pipeline delays a request',
+    );
   }
 
   #scheduleTick(): void {
+    assert(!this.#isTicking, 'a client has one timer');
     this.#isTicking = true;
     this.#env.after(TICK_MS, this.#tick);
   }
@@ -71,7 +77,9 @@ export class LimiterClient {
     for (const id of late) this.#retry(id, nowMs);
     this.#inFlight = 0;
     this.#send();
-    this.#scheduleTick();
+    // A callback that made a new request has already started the timer.
+    if (!this.#isTicking) this.#scheduleTick();
+    assert(this.#isTicking && this.#toSend.length === 0, 'a tick sends all retries and schedules the next');
   };
 
   /** Retries or gives up. A request that may already have been charged to a quota is never resent. */
@@ -79,12 +87,14 @@ export class LimiterClient {
     const pending = this.#pending.get(id);
     // The callback of an earlier request may have closed the client.
     if (pending === undefined) return;
+    assert(
+      pending.sentMs < nowMs && (pending.isRejected || nowMs - pending.sinceMs >= ATTEMPT_TIMEOUT_MS),
+      'a request is retried only after a rejection or a timeout',
+    );
     const isLate = nowMs - pending.sinceMs >= DEADLINE_MS;
     const isQuota = pending.request.claims.some(({ limit }) => isLongLived(limit));
-    if (isLate) {
-      this.#pending.delete(id);
-      pending.done({ id, outcome: isQuota ? 'unknown' : 'unavailable', retryMs: 0 });
-    } else if (!isQuota || pending.isRejected) {
+    if (isLate) this.#end(pending, { id, outcome: isQuota ? 'unknown' : 'unavailable', retryMs: 0 }, nowMs);
+    else if (!isQuota || pending.isRejected) {
       pending.isRejected = false;
       pending.sentMs = nowMs;
       this.#toSend.push(id);
@@ -104,6 +114,7 @@ export class LimiterClient {
       if (pending !== undefined) this.#onDecision(pending, decision, nowMs);
     }
     this.#send();
+    assert(this.#toSend.length === 0, 'a reply releases the delayed requests');
   }
 
   /** A partitioned node replies `unavailable`, so the request is retried on another node. */
@@ -113,11 +124,21 @@ export class LimiterClient {
       pending.isRejected = true;
       return;
     }
+    this.#end(pending, decision, nowMs);
+  }
+
+  #end(pending: Pending, decision: Decision, nowMs: number): void {
     this.#pending.delete(decision.id);
+    assert(this.#pending.get(decision.id) === undefined, 'a request ends once');
+    assert(
+      decision.outcome !== 'unavailable' || nowMs - pending.sinceMs >= DEADLINE_MS,
+      'a request is retried until its deadline',
+    );
     pending.done(decision);
   }
 
   #send(): void {
+    assert(this.#inFlight >= 0, 'no more replies count than messages were sent');
     if (this.#toSend.length === 0) return;
     this.#inFlight++;
     const items: PermitRequest[] = [];

@@ -2,7 +2,7 @@
  * The client library for concurrency limits. Each hold has a unique id, so a request can be retried on any
  * node. The lease runs from the first attempt: the holder must finish within `leaseMs` of it.
  */
-import type { Env, NodeId } from '../../../src/index.ts';
+import { assert, type Env, type NodeId } from '../../../src/index.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import type { Message } from '../messages.ts';
 import type { Decision } from '../requests.ts';
@@ -61,6 +61,9 @@ export class SlotClient {
 
   #end(outcome: SlotOutcome): void {
     const done = this.#pending?.done;
+    const isDue = this.#env.monotonic() >= (this.#pending?.untilMs ?? 0);
+    assert(outcome === 'granted' || isDue, 'an operation is retried until its deadline');
+    assert(outcome !== 'denied' || this.#pending?.op.kind !== 'release', 'a release is never denied');
     this.#pending = null;
     done?.(outcome);
   }

@@ -28,7 +28,7 @@ export const LEDGER_TICK_MS = 1000;
 /** Approximate size of one budget. */
 const BUDGET_BYTES = 64;
 /** Full budgets are evicted at this interval, so all replicas evict at the same tick. */
-const TICKS_PER_SWEEP = 60;
+export const TICKS_PER_SWEEP = 60;
 
 /** Charges the cost to all of its limits, or to none. */
 export interface Charge {

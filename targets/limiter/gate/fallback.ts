@@ -35,6 +35,11 @@ export class LocalFallback {
     return { ...limit, ratePerS: limit.ratePerS / this.#nodes, burst: limit.burst / this.#nodes };
   }
 
+  /** For invariants. */
+  get budgets(): Pick<Budgets, 'known' | 'size'> {
+    return this.#budgets;
+  }
+
   tick(nowMs: number): void {
     this.#budgets.sweep(nowMs);
   }

@@ -11,13 +11,13 @@ import { type Limit, sameLimit } from '../limits.ts';
 import type { Claim, PermitRequest } from '../requests.ts';
 
 /** Number of ticks of demand that a gate leases in advance. */
-const TICKS_AHEAD = 3;
+export const TICKS_AHEAD = 3;
 /** Smoothing factor of the exponential moving average of demand, per tick. */
-const SMOOTHING_FACTOR = 0.3;
+export const SMOOTHING_FACTOR = 0.3;
 /** A key becomes cold again when its demand falls below this fraction of the hot threshold. */
-const COLD_RATIO = 0.25;
+export const COLD_RATIO = 0.25;
 /** Number of hashed demand counters. A collision only makes keys look hotter than they are. */
-const COUNTERS = 4096;
+export const COUNTERS = 4096;
 
 interface Balance {
   limit: Limit;

@@ -1,26 +1,14 @@
-/** The invariants of Raft for the ledger, and those of leased tokens. README.md lists them. */
+/** The coordinator accounts for all tokens that gates can spend. */
 
-import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../src/index.ts';
-import { RaftInvariants } from '../raft/index.ts';
-import { drained } from '../shared/drained.ts';
-import type { Coordinator } from './budget/coordinator.ts';
-import type { Message } from './messages.ts';
-import type { LimiterNode } from './node.ts';
+import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import type { Coordinator } from '../budget/coordinator.ts';
+import type { Message } from '../messages.ts';
+import type { LimiterNode } from '../node.ts';
 
 type Cluster = ObservedCluster<LimiterNode>;
 type Monitor = InvariantMonitor<LimiterNode, Message>;
 
-export function invariants(cluster: Cluster): Monitor[] {
-  const ledger = new RaftInvariants<LimiterNode, Message>(cluster, {
-    groupOf: (node) => node.server.group,
-    messageOf: (sent) => (sent.kind === 'raft' ? sent.message : undefined),
-    stateOf: (node) => node.server.replicatedState(),
-    digestOf: (node) => node.server.digest(),
-  });
-  return [ledger, new LeaseInvariants(cluster), drained(cluster, (node) => node.backlog())];
-}
-
-class LeaseInvariants implements Monitor {
+export class LeaseInvariants implements Monitor {
   readonly #cluster: Cluster;
   /** By session id, the term of the coordinator that opened the session. */
   readonly #terms = new Map<number, number>();

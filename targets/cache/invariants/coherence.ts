@@ -1,9 +1,9 @@
 /** The invariants of leases and invalidation. README.md lists them. */
-import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../src/index.ts';
-import { DurableProgress } from '../shared/durable-progress.ts';
-import { Cache } from './caching/cache.ts';
-import type { Message, ToCache } from './messages.ts';
-import { BackingStore } from './store/backing-store.ts';
+import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import { DurableProgress } from '../../shared/durable-progress.ts';
+import { Cache } from '../caching/cache.ts';
+import type { Message, ToCache } from '../messages.ts';
+import { BackingStore } from '../store/backing-store.ts';
 
 type Program = Cache | BackingStore;
 
