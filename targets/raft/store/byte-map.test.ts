@@ -102,3 +102,20 @@ it('returns its memory as it empties, and reuses it when it is used as a queue',
   map.removeFirst(map.size);
   expect(map.reservedBytes).toBeLessThan(full / 2);
 });
+
+it.each([
+  ['ascending', (i: number) => i],
+  ['descending', (i: number) => 199 - i],
+  ['scattered', (i: number) => (i * 77) % 200],
+])('holds keys that are larger than a block, inserted in %s order', (_order, numberAt) => {
+  const map = new ByteMap(BLOCK_BYTES);
+  const keyOf = (number: number) => String(number).padStart(2 * BLOCK_BYTES, '0');
+  for (let i = 0; i < 200; i++) {
+    const name = slice(keyOf(numberAt(i)));
+    map.find(name);
+    map.insert(name, slice('x'));
+  }
+  const names = Array.from({ length: 200 }, (_, i) => keyOf(i));
+  expect(entries(map).map(([name]) => name)).toEqual(names);
+  expect(names.every((name) => map.find(slice(name)))).toBe(true);
+});

@@ -14,6 +14,10 @@ const SPARSE_RATIO = 0.25;
 const MERGED_RATIO = 0.75;
 /** A page also holds its index, and the entry that overflows it until the split. */
 const PAGE_RATIO = 1.125;
+/**
+ * An internal node keeps this many children however large their keys are, or the tree would grow for ever.
+ */
+const FANOUT_MIN = 3;
 
 class Node extends Block {
   parent: Node | null = null;
@@ -270,7 +274,7 @@ export class ByteMap {
     right.parent = parent;
     parent.children!.splice(slot, 0, right);
     parent.insert(slot, right.key(0, this.#key), this.#empty);
-    if (parent.size > this.#blockBytes && parent.count > 1) this.#split(parent, slot);
+    if (parent.size > this.#blockBytes && parent.count > FANOUT_MIN) this.#split(parent, slot);
   }
 
   /** Removes an empty leaf, or merges a sparse one with its right sibling if they fit. */
