@@ -15,7 +15,7 @@ import { Store } from './store/store.ts';
 import { Watchers } from './store/watchers.ts';
 
 export class StoreServer extends RaftServer {
-  protected readonly store: Store;
+  readonly store: Store;
   readonly #lessor: Lessor;
   readonly #watchers: Watchers;
 
@@ -26,7 +26,10 @@ export class StoreServer extends RaftServer {
     this.#lessor = new Lessor(env, store.leases, (lease) =>
       this.propose(transaction({ do: [{ f: 'revoke', lease }] })),
     );
-    this.#watchers = new Watchers(store, env, () => this.group.leaderId !== '');
+    this.#watchers = new Watchers(store, env, {
+      hasLeader: () => this.group.leaderId !== '',
+      isLoading: () => this.group.isLoadingSnapshot,
+    });
   }
 
   protected override watch(query: Uint8Array, response: (body: Uint8Array | null) => void): void {

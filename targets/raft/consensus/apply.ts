@@ -31,6 +31,8 @@ export class Applier {
   appliedIndex = 0;
   /** A snapshot from the leader is being verified and loaded. No entries can be applied until it is done. */
   isInstalling = false;
+  /** The second half of an installation: the state machine has been cleared, and is being restored. */
+  isLoading = false;
   protected readonly core: RaftCore;
   readonly #events: ApplierEvents;
   /** Log bytes applied since the last snapshot started. */
@@ -54,8 +56,8 @@ export class Applier {
         `commit index ${index} would be past the log's end, ${this.core.log.lastIndex}`,
       );
     this.core.commitIndex = index;
-    if (!this.core.isBootstrapped) {
-      this.core.isBootstrapped = true;
+    if (!this.core.isBootstrapRecorded) {
+      this.core.isBootstrapRecorded = true;
       this.core.saveHardState();
     }
     if (!this.#isApplyScheduled) this.#apply();

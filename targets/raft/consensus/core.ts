@@ -65,8 +65,8 @@ export class RaftCore implements WalOwner {
   term = 0;
   /** The paper's `votedFor`; empty if this node has not voted in the current term. */
   vote = '';
-  /** The group has committed its first entry. From then on, a majority is a quorum; see `admission.ts`. */
-  isBootstrapped = false;
+  /** The hard state says that the group is bootstrapped. */
+  isBootstrapRecorded = false;
   /** The leader of the current term; empty if unknown. */
   leader = '';
   /** When this node last heard from a leader. */
@@ -100,6 +100,14 @@ export class RaftCore implements WalOwner {
 
   invariantViolated(reason: string): void {
     this.#events.onInvariantViolated(reason);
+  }
+
+  /**
+   * The group has committed its first entry. From then on, a majority is a quorum; see `admission.ts`. An
+   * installed snapshot proves it before the hard state does.
+   */
+  get isBootstrapped(): boolean {
+    return this.isBootstrapRecorded || this.commitIndex > 0;
   }
 
   /** Only voters may campaign. */
@@ -209,8 +217,7 @@ export class RaftCore implements WalOwner {
 
   /** The persistent state other than the log. */
   hardState(): HardState {
-    const { term, vote, isBootstrapped } = this;
-    return { term, vote, isBootstrapped };
+    return { term: this.term, vote: this.vote, isBootstrapped: this.isBootstrapRecorded };
   }
 
   saveHardState(): void {

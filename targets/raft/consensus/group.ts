@@ -6,7 +6,7 @@
 import { assert, type CheckpointSource, type Env, type NodeId } from '../../../src/index.ts';
 import { Admission } from './admission.ts';
 import { type Applied, Applier } from './apply.ts';
-import { type CoreEvents, type GroupOptions, RaftCore } from './core.ts';
+import { type CoreEvents, type GroupOptions, RaftCore, type RaftState } from './core.ts';
 import { Elections } from './election.ts';
 import { ENTRY } from './entry.ts';
 import { Follower } from './follower.ts';
@@ -27,10 +27,17 @@ export interface MemberState {
   readonly id: NodeId;
   readonly group: RaftGroup;
   readonly isLeader: boolean;
+  readonly state: RaftState;
+  readonly leader: NodeId;
+  readonly isBootstrapped: boolean;
+  /** The latest configuration in the log, and the index of its entry. */
   readonly members: Members;
+  readonly membersIndex: number;
   readonly term: number;
   readonly vote: NodeId;
   readonly isHardStateDurable: boolean;
+  readonly baseIndex: number;
+  readonly lastIndex: number;
   readonly durableIndex: number;
   /** A follower's log is known to match its leader's up to here. */
   readonly matchIndex: number;
@@ -38,6 +45,8 @@ export interface MemberState {
   readonly commitIndex: number;
   /** Null while the state machine is being replaced by a snapshot. */
   readonly appliedIndex: number | null;
+  readonly isInstalling: boolean;
+  readonly pendingReads: number;
 }
 
 /** The components that planted bugs replace. */
@@ -274,21 +283,34 @@ export class RaftGroup {
     return this.#applier.appliedIndex;
   }
 
+  /** The state machine holds only a part of a snapshot, and must not be read. */
+  get isLoadingSnapshot(): boolean {
+    return this.#applier.isLoading;
+  }
+
   /** What the invariants in `../invariants` read. */
   inspect(): MemberState {
     return {
       id: this.#core.env.id,
       group: this,
       isLeader: this.isLeader,
+      state: this.#core.state,
+      leader: this.#core.leader,
+      isBootstrapped: this.#core.isBootstrapped,
       members: this.#core.members.latest,
+      membersIndex: this.#core.members.latestIndex,
       term: this.#core.term,
       vote: this.#core.vote,
       isHardStateDurable: this.#core.wal.hardStateDurable,
+      baseIndex: this.log.baseIndex,
+      lastIndex: this.log.lastIndex,
       durableIndex: this.#core.wal.durableIndex,
       matchIndex: this.#follower.matchIndex,
       snapshotIndex: this.#applier.snapshot.index,
       commitIndex: this.#core.commitIndex,
       appliedIndex: this.#applier.mayApply() ? this.#applier.appliedIndex : null,
+      isInstalling: this.#applier.isInstalling,
+      pendingReads: this.#reads.pendingCount,
     };
   }
 

@@ -157,6 +157,11 @@ export class Log {
       if (this.termAt(middle) <= term) low = middle;
       else high = middle - 1;
     }
+    assert(low === this.#baseIndex || this.termAt(low) <= term, 'the hint has a later term');
+    assert(
+      low >= Math.min(index, this.#lastIndex) || this.termAt(low + 1) > term,
+      'the hint goes back too far',
+    );
     return low;
   }
 }

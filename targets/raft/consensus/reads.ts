@@ -56,6 +56,10 @@ export class Reads {
     else this.#waiting.push(done);
   }
 
+  get pendingCount(): number {
+    return this.#waiting.length + this.#confirming.length;
+  }
+
   flush(): void {
     if (this.#waiting.length > 0 && this.#confirming.length === 0 && this.#replication.hasCommittedInTerm())
       this.#startReadIndex();

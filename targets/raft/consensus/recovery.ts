@@ -43,7 +43,7 @@ export class Recovery {
     // A snapshot can become durable before its term does. The node has sent nothing in that term yet.
     this.#core.term = Math.max(state.term, snapshot.term);
     this.#core.vote = this.#core.term === state.term ? state.vote : '';
-    this.#core.isBootstrapped = state.isBootstrapped || snapshot.index > 0;
+    this.#core.isBootstrapRecorded = state.isBootstrapped || snapshot.index > 0;
     log.reset(snapshot.index, snapshot.term);
     for (const entry of this.entriesAfter(snapshot)) {
       log.append(entry);

@@ -60,12 +60,14 @@ export class SnapshotReceiver {
   }
 
   #install(): void {
+    this.#applier.isLoading = true;
     this.#core.machine.clear();
     this.#applier.checkpoints.load(
       (part) => this.#core.machine.restore(part),
       (checkpoint) => {
         const snapshot = snapshotOf(checkpoint!);
         this.#applier.isInstalling = false;
+        this.#applier.isLoading = false;
         this.#applier.resetToSnapshot(snapshot);
         this.#alignLog(snapshot);
         this.#follower.onSnapshotInstalled(snapshot.index);

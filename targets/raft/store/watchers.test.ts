@@ -10,7 +10,11 @@ class Fixture {
   readonly env = new ManualEnv();
   readonly store = new Store({ retainedRevisions: 2 });
   hasLeader = true;
-  readonly watchers = new Watchers(this.store, this.env, () => this.hasLeader);
+  isLoading = false;
+  readonly watchers = new Watchers(this.store, this.env, {
+    hasLeader: () => this.hasLeader,
+    isLoading: () => this.isLoading,
+  });
   readonly responses: string[] = [];
 
   watch(key: string, revision: number): void {
@@ -57,4 +61,20 @@ it('reports immediately that the start revision is compacted', () => {
   fixture.put('b', 'b', 'b', 'b');
   fixture.watch('a', 1);
   expect(fixture.responses).toEqual(['compacted  next 2']);
+});
+
+it('sends no part of a revision while a snapshot is being loaded', () => {
+  const source = new Store({ partBytes: 1 });
+  source.apply(transaction({ do: ['a', 'b'].map((key) => ({ f: 'put', key, value: 1 })) }));
+  const fixture = new Fixture();
+  fixture.watch('b', 1);
+  fixture.isLoading = true;
+  const capture = source.capture(1, 0);
+  for (let part = capture.next(); part !== null; part = capture.next()) {
+    fixture.store.restore(part);
+    fixture.watchers.onTurnEnd();
+  }
+  fixture.isLoading = false;
+  fixture.watchers.onTurnEnd();
+  expect(fixture.responses).toEqual(['ok 1 next 2']);
 });

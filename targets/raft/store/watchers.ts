@@ -3,7 +3,7 @@
  * timeout with the revision to resume from. Any node can serve watches, because what it has applied is a
  * prefix of the committed log.
  */
-import { type Env, Reader, type Timer } from '../../../src/index.ts';
+import { type Env, Reader, type Timer, Writer } from '../../../src/index.ts';
 import { WATCH_MS } from '../messages.ts';
 import { changesFrom } from './requests.ts';
 import type { Store } from './store.ts';
@@ -18,18 +18,25 @@ interface Watch {
   timer: Timer | null;
 }
 
+/** The node that serves the watches. */
+export interface WatchHost {
+  hasLeader(): boolean;
+  /** The store holds only a part of a snapshot, and perhaps of its latest revision. */
+  isLoading(): boolean;
+}
+
 export class Watchers {
   protected readonly store: Store;
   readonly #env: Pick<Env<never>, 'after'>;
-  readonly #hasLeader: () => boolean;
+  readonly #host: WatchHost;
   readonly #waiting = new Set<Watch>();
   /** The value of `feed.end` when the watches were last polled. */
   #end = 0;
 
-  constructor(store: Store, env: Pick<Env<never>, 'after'>, hasLeader: () => boolean) {
+  constructor(store: Store, env: Pick<Env<never>, 'after'>, host: WatchHost) {
     this.store = store;
     this.#env = env;
-    this.#hasLeader = hasLeader;
+    this.#host = host;
   }
 
   get count(): number {
@@ -44,8 +51,9 @@ export class Watchers {
   }
 
   onTurnEnd(): void {
-    if (this.store.feed.end === this.#end) return;
-    this.#end = this.store.feed.end;
+    const end = this.#host.isLoading() ? 0 : this.store.feed.end;
+    if (end === this.#end) return;
+    this.#end = end;
     for (const watch of this.#waiting) this.#poll(watch);
   }
 
@@ -54,6 +62,7 @@ export class Watchers {
    * response.
    */
   #poll(watch: Watch): Uint8Array | null {
+    if (this.#host.isLoading()) return noProgress(watch.query);
     const response = this.responseTo(watch.query);
     const reader = new Reader(response);
     const isError = reader.u8() !== 0;
@@ -73,7 +82,7 @@ export class Watchers {
 
   #onTimeout(watch: Watch): void {
     const progress = this.#poll(watch);
-    if (progress !== null) this.#complete(watch, this.#hasLeader() ? progress : null);
+    if (progress !== null) this.#complete(watch, this.#host.hasLeader() ? progress : null);
   }
 
   #complete(watch: Watch, response: Uint8Array | null): void {
@@ -81,4 +90,9 @@ export class Watchers {
     this.#waiting.delete(watch);
     watch.done(response);
   }
+}
+
+/** A response without events that resumes where the query starts. */
+function noProgress(query: Uint8Array): Uint8Array {
+  return new Writer(16).u8(0).varint(new Reader(query, 1).varint()).bool(true).bytesCopy();
 }
