@@ -17,6 +17,8 @@ import { uniqueIdsClient } from './clients/unique-ids.ts';
 import { WatchClient } from './clients/watch.ts';
 import { commands } from './commands.ts';
 import { RaftInvariants } from './invariants/index.ts';
+import { protocolRules } from './invariants/protocol/index.ts';
+import { StoreModel } from './invariants/store/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
 import { StoreServer } from './store-server.ts';
@@ -34,6 +36,8 @@ const raft: Target<Message> = {
       stateOf: (server) => server.replicatedState(),
       digestOf: (server) => server.digest(),
     }),
+    protocolRules(cluster),
+    new StoreModel(cluster),
     drained(cluster, (server) => server.backlog()),
   ],
   membership: (env, node) => new MembershipClient(env, node),

@@ -18,7 +18,7 @@ import { configOf } from './settings.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /** Maximum number of client sessions. Beyond it, the least recently used session is evicted. */
-const SESSIONS_MAX = 4096;
+export const SESSIONS_MAX = 4096;
 const NO_BODY = new Uint8Array(0);
 
 /** Factories for the parts of a server. Planted bugs substitute their own. */

@@ -144,6 +144,12 @@ export function identify(name: string): Uint8Array {
   return new Writer(32).u8(RESERVED_TAG).u8(COMMAND.identify).string(name).bytesCopy();
 }
 
+/** Whom a command is for: the inner state machine, or the wrapper. Only `replace` changes the former. */
+export function kindOf(command: Uint8Array): 'inner' | 'replace' | 'wrapper' {
+  if (command[0] !== RESERVED_TAG) return 'inner';
+  return command[1] === COMMAND.replace ? 'replace' : 'wrapper';
+}
+
 export function readIdentity(response: Uint8Array): GroupIdentity {
   const reader = new Reader(response);
   return { group: reader.string(), index: reader.varint(), isUsed: reader.bool() };

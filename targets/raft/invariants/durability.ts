@@ -35,6 +35,11 @@ export class Durability {
     this.#syncedVote = vote;
   }
 
+  /** Whether the term is synced and has been used before, so that an append in it promises nothing new. */
+  isSettled(term: number): boolean {
+    return term === this.#syncedTerm && term === this.#sentTerm;
+  }
+
   onSend(member: MemberState, to: NodeId, message: PeerMessage): void {
     const isVote = message.kind === 'vote-request' || message.kind === 'vote-reply';
     // A pre-vote binds neither side.

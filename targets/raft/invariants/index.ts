@@ -116,9 +116,11 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
   onSend(node: RunningNode<P>, to: NodeId, sent: M): void {
     const message = this.#embedded.messageOf(sent);
     if (message === undefined || !isPeerMessage(message)) return;
+    const { durability } = this.#recordOf(node);
+    if (message.kind === 'append' && durability.isSettled(message.term)) return;
     const member = this.#embedded.groupOf(node.program)?.inspect();
     if (member === undefined) return;
-    this.#recordOf(node).durability.onSend(member, to, message);
+    durability.onSend(member, to, message);
     if (message.kind === 'append-reply' && message.ok) this.#log.onAck(member, message);
   }
 
@@ -133,5 +135,6 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
 }
 
 function isPeerMessage(message: Message): message is PeerMessage {
-  return message.kind !== 'request' && message.kind !== 'reply';
+  const { kind } = message;
+  return kind !== 'request' && kind !== 'reply';
 }

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Capture } from '../../../src/index.ts';
 import { cases } from '../../../test/tiers.ts';
+import { ReferenceStore } from '../invariants/store/reference-store.ts';
 import type { KeyRange, ReadOperation, Transaction } from './protocol.ts';
 import { batch, changes, compaction, reads, transaction } from './requests.ts';
 import { readEvents, readResponse, splitBatch } from './responses.ts';
 import { Store } from './store.ts';
 import { arbitrary } from './testing/arbitrary.ts';
-import { ReferenceStore } from './testing/reference-store.ts';
 
 /** Small enough to exercise block splits, compaction and multi-part captures. */
 const CONFIG = {

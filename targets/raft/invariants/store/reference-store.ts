@@ -1,6 +1,6 @@
 /**
- * A reference implementation of the store: a list of all changes, searched linearly. The real store must
- * return the same responses.
+ * A reference implementation of the store: a map from each key to all of its versions. The real store must
+ * return the same responses, up to its limits on their size.
  */
 import type {
   Comparison,
@@ -12,10 +12,10 @@ import type {
   Status,
   StoreResponse,
   Transaction,
-} from '../protocol.ts';
+} from '../../store/protocol.ts';
 
 const NOW = Number.POSITIVE_INFINITY;
-/** Leases are stored under keys that the tests do not use. */
+/** Leases are stored under keys that no test or workload uses. */
 const LEASE = '\u{10ffff}lease ';
 
 class Aborted extends Error {
@@ -31,7 +31,13 @@ export class ReferenceStore {
   revision = 0;
   compacted = 0;
   readonly #retainedRevisions: number;
-  #history: readonly Event[] = [];
+  /** Oldest first. */
+  readonly #versions = new Map<string, Event[]>();
+  /** The keys of `#versions` in order, without the leases. */
+  readonly #keys: string[] = [];
+  readonly #history: Event[] = [];
+  /** The changes of the running transaction. Only its last write to a key counts. */
+  readonly #pending = new Map<string, Event>();
   #granted = 0;
 
   constructor(retainedRevisions: number) {
@@ -39,20 +45,44 @@ export class ReferenceStore {
   }
 
   apply({ if: conditions = [], do: operations, else: fallback = [] }: Transaction): StoreResponse {
-    const before = this.#history;
     this.#granted = 0;
     try {
       const succeeded = conditions.map((condition) => this.#holds(condition)).every((holds) => holds);
       const results = (succeeded ? operations : fallback).map((operation) => this.#run(operation));
-      if (this.#history !== before) this.revision++;
+      if (this.#pending.size > 0) this.#commit();
       this.compact(this.revision - this.#retainedRevisions);
       return { status: 'ok', revision: this.revision, succeeded, results };
     } catch (error) {
-      this.#history = before;
-      const { status } = error as Aborted;
+      if (!(error instanceof Aborted)) throw error;
+      this.#pending.clear();
+      const { status } = error;
       const revision = status === 'compacted' ? this.compacted : this.revision;
       return { status, revision, succeeded: false, results: [] };
     }
+  }
+
+  #commit(): void {
+    this.revision++;
+    for (const event of this.#pending.values()) {
+      this.#history.push(event);
+      this.#versions.get(event.key)!.push(event);
+    }
+    this.#pending.clear();
+  }
+
+  /** The number of changes ever made. */
+  get changeCount(): number {
+    return this.#history.length;
+  }
+
+  /** Every key that has ever been written. */
+  get keys(): readonly string[] {
+    return this.#keys;
+  }
+
+  /** Null if the lease does not exist. */
+  ttlMsOf(lease: number): number | null {
+    return (this.#item(LEASE + lease)?.value as number | undefined) ?? null;
   }
 
   compact(revision: number): void {
@@ -69,12 +99,31 @@ export class ReferenceStore {
   // ---- reads ------------------------------------------------------------------------------------
 
   #item(key: string, revision = NOW): Item | null {
-    return this.#history.findLast((each) => each.key === key && each.revision <= revision)?.item ?? null;
+    const versions = this.#versions.get(key);
+    if (revision === NOW) return (this.#pending.get(key) ?? versions?.at(-1))?.item ?? null;
+    return versions?.findLast((each) => each.revision <= revision)?.item ?? null;
   }
 
-  #items(range: KeyRange, revision = NOW): Item[] {
-    const keys = [...new Set(this.#history.map(({ key }) => key))].filter((key) => isIn(key, range));
-    return keys.sort(order).flatMap((key) => this.#item(key, revision) ?? []);
+  #items(range: KeyRange, revision = NOW, max = NOW): Item[] {
+    const { from, to } = boundsOf(range);
+    const end = to === '' ? this.#keys.length : this.#rankOf(to);
+    const items: Item[] = [];
+    for (let at = this.#rankOf(from); at < end && items.length < max; at++) {
+      const item = this.#item(this.#keys[at]!, revision);
+      if (item !== null) items.push(item);
+    }
+    return items;
+  }
+
+  /** The number of keys below this one. */
+  #rankOf(key: string): number {
+    let [low, high] = [0, this.#keys.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (order(this.#keys[middle]!, key) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 
   #holds({ key, what, is, to }: Comparison): boolean {
@@ -98,10 +147,11 @@ export class ReferenceStore {
   #run(operation: Operation): Result {
     switch (operation.f) {
       case 'get':
-        return all([this.#item(operation.key, this.#revisionOf(operation)) ?? []].flat());
+        return all(listOf(this.#item(operation.key, this.#revisionOf(operation))));
       case 'range': {
-        const items = this.#items(operation, this.#revisionOf(operation));
-        const limited = items.slice(0, operation.limit || NOW);
+        const limit = operation.limit || NOW;
+        const items = this.#items(operation, this.#revisionOf(operation), limit + 1);
+        const limited = items.slice(0, limit);
         return { ...all(limited), more: limited.length < items.length };
       }
       case 'count':
@@ -110,7 +160,7 @@ export class ReferenceStore {
         this.#write(operation.key, operation.value, this.#leaseOf(operation.lease));
         return counted(1);
       case 'delete':
-        return counted(this.#delete([this.#item(operation.key) ?? []].flat()));
+        return counted(this.#delete(listOf(this.#item(operation.key))));
       case 'delete-range':
         return counted(this.#delete(this.#items(operation)));
       case 'append': {
@@ -147,30 +197,26 @@ export class ReferenceStore {
   }
 
   #write(key: string, value: unknown, lease: number): void {
+    if (!this.#versions.has(key)) {
+      this.#versions.set(key, []);
+      if (!key.startsWith(LEASE)) this.#keys.splice(this.#rankOf(key), 0, key);
+    }
     const old = this.#item(key);
     const modified = this.revision + 1;
     const { created, count } = old ?? { created: modified, count: 0 };
-    const item = {
-      key,
-      value,
-      created,
-      modified,
-      lease,
-      count: old?.modified === modified ? count : count + 1,
-    };
-    this.#record({ revision: modified, key, item });
+    const writes = old?.modified === modified ? count : count + 1;
+    const item = { key, value, created, modified, count: writes, lease };
+    this.#pending.set(key, { revision: modified, key, item });
   }
 
   #delete(items: readonly Item[]): number {
-    for (const { key } of items) this.#record({ revision: this.revision + 1, key, item: null });
+    for (const { key } of items) this.#pending.set(key, { revision: this.revision + 1, key, item: null });
     return items.length;
   }
+}
 
-  /** Only a transaction's last write to a key counts. */
-  #record(event: Event): void {
-    const others = this.#history.filter((each) => each.key !== event.key || each.revision !== event.revision);
-    this.#history = [...others, event];
-  }
+function listOf(item: Item | null): Item[] {
+  return item === null ? [] : [item];
 }
 
 function all(items: readonly Item[]): Result {
@@ -181,14 +227,21 @@ function counted(count: number): Result {
   return { items: [], count, more: false };
 }
 
-function isIn(key: string, { from = '', to = '', prefix }: KeyRange): boolean {
-  if (key.startsWith(LEASE)) return false;
-  if (prefix !== undefined) return key.startsWith(prefix);
-  return order(key, from) >= 0 && (to === '' || order(key, to) < 0);
+/** An empty end means no upper bound. */
+function boundsOf({ from = '', to = '', prefix }: KeyRange): { from: string; to: string } {
+  return prefix === undefined ? { from, to } : { from: prefix, to: prefix + LEASE };
 }
 
+function isIn(key: string, range: KeyRange): boolean {
+  const { from, to } = boundsOf(range);
+  return !key.startsWith(LEASE) && order(key, from) >= 0 && (to === '' || order(key, to) < 0);
+}
+
+/** By code point, which is the order of the UTF-8 bytes. */
 function order(a: string, b: string): number {
-  return Buffer.compare(Buffer.from(a), Buffer.from(b));
+  let at = 0;
+  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
 }
 
 function compare(own: unknown, is: Comparison['is'], to: unknown): boolean {
