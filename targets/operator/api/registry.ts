@@ -187,9 +187,10 @@ export class Registry {
     this.#objects.remove(object);
     const removed = this.#stamped(object);
     this.watchCache.push({ type: 'DELETED', object: removed });
+    // Deletion cascades, so each instance and each dependent is re-read before it is checked.
     if (object.kind === KIND.definition)
-      for (const each of this.#objects.byIndex(resourceOf(object).kind)) this.#remove(each);
-    // Deletion cascades, so each dependent is re-read before it is checked.
+      for (const each of this.#objects.byIndex(resourceOf(object).kind))
+        if (this.#objects.get(refOf(each)) !== undefined) this.#remove(each);
     for (const ref of this.#objects.byIndex(object.metadata.uid).map(refOf)) {
       const other = this.#objects.get(ref);
       if (other !== undefined && !isTerminating(other) && this.#isOrphan(other)) this.#delete(other, false);
