@@ -7,7 +7,8 @@ import { tableClient } from './clients/table.ts';
 import { FailpointClient } from './failpoints/client.ts';
 import { FAILPOINTS } from './failpoints/failpoints.ts';
 import { KubeGateway } from './gateway/gateway.ts';
-import { invariants } from './invariants.ts';
+import { withBackground } from './invariants/conformance/index.ts';
+import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { OperatorNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
@@ -24,8 +25,8 @@ const operator: Target<Message> = {
   settings: SETTINGS,
   isReady: ({ leader }) => leader !== null,
   clients: {
-    rollout: (env, node) => new RolloutClient(env, node, raft.clients.effects!),
-    migration: (env, node) => new RolloutClient(env, node, tableClient),
+    rollout: withBackground((env, node) => new RolloutClient(env, node, raft.clients.effects!)),
+    migration: withBackground((env, node) => new RolloutClient(env, node, tableClient)),
   },
 };
 

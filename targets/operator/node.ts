@@ -9,8 +9,10 @@ import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
 import type { ApiMessage } from './api/messages.ts';
 import { NAMESPACE } from './api/objects.ts';
+import type { Registry } from './api/registry.ts';
 import { ApiServer } from './api/server.ts';
 import { Candidate, PARTS, type Parts } from './controller/candidate.ts';
+import type { Operator } from './controller/operator.ts';
 import { KIND } from './databases.ts';
 import { Failpoints } from './failpoints/failpoints.ts';
 import { faultyApi } from './failpoints/faulty-api.ts';
@@ -127,6 +129,18 @@ export class OperatorNode implements NodeProgram<Message> {
   /** For invariants. */
   get apiGroup(): RaftGroup {
     return this.#server.group;
+  }
+
+  get registry(): Registry {
+    return this.#server.registry;
+  }
+
+  get informer(): Informer {
+    return this.#informer;
+  }
+
+  get operator(): Operator | null {
+    return this.#candidate.operator;
   }
 
   role(): string {

@@ -51,6 +51,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     default: 'on',
     choices: ['on', 'off'],
   },
+  background: {
+    doc: 'what test clients do besides the workload: check the HTTP API, or edit a second database at random',
+    default: 'none',
+    choices: ['none', 'conformance', 'database'],
+    guided: ['none', 'conformance', 'database'],
+  },
 };
 
 export type OperatorSettings = { readonly [Name in keyof typeof OWN | 'snapshotEntries']: number };

@@ -145,6 +145,10 @@ export class ApiServer implements GroupOwner {
     return this.#group;
   }
 
+  get registry(): Registry {
+    return this.#machine.registry;
+  }
+
   get isLeader(): boolean {
     return this.#group.isLeader;
   }

@@ -14,7 +14,7 @@ import type { RaftMessage } from '../../raft/index.ts';
 import { type ApiClient, apiClientOf } from '../api/client.ts';
 import { NAMESPACE } from '../api/objects.ts';
 import { type ApiResponse, isRejected } from '../api/requests.ts';
-import { GROUP, KIND } from '../databases.ts';
+import { databaseOf, GROUP, KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { clientEnv, toSlots } from '../pod-network.ts';
 import { failed } from './failed.ts';
@@ -89,13 +89,13 @@ export class RolloutClient implements ClientProgram<Message> {
 
   #migrate(done: Done): void {
     this.#api.query({ kind: 'list', kinds: [KIND.migration] }, (listed) => {
-      if (listed.kind !== 'objects') done(failed(listed));
-      else if (
-        listed.objects.filter(({ status }) => status?.phase !== 'Complete').length >= OPEN_MIGRATIONS_MAX
-      )
+      const own =
+        listed.kind === 'objects' ? listed.objects.filter((each) => databaseOf(each) === DATABASE) : null;
+      if (own === null) done(failed(listed));
+      else if (own.filter(({ status }) => status?.phase !== 'Complete').length >= OPEN_MIGRATIONS_MAX)
         done({ type: 'fail', error: 'precondition-failed' });
       else {
-        const spec = { database: DATABASE, ...changeTo(listed.objects.length + 1) };
+        const spec = { database: DATABASE, ...changeTo(own.length + 1) };
         const object = {
           apiVersion: GROUP,
           kind: KIND.migration,

@@ -47,6 +47,11 @@ export class Candidate {
     return this.#elector.isLeading;
   }
 
+  /** The controller of the current term, for invariants. */
+  get operator(): Operator | null {
+    return this.#operator;
+  }
+
   start(): void {
     this.#elector.start();
     this.#tick();

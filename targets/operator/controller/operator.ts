@@ -20,7 +20,7 @@ import { Admin, type AdminOptions } from './admin.ts';
 import type { Jobs, JobsOptions } from './jobs.ts';
 import { eventFor } from './manifests.ts';
 import type { Planner } from './planner.ts';
-import { type EventSpec, type Job, type Observed, type Step, statusUpdate } from './steps.ts';
+import { type EventSpec, type Job, type Observed, type Plan, type Step, statusUpdate } from './steps.ts';
 import { View } from './view.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -52,6 +52,8 @@ export interface OperatorOptions extends AdminOptions, Pick<Observed, 'slots' | 
 
 export class Operator {
   readonly admin: Admin;
+  /** The latest plan for each database, for invariants. */
+  readonly plans: Map<string, Plan> = new Map();
   protected readonly options: OperatorOptions;
   readonly #view: View;
   readonly #jobs: Jobs;
@@ -113,9 +115,11 @@ export class Operator {
     this.#deferred.delete(database);
     const { planner, slots, image, newKey } = this.options;
     const objects = this.#view.observe(database);
+    this.plans.delete(database);
     if (objects === undefined) return this.#reportOrphans(database, done);
-    const seen = { ...objects, busy: this.#busy, slots, image, newKey: newKey() };
+    const seen = { ...objects, busy: new Set(this.#busy), slots, image, newKey: newKey() };
     const step = planner.next(seen);
+    this.plans.set(database, { seen, step });
     if (step === null) return false;
     this.#execute(step, seen, (outcome) => {
       if (outcome === 'failed') this.#failures.set(database, (this.#failures.get(database) ?? 0) + 1);

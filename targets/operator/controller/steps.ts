@@ -58,6 +58,12 @@ export type Step = { readonly event?: EventSpec | undefined } & (
 /** Null if there is nothing to do, or the next step has to wait. */
 export type NextStep = Step | null;
 
+/** A decision of the planner, with its input. */
+export interface Plan {
+  readonly seen: Observed;
+  readonly step: NextStep;
+}
+
 /** A step that updates these status fields. */
 export function statusUpdate<Status extends object>(
   object: KubeObject<object, Status>,
