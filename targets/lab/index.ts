@@ -2,6 +2,7 @@
 import type { Target } from '../../src/index.ts';
 import { LabClient } from './client.ts';
 import { commands } from './commands.ts';
+import { invariants } from './invariants.ts';
 import { type Message, protocol } from './messages.ts';
 import { LabNode } from './node.ts';
 
@@ -11,6 +12,7 @@ const lab: Target<Message> = {
   protocol,
   nodeCount: 3,
   program: (env) => new LabNode(env),
+  invariants,
   operator: commands,
   clients: { experiments: (env, node) => new LabClient(env, node) },
 };
