@@ -202,12 +202,12 @@ it.each([
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
 });
 
-// Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
+// The invariant reports the skipped ReadIndex round before any client reads a stale value.
 it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
   const result = await new InProcessUser().runJson('soak raft --bug stale-read --seeds 20 -j 1 --no-report');
   expect(result).toMatchObject({
     valid: false,
-    anomalies: expect.arrayContaining([expect.objectContaining({ checker: 'linearizable' })]),
+    anomalies: expect.arrayContaining([expect.objectContaining({ type: 'read-index' })]),
   });
 });
 
