@@ -3,6 +3,7 @@
  * connects to its peers; a client only connects, and gets replies on its own connection. Every call into the
  * program passes one gate, which closes for good once the incarnation has stopped or thrown.
  */
+
 import { randomInt } from 'node:crypto';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -14,6 +15,7 @@ import type { Disk } from '../disk.ts';
 import type { Env, LogEvent, Protocol, Timer } from '../env.ts';
 import { type Caller, withCause } from '../log-cause.ts';
 import { NoDisk } from '../no-disk.ts';
+import { checkDelay } from '../timer-checks.ts';
 import { FRAME_HEADER_BYTES } from '../wire/frames.ts';
 import { Reader } from '../wire/reader.ts';
 import { type Address, type AddressBook, Dialler } from './dialler.ts';
@@ -185,6 +187,7 @@ export class RealEnv<M> implements Env<M> {
   }
 
   after(ms: number, fn: () => void): Timer {
+    checkDelay(ms);
     return this.#stopped ? NO_TIMER : this.#timers.after(ms, fn);
   }
 

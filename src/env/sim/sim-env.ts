@@ -2,6 +2,7 @@
  * The `Env` of one simulated process. Every call first checks that the process is alive: a crash may happen
  * at any call in a handler, whose remainder then has no effect.
  */
+
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { Settings } from '../../core/setting.ts';
@@ -9,6 +10,7 @@ import { type Assertions, assertionsTo } from '../assertions/reporter.ts';
 import type { Disk } from '../disk.ts';
 import type { Env, LogEvent, Protocol, Timer } from '../env.ts';
 import { NoDisk } from '../no-disk.ts';
+import { checkDelay } from '../timer-checks.ts';
 import type { Process } from './process.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimWorld } from './world.ts';
@@ -80,6 +82,7 @@ export class SimEnv<M> implements Env<M> {
   }
 
   after(ms: number, fn: () => void): Timer {
+    checkDelay(ms);
     if (!this.#world.live(this.#process)) return NO_TIMER;
     const delayNs = Math.max(0, this.#process.machine.clock.toTrueNs(ms));
     return this.#world.callLater(this.#process, delayNs, fn, Math.round(ms));

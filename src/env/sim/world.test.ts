@@ -149,6 +149,17 @@ describe('the simulated world', () => {
     expect(each.exits).toMatchObject([{ node: 'n1', reason: 'broken on purpose' }]);
   });
 
+  it.each([Number.NaN, undefined])('ends a node that sets a timer for %s ms, and keeps its time', (ms) => {
+    const each = world();
+    start(each, 'n1', (env) => {
+      env.after(ms, () => {});
+      return () => {};
+    });
+    runUntilNs(each, 1e8);
+    expect(each.exits).toMatchObject([{ reason: `env.after needs a delay in milliseconds, not ${ms}` }]);
+    expect(each.nowNs).toBe(1e8);
+  });
+
   it('reports each turn with its cause', () => {
     const turns: Turn[] = [];
     const onTurn = (turn: Turn | null) => turn !== null && turns.push(turn);
