@@ -8,6 +8,7 @@ import { QueueClient } from './clients/queue.ts';
 import { SetClient } from './clients/set.ts';
 import { TableClient } from './clients/table.ts';
 import { commands } from './commands.ts';
+import { brokerInvariants } from './invariants/broker.ts';
 import { logInvariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { LogNode } from './node.ts';
@@ -21,6 +22,7 @@ const log: Target<Message> = {
   program: (env) => new LogNode(env),
   invariants: (cluster: ObservedCluster<LogNode>) => [
     ...logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
+    ...brokerInvariants(cluster),
     drained(cluster, (node) => node.backlog()),
   ],
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },

@@ -18,7 +18,7 @@ type Respond = (reply: Reply) => void;
 
 const { record, uint } = wire;
 
-const groupOffset: Codec<GroupOffset> = record<GroupOffset>({
+export const groupOffset: Codec<GroupOffset> = record<GroupOffset>({
   partition: uint,
   offset: uint,
   generation: uint,

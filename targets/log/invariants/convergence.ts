@@ -21,8 +21,12 @@ export class PartitionConvergence<P> implements InvariantMonitor<P> {
       program === null ? [] : this.#brokerOf(program),
     );
     const controller = brokers.find(({ metadataGroup }) => metadataGroup.isLeader);
-    // A node that is down and a missing controller are findings of their own.
-    if (brokers.length < this.#cluster.nodes.length || controller === undefined) return;
+    // A node that is down is a finding of its own.
+    if (brokers.length < this.#cluster.nodes.length) return;
+    if (controller === undefined) {
+      this.#cluster.fail({ invariant: 'partition-convergence', message: 'there is no controller' });
+      return;
+    }
     for (const state of controller.metadata.topics.flatMap(({ partitions }) => partitions)) {
       const problem = this.#problemOf(state, (broker) => brokers[broker - 1]?.replica(state.partition));
       if (problem === undefined) continue;

@@ -85,6 +85,15 @@ export class Replica implements ReplicaContext {
   readonly ownRegistration = (): number => this.#owner.ownRegistration();
   readonly registrationOf = (node: number): number => this.#owner.registrationOf(node);
 
+  /** True once the log is recovered. */
+  get isReady(): boolean {
+    return this.#isReady;
+  }
+
+  get isCompacted(): boolean {
+    return this.#cleanup === 'compact';
+  }
+
   wake(): void {
     this.#owner.wake(this);
   }

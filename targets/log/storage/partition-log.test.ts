@@ -4,6 +4,7 @@ import { Machine } from '../../../src/env/durable/testing/machine.ts';
 import { cases } from '../../../test/tiers.ts';
 import { LogModel } from './testing/log-model.ts';
 import { type NewBatch, Replica, SMALL } from './testing/replica.ts';
+import { SmallLog } from './testing/small-log.ts';
 
 const batch: fc.Arbitrary<NewBatch> = fc.record({
   producer: fc.nat(3),
@@ -85,4 +86,16 @@ it('keeps everything reported as synced across process crashes and power failure
 
 it('with background syncs, keeps everything across process crashes and a prefix across power failures', () => {
   fc.assert(liveAll('background'), { numRuns: cases(200) });
+});
+
+it('a search by time passes a segment whose latest batch was truncated', () => {
+  const small = new SmallLog();
+  const { log, machine } = small;
+  small.write('a'.repeat(150), { timeMs: 10 });
+  small.write('truncated', { timeMs: 30 });
+  machine.settle();
+  log.truncate(1);
+  machine.settle();
+  small.write('b', { epoch: 2, timeMs: 20 });
+  expect(log.offsetAt(20)).toBe(1);
 });

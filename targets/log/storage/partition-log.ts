@@ -87,6 +87,8 @@ export class PartitionLog {
   #resumed: ChunkSlot | null = null;
   #end = 0;
   #synced = 0;
+  /** The number of full segments that recovery had to scan, for lack of a valid footer. */
+  scannedCount = 0;
 
   constructor(env: DurableEnv, options: PartitionLogOptions) {
     const { name, cacheBytes, owner } = options;
@@ -152,6 +154,16 @@ export class PartitionLog {
     return Math.max(0, ...[...this.#segments].map(({ cleanTo }) => cleanTo));
   }
 
+  /** For invariants. */
+  get segments(): Iterable<Readonly<Segment>> {
+    return this.#segments;
+  }
+
+  /** For invariants. */
+  get tail(): Pick<Tail, 'read' | 'chunks' | 'bytes'> {
+    return this.#tail;
+  }
+
   /** Increases whenever compaction purges tombstones or transaction markers. */
   get purgeCount(): number {
     return this.#segments.purgeCount;
@@ -192,6 +204,7 @@ export class PartitionLog {
     this.#synced = last.end;
     this.#writer.resume({ segment: last.number, number: lastWrite });
     this.#resumed = { segment: last, number: lastWrite + 1, position: last.dataBytes };
+    this.scannedCount = scanned.length;
     for (const segment of scanned) this.#writeFooter(segment);
     for (const { since, number } of segments) this.#files.removeFrom(since, number);
     this.#files.removeFrom(0, this.#files.dropped + 1);
@@ -349,8 +362,12 @@ export class PartitionLog {
 
   /** The offset of the first batch at or after `timeMs`, or a slightly earlier one. */
   offsetAt(timeMs: number): number {
-    const segment = [...this.#segments].find(({ index }) => index.latestMs >= timeMs);
-    return segment?.index.findTime(timeMs) ?? this.#end;
+    for (const { index } of this.#segments) {
+      // `latestMs` may be that of a truncated batch, so the search can still fail.
+      const offset = index.latestMs >= timeMs ? index.findTime(timeMs) : null;
+      if (offset !== null) return offset;
+    }
+    return this.#end;
   }
 
   /** Drops whole segments before `offset`. Does nothing while `producers` is being rebuilt. */

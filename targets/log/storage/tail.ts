@@ -16,6 +16,16 @@ export class Tail {
     this.#bytesMax = bytesMax;
   }
 
+  /** For invariants. */
+  get chunks(): readonly Chunk[] {
+    return this.#chunks;
+  }
+
+  /** For invariants. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   add(chunk: Chunk): void {
     this.#chunks.push(chunk);
   }
