@@ -202,13 +202,12 @@ it.each([
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
 });
 
-// The invariant reports the skipped ReadIndex round before any client reads a stale value.
+// Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
 it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
-  const result = await new InProcessUser().runJson('soak raft --bug stale-read --seeds 20 -j 1 --no-report');
-  expect(result).toMatchObject({
-    valid: false,
-    anomalies: expect.arrayContaining([expect.objectContaining({ type: 'read-index' })]),
-  });
+  const soak = 'soak raft --bug stale-read --seeds 20 --keep-going -j 1 --no-report';
+  const { results } = await new InProcessUser().runJson(soak);
+  const checkers = results.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
+  expect(new Set(checkers)).toEqual(new Set(['invariants', 'linearizable']));
 });
 
 // On this seed's slow network, a timeout of 1 s expires for two operations in five even without faults.

@@ -28,7 +28,8 @@ describe('the counterfactuals of a stale read', () => {
   let explained: Explained;
 
   beforeAll(async () => {
-    await user.runJson('soak raft --bug stale-read --search random --no-report');
+    // Every seed violates an invariant; in this one a client also reads a stale value.
+    await user.runJson('soak raft --bug stale-read --search random --first-seed 9 --no-report');
     run = `runs/${user.runs()[0]}`;
     explained = (await user.runJson(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);

@@ -27,7 +27,8 @@ describe('a failing run', () => {
   let shrunk: Shrunk;
 
   beforeAll(async () => {
-    await user.runJson('soak raft --bug stale-read --search random --no-report');
+    // Every seed violates an invariant; in this one a client also reads a stale value.
+    await user.runJson('soak raft --bug stale-read --search random --first-seed 9 --no-report');
     run = `runs/${user.runs()[0]}`;
     shrunk = (await user.runJson(`shrink ${run} --no-report`)) as unknown as Shrunk;
   }, TIMEOUT_MS);
