@@ -2,8 +2,8 @@
 import type { Polled } from '../log/index.ts';
 import type { StreamEvent } from './api/job.ts';
 import type { StreamMessage } from './messages.ts';
+import type { Assignment } from './runtime/assignment.ts';
 import type { StagePart } from './runtime/stage-part.ts';
-import type { WorkerOptions } from './runtime/worker.ts';
 
 /** Observes one job on one node. Nodes are given by number. */
 export interface RunnerObserver {
@@ -13,7 +13,7 @@ export interface RunnerObserver {
   aroundTick(tick: () => void): void;
   onDeploy(workers: readonly number[]): void;
   onRestart(why: string): void;
-  observeWorker(options: WorkerOptions, stages: readonly StagePart[]): WorkerObserver | undefined;
+  observeWorker(options: Assignment, stages: readonly StagePart[]): WorkerObserver | undefined;
 }
 
 export interface WorkerObserver {

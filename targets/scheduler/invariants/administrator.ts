@@ -163,7 +163,7 @@ const OPERATIONS = [
   ] as const),
   ...(['tenant', 'tenant', 'cancel', 'retry', 'retry', 'job', 'unplan', 'runs', 'shares', 'ledger'] as const),
   ...(['drain', 'resume', 'resume', 'unknown'] as const),
-];
+] as const;
 
 /** The admin client must send the request that its arguments mean, and return what the cluster replies. */
 class CheckedOperator {

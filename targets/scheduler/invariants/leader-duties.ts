@@ -17,7 +17,7 @@ const EXPIRED_AFTER = 1.2;
 const ROUNDING_MS = 0.01;
 
 export function backoffMsOf({ backoffMs }: SchedulerSettings, failures: number): number {
-  return backoffMs * Math.min(2 ** (failures - 1), 64);
+  return (backoffMs * (1 << Math.min(failures, 7))) / 2;
 }
 
 export class LeaderDuties {

@@ -12,7 +12,7 @@ export interface Written<T> {
 }
 
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
-const TENANTS = ['a', 'b', 'c'];
+const TENANTS: readonly string[] = ['a', 'b', 'c'];
 const JOB_DEFAULTS = {
   tenant: 'default',
   input: '-',
@@ -21,8 +21,14 @@ const JOB_DEFAULTS = {
   slots: 1,
   priority: 0,
   attempts: 3,
-};
-const TENANT_DEFAULTS = { weight: 1, cpu: NO_LIMIT, memory: NO_LIMIT, slots: NO_LIMIT, jobsMax: NO_LIMIT };
+} as const;
+const TENANT_DEFAULTS = {
+  weight: 1,
+  cpu: NO_LIMIT,
+  memory: NO_LIMIT,
+  slots: NO_LIMIT,
+  jobsMax: NO_LIMIT,
+} as const;
 const INVALID_RATIO = 0.03;
 
 /** The valid and the invalid values of each field of a job. */
@@ -75,9 +81,11 @@ const AUTUMN = [
   ['M9.5.6', 'M10.5.0', 'M11.1.0', 'M12.1.2', 'J300', '280'],
   ['M13.1.0', 'M10.6.0', 'M10.1.7'],
 ] as const;
-const TRANSITION_TIMES = ['', '', '/0', '/3', '/1:30:15', '/-1', '/25'];
+const TRANSITION_TIMES: readonly string[] = ['', '', '/0', '/3', '/1:30:15', '/-1', '/25'];
 /** Distances from a transition, in seconds. */
-const NEAR = [-86_400, -3601, -3600, -1800, -60, -30, -2, -1, -1, 0, 0, 1, 29, 30, 1799, 1800, 3599, 3600];
+const NEAR: readonly number[] = [
+  -86_400, -3601, -3600, -1800, -60, -30, -2, -1, -1, 0, 0, 1, 29, 30, 1799, 1800, 3599, 3600,
+];
 
 export class RandomRequests {
   readonly #random: Random;

@@ -1,5 +1,5 @@
 /** Lets a monitor follow the calls to one component of a node, and replay them on a reference model. */
-import type { Env, InvariantMonitor, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import type { InvariantMonitor, ObservedCluster, RunningNode } from '../../../src/index.ts';
 
 type Method = (...args: never[]) => unknown;
 type Untyped = (...args: unknown[]) => unknown;
@@ -57,7 +57,7 @@ export interface ProcessMonitor<M> {
 }
 
 /** Creates monitors for each start of a node, after its first turn: before it has read its disk. */
-export function perProcess<P extends { inspect(): { readonly env: Env<M> } }, M>(
+export function perProcess<P extends object, M>(
   cluster: ObservedCluster<P>,
   create: (node: RunningNode<P>) => readonly ProcessMonitor<M>[],
 ): InvariantMonitor<P, M> {
@@ -66,17 +66,11 @@ export function perProcess<P extends { inspect(): { readonly env: Env<M> } }, M>
   return {
     afterTurn(node) {
       const known = monitors.get(node.program);
-      if (known !== undefined) {
-        for (const each of known) each.afterTurn?.();
-        return;
-      }
-      const created = create(node);
-      monitors.set(node.program, created);
-      const senders = created.filter(({ onSend }) => onSend !== undefined);
-      // The simulator's `onSend` omits messages to clients that have left.
-      before(node.program.inspect().env, 'send', (to, message) => {
-        for (const each of senders) each.onSend?.(to, message);
-      });
+      if (known === undefined) monitors.set(node.program, create(node));
+      else for (const each of known) each.afterTurn?.();
+    },
+    onSend({ program }, to, message) {
+      for (const each of of(program)) each.onSend?.(to, message);
     },
     onMessage({ program }, from, message) {
       for (const each of of(program)) each.onMessage?.(from, message);

@@ -1,8 +1,8 @@
 /** Routes what a job does on one node to the checks of its parts, and checks that requests get replies. */
 import type { StreamMessage } from '../messages.ts';
 import type { RunnerObserver, WorkerObserver } from '../observer.ts';
+import type { Assignment } from '../runtime/assignment.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
-import type { WorkerOptions } from '../runtime/worker.ts';
 import { Channels } from './channels.ts';
 import { ManagerDuties, type RunnerContext } from './manager-duties.ts';
 import { WorkerModel } from './worker-model.ts';
@@ -34,7 +34,7 @@ export class RunnerMonitor implements RunnerObserver {
     this.#context.cluster.fail({ invariant, message });
   }
 
-  observeWorker(options: WorkerOptions, stages: readonly StagePart[]): WorkerObserver | undefined {
+  observeWorker(options: Assignment, stages: readonly StagePart[]): WorkerObserver | undefined {
     const { model: job, env } = this.#context;
     const { attempt } = options;
     if (this.#worker !== null && attempt <= this.#worker.attempt)

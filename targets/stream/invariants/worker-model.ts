@@ -4,15 +4,15 @@ import { difference } from '../../shared/difference.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { WorkerObserver } from '../observer.ts';
+import type { Assignment } from '../runtime/assignment.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
 import { contentOf } from '../runtime/topics.ts';
-import type { WorkerOptions } from '../runtime/worker.ts';
 import { settingsOf } from '../settings.ts';
 import type { Attempt, JobModel } from './job-model.ts';
 import { StageModel } from './stage-model.ts';
 
 export class WorkerModel implements WorkerObserver {
-  readonly #options: WorkerOptions;
+  readonly #options: Assignment;
   readonly #attempt: Attempt;
   readonly #parts: readonly StagePart[];
   readonly #stages: readonly StageModel[];
@@ -31,7 +31,7 @@ export class WorkerModel implements WorkerObserver {
   #results: StreamEvent[] = [];
   #output: StreamEvent[] = [];
 
-  constructor(job: JobModel, options: WorkerOptions, parts: readonly StagePart[]) {
+  constructor(job: JobModel, options: Assignment, parts: readonly StagePart[]) {
     const { self, placement, sources, link } = options;
     const attempt = job.attempt(options.attempt)!;
     this.#options = options;

@@ -2,33 +2,25 @@
  * A worker in one attempt of a job. It reads its share of the sources, and runs every stage for its key
  * groups. Any failure ends the attempt, and the next one restarts from the last checkpoint.
  */
-import { type BrokerClient, type ProducerId, Table } from '../../log/index.ts';
-import type { Job, StreamEvent } from '../api/job.ts';
+
+import { type ProducerId, Table } from '../../log/index.ts';
+import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
 import type { RunnerObserver, WorkerObserver } from '../observer.ts';
 import { settingsOf } from '../settings.ts';
+import type { Assignment } from './assignment.ts';
 import { Gate } from './gate.ts';
 import type { Item } from './item.ts';
 import { type KeyChange, StateVersionError, type StoredKey } from './keyed-state.ts';
 import { OutputBuffer, type OutputHint } from './output-buffer.ts';
 import { OutputChannel } from './output-channel.ts';
-import type { Placement } from './placement.ts';
 import { restoreState } from './restore.ts';
 import { SourcePart } from './source-part.ts';
 import { StagePart } from './stage-part.ts';
-import { type JobPartitions, outputValue, readStateValue, stateTopic, stateValue } from './topics.ts';
+import { outputValue, readStateValue, stateTopic, stateValue } from './topics.ts';
 import { TransactionWriter } from './transaction-writer.ts';
 
-export interface WorkerOptions {
-  readonly job: Job;
-  readonly attempt: number;
-  readonly self: number;
-  readonly placement: Placement;
-  readonly partitions: JobPartitions;
-  readonly sources: readonly SourceOffset[];
-  /** The topic to restore the state from. */
-  readonly state: string;
-  readonly link: BrokerClient;
+export interface WorkerOptions extends Assignment {
   readonly observer?: RunnerObserver | undefined;
   /** Opens a state topic and returns its partitions by key group. */
   openState(topic: string, done: (partitions: readonly number[]) => void): void;
