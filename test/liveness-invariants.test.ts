@@ -7,6 +7,16 @@ afterEach(() => vi.restoreAllMocks());
 const SNAPSHOTS = { snapshotEntries: 16, trailingEntries: 0 };
 const KILL = { fault: 'kill', on: ['n3'], atS: 1, forS: 2, settings: {}, line: 1 };
 
+/** Any other violation would come first, and the wait for liveness is skipped after one. */
+function muteAllBut(target: string, invariant: string): void {
+  const plugin = compiled.load(`../targets/${target}/index.js`).default;
+  const { invariants } = plugin;
+  vi.spyOn(plugin, 'invariants').mockImplementation((cluster) => {
+    const fail = (violation) => violation.invariant === invariant && cluster.fail(violation);
+    return invariants(Object.assign(Object.create(cluster), { fail }));
+  });
+}
+
 it.each([
   ['cache', 'register', { hotPerS: 5 }, 'hot/hot-keys HotKeys tick', 'drained'],
   [
@@ -45,5 +55,6 @@ it.each([
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${target}/${file}.js`);
   vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
+  muteAllBut(target, invariant);
   expect(await violations()).toContain(invariant);
 });

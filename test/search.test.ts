@@ -205,8 +205,8 @@ it.each([
 // Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
 it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
   const soak = 'soak raft --bug stale-read --seeds 20 --keep-going -j 1 --no-report';
-  const { results } = await new InProcessUser().runJson(soak);
-  const checkers = results.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
+  const { seeds } = await new InProcessUser().runJson(soak);
+  const checkers = seeds.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
   expect(new Set(checkers)).toEqual(new Set(['invariants', 'linearizable']));
 });
 
