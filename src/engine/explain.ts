@@ -1,4 +1,5 @@
 /** Explains a failing simulated run: shrinks it, tries counterfactuals, and localizes the fault. */
+
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../catalog.ts';
@@ -7,6 +8,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import { quoted } from '../core/shell-word.ts';
+import { mergeVerdicts } from '../core/verdict.ts';
 import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
 import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { diagramOf } from '../rca/lamport-diagram.ts';
@@ -98,7 +100,7 @@ async function observe(
   const onSend = (sent: SentMessage) => messages.push(sent);
   const events: NodeEvent[] = [];
   const onNodeEvent = (event: NodeEvent) => events.push(event);
-  const { history, valid, faults, results } = await run({
+  const { history, faults, results } = await run({
     scenario,
     plan,
     catalog,
@@ -107,5 +109,8 @@ async function observe(
     onNodeEvent,
   });
   const witness = anomaliesLike(failure, results)[0]?.ops ?? [];
+  // An invariant may report the bug in every run, even one in which clients see nothing wrong.
+  const relevant = results.filter(({ checker }) => checker !== 'invariants' || checker === failure.checker);
+  const valid = mergeVerdicts(relevant.map((each) => each.valid));
   return { messages, lines, events, history, faults, witness, valid, results };
 }
