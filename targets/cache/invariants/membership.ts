@@ -67,7 +67,7 @@ export function watchMembership(cache: Cache, check: Check): ProcessMonitor<Mess
     },
     afterTurn() {
       check(!isGossipDue, 'a cache did not gossip');
-      check(!isViewDue, 'a client with an outdated view was not told');
+      check(!isViewDue, 'a client with an outdated view was not notified');
       if (hasTicked) check(env.monotonic() - Math.min(...renewedMs) < periodMs, 'a lease renewal is overdue');
       hasTicked = false;
     },

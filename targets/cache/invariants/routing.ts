@@ -49,7 +49,7 @@ export class Routing implements InvariantMonitor<unknown, Message> {
   readonly #views = new Map<number, readonly NodeId[]>();
   readonly #rings = new Map<number, readonly (readonly NodeId[])[]>();
   readonly #last = new Map<NodeId, Attempt>();
-  /** The most replicas that each client was told of, and its last hint. */
+  /** The highest replica count reported to each client, and its last hint. */
   readonly #replicas = new Map<NodeId, number>();
   readonly #hints = new Map<string, number>();
   #ownerReads = 0;

@@ -15,7 +15,7 @@ interface OwnProposal extends Proposal {
 }
 
 interface PeerProposal extends Proposal {
-  /** Whether the replica should accept it, if that can be told; until the end of its turn. */
+  /** Whether the replica should accept it, if that is known; until the end of its turn. */
   readonly isAcceptable: boolean | null;
   isNew: boolean;
   isConfirmed: boolean;

@@ -142,7 +142,7 @@ export class ReferenceBudgets {
     );
     const waitMs = Math.max(...budgets.map((budget) => budget.waitMs(cost, nowMs)));
     const isExact = Math.abs((retryMs ?? waitMs) - waitMs) < EPSILON * (1 + waitMs / 1000);
-    check(isBorderline || isExact, () => `${what()} was told to wait ${retryMs} ms instead of ${waitMs}`);
+    check(isBorderline || isExact, () => `${what()} has a retry delay of ${retryMs} ms instead of ${waitMs}`);
     if (isGranted) for (const budget of budgets) budget.take(cost, chargedMs);
   }
 

@@ -1,4 +1,4 @@
-/** The rules that each change to the API servers' objects must follow, whoever made it. */
+/** The rules that each change to the API servers' objects must follow, from any source. */
 import type { ObservedCluster } from '../../../src/index.ts';
 import { type KubeObject, keyOf, refOf, revisionOf } from '../api/objects.ts';
 import type { Registry } from '../api/registry.ts';
@@ -85,6 +85,6 @@ export class ObjectRules implements ChangeListener {
 
 function eventType(event: KubeObject): Promises {
   const { type, reason = '' } = event as { type?: string; reason?: string };
-  const isTrouble = ['MemberDead', 'RollingBack', 'RestoreFailed', 'StepRefused'].includes(reason);
-  return { 'trouble is reported as a warning': (type === 'Warning') === isTrouble };
+  const isFailure = ['MemberDead', 'RollingBack', 'RestoreFailed', 'StepRefused'].includes(reason);
+  return { 'a failure is reported as a warning': (type === 'Warning') === isFailure };
 }

@@ -100,7 +100,7 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
     for (const watch of record.watches.values()) {
       if (watch.emptyUntil >= due) continue;
       const [missed] = this.#revisions(watch, watch.emptyUntil, due);
-      if (missed !== undefined) this.#fail(watch, `is not told of revision ${missed}`);
+      if (missed !== undefined) this.#fail(watch, `was not sent revision ${missed}`);
       watch.emptyUntil = due;
     }
     if (!informer.isSynced || informer.revision !== registry.revision || record.compared === due) return;
