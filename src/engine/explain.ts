@@ -8,6 +8,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import { quoted } from '../core/shell-word.ts';
+import { STATE_INVARIANTS } from '../core/state-invariant.ts';
 import { mergeVerdicts } from '../core/verdict.ts';
 import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
 import { nodesOfScenario } from '../rca/fewer-nodes.ts';
@@ -110,7 +111,9 @@ async function observe(
   });
   const witness = anomaliesLike(failure, results)[0]?.ops ?? [];
   // An invariant may report the bug in every run, even one in which clients see nothing wrong.
-  const relevant = results.filter(({ checker }) => checker !== 'invariants' || checker === failure.checker);
+  const relevant = results.filter(
+    ({ checker }) => checker !== STATE_INVARIANTS || checker === failure.checker,
+  );
   const valid = mergeVerdicts(relevant.map((each) => each.valid));
   return { messages, lines, events, history, faults, witness, valid, results };
 }
