@@ -43,6 +43,12 @@ export class ActionChecker {
   readonly #retired = new Set<string>();
   /** Every action taken so far, with its member. */
   readonly #actions = new Set<string>();
+  readonly #hadTwoMembers: boolean;
+
+  /** A database that is meant to have two members cannot restart either without losing its majority. */
+  constructor({ hadTwoMembers = false } = {}) {
+    this.#hadTwoMembers = hadTwoMembers;
+  }
 
   take(step: Step): void {
     const { by, did, member } = step;
@@ -90,7 +96,8 @@ export class ActionChecker {
     const ready = step.ready.filter((each) => voters.includes(each));
     // Removing a non-voter or a failing member is harmless, and a single voter leaves no majority anyway.
     const isMissed = !isRetired && !step.isFailing && voters.length > 1 && by.startsWith('operator');
-    if (!isMissed || 2 * ready.length > voters.length) return;
+    const isUnavoidable = this.#hadTwoMembers && voters.length === 2 && ready.length === 1;
+    if (!isMissed || isUnavoidable || 2 * ready.length > voters.length) return;
     const left = ready.length === 0 ? 'none' : `only ${listed(ready)}`;
     this.#find(
       'below-quorum',

@@ -86,6 +86,8 @@ interface Scanned {
   readonly declarations: number;
   /** The last operation that returned a trail, or `NONE`. */
   readonly trail: number;
+  /** A size of two was declared. */
+  readonly hadTwoMembers: boolean;
 }
 
 /** Returns an error message if the history cannot be checked. */
@@ -93,6 +95,7 @@ function scan(history: History): Scanned | string {
   const seen: Seen[] = [];
   let [declaredNs, declarations, trail] = [Number.NEGATIVE_INFINITY, 0, NONE];
   let rebuiltNs = Number.NEGATIVE_INFINITY;
+  let hadTwoMembers = false;
   let inputError: string | undefined;
   eachClientOp(history, ({ index, completion, outcome }) => {
     const f = history.fAt(index);
@@ -100,6 +103,7 @@ function scan(history: History): Scanned | string {
     const madeNs = history.timeNsAt(completion === NONE ? index : completion);
     if ((f === 'declare' || f === 'migrate') && outcome !== 'fail') {
       declarations++;
+      hadTwoMembers ||= (history.valueAt(index) as { size?: unknown } | null)?.size === 2;
       declaredNs = Math.max(declaredNs, madeNs);
     }
     if (f === 'rebuild' && outcome !== 'fail') rebuiltNs = Math.max(rebuiltNs, madeNs);
@@ -110,7 +114,7 @@ function scan(history: History): Scanned | string {
     else if (f === 'trail' && isActionLog(value)) trail = index;
     else if (value !== null) inputError ??= malformed({ index, f }, 'returned a malformed value');
   });
-  return inputError ?? { seen, declaredNs, rebuiltNs, declarations, trail };
+  return inputError ?? { seen, declaredNs, rebuiltNs, declarations, trail, hadTwoMembers };
 }
 
 function check(history: History, context: CheckContext, convergenceMs: number): CheckResult {
@@ -121,7 +125,7 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
   if (last === undefined) return unknownResult(NAME, 'the cluster was never observed');
   const findings = new Findings();
   checkStatusClaims(history, seen, findings);
-  const steps = checkActions(history, trail, findings);
+  const steps = checkActions(history, scanned, findings);
   const { healedNs } = healingOf(history, context.faults);
   const sinceNs = Math.max(healedNs, scanned.declaredNs, 0);
   const gap = gapOf(last.observation);
@@ -166,9 +170,9 @@ function checkStatusClaims(history: History, seen: readonly Seen[], findings: Fi
 }
 
 /** Returns the number of steps. */
-function checkActions(history: History, trail: number, findings: Findings): number {
+function checkActions(history: History, { trail, hadTwoMembers }: Scanned, findings: Findings): number {
   if (trail === NONE) return 0;
-  const checker = new ActionChecker();
+  const checker = new ActionChecker({ hadTwoMembers });
   const steps = history.valueAt(history.pairOf(trail));
   if (!isActionLog(steps)) return 0;
   for (const step of steps) checker.take(step);

@@ -108,6 +108,15 @@ describe('an operator', () => {
     expect(checked([{ ...gone, ready: ['db-0'], by: 'c4' }])).toEqual([]);
   });
 
+  it('may restart one of two members only if the database is meant to have two, and the other is ready', () => {
+    const ofTwo = { ...gone, voters: ['db-0', 'db-2'], ready: ['db-0'] };
+    const pair: OpSpec = { ...DECLARED, process: 9, value: { ...DESIRED, size: 2 } };
+    const inPair = (each: Step) => typesOf(check([pair, observed(seen()), trailed([each])]));
+    expect(checked([ofTwo])).toEqual(['below-quorum']);
+    expect(inPair(ofTwo)).toEqual([]);
+    expect(inPair({ ...ofTwo, ready: [] })).toEqual(['below-quorum']);
+  });
+
   it('adds no member twice', () => {
     const add = step({ did: 'add', member: 'db-0' });
     expect(checked([add, add])).toEqual(['doubled-member']);
