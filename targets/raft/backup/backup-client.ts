@@ -38,7 +38,7 @@ export function memorySink(done: (pieces: readonly Uint8Array[]) => void): Backu
 }
 
 /** Caller lanes. Lane 0 is left for the client's own requests. */
-const LANES = { identity: 1, copies: 2 } as const;
+export const LANES = { identity: 1, copies: 2, restore: 3 } as const;
 /** Delay before trying the next node, if one is behind or has a corrupt snapshot. */
 const PAUSE_MS = 20;
 const NAME_COUNT = 1e15;
@@ -108,7 +108,9 @@ export class BackupClient {
   #retryOnNextNode(job: BackupJob): void {
     const { nodes } = this.#env;
     this.#node = nodes[(nodes.indexOf(this.#node) + 1) % nodes.length]!;
-    this.#copier = new Caller(this.#env, this.#node, LANES.copies + this.#count);
+    const lane = LANES.copies + this.#count;
+    // A restore in the same lane could take a late reply to a download for its own.
+    this.#copier = new Caller(this.#env, this.#node, lane === LANES.restore ? -lane : lane);
     this.#pause = this.#env.after(PAUSE_MS, () => this.#begin(job));
   }
 

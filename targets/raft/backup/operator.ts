@@ -7,13 +7,12 @@ import { storeConfigOf } from '../settings.ts';
 import { reads } from '../store/requests.ts';
 import { readResponse } from '../store/responses.ts';
 import { Store } from '../store/store.ts';
-import { BackupClient, type BackupSink } from './backup-client.ts';
+import { BackupClient, type BackupSink, LANES } from './backup-client.ts';
 import type { Extent } from './backup-file.ts';
 import { Recovery, type RestorePoint } from './recovery.ts';
 import { Replaceable } from './replaceable.ts';
 import { NO_INDEX, restore } from './restore-client.ts';
 
-const RESTORE_LANE = 3;
 /** The revision gap left by a restore, because the group may accept writes while it is in progress. */
 const SKIPPED_REVISIONS = 1_000_000;
 
@@ -52,7 +51,7 @@ export class Operator {
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
     this.#backups = new BackupClient(env, node);
-    this.#caller = new Caller(env, node, RESTORE_LANE);
+    this.#caller = new Caller(env, node, LANES.restore);
   }
 
   /** With `since`, an earlier backup, takes an incremental backup. */
