@@ -40,7 +40,7 @@ function explainAborted(subject: Subject, row: number, writer: number): Evidence
   return explainer.evidence({
     message,
     ops: [writer, reader],
-    claim: `${explainer.op(reader)} polled ${explainer.value(message)}, whose send, ${explainer.operation(writer)}, had failed`,
+    claim: `${explainer.op(reader)} polled ${explainer.value(message)}, although its send, ${explainer.operation(writer)}, had failed`,
     steps: [
       `${capital(explainer.operation(writer))} sent ${explainer.value(message)} and failed, so it did not take effect.`,
       `${capital(explainer.operation(reader))} polled ${explainer.at(polls, row)}.`,

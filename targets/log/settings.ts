@@ -107,6 +107,12 @@ export const CLIENT_SETTINGS = {
     formerDefault: 0,
     simulated: [2000, 0],
   },
+  aborts: {
+    doc: 'how a client records an aborted transaction or a fenced commit; only `fail` lets a checker find aborted reads',
+    default: 'fail',
+    formerDefault: 'info',
+    choices: ['fail', 'info'],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type NumberName = Exclude<keyof typeof SETTINGS, 'flush'>;

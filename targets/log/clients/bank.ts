@@ -3,6 +3,7 @@
  * both in one transaction. A client holds a `PartitionLock` while it works, and commits the lock's offset in
  * the same transaction. A client that has lost the lock is fenced, so no transfer is based on stale balances.
  */
+
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
 import { BrokerClient, type NewTopic } from '../client/broker-client.ts';
 import { Consumer } from '../client/consumer.ts';
@@ -11,6 +12,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
+import { aborted } from './aborted.ts';
 import { messageOf } from './json.ts';
 import { readAll } from './read-all.ts';
 
@@ -106,7 +108,7 @@ export class BankClient implements ClientProgram<Message> {
   /** Confirms that the lock was still held. Otherwise the read could have seen half of a transfer. */
   #confirm(lockOffset: GroupOffset, completion: Completion, end: Done): void {
     this.#lock.commit(lockOffset, (outcome) =>
-      end(outcome === 'committed' ? completion : { type: 'fail', error: 'fenced' }),
+      end(outcome === 'committed' ? completion : aborted(this.#link.env, 'fenced')),
     );
   }
 
@@ -154,12 +156,12 @@ export class BankClient implements ClientProgram<Message> {
       this.#producer.end(true, (outcome) => {
         if (outcome === 'ended') end({ type: 'ok' });
         else
-          end(outcome === 'refused' ? { type: 'fail', error: 'aborted' } : { type: 'info', error: 'fenced' });
+          end(outcome === 'refused' ? aborted(this.#link.env, 'aborted') : { type: 'info', error: 'fenced' });
       });
     });
   }
 
   #abort(end: Done): void {
-    this.#producer.end(false, () => end({ type: 'fail', error: 'aborted' }));
+    this.#producer.end(false, () => end(aborted(this.#link.env, 'aborted')));
   }
 }

@@ -12,6 +12,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset, Position } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
+import { aborted } from './aborted.ts';
 import { jsonOf, messageOf } from './json.ts';
 
 const KEYS_PER_TOPIC = 2;
@@ -19,8 +20,6 @@ const GROUP = 'consumers';
 const WAIT_MS = 20;
 
 type Done = (completion: Completion) => void;
-
-const ABORTED: Completion = { type: 'fail', error: 'aborted' };
 
 export class LogClient implements ClientProgram<Message> {
   readonly #link: BrokerClient;
@@ -178,11 +177,11 @@ export class LogClient implements ClientProgram<Message> {
     this.#consumer.poll(this.#positions, (polled) => {
       const value = [...this.#rebalance(changed), polledMicro(this.#byKey(polled))];
       const moved = this.#moved(polled);
-      const finish = (isCommitted: boolean) => {
-        if (isCommitted) for (const position of moved) this.#moveTo(position);
-        this.#end(isCommitted ? { type: 'ok', value } : { type: 'fail', error: 'fenced' }, done);
+      const finish = (failure: Completion | null) => {
+        if (failure === null) for (const position of moved) this.#moveTo(position);
+        this.#end(failure ?? { type: 'ok', value }, done);
       };
-      if (!this.#isSubscribed || moved.length === 0) finish(true);
+      if (!this.#isSubscribed || moved.length === 0) finish(null);
       else this.#commit(moved, finish);
     });
   }
@@ -196,7 +195,7 @@ export class LogClient implements ClientProgram<Message> {
   }
 
   /** A rejection is definite only if no earlier attempt timed out. */
-  #commit(offsets: readonly GroupOffset[], done: (isCommitted: boolean) => void): void {
+  #commit(offsets: readonly GroupOffset[], done: (failure: Completion | null) => void): void {
     const { env } = this.#link;
     const request = {
       kind: 'commit',
@@ -205,7 +204,10 @@ export class LogClient implements ClientProgram<Message> {
       offsets,
       producer: { id: 0, epoch: 0 },
     } as const;
-    this.#link.request(this.#member.coordinator, request, (reply) => done(reply.kind === 'done'));
+    this.#link.request(this.#member.coordinator, request, (reply, isCertain) => {
+      if (reply.kind === 'done') done(null);
+      else done(isCertain ? aborted(env, 'fenced') : { type: 'info', error: 'fenced' });
+    });
   }
 
   #rebalance(partitions: readonly number[]): Micro[] {
@@ -244,7 +246,7 @@ export class LogClient implements ClientProgram<Message> {
   }
 
   #abort(producer: Producer, finish: Done): void {
-    producer.end(false, () => finish(ABORTED));
+    producer.end(false, () => finish(aborted(this.#link.env, 'aborted')));
   }
 
   /** Runs the micro-operations in order. Positions advance only when the transaction commits. */
@@ -296,7 +298,10 @@ export class LogClient implements ClientProgram<Message> {
       producer.end(true, (outcome) => {
         if (outcome === 'ended') for (const position of moved) this.#moveTo(position);
         if (outcome === 'ended') finish({ type: 'ok', value });
-        else finish(outcome === 'refused' ? ABORTED : { type: 'info', error: 'fenced' });
+        else
+          finish(
+            outcome === 'refused' ? aborted(this.#link.env, 'aborted') : { type: 'info', error: 'fenced' },
+          );
       });
     if (!this.#isSubscribed || moved.length === 0) {
       commit();

@@ -2,6 +2,7 @@
  * The client for the `queue` workload: one partition, consumed by a group. A dequeue holds a `PartitionLock`,
  * so that no two clients take the same value.
  */
+
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
 import { BrokerClient, type NewTopic } from '../client/broker-client.ts';
 import { Consumer } from '../client/consumer.ts';
@@ -10,6 +11,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
+import { aborted } from './aborted.ts';
 import { jsonOf, messageOf } from './json.ts';
 
 const QUEUE = 'queue';
@@ -73,7 +75,8 @@ export class QueueClient implements ClientProgram<Message> {
       }
       this.#lock.commit({ ...at, offset: first.offset + 1 }, (outcome) => {
         if (outcome === 'committed') end({ type: 'ok', value: jsonOf(first) });
-        else end({ type: outcome === 'fenced' ? 'fail' : 'info', error: 'fenced' });
+        else
+          end(outcome === 'fenced' ? aborted(this.#link.env, 'fenced') : { type: 'info', error: 'fenced' });
       });
     });
   }
