@@ -46,3 +46,21 @@ it('finds a function that is always refused, but accepts failed preconditions', 
     typesOf(20, 'precondition-failed'),
   ]).toEqual([[], [], []]);
 });
+
+it('with `strict`, finds a function that never succeeds, whatever its error', () => {
+  const typesOf = (count: number, error: string, strict = true) => {
+    const history = historyOf(
+      Array.from(
+        { length: count },
+        (_, i): OpSpec => ({ process: i, f: 'cas', fromMs: i, toMs: i + 1, outcome: 'fail', error }),
+      ),
+    );
+    const { valid, anomalies } = answered({ strict }).check(history, contextOf());
+    return [valid, ...anomalies.map(({ type }) => type)];
+  };
+  expect(typesOf(3, 'not-supported')).toEqual([false, 'refused']);
+  expect(typesOf(300, 'precondition-failed')).toEqual([false, 'refused']);
+  expect(typesOf(2, 'not-supported')).toEqual(['unknown']);
+  expect(typesOf(299, 'precondition-failed')).toEqual(['unknown']);
+  expect(typesOf(300, 'not-supported', false)).toEqual(['unknown']);
+});

@@ -8,12 +8,14 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  configurable,
   type History,
+  isRejection,
   NONE,
 } from '../src/index.ts';
 import { eachClientOp } from './shared/client-ops.ts';
 import { Findings, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
+import { booleanOption, onlyOptions } from './shared/options.ts';
 
 const NAME = 'answered';
 /** The first operations may wait for an election, and a few may block on each other. */
@@ -22,9 +24,24 @@ const SILENT_RATIO_MAX = 0.25;
 /** Errors that say nothing about the data, unlike a failed precondition. */
 const REFUSALS: readonly (string | undefined)[] = ['unavailable', 'malformed-request'];
 const REFUSED_MIN = 20;
+/** With `strict`. A precondition may rarely hold, so it takes many failures to show that it never does. */
+const FAILED_MIN = { conditional: 300, other: 3 } as const;
 
-export function answered(): Checker {
-  return { name: NAME, needsFaultFreeRuns: true, check };
+export interface AnsweredOptions {
+  /**
+   * The client and the deployment are known to work, so a function that never succeeds is an anomaly,
+   * whatever its errors. Default: false.
+   */
+  readonly strict?: boolean;
+}
+
+export function answered(options: AnsweredOptions = {}): Checker {
+  return {
+    name: NAME,
+    needsFaultFreeRuns: true,
+    ...configurable(answered, options),
+    check: (history, context) => check(history, context, options.strict ?? false),
+  };
 }
 
 const plugin: CheckerPlugin = {
@@ -32,16 +49,63 @@ const plugin: CheckerPlugin = {
   summary: 'in a run without faults, few operations time out, and no function is always refused',
   anomalies: {
     unanswered: 'More than a quarter of the operations of one function timed out without any fault.',
-    refused: 'Every operation of one function failed as unavailable or malformed without any fault.',
+    refused:
+      'Without any fault, every operation of one function failed as unavailable or malformed (with `strict`, for any reason).',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
-    return answered();
+    onlyOptions(NAME, options, ['strict']);
+    return answered({ strict: booleanOption({ checker: NAME, name: 'strict', options, fallback: false }) });
   },
 };
 export default plugin;
 
-function check(history: History, { faults }: CheckContext): CheckResult {
+/** The operations of one function. The lists hold invocations. */
+interface Tally {
+  requested: number;
+  succeeded: number;
+  readonly silent: number[];
+  readonly refused: number[];
+  /** Those that did not succeed, by whether the data was the cause. */
+  readonly conditional: number[];
+  readonly other: number[];
+}
+
+function talliesOf(history: History): Map<string, Tally> {
+  const byF = new Map<string, Tally>();
+  eachClientOp(history, ({ index, completion, outcome }) => {
+    const f = history.fAt(index);
+    const own = byF.get(f) ?? {
+      requested: 0,
+      succeeded: 0,
+      silent: [],
+      refused: [],
+      conditional: [],
+      other: [],
+    };
+    byF.set(f, own);
+    own.requested++;
+    const error = completion === NONE ? undefined : history.errorAt(completion);
+    if (outcome === 'ok') own.succeeded++;
+    else if (isRejection(error) || error === 'empty') own.conditional.push(index);
+    else if (completion !== NONE && error !== 'run-ended') own.other.push(index);
+    if (error === 'timeout') own.silent.push(index);
+    if (outcome === 'fail' && REFUSALS.includes(error)) own.refused.push(index);
+  });
+  return byF;
+}
+
+/** The operations that show that a function cannot succeed; none if they are too few. */
+function refusalsOf(
+  { requested, succeeded, refused, conditional, other }: Tally,
+  isStrict: boolean,
+): number[] {
+  if (requested >= REFUSED_MIN && refused.length === requested) return refused;
+  if (!isStrict || succeeded > 0) return [];
+  if (conditional.length >= FAILED_MIN.conditional) return conditional;
+  return conditional.length === 0 && other.length >= FAILED_MIN.other ? other : [];
+}
+
+function check(history: History, { faults }: CheckContext, isStrict: boolean): CheckResult {
   const passed = (summary: string): CheckResult => ({
     checker: NAME,
     valid: true,
@@ -49,28 +113,21 @@ function check(history: History, { faults }: CheckContext): CheckResult {
     anomalies: [],
     stats: {},
   });
-  let succeeded = 0;
-  const byF = new Map<string, { requested: number; readonly silent: number[]; readonly refused: number[] }>();
-  eachClientOp(history, ({ index, completion, outcome }) => {
-    if (outcome === 'ok') succeeded++;
-    const own = byF.get(history.fAt(index)) ?? { requested: 0, silent: [], refused: [] };
-    byF.set(history.fAt(index), own);
-    own.requested++;
-    if (completion !== NONE && history.errorAt(completion) === 'timeout') own.silent.push(index);
-    if (outcome === 'fail' && REFUSALS.includes(history.errorAt(completion))) own.refused.push(index);
-  });
-  if (succeeded === 0) return unknownResult(NAME, 'no operation succeeded');
-  if (faults.length > 0) return passed('timeouts are expected under faults');
+  const byF = talliesOf(history);
+  const hasSuccess = [...byF.values()].some(({ succeeded }) => succeeded > 0);
   const findings = new Findings();
-  for (const [f, { requested, silent, refused }] of byF) {
-    if (requested >= REFUSED_MIN && refused.length === requested) {
-      const message = `without any fault, ${f} was refused in all ${requested} operations`;
+  for (const [f, tally] of faults.length === 0 && (hasSuccess || isStrict) ? byF : []) {
+    const { requested, silent } = tally;
+    const refused = refusalsOf(tally, isStrict);
+    if (refused.length > 0) {
+      const message = `without any fault, ${f} succeeded in none of ${requested} operations`;
       findings.add('refused', () => ({ message, ops: refused.slice(0, SILENT_MIN) }));
     }
     if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * requested) continue;
     const message = `without any fault, ${f} timed out in ${silent.length} of ${requested} operations`;
     findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
   }
-  if (findings.count === 0) return passed('few or no operations timed out');
-  return findings.result({ checker: NAME, scope: 'a run without faults', stats: {} });
+  if (findings.count > 0) return findings.result({ checker: NAME, scope: 'a run without faults', stats: {} });
+  if (!hasSuccess) return unknownResult(NAME, 'no operation succeeded');
+  return passed(faults.length > 0 ? 'timeouts are expected under faults' : 'few or no operations timed out');
 }

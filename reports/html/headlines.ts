@@ -25,7 +25,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     'not-my-own-write': 'A transaction missed its own write',
     'not-settled': 'The cluster did not converge',
     'nothing-kept': 'No cache hits',
-    refused: 'Always refused without any fault',
+    refused: 'Never succeeded without any fault',
     'refused-again': 'An acknowledged job was rejected on resubmission',
     'shown-twice': 'Duplicate element in a list',
     stampede: 'Cache stampede',

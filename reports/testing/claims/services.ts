@@ -81,10 +81,10 @@ const LIVENESS: Claims = {
       ) === silent
     );
   },
-  'Always refused without any fault'({ says, ops, faults }) {
-    const [f, all] = says<[string, number]>(/, (\S+) was refused in all (\d+)/);
+  'Never succeeded without any fault'({ says, ops, faults }) {
+    const [f, all] = says<[string, number]>(/, (\S+) succeeded in none of (\d+)/);
     const own = withF(ops.all, f);
-    return faults.length === 0 && own.length === all && own.every(({ outcome }) => outcome === 'fail');
+    return faults.length === 0 && own.length === all && !own.some(isOk);
   },
   Unavailable: (subject) => isSilent(subject),
   'Partly unavailable': (subject) => isSilent(subject, subject.says<[string]>(/^(\S+) got no/)[0]),

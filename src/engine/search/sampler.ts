@@ -91,9 +91,12 @@ async function withoutFaults(
   target: AnyTarget,
   catalog: Catalog,
 ): Promise<Scenario | undefined> {
-  const faultFree = { ...scenario, nemeses: [], nemesisTargets: [] };
-  if ((await checkersOf(scenario, catalog)).some((each) => each.needsFaultFreeRuns)) return faultFree;
   const isBundled = !scenario.isWorkloadInTarget && catalog.names('workload').includes(scenario.workload);
+  // A user's client may lack a function, and a server may not be set up for it.
+  const isStrict = isBundled && !isServerTarget(target) && catalog.names('target').includes(scenario.target);
+  const strict = isStrict && { checkerOptions: { 'answered.strict': true, ...scenario.checkerOptions } };
+  const faultFree = { ...scenario, nemeses: [], nemesisTargets: [], ...strict };
+  if ((await checkersOf(scenario, catalog)).some((each) => each.needsFaultFreeRuns)) return faultFree;
   if (!isBundled || isMaelstromTarget(target)) return undefined;
   return { ...faultFree, extraCheckers: [...(scenario.extraCheckers ?? []), 'answered'] };
 }
