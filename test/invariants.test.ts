@@ -58,6 +58,13 @@ describe('the invariants of a target', () => {
     ]);
   });
 
+  it('see the turns and completions of clients', async () => {
+    const { result, counts } = await test({ isReporting: true });
+    const { completions, clientStates } = JSON.parse(result.anomalies[0].message.replace(/^.*? s: /, ''));
+    expect(completions).toBe(counts.ok + counts.fail);
+    expect(clientStates).toEqual(['busy', 'idle', 'closed']);
+  });
+
   it('see the replies to clients that have given up', async () => {
     const pause = { fault: 'pause', on: ['n1'], atS: 0.1, forS: 0.3, settings: {}, line: 1 };
     const options = { schedule: { file: 'faults.yaml', faults: [pause] }, opTimeoutS: 0.1 };
@@ -67,7 +74,7 @@ describe('the invariants of a target', () => {
     expect(replies).toBe(messages);
   });
 
-  it.each(['in-timer', 'in-invoke'])('include that no client throws %s', async (clientFails) => {
+  it.each(['in-timer', 'in-invoke', 'in-close'])('include that no client throws %s', async (clientFails) => {
     const { reasons } = await test({ clientFails });
     expect(reasons[0]).toMatch(
       /^invariants: client-error .*: client c\d+ threw: assertion failed: no such state$/,
@@ -183,4 +190,24 @@ describe('the invariants of leases and acknowledgements', () => {
     expect(await violations(bug)).toContain(invariant);
     expect(await violations(null)).toEqual([]);
   });
+});
+
+it.each([
+  ['crdt', 'gap-ignored', ['causal-delivery']],
+  ['crdt', 'token-ignored', ['session-tokens']],
+  ['kv', 'dot-reuse', ['unique-dots']],
+  ['kv', 'session-token-pruned', ['session-tokens']],
+  ['log', 'isr-shrinks-early', ['partition-completeness']],
+  ['operator', 'lease-by-wall-clock', ['single-operator']],
+  ['raft', 'votes-twice', ['single-vote', 'election-safety']],
+  ['raft', 'log-check-skipped', ['leader-completeness', 'log-matching', 'state-machine-safety']],
+])('the bug %s %s violates %j', async (target, bug, invariants) => {
+  const missing = new Set(invariants);
+  for await (const scenario of compiled.scenariosOf({ target, bug })) {
+    const { results } = await compiled.run({ scenario });
+    for (const { type } of results.find(({ checker }) => checker === 'invariants').anomalies)
+      missing.delete(type);
+    if (missing.size === 0) break;
+  }
+  expect([...missing]).toEqual([]);
 });

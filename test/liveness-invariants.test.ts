@@ -1,4 +1,4 @@
-/** The liveness invariants of the bundled targets: each reports a method that has stopped working. */
+/** Invariants of the bundled targets, mostly of liveness: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from './contract/compiled.ts';
 
@@ -28,10 +28,17 @@ it.each([
   ],
   ['crdt', 'crdt', { requests: 'varied' }, 'replica/tombstone-gc TombstoneGc tick', 'drained'],
   ['crdt', 'crdt', {}, 'replica/broadcast Broadcast onPull', 'replica-convergence'],
+  ['crdt', 'causal', {}, 'replica/state ReplicaState seal', 'durable-sends'],
+  ['crdt', 'causal', {}, 'replica/state ReplicaState readRecord', 'durable-updates'],
+  ['kv', 'causal', {}, 'eventual/store Store set', 'durable-sends'],
+  ['kv', 'causal', {}, 'eventual/merkle-tree MerkleTree remove', 'merkle-tree'],
   ['kv', 'siblings', {}, 'eventual/tombstone-gc TombstoneGc onTick', 'drained'],
   ['kv', 'set', {}, 'eventual/core ReplicaCore mergeRecords', 'replica-convergence'],
   ['limiter', 'permits', { hotPerS: 1 }, 'budget/budgets Budgets sweep', 'drained'],
   ['log', 'set', {}, 'replication/leader Leader onFollow', 'partition-convergence'],
+  ['log', 'set', {}, '../raft/consensus/election Elections onVoteReply', 'partition-convergence'],
+  ['operator', 'rollout', {}, 'controller/operator Operator change', 'reconciled'],
+  ['operator', 'rollout', {}, 'api/informer Informer take', 'exact-cache'],
   [
     'raft',
     'register',

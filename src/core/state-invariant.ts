@@ -3,6 +3,7 @@
  * a bug when it happens, whether or not a client ever notices. See docs/reference/invariants.md.
  */
 import type { NodeId } from './node.ts';
+import type { Completion, Invocation } from './op.ts';
 import type { Settings } from './setting.ts';
 
 /** The checker name under which violations are reported. The anomaly type is the invariant's name. */
@@ -22,6 +23,20 @@ export interface ObservedNode<P> {
 /** A node whose program is running. */
 export interface RunningNode<P> extends ObservedNode<P> {
   readonly program: P;
+}
+
+/**
+ * A live, read-only view of one simulated client: of a workload's process, or of the `membership` nemesis.
+ */
+export interface ObservedClient {
+  readonly id: NodeId;
+  /** The object that the target's client factory returned. */
+  readonly program: unknown;
+  /** The operation that the client has been given and has not completed; null if there is none. */
+  readonly operation: Invocation | null;
+  /** The number of its timers that have neither fired nor been cancelled. */
+  readonly timerCount: number;
+  readonly isClosed: boolean;
 }
 
 /** What a program passed to `env.log`. */
@@ -62,6 +77,10 @@ export interface InvariantMonitor<P, M = unknown> {
   onMessage?(node: RunningNode<P>, from: NodeId, message: M): void;
   /** Called when a node logs an event, in the middle of its turn. */
   onLog?(node: RunningNode<P>, event: ObservedLogEvent): void;
+  /** Called after a client has handled an invocation, a message or a timer, and after its `close`. */
+  afterClientTurn?(client: ObservedClient): void;
+  /** Called when a client completes an operation, while `client.operation` is still set. */
+  onCompletion?(client: ObservedClient, operation: Invocation, completion: Completion): void;
   /**
    * Liveness: reports what must not last. After the last operation, the run continues without faults and
    * clients, and calls this until it reports nothing. Only what it still reports after 60 s counts.

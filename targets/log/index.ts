@@ -2,6 +2,7 @@
 
 import type { ObservedCluster, Target } from '../../src/index.ts';
 import { drained } from '../shared/drained.ts';
+import { clientRules } from '../shared/invariants/clients.ts';
 import { BankClient } from './clients/bank.ts';
 import { LogClient } from './clients/log.ts';
 import { QueueClient } from './clients/queue.ts';
@@ -23,6 +24,7 @@ const log: Target<Message> = {
   invariants: (cluster: ObservedCluster<LogNode>) => [
     ...logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
     ...brokerInvariants(cluster),
+    clientRules(cluster),
     drained(cluster, (node) => node.backlog()),
   ],
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },

@@ -5,12 +5,16 @@
 export function difference(actual: unknown, expected: unknown): string | undefined {
   if (actual === expected) return undefined;
   if (typeof actual !== 'object' || typeof expected !== 'object' || actual === null || expected === null)
-    return ` is ${JSON.stringify(actual)}, not ${JSON.stringify(expected)}`;
+    return ` is ${textOf(actual)}, not ${textOf(expected)}`;
   if (Array.isArray(expected) && (actual as unknown[]).length !== expected.length)
-    return ` has ${(actual as unknown[]).length} items, not ${expected.length}`;
+    return ` has the length ${(actual as unknown[]).length}, not ${expected.length}`;
   for (const key in expected) {
     const found = difference(actual[key as keyof object], expected[key as keyof object]);
     if (found !== undefined) return `.${key}${found}`;
   }
   return undefined;
+}
+
+function textOf(value: unknown): string {
+  return JSON.stringify(value) ?? 'absent';
 }

@@ -10,6 +10,7 @@ import { programTarget } from '../../env/server-target.ts';
 import { ServingNodeTracker } from '../../env/serving-node.ts';
 import { Guard } from '../../env/sim/guard.ts';
 import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
+import { MonitoredClient } from '../../env/sim/monitored-client.ts';
 import { SimEnv } from '../../env/sim/sim-env.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 import type { ClientFactory, Target } from '../../env/target.ts';
@@ -91,7 +92,12 @@ export class EnvSystem implements SimSystem {
   #open<M>(id: string, factory: ClientFactory<M>, node: NodeId, label = id): Client {
     const running = this.#world.spawn(this.#world.addMachine(id, label, null));
     const env = new SimEnv<M>(this.#world, running, this.#target.protocol);
-    const program = asProgram(running.assertionSink, () => factory(env, node));
+    const own = asProgram(running.assertionSink, () => factory(env, node));
+    // The other clients belong to the harness.
+    const isMonitored =
+      factory === this.#target.clients[this.#spec.workload] || factory === this.#target.membership;
+    const program =
+      this.#invariants && isMonitored ? new MonitoredClient(own, running, this.#invariants) : own;
     const tracker = new ServingNodeTracker(env, program);
     running.handler = tracker;
     let current: ((completion: Completion) => void) | null = null;
@@ -99,22 +105,25 @@ export class EnvSystem implements SimSystem {
       this.#onClientError(id, error);
       current?.({ type: 'info', error: 'client-error' });
     };
+    const call = (method: () => void) => {
+      try {
+        asProgram(running.assertionSink, method);
+      } catch (error) {
+        if (!(error instanceof FaultlineError)) this.#onClientError(id, error);
+        throw error;
+      }
+    };
     return {
       invoke: (op: Invocation, done: (completion: Completion) => void) => {
         current = done;
         tracker.reset();
-        try {
-          asProgram(running.assertionSink, () => program.invoke(op, done));
-        } catch (error) {
-          if (!(error instanceof FaultlineError)) this.#onClientError(id, error);
-          throw error;
-        }
+        call(() => program.invoke(op, done));
       },
       get servingNode() {
         return tracker.node;
       },
       close: () => {
-        program.close();
+        call(() => program.close());
         this.#world.removeMachine(id);
       },
     };

@@ -81,6 +81,8 @@ function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): St
         onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
         onMessage: (node, from, message) => probes.suspended(() => monitor.onMessage?.(node, from, message)),
         onLog: (node, event) => probes.suspended(() => monitor.onLog?.(node, event)),
+        afterClientTurn: (client) => probes.suspended(() => monitor.afterClientTurn?.(client)),
+        onCompletion: (...all) => probes.suspended(() => monitor.onCompletion?.(...all)),
         eventually: () => probes.suspended(() => monitor.eventually?.()),
         atEnd: () => probes.suspended(() => monitor.atEnd?.()),
       }),

@@ -22,6 +22,8 @@ export class SimEvent {
   cause = 0;
   /** Of a callback. */
   caller: Caller = 'host';
+  /** Whether it is part of its process's `callbackCount`. */
+  #isCounted: boolean;
 
   constructor(
     timeNs: number,
@@ -37,6 +39,8 @@ export class SimEvent {
     this.from = from;
     this.payload = payload;
     this.digest = digest;
+    this.#isCounted = from === null;
+    if (this.#isCounted) process.callbackCount++;
   }
 
   /** The event as observers see it, just before it is handled. */
@@ -49,6 +53,13 @@ export class SimEvent {
 
   cancel(): void {
     if (this.from === null) this.payload = null;
+    this.settle();
+  }
+
+  /** The event has fired or been cancelled. A busy Node program can still cancel one that has fired. */
+  settle(): void {
+    if (this.#isCounted) this.process.callbackCount--;
+    this.#isCounted = false;
   }
 }
 

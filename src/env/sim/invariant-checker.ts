@@ -1,9 +1,11 @@
 /** Runs a target's invariant monitors in a simulated world, and turns what they report into a result. */
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { Completion, Invocation } from '../../core/op.ts';
 import {
   type InvariantMonitor,
   type InvariantViolation,
+  type ObservedClient,
   type ObservedNode,
   type RunningNode,
   STATE_INVARIANTS,
@@ -17,7 +19,16 @@ import type { SimWorld, WorldObserver } from './world.ts';
 /** How long an idle system has to satisfy `eventually`, and how often it is asked. */
 const SETTLE_S = 60;
 const POLL_NS = 100e6;
-const HOOKS = ['afterTurn', 'onSend', 'onMessage', 'onLog', 'eventually', 'atEnd'] as const;
+const HOOKS = [
+  'afterTurn',
+  'onSend',
+  'onMessage',
+  'onLog',
+  'afterClientTurn',
+  'onCompletion',
+  'eventually',
+  'atEnd',
+] as const;
 
 class NodeView implements ObservedNode<unknown> {
   readonly id: NodeId;
@@ -96,9 +107,13 @@ export class InvariantChecker implements WorldObserver {
     }
   }
 
-  /** The node cannot know that the client is gone, so a monitor sees an ordinary send. */
+  /** A node cannot know that a client is gone, so a monitor sees an ordinary send. */
   onUndeliverable(from: Machine, to: NodeId, message: unknown): void {
-    this.onSend(from, to, message);
+    if (typeof to !== 'string' || to === '') {
+      const text = `${from.id} sent a message without a recipient`;
+      this.#record({ invariant: 'recipient', message: text, nodes: from.storage === null ? [] : [from.id] });
+    }
+    if (from.storage !== null) this.onSend(from, to, message);
   }
 
   onMessage(machine: Machine, from: NodeId, message: unknown): void {
@@ -116,6 +131,22 @@ export class InvariantChecker implements WorldObserver {
     if (node.program === null) return;
     try {
       for (const monitor of this.#monitors) monitor.onLog?.(node, event);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  afterClientTurn(client: ObservedClient): void {
+    try {
+      for (const monitor of this.#monitors) monitor.afterClientTurn?.(client);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
+  onCompletion(client: ObservedClient, operation: Invocation, completion: Completion): void {
+    try {
+      for (const monitor of this.#monitors) monitor.onCompletion?.(client, operation, completion);
     } catch (error) {
       this.#stop(error);
     }
@@ -172,7 +203,7 @@ export class InvariantChecker implements WorldObserver {
   #record(violation: InvariantViolation, atNs = this.#world.nowNs): void {
     if (this.#violations.has(violation.invariant)) return;
     const { actor, eventCount } = this.#world;
-    const { invariant, message, nodes = actor === null ? [] : [actor] } = violation;
+    const { invariant, message, nodes = this.#world.nodes.filter((id) => id === actor) } = violation;
     const involved = [...new Set(nodes)];
     const where = involved.length === 0 ? '' : ` on ${involved.join(', ')}`;
     this.#violations.set(invariant, {

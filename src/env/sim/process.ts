@@ -29,8 +29,14 @@ export class Process {
   /** `Env` calls left until the process is killed; Infinity unless a kill is pending. */
   callsLeft = Number.POSITIVE_INFINITY;
 
+  /** Timers and disk callbacks that have neither fired nor been cancelled. */
+  callbackCount = 0;
+
   /** Called when a client's program throws. A node has none; the world records its exit. */
   onExit: ((error: unknown) => void) | null = null;
+
+  /** Called after each event of a client that is still running. */
+  afterTurn: (() => void) | null = null;
 
   /** Called once when it has ended, for whatever reason. */
   onEnd: (() => void) | null = null;

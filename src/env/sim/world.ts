@@ -54,7 +54,7 @@ export interface WorldObserver {
   afterTurn(machine: Machine): void;
   /** `message` is undefined for a packet of a Node program. */
   onSend(from: Machine, to: NodeId, message: unknown): void;
-  /** Instead of `onSend`, if the recipient is a client that has been closed. */
+  /** Instead of `onSend`, if the recipient does not exist. The sender may be a client. */
   onUndeliverable?(from: Machine, to: NodeId, message: unknown): void;
   onMessage?(machine: Machine, from: NodeId, message: unknown): void;
   onLog?(machine: Machine, event: LogEvent): void;
@@ -258,8 +258,7 @@ export class SimWorld {
     const envelope = this.#copier.envelope(protocol, digest, this.#turn);
     const from = process.machine;
     if (to === undefined) {
-      if (from.storage !== null)
-        for (const each of this.observers) each.onUndeliverable?.(from, toId, envelope.message);
+      for (const each of this.observers) each.onUndeliverable?.(from, toId, envelope.message);
       return;
     }
     if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, envelope.message);
@@ -412,6 +411,7 @@ export class SimWorld {
     }
     const payload = event.payload;
     if (payload === null && event.from === null) return;
+    event.settle();
     this.eventCount++;
     const index = process.machine.index;
     this.trace.add(event.timeNs, event.from === null ? KIND.callback : KIND.deliver, index, event.digest);
@@ -423,8 +423,7 @@ export class SimWorld {
       if (event.from === null) (payload as () => void)();
       else this.#deliver(process, event.from, payload);
       if (process.alive) process.handler?.onTurnEnd?.();
-      if (process.alive && process.machine.storage !== null)
-        for (const each of this.observers) each.afterTurn(process.machine);
+      if (process.alive) this.#afterTurn(process);
     } catch (error) {
       this.#exit(process, error);
     } finally {
@@ -433,6 +432,11 @@ export class SimWorld {
       this.#event = null;
       this.#onTurn?.(null);
     }
+  }
+
+  #afterTurn({ machine, afterTurn }: Process): void {
+    if (machine.storage === null) afterTurn?.();
+    else for (const each of this.observers) each.afterTurn(machine);
   }
 
   #deliver({ machine, handler }: Process, from: NodeId, message: unknown): void {

@@ -1,7 +1,9 @@
 /** The monitors of a simulated run. README.md lists their invariants. */
+
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
 import { drained } from '../../shared/drained.ts';
 import { checkOf, type ProcessMonitor, perProcess } from '../../shared/invariants/calls.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import { Cache } from '../caching/cache.ts';
 import type { Message } from '../messages.ts';
 import type { BackingStore } from '../store/backing-store.ts';
@@ -49,6 +51,7 @@ export function invariants(cluster: ObservedCluster<Program>): InvariantMonitor<
     new CacheInvariants(cluster),
     perProcess(cluster, watch),
     new Routing(cluster),
+    clientRules(cluster),
     drained(cluster, (node) => node.backlog()),
   ];
 }

@@ -1,6 +1,7 @@
 /** The invariants of the replicas. README.md lists them. */
 
 import { type Backlog, drained } from '../../shared/drained.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Store } from '../data/store.ts';
 import type { CrdtNode } from '../node.ts';
 import { BroadcastCheck } from './broadcast.ts';
@@ -23,6 +24,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     durableUpdates(cluster),
     convergence(cluster),
     replicaChecks(cluster, CHECKS),
+    clientRules(cluster),
     drained(cluster, backlogOf),
   ];
 }

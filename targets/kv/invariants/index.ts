@@ -1,6 +1,8 @@
 /** The invariants of Raft for each shard and for the ring's group, and those of the eventual replicas. */
+
 import { RaftInvariants } from '../../raft/index.ts';
 import { drained } from '../../shared/drained.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { KvNode } from '../node.ts';
 import { shardCount } from '../strong/shards.ts';
@@ -39,6 +41,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     ...shards,
     ...eventual,
     replicaChecks(cluster, CHECKS),
+    clientRules(cluster),
     drained(cluster, (node) => node.replica.backlog()),
   ];
 }

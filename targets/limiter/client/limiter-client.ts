@@ -3,7 +3,9 @@
  * a node does not respond, the client fails over to another. A retried request may be charged twice, but the
  * limit is never exceeded.
  */
+
 import { assert, BadInputError, type Env, type NodeId } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import { isLongLived } from '../limits.ts';
 import type { Message } from '../messages.ts';
 import { PendingRequests } from '../pending-requests.ts';
@@ -34,6 +36,7 @@ interface Pending {
 
 export class LimiterClient {
   readonly #env: Env<Message>;
+  readonly #timers: Timers;
   #node: number;
   readonly #pending = new PendingRequests<Pending>(1);
   #toSend: number[] = [];
@@ -44,6 +47,7 @@ export class LimiterClient {
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#timers = new Timers(env);
     this.#node = env.nodes.indexOf(node);
   }
 
@@ -65,7 +69,7 @@ export class LimiterClient {
   #scheduleTick(): void {
     assert(!this.#isTicking, 'a client has one timer');
     this.#isTicking = true;
-    this.#env.after(TICK_MS, this.#tick);
+    this.#timers.after(TICK_MS, this.#tick);
   }
 
   readonly #tick = (): void => {
@@ -152,6 +156,7 @@ export class LimiterClient {
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#isClosed = true;
     this.#pending.clear();
   }

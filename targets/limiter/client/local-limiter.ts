@@ -3,7 +3,9 @@
  * permits for hot keys and decides those requests locally, and forwards the rest to the coordinator. It has
  * no fallback share of the limits, so requests are rejected while the coordinator is unreachable.
  */
+
 import { BadInputError, type Env, type NodeId } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import { Gate, gateConfigOf, type OnDecision } from '../gate/gate.ts';
 import type { Message } from '../messages.ts';
 import { requestError } from '../requests.ts';
@@ -12,6 +14,7 @@ import type { TakeOptions } from './limiter-client.ts';
 
 export class LocalLimiter {
   readonly #env: Env<Message>;
+  readonly #timers: Timers;
   readonly #gate: Gate;
   #node: number;
   /** The last node contacted knows of no coordinator. */
@@ -20,10 +23,11 @@ export class LocalLimiter {
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#timers = new Timers(env);
     this.#gate = new Gate(env, gateConfigOf(env));
     this.#node = env.nodes.indexOf(node);
     this.#gate.follow(node);
-    env.after(TICK_MS, this.#tick);
+    this.#timers.after(TICK_MS, this.#tick);
   }
 
   /** Throws `BadInputError` if the request could never be granted. */
@@ -37,7 +41,7 @@ export class LocalLimiter {
   /** If the presumed coordinator does not respond, tries the next node, which may know the current one. */
   readonly #tick = (): void => {
     if (this.#isClosed) return;
-    this.#env.after(TICK_MS, this.#tick);
+    this.#timers.after(TICK_MS, this.#tick);
     this.#gate.tick();
     if (this.#gate.status.isAlone || this.#isLeaderless) this.#tryNextNode();
     this.#gate.endTurn();
@@ -56,6 +60,8 @@ export class LocalLimiter {
   }
 
   close(): void {
+    this.#timers.cancelAll();
+    this.#gate.close();
     this.#isClosed = true;
   }
 }

@@ -2,7 +2,9 @@
  * The client library for concurrency limits. Each hold has a unique id, so a request can be retried on any
  * node. The lease runs from the first attempt: the holder must finish within `leaseMs` of it.
  */
+
 import { assert, type Env, type NodeId } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import type { Message } from '../messages.ts';
 import type { Decision } from '../requests.ts';
@@ -26,12 +28,14 @@ interface Pending {
 
 export class SlotClient {
   readonly #env: Env<Message>;
+  readonly #timers: Timers;
   #node: number;
   #id = 0;
   #pending: Pending | null = null;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#timers = new Timers(env);
     this.#node = env.nodes.indexOf(node);
   }
 
@@ -46,7 +50,7 @@ export class SlotClient {
     if (pending === null) return;
     const id = ++this.#id;
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'op', id, op: pending.op });
-    this.#env.after(ATTEMPT_TIMEOUT_MS, () => {
+    this.#timers.after(ATTEMPT_TIMEOUT_MS, () => {
       if (this.#pending !== pending || id !== this.#id) return;
       pending.isUncertain = true;
       this.#node = (this.#node + 1) % this.#env.nodes.length;
@@ -79,13 +83,14 @@ export class SlotClient {
     else {
       if (outcome !== 'denied') pending.isUncertain = true;
       this.#id++;
-      this.#env.after(BACKOFF_MS, () => {
+      this.#timers.after(BACKOFF_MS, () => {
         if (this.#pending === pending) this.#retry(pending);
       });
     }
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#pending = null;
   }
 }

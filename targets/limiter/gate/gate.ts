@@ -120,6 +120,11 @@ export class Gate {
     this.submit({ kind: 'charge', cost, claims }, (decision) => done({ id, ...decision }));
   }
 
+  /** For a gate that is embedded in a client, and so ends before its process does. */
+  close(): void {
+    this.#ledger.close();
+  }
+
   /** Submits an operation to the ledger: a quota charge, or the acquire or release of a slot. */
   submit(op: LedgerOp, done: (decision: Omit<Decision, 'id'>) => void): void {
     this.#ledger.add(op, (result) => {

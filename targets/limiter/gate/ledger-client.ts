@@ -42,6 +42,12 @@ export class LedgerClient {
     });
   }
 
+  /** Stops retrying. Operations that were already sent may still take effect. */
+  close(): void {
+    this.#waiting = [];
+    this.#caller.cancel();
+  }
+
   onMessage(from: NodeId, message: RaftMessage): void {
     if (message.kind === 'reply') this.#caller.onReply(from, message);
   }

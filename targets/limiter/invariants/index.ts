@@ -1,8 +1,10 @@
 /** The monitors of a simulated run. README.md lists their invariants. */
+
 import type { InvariantMonitor, ObservedCluster, RunningNode } from '../../../src/index.ts';
 import { RaftInvariants } from '../../raft/index.ts';
 import { drained } from '../../shared/drained.ts';
 import { checkOf, type ProcessMonitor, perProcess } from '../../shared/invariants/calls.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
 import { watchAdmission } from './admission.ts';
@@ -43,6 +45,7 @@ export function invariants(cluster: ObservedCluster<LimiterNode>): InvariantMoni
     new LeaseInvariants(cluster),
     perProcess(cluster, watch),
     new ClientRetries(cluster),
+    clientRules(cluster, { untimed: ['count', 'estimate', 'distinct'] }),
     drained(cluster, (node) => node.backlog()),
   ];
 }

@@ -2,6 +2,7 @@
  * A fencing lock built on exclusive assignment of a partition in a consumer group. Commits are rejected once
  * another member has been assigned the partition, so its safety does not depend on clocks.
  */
+import { Timers } from '../../shared/timers.ts';
 import { GROUPS } from '../coordinators/coordinator.ts';
 import type { GroupOffset, Request } from '../requests.ts';
 import type { BrokerClient, Destination, NewTopic } from './broker-client.ts';
@@ -21,11 +22,13 @@ export interface PartitionLockOptions {
 
 export class PartitionLock {
   readonly #link: BrokerClient;
+  readonly #timers: Timers;
   readonly #options: PartitionLockOptions;
   #mayHold = false;
 
   constructor(link: BrokerClient, options: PartitionLockOptions) {
     this.#link = link;
+    this.#timers = new Timers(link.env);
     this.#options = options;
   }
 
@@ -48,7 +51,7 @@ export class PartitionLock {
       const mine = offsets.find((offset) => offset.partition === partition);
       if (mine !== undefined) done(mine);
       else if (this.#link.env.monotonic() >= deadlineMs) this.release(() => done(null));
-      else this.#link.env.after(PAUSE_MS, () => this.#attempt(partition, deadlineMs, done));
+      else this.#timers.after(PAUSE_MS, () => this.#attempt(partition, deadlineMs, done));
     });
   }
 
@@ -62,6 +65,7 @@ export class PartitionLock {
 
   /** Releases the lock without waiting, so that others need not wait for the session timeout. */
   close(): void {
+    this.#timers.cancelAll();
     if (this.#mayHold) this.#link.sendOnce(this.coordinator, this.#request([]));
   }
 

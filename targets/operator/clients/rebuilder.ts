@@ -2,7 +2,9 @@
  * Takes a final backup of a database, deletes the database, and restores a new one from the backup. Each
  * operation first checks how far an earlier attempt got, so it can be retried until it succeeds.
  */
-import type { Completion, Timer } from '../../../src/index.ts';
+
+import type { Completion } from '../../../src/index.ts';
+import type { Timers } from '../../shared/timers.ts';
 import type { ApiClient } from '../api/client.ts';
 import { type Fields, isTerminating, NAMESPACE, type Ref } from '../api/objects.ts';
 import { isRejected } from '../api/requests.ts';
@@ -16,7 +18,7 @@ const POLL_MS = 100;
 
 export interface RebuilderOptions {
   readonly database: string;
-  after(ms: number, fn: () => void): Timer;
+  readonly timers: Timers;
 }
 
 export class Rebuilder {
@@ -40,7 +42,7 @@ export class Rebuilder {
     this.#api.query({ kind: 'get', ref: this.#backup }, (result) => {
       const backup = result.kind === 'object' ? (result.object as Backup) : undefined;
       if (backup?.status?.phase === 'Complete') done({ type: 'ok' });
-      else if (backup !== undefined) this.#options.after(POLL_MS, () => this.backUp(done));
+      else if (backup !== undefined) this.#options.timers.after(POLL_MS, () => this.backUp(done));
       else if (isRejected(result, 'NotFound')) this.#begin(done);
       else done(failed(result));
     });
@@ -82,7 +84,7 @@ export class Rebuilder {
   /** The name becomes available once the operator has finalized the old database. */
   #replace(spec: Fields, done: Done): void {
     const ref = this.#cluster;
-    const again = () => this.#options.after(POLL_MS, () => this.#replace(spec, done));
+    const again = () => this.#options.timers.after(POLL_MS, () => this.#replace(spec, done));
     this.#api.query({ kind: 'get', ref }, (found) => {
       const object = { apiVersion: GROUP, kind: KIND.cluster, metadata: { name: ref.name }, spec };
       if (isRejected(found, 'NotFound')) this.#api.change({ kind: 'create', object }, again);

@@ -2,6 +2,7 @@
  * Client for the `rollout` and `migration` workloads. It changes the database's spec and also uses the
  * database.
  */
+
 import type {
   ClientFactory,
   ClientProgram,
@@ -11,6 +12,7 @@ import type {
   NodeId,
 } from '../../../src/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import { type ApiClient, apiClientOf } from '../api/client.ts';
 import { NAMESPACE } from '../api/objects.ts';
 import { type ApiResponse, isRejected } from '../api/requests.ts';
@@ -37,6 +39,7 @@ const OPEN_MIGRATIONS_MAX = 2;
 
 export class RolloutClient implements ClientProgram<Message> {
   readonly #api: ApiClient;
+  readonly #timers: Timers;
   readonly #rebuilder: Rebuilder;
   readonly #database: ClientProgram<RaftMessage>;
   readonly #slots: readonly NodeId[];
@@ -44,7 +47,8 @@ export class RolloutClient implements ClientProgram<Message> {
   /** `application` handles the operations on the database's data. */
   constructor(env: Env<Message>, node: NodeId, application: ClientFactory<RaftMessage>) {
     this.#api = apiClientOf(env, node);
-    this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, after: (ms, fn) => env.after(ms, fn) });
+    this.#timers = new Timers(env);
+    this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, timers: this.#timers });
     const inner = clientEnv(env, DATABASE, { id: env.id });
     this.#slots = inner.nodes;
     const member = inner.nodes[env.nodes.indexOf(node)]!;
@@ -123,6 +127,7 @@ export class RolloutClient implements ClientProgram<Message> {
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#api.close();
     this.#database.close();
   }

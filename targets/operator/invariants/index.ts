@@ -1,6 +1,8 @@
 /** The monitors of a simulated run. README.md lists their invariants. */
+
 import { hashString, type InvariantMonitor, type ObservedCluster } from '../../../src/index.ts';
 import { RaftInvariants } from '../../raft/index.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Registry } from '../api/registry.ts';
 import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
@@ -38,7 +40,14 @@ export function invariants(cluster: ObservedCluster<OperatorNode>): Monitor[] {
   const canSettle =
     cluster.settings.operators === 'on' && Math.max(leaseMs, podStartMs, resyncMs) <= DELAY_MS_MAX;
   const goals = canSettle ? convergence(cluster, changes) : [];
-  return [api, { afterTurn }, new WatchModel(cluster, changes), plans(cluster), ...goals];
+  return [
+    api,
+    { afterTurn },
+    new WatchModel(cluster, changes),
+    plans(cluster),
+    clientRules(cluster),
+    ...goals,
+  ];
 }
 
 /** A snapshot changes the order of an audit entry's fields. */

@@ -28,7 +28,7 @@ export class MembershipClient implements ClientProgram<Message> {
           const result = readOutcome(outcome!);
           if (result === 'outdated') this.invoke(op, done);
           else if (result === 'done') done({ type: 'ok', value: node });
-          else done({ type: 'fail', error: 'not-possible' });
+          else done({ type: 'fail', error: 'precondition-failed' });
         });
     });
   }

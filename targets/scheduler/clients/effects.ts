@@ -2,7 +2,9 @@
  * Client for the `effects` workload. Each submission is a job, which takes effect asynchronously when it
  * completes.
  */
+
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import { RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
 import type { JobSpec } from '../state/records.ts';
@@ -37,10 +39,12 @@ function effectsOf({ entries }: Ledger) {
 
 export class EffectsClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
+  readonly #timers: Timers;
   readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#timers = new Timers(env);
     this.#rpc = new RpcClient(env, node);
   }
 
@@ -61,7 +65,7 @@ export class EffectsClient implements ClientProgram<Message> {
     this.#rpc.query({ kind: 'shares' }, (result) => {
       const isOver = result?.kind === 'shares' && result.open === 0;
       if (isOver) readLedger({ env: this.#env, rpc: this.#rpc }, effectsOf, done);
-      else this.#env.after(POLL_MS, () => this.#read(done));
+      else this.#timers.after(POLL_MS, () => this.#read(done));
     });
   }
 
@@ -70,6 +74,7 @@ export class EffectsClient implements ClientProgram<Message> {
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#rpc.close();
   }
 }

@@ -2,6 +2,7 @@
  * Client for the admin command line. An operation takes one argument: JSON (see `client/parse-specs.ts`), an
  * id, or a node name. A rejected command fails with the reason.
  */
+
 import {
   BadInputError,
   type ClientProgram,
@@ -10,6 +11,7 @@ import {
   type Invocation,
   type NodeId,
 } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import { parseJob, parseSchedule, parseTenant } from '../client/parse-specs.ts';
 import { type Rejections, RpcClient } from '../client/rpc-client.ts';
 import type { Message } from '../messages.ts';
@@ -23,10 +25,12 @@ const OPERATIONS = 'submit, cancel, retry, plan, unplan, tenant, drain, resume, 
 
 export class OperatorClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
+  readonly #timers: Timers;
   readonly #rpc: RpcClient;
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
+    this.#timers = new Timers(env);
     this.#rpc = new RpcClient(env, node);
   }
 
@@ -89,7 +93,7 @@ export class OperatorClient implements ClientProgram<Message> {
   #untilIdle(node: number, done: Done): void {
     this.#rpc.query({ kind: 'worker', node }, (result) => {
       if (result?.kind === 'worker' && result.leases === 0) done({ type: 'ok', value: 'idle' });
-      else this.#env.after(POLL_MS, () => this.#untilIdle(node, done));
+      else this.#timers.after(POLL_MS, () => this.#untilIdle(node, done));
     });
   }
 
@@ -98,6 +102,7 @@ export class OperatorClient implements ClientProgram<Message> {
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#rpc.close();
   }
 }

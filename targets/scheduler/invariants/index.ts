@@ -3,6 +3,7 @@
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { RaftInvariants } from '../../raft/index.ts';
 import { drained } from '../../shared/drained.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { SchedulerNode } from '../node.ts';
 import type { Lease } from '../state/records.ts';
@@ -42,6 +43,7 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
     workersInStep(cluster),
     accounting(cluster),
     componentInvariants(cluster),
+    clientRules(cluster),
     drained(cluster, (node) => node.server.backlog()),
   ];
 }

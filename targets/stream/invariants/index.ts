@@ -1,7 +1,9 @@
 /** The invariants of the embedded log, and those of the jobs. README.md lists them. */
+
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { logInvariants } from '../../log/index.ts';
 import { SETTLING_TIMEOUT_MS_MAX } from '../../shared/drained.ts';
+import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { StreamNode } from '../node.ts';
 import { settingsOf } from '../settings.ts';
@@ -16,7 +18,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     brokerOf: (node) => node.broker,
     messageOf: (sent) => (sent.kind === 'log' ? sent.message : undefined),
   });
-  return [...log, jobs(cluster), rebalanced(cluster)];
+  return [...log, jobs(cluster), clientRules(cluster), rebalanced(cluster)];
 }
 
 /** Attaches an observer to every runner. A node starts none in its first turn, before it has read its log. */

@@ -180,7 +180,11 @@ export class WorkerModel implements WorkerObserver {
     if (this.#encoded !== this.#injected || this.#encoded === this.#attempt.base) return;
     let buffered = this.#options.job.output === 'latest' ? 0 : this.#results.length - this.#output.length;
     for (const { keys } of this.#parts) buffered = Math.max(buffered, keys.changedCount);
-    if (buffered > this.#changesMax) this.#fail('worker-economy', `it buffers ${buffered} changes`);
+    if (buffered > this.#changesMax)
+      this.#fail(
+        'worker-economy',
+        `its buffer of changes holds ${buffered}, over the limit of ${this.#changesMax}`,
+      );
   }
 }
 

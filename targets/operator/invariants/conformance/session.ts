@@ -18,6 +18,7 @@ export class Session {
 
   constructor(env: Env<Message>, node: NodeId, script: Script) {
     const after = (ms: number, fn: () => void): Timer => {
+      if (this.isOver) return { cancel() {} };
       const timer = env.after(ms, () => {
         this.#timers.delete(timer);
         fn();
