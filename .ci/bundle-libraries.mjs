@@ -25,32 +25,24 @@ const LIBRARIES = {
   },
 };
 
-/** Returns the bundled source files. `options` are those of esbuild. */
-export async function bundleLibraries(build, options) {
+/** Returns the bundled source files. */
+export async function bundleLibraries(root, writeBundle) {
   const inputs = [];
   for (const [name, { importer, exports, replaced }] of Object.entries(LIBRARIES)) {
-    const resolveDir = options.absWorkingDir;
-    const outfile = path.join(resolveDir, 'dist/bundle', `${name}.js`);
-    const stdin = { contents: `export { ${exports} } from '${name}';`, resolveDir };
-    const { metafile } = await build({ ...options, stdin, outfile, plugins: [replacing(replaced)] });
-    inputs.push(...Object.keys(metafile.inputs));
-    redirect(path.join(resolveDir, 'dist', importer), name, outfile);
+    const outfile = path.join(root, 'dist/bundle', `${name}.js`);
+    const plugins = [replacing({ ...replaced, entry: `export { ${exports} } from '${name}';` })];
+    inputs.push(...(await writeBundle(outfile, { input: 'entry', cwd: root, plugins })));
+    redirect(path.join(root, 'dist', importer), name, outfile);
   }
   return inputs;
 }
 
+/** By convention, the id of a module without a file starts with a NUL. */
 function replacing(replaced) {
   return {
     name: 'replaced-modules',
-    setup(build) {
-      build.onResolve({ filter: /^[^./]/ }, ({ path: name, resolveDir }) =>
-        name in replaced ? { path: name, namespace: 'replaced', pluginData: resolveDir } : undefined,
-      );
-      build.onLoad({ filter: /./, namespace: 'replaced' }, ({ path: name, pluginData }) => ({
-        contents: replaced[name],
-        resolveDir: pluginData,
-      }));
-    },
+    resolveId: (name) => (Object.hasOwn(replaced, name) ? `\0${name}` : null),
+    load: (id) => (id.startsWith('\0') ? replaced[id.slice(1)] : null),
   };
 }
 
@@ -63,12 +55,13 @@ function redirect(importer, name, outfile) {
 }
 
 /** The licences of the packages that these files belong to. */
-export function licencesOf(root, inputs) {
-  const directories = inputs.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []);
+export function licencesOf(inputs) {
+  const directories = inputs.flatMap(
+    (file) => /^.*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0] ?? [],
+  );
   return [...new Set(directories)]
     .sort()
-    .map((each) => {
-      const directory = path.resolve(root, each);
+    .map((directory) => {
       const { name, license, author } = JSON.parse(
         readFileSync(path.join(directory, 'package.json'), 'utf8'),
       );

@@ -11,10 +11,12 @@ import { bundleLibraries, licencesOf } from './bundle-libraries.mjs';
 
 const ENTRY = 'src/cli/standalone.js';
 const PRELOADED = 'src/catalog/preloaded.js';
-/** Other dynamic imports, such as the remaining commands, are left to load the unbundled files. */
-const BUNDLED_IMPORTS = ['src/cli/parse.js', 'src/cli/check.js'];
+/** By importer. Other dynamic imports, such as the remaining commands, load the unbundled files. */
+const BUNDLED_IMPORTS = { 'src/cli/invocation.js': './parse.js', 'src/cli/commands.js': './check.js' };
 /** Every check loads it. Any other library stays external. */
 const INLINED_LIBRARY = 'valibot';
+/** The compressor would turn `const` into `let`, and V8 parses one-byte text faster. */
+const MINIFY = { compress: false, mangle: true, codegen: { removeWhitespace: true, asciiOnly: true } };
 const MANIFEST_WRITER = 'src/cli/listing.js';
 
 async function bundle(root) {
@@ -22,59 +24,61 @@ async function bundle(root) {
   const outdir = path.join(dist, 'bundle');
   rmSync(outdir, { recursive: true, force: true });
   if (!existsSync(path.join(dist, ENTRY))) return;
-  const { build } = await import('esbuild');
-  const options = {
-    absWorkingDir: root,
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20',
-    minify: true,
-    lineLimit: 500,
-    logLevel: 'error',
-    metafile: true,
-  };
-  const inputs = await bundleLibraries(build, options);
-  const { metafile } = await build({
-    ...options,
-    entryPoints: [path.join(dist, ENTRY)],
-    outdir,
-    splitting: true,
+  const libraries = await bundleLibraries(root, writeBundle);
+  const modules = await writeBundle(path.join(outdir, path.basename(ENTRY)), {
+    input: path.join(dist, ENTRY),
+    // Lets the bundle drop the parts of the SDK that no checker uses.
+    treeshake: { moduleSideEffects: false },
+    optimization: { inlineConst: { mode: 'all' } },
     plugins: [ownModules(dist)],
   });
-  const licences = licencesOf(root, [...inputs, ...Object.keys(metafile.inputs)]);
-  writeFileSync(path.join(outdir, 'LICENSES.txt'), licences);
+  writeFileSync(path.join(outdir, 'LICENSES.txt'), licencesOf([...libraries, ...modules]));
   const { writeManifest } = await import(pathToFileURL(path.join(dist, MANIFEST_WRITER)).href);
   await writeManifest();
+}
+
+/**
+ * Returns the bundled source files. V8 folds a top-level `const` into optimized code, but not a `var` or an
+ * import, which costs a large check a sixth. Hence one file, and Rolldown: esbuild writes `var` for `const`.
+ */
+async function writeBundle(file, options) {
+  const { build } = await import('rolldown');
+  const { output } = await build({
+    ...options,
+    platform: 'node',
+    checks: { pluginTimings: false },
+    output: { file, comments: false, minify: MINIFY },
+  });
+  return output[0].moduleIds;
 }
 
 function ownModules(dist) {
   const nameOf = (file) => path.relative(dist, file).split(path.sep).join('/');
   return {
     name: 'own-modules',
-    setup(build) {
-      build.onResolve({ filter: /^[^./]/ }, ({ path: name, kind }) => {
-        if (kind === 'entry-point' || name === INLINED_LIBRARY) return undefined;
-        return { path: name, external: true, sideEffects: false };
-      });
-      build.onResolve({ filter: /^\./ }, ({ path: specifier, resolveDir, kind }) => {
-        const file = path.join(resolveDir, specifier);
-        if (nameOf(file).startsWith('../')) return undefined;
-        const isLeftOut = kind === 'dynamic-import' && !BUNDLED_IMPORTS.includes(nameOf(file));
-        if (isLeftOut || nameOf(file).startsWith('bundle/'))
-          return { path: `../${nameOf(file)}`, external: true };
-        // Lets the bundle drop the parts of the SDK that no checker uses.
-        return { path: file, sideEffects: false };
-      });
-      build.onLoad({ filter: /\.js$/ }, ({ path: file }) => {
-        if (nameOf(file).startsWith('../')) return undefined;
-        if (nameOf(file) === PRELOADED) return { contents: preloadedCheckers(dist) };
-        // Each module keeps its own location, from which it finds plug-ins and assets.
-        const url = `new URL(${JSON.stringify(`../${nameOf(file)}`)}, import.meta.url).href`;
-        return { contents: readFileSync(file, 'utf8').replaceAll('import.meta.url', url) };
-      });
+    resolveId(specifier, importer, { kind }) {
+      if (importer === undefined || specifier === INLINED_LIBRARY) return null;
+      if (!specifier.startsWith('.')) return { id: specifier, external: true };
+      const name = nameOf(path.join(path.dirname(importer), specifier));
+      const isLeftOut = kind === 'dynamic-import' || name.startsWith('bundle/');
+      return isLeftOut ? { id: `../${name}`, external: true } : null;
+    },
+    load(file) {
+      if (!file.startsWith(dist)) return null;
+      if (nameOf(file) === PRELOADED) return preloadedCheckers(dist);
+      // Each module keeps its own location, from which it finds plug-ins and assets.
+      const url = `new URL(${JSON.stringify(`../${nameOf(file)}`)}, import.meta.url).href`;
+      const code = readFileSync(file, 'utf8').replaceAll('import.meta.url', url);
+      return nameOf(file) in BUNDLED_IMPORTS ? withStaticImport(code, BUNDLED_IMPORTS[nameOf(file)]) : code;
     },
   };
+}
+
+/** A module that is initialized lazily cannot have constants. */
+function withStaticImport(code, specifier) {
+  const dynamic = `await import('${specifier}')`;
+  if (!code.includes(dynamic)) throw new Error(`expected ${dynamic} in a module of BUNDLED_IMPORTS`);
+  return `import * as eager from '${specifier}';\n${code.replace(dynamic, 'eager')}`;
 }
 
 function preloadedCheckers(dist) {

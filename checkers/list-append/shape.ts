@@ -45,6 +45,7 @@ export function looksLikeLists(history: History): boolean {
   const { type } = history.columns();
   const isName = fs.map((name) => name === APPEND || name === READ);
   const append = fs.indexOf(APPEND);
+  const hasOtherNames = isName.includes(false);
   let appends = 0;
   for (let i = 0; i < at.length; i++) {
     // The completion value of an unsuccessful transaction may be anything.
@@ -55,6 +56,8 @@ export function looksLikeLists(history: History): boolean {
       appends += names.filter((name) => name === APPEND).length;
       continue;
     }
+    // The words are most of a history, and have nothing more to show.
+    if (appends > 0 && !hasOtherNames) continue;
     let next = at[i]! + 1;
     for (let left = words[at[i]!]!; left > 0; left--) {
       if (!isName[words[next]!]) return false;

@@ -107,7 +107,7 @@ function versionsSeen(
     for (let micro = first[row]!; micro < first[row + 1]!; micro++) {
       if (f[micro] !== read) continue;
       const k = key[micro]!;
-      if (appends.ambiguous.has(k)) continue;
+      if (longest[k] === NONE && appends.ambiguous.has(k)) continue;
       const size = Math.max(0, length[micro]!);
       const isPrefix = size === 0 || agrees(words, { a: at[micro]!, b: at[longest[k]!]!, size });
       if (!isPrefix) incompatible.push(micro);

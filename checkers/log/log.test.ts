@@ -70,7 +70,8 @@ describe('reads', () => {
     expect(found(result)).toEqual([
       {
         type: 'G1a',
-        message: 'key k: process 1\'s poll, operation 2, polled "a", although its send, operation 0, had failed',
+        message:
+          'key k: process 1\'s poll, operation 2, polled "a", although its send, operation 0, had failed',
         ops: [0, 2],
       },
     ]);

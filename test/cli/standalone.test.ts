@@ -1,4 +1,5 @@
 /** `check` of a file runs from a bundle, which must behave as the separate modules do. */
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -36,6 +37,11 @@ describe('the bundle', () => {
   it('loads no module from outside itself', async () => {
     const files = await loadedBy(['check', STALE, '--no-report'], 1);
     expect(files.filter((url) => !url.includes('/dist/bundle/'))).toEqual([pathToFileURL(COMMAND).href]);
+  });
+
+  it('declares constants with const, so that V8 can fold them', () => {
+    const code = readFileSync(path.join(COMMAND, '../../bundle/standalone.js'), 'utf8');
+    expect(/(\w+) [\w$]+=Buffer\.from\(.#jepsen\.history\.Op/.exec(code)?.[1]).toBe('const');
   });
 
   it('holds the libraries of a report', async () => {
