@@ -104,39 +104,48 @@ class Benchmark {
     return result && (result.foundBy !== null || result.cpuS >= this.#options.budgetS) ? result : undefined;
   }
 
-  /** One worker per target, so the first subject of each pays for compiling it. */
   async measure(subjects: readonly Subject[]): Promise<void> {
-    const { dist, search, firstSeed, budgetS, minutes } = this.#options;
+    const { search, firstSeed, budgetS, minutes } = this.#options;
     const open = subjects.filter((each) => this.resultOf(each) === undefined);
     const hasTime = () => this.#usedS < minutes * 60;
     if (open.length === 0 || !hasTime()) return;
     const mutants = open.flatMap(({ mutant }) => mutant ?? []);
-    const copy = mutants.length === 0 ? null : projectWith(mutants, dist);
-    const pool = new WorkerPool<Hunt & { readonly index: number }, HuntResult>({
+    const copy = mutants.length === 0 ? null : projectWith(mutants, this.#options.dist);
+    const dist = copy === null ? this.#options.dist : path.join(copy, 'dist');
+    try {
+      for (const [index, subject] of open.entries()) {
+        if (!hasTime()) break;
+        const { target, bug = null } = subject;
+        const mutant = copy === null ? null : index;
+        await this.#hunt(subject, { dist, search, firstSeed, budgetS, target, bug, mutant });
+      }
+    } finally {
+      if (copy !== null) rmSync(copy, { recursive: true, force: true });
+    }
+  }
+
+  /** In a new process, as a user's soak is. A mutant may be in code that runs only while modules load. */
+  async #hunt(subject: Subject, hunt: Hunt): Promise<void> {
+    const pool = new WorkerPool<Hunt, HuntResult>({
       module: fileURLToPath(new URL('./worker.js', import.meta.url)),
       size: 1,
       purpose: 'searches for bugs',
       timeoutMs: () => SILENCE_MS,
       // The CPU time of a dead worker is unknown. It counts as the whole budget.
-      ...(copy !== null && {
-        onCrash: (_, cause) => ({ foundBy: `crash: ${cause}`, cpuS: budgetS, seeds: 0 }),
+      ...(hunt.mutant !== null && {
+        onCrash: (_, cause) => ({ foundBy: `crash: ${cause}`, cpuS: hunt.budgetS, seeds: 0 }),
       }),
-    });
-    const shared = { dist: copy === null ? dist : path.join(copy, 'dist'), search, firstSeed, budgetS };
-    const jobs = open.map(({ target, bug = null }, index) => {
-      return { ...shared, target, bug, mutant: copy === null ? null : index, index };
     });
     try {
       await pool.run({
-        jobs,
-        inOrder: (result, { index }) => {
-          this.#store(open[index]!, result);
-          return !hasTime();
+        jobs: [hunt],
+        inOrder: (result) => {
+          this.#store(subject, result);
+          return false;
         },
       });
     } finally {
       pool.close();
-      if (copy !== null) rmSync(copy, { recursive: true, force: true });
     }
   }
 

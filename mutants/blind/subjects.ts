@@ -54,7 +54,7 @@ export interface MutantSample {
   readonly commonTo: readonly string[];
 }
 
-/** Only code inside functions is mutated: the rest runs once per process, and the workers stay warm. */
+/** Only code inside functions is mutated: the rest is mostly tuning constants. */
 export function mutantSubjects(target: string, sample: MutantSample): Subject[] {
   const { half, count, skip, dist, commonTo } = sample;
   const others = [DIST, ...commonTo]
