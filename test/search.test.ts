@@ -210,6 +210,13 @@ it('a guided soak finds the stale read that the guides use, within 20 seeds', as
   expect(new Set(checkers)).toEqual(new Set(['invariants', 'linearizable']));
 });
 
+it('a guided soak outlasts a failover timeout of 15 s in a Node program', async () => {
+  const target = fileURLToPath(new URL('./fixtures/slow-failover/target.ts', import.meta.url));
+  const soak = `soak ${target} --on sim --nemesis partition --seeds 6 -j 1 --no-report`;
+  const { seeds } = await new InProcessUser().runJson(soak);
+  expect(seeds.map(({ anomalies }) => anomalies[0]?.checker)).toEqual([...Array(5), 'linearizable']);
+});
+
 // On this seed's slow network, a timeout of 1 s expires for two operations in five even without faults.
 it('a soak of stream samples no timeout that is shorter than a checkpoint', async () => {
   for (const workload of ['counter', 'bank', 'effects']) {

@@ -1,7 +1,8 @@
 /**
  * Chooses the nemeses of a guided seed. Each nemesis keeps a fault active about half of the time. Under many
  * kinds of outage at once the system is mostly down, and a system that does nothing shows no anomaly. Faults
- * that only distort time leave it running and widen its races, so they are added independently.
+ * that only distort time leave it running and widen its races, so they are added independently. So are
+ * membership changes, whose bugs need an outage in the middle of one.
  */
 
 import type { Capability } from '../../core/cluster.ts';
@@ -22,10 +23,12 @@ const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {
   'clock.skew': 0.5,
   'net.shape': 0.4,
   'disk.slow': 0.25,
+  membership: 0.3,
 };
 
+/** By the first capability that it needs; any others are auxiliary. */
 function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis): number | undefined {
-  return needs.length === 1 ? table[needs[0]!] : undefined;
+  return needs[0] === undefined ? undefined : table[needs[0]];
 }
 
 export function mixNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {

@@ -49,3 +49,25 @@ it('puts guided values into the reproduce command', async () => {
       scenario.settings.delivery.value === 'arrival',
     );
 });
+
+it('gives every tenth seed long outages and time to recover from them, unless the pace is given', async () => {
+  const long = async (input) =>
+    (await sample({ target: 'raft', ...input })).filter(({ nemesisIntervalS }) => nemesisIntervalS > 3);
+  const scenarios = await long({});
+  expect(scenarios.map(({ seed }) => seed)).toEqual([5, 15]);
+  for (const { recoveryS, nemesisIntervalS, triggers } of scenarios) {
+    expect(recoveryS).toBeGreaterThan(2 * nemesisIntervalS);
+    expect(triggers).toBeUndefined();
+  }
+  for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }, { nemesisIntervalS: 1 }])
+    expect(await long(given)).toEqual([]);
+});
+
+it('combines every membership change with an outage', async () => {
+  const distortions = ['membership', 'clock', 'packet', 'disk-slow'];
+  const changing = (await sample({ target: 'raft' }, 100)).filter(({ nemeses }) =>
+    nemeses.includes('membership'),
+  );
+  expect(changing.length).toBeGreaterThan(15);
+  expect(changing.filter(({ nemeses }) => nemeses.every((name) => distortions.includes(name)))).toEqual([]);
+});

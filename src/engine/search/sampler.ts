@@ -15,6 +15,7 @@ import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import { guidedSettings } from './guided-settings.ts';
+import { longOutages } from './long-outages.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 
 interface Load {
@@ -60,11 +61,15 @@ export async function sampleScenario(
   const isCalm = areFaultsOpen && input.nemeses === undefined && turn % FAULT_FREE.every === FAULT_FREE.first;
   // A load is sampled as a whole: the rate of a short run would make a long one expensive.
   const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  const load = isLoadOpen
-    ? sampleLoad(isCalm ? CALM_LOADS : LOADS, { target, workload: workload ?? served[0]! }, random)
-    : {};
-  const isTriggered = areFaultsOpen && random.chance(TRIGGERED_RATIO);
-  const pace = areFaultsOpen && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
+  const isPaceOpen = isLoadOpen && areOpen(input.triggers, input.nemesisIntervalS, input.recoveryS);
+  const long = isPaceOpen && !isCalm ? longOutages(target, seed) : undefined;
+  const load =
+    long ??
+    (isLoadOpen
+      ? sampleLoad(isCalm ? CALM_LOADS : LOADS, { target, workload: workload ?? served[0]! }, random)
+      : {});
+  const isTriggered = areFaultsOpen && !long && random.chance(TRIGGERED_RATIO);
+  const pace = areFaultsOpen && !long && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
   const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
   const settings = guidedSettings(target, draw);
   const rivals = await rivalsIn(target, catalog);
