@@ -102,13 +102,18 @@ export class ApiClient implements Api {
     pending.timer?.cancel();
     const isUnavailable = result.kind === 'rejection' && result.reason === 'ServiceUnavailable';
     if (!isUnavailable || this.#env.monotonic() >= pending.untilMs) pending.done(result);
-    else this.#redirect(pending, result.leader);
+    else this.#redirect(id, pending, result.leader);
   }
 
-  #redirect(pending: Pending, leader: NodeId): void {
+  #redirect(id: number, pending: Pending, leader: NodeId): void {
     const isHint = leader !== '' && leader !== this.#node;
     this.#node = isHint ? leader : this.#nodeAfter(this.#node);
-    pending.timer = this.#env.after(isHint ? 0 : BACKOFF_MS, () => this.#try(pending));
+    // Under an id that no response has, so that `close` still finds the timer.
+    this.#pending.set(-id, pending);
+    pending.timer = this.#env.after(isHint ? 0 : BACKOFF_MS, () => {
+      this.#pending.delete(-id);
+      this.#try(pending);
+    });
   }
 
   /** Drops all pending calls without running their callbacks. */

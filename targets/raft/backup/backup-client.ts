@@ -108,6 +108,7 @@ export class BackupClient {
   #retryOnNextNode(job: BackupJob): void {
     const { nodes } = this.#env;
     this.#node = nodes[(nodes.indexOf(this.#node) + 1) % nodes.length]!;
+    this.#copier.cancel();
     const lane = LANES.copies + this.#count;
     // A restore in the same lane could take a late reply to a download for its own.
     this.#copier = new Caller(this.#env, this.#node, lane === LANES.restore ? -lane : lane);
