@@ -44,7 +44,10 @@ export class RingManager implements GroupOwner {
     const wrap = (message: PeerMessage): Message => ({ kind: 'ring', message });
     this.#group = new RaftGroup(scopedEnv(env, { files: 'ring-', wrap }), {
       machine: this.#machine,
-      config: CONFIG,
+      config:
+        env.settings.ringSnapshots === 'eager'
+          ? { ...CONFIG, snapshotEntries: 1, trailingEntries: 0 }
+          : CONFIG,
       owner: this,
     });
   }

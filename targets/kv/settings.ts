@@ -58,6 +58,12 @@ export const SETTINGS = {
     guided: [1, 0.002],
     min: 0.001,
   },
+  ringSnapshots: {
+    doc: "lazy: the ring's Raft group takes snapshots as seldom as any other; eager: whenever it can",
+    default: 'lazy',
+    choices: ['lazy', 'eager'],
+    guided: ['lazy', 'eager'],
+  },
   keyNames: {
     doc: 'plain: as the workload names them; colliding: renamed so that they share a few hash chains',
     default: 'plain',
@@ -67,7 +73,7 @@ export const SETTINGS = {
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type NumberName =
-  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames'>
+  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames' | 'ringSnapshots'>
   | 'segmentBytes'
   | 'prefetchKeys';
 

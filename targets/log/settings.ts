@@ -3,6 +3,7 @@
  * seconds.
  */
 import type { Env, Setting } from '../../src/index.ts';
+import { SCAN_BYTES } from './storage/segment-scan.ts';
 
 export const SETTINGS = {
   replicas: {
@@ -37,6 +38,12 @@ export const SETTINGS = {
     default: 4096,
     simulated: [100, 4096],
     min: 1,
+  },
+  scanBytes: {
+    doc: 'size of the reads with which recovery scans a segment',
+    default: SCAN_BYTES,
+    guided: [256, SCAN_BYTES, SCAN_BYTES],
+    min: 64,
   },
   cacheBytes: {
     doc: 'size of the in-memory tail of each partition',

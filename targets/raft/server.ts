@@ -14,23 +14,21 @@ import type { ChangeOutcome } from './consensus/membership.ts';
 import type { Message, Reply, Request } from './messages.ts';
 import { SessionMachine, writeRequest } from './session-machine.ts';
 import type { SessionRequest } from './sessions.ts';
-import { configOf } from './settings.ts';
+import { configOf, sessionsMaxOf } from './settings.ts';
 import type { StateMachine } from './state-machine.ts';
 
-/** Maximum number of client sessions. Beyond it, the least recently used session is evicted. */
-export const SESSIONS_MAX = 4096;
 const NO_BODY = new Uint8Array(0);
 
 /** Factories for the parts of a server. Planted bugs substitute their own. */
 export interface Parts {
   group(env: Env<Message>, options: GroupOptions): RaftGroup;
   /** Wraps the state machine with client sessions. */
-  machine(state: StateMachine): SessionMachine;
+  machine(state: StateMachine, sessionsMax: number): SessionMachine;
 }
 
 export const PARTS: Parts = {
   group: (env, options) => new RaftGroup(env, options),
-  machine: (state) => new SessionMachine(state, SESSIONS_MAX),
+  machine: (state, sessionsMax) => new SessionMachine(state, sessionsMax),
 };
 
 export interface ServerOptions extends Pick<GroupOptions, 'bootstrapVoters' | 'isAllowedMember'> {
@@ -53,7 +51,7 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
     const { state, parts = PARTS, config = configOf(env.settings), ...members } = options;
     this.#env = env;
     this.#config = config;
-    this.#machine = parts.machine(new Replaceable(state));
+    this.#machine = parts.machine(new Replaceable(state), sessionsMaxOf(env.settings));
     this.group = parts.group(env, { ...members, machine: this.#machine, config, owner: this });
     this.#backups = new BackupServer(env, this.group);
   }

@@ -82,8 +82,18 @@ export const SETTINGS = {
   },
 } as const satisfies Record<string, Setting>;
 
-/** Settings of the workload clients only. Targets that embed Raft do not include them. */
+const SESSIONS_MAX = 4096;
+/** For the workloads that show a command that is applied twice. */
+const WITH_EVICTIONS = [2, SESSIONS_MAX] as const;
+
+/** Settings of the workload clients and their sessions. Targets that embed Raft do not include them. */
 export const CLIENT_SETTINGS = {
+  sessionsMax: {
+    doc: 'client sessions beyond which the least recently used one is evicted; must never change for a group',
+    default: SESSIONS_MAX,
+    guided: { append: WITH_EVICTIONS, counter: WITH_EVICTIONS, bank: WITH_EVICTIONS },
+    min: 1,
+  },
   dequeueChoices: {
     doc: 'how many of the first values a queue client may choose from after a conflict',
     default: 64,
@@ -94,7 +104,7 @@ export const CLIENT_SETTINGS = {
   requests: {
     doc:
       'plain: the simplest request for each operation; varied: batches, ordered comparisons, rollbacks, ' +
-      'range deletes, counts, small pages and leadership transfers',
+      'range deletes, counts, small pages, incremental backups and leadership transfers',
     default: 'plain',
     choices: ['plain', 'varied'],
     guided: ['plain', 'plain', 'varied'],
@@ -108,6 +118,10 @@ function withOverrides<C extends object>(settings: Settings, config: C): C {
 
 export function configOf(settings: Settings): RaftConfig {
   return { ...withOverrides(settings, CONFIG), leaseReads: settings.reads === 'lease' };
+}
+
+export function sessionsMaxOf({ sessionsMax = SESSIONS_MAX }: Settings): number {
+  return Number(sessionsMax);
 }
 
 export function storeConfigOf(settings: Settings): StoreConfig {

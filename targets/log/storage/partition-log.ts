@@ -30,6 +30,7 @@ import { Recovery } from './recovery.ts';
 import { Segment } from './segment.ts';
 import { encodeHead } from './segment-head.ts';
 import { SegmentReader } from './segment-reader.ts';
+import { SCAN_BYTES } from './segment-scan.ts';
 import { Segments } from './segments.ts';
 import { Slabs } from './slabs.ts';
 import { SparseIndex } from './sparse-index.ts';
@@ -49,6 +50,8 @@ export interface PartitionLogOptions {
   readonly segmentBytes: number;
   /** Bytes between index entries. */
   readonly indexBytes: number;
+  /** Size of the reads with which recovery scans a segment. */
+  readonly scanBytes?: number;
   /** Size of the tail cache. Unwritten batches are always retained. */
   readonly cacheBytes: number;
   /**
@@ -181,7 +184,11 @@ export class PartitionLog {
   recover(done: () => void): void {
     const host = {
       ...{ disk: this.#env.disk, files: this.#files, log: this.#log, indexBytes: this.#options.indexBytes },
-      ...{ epochs: this.#epochs, producers: this.producers },
+      ...{
+        epochs: this.#epochs,
+        producers: this.producers,
+        scanBytes: this.#options.scanBytes ?? SCAN_BYTES,
+      },
     };
     const recovery = new Recovery(host, () => {
       if (recovery.segments.length === 0) {

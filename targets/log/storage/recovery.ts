@@ -25,6 +25,7 @@ export interface RecoveryHost {
   /** The log's name, as NODE/NAME. */
   readonly log: string;
   readonly indexBytes: number;
+  readonly scanBytes: number;
   /** Recovery fills in these two. */
   readonly epochs: Epochs;
   readonly producers: ProducerStates;
@@ -157,7 +158,8 @@ export class Recovery {
       producers.apply(batch);
       segment.index.add({ offset, position }, timeMs);
     };
-    const source = { file, fileBytes, segment: segment.number, headBytes, firstBytes, end };
+    const { scanBytes } = this.#host;
+    const source = { file, fileBytes, segment: segment.number, headBytes, firstBytes, end, scanBytes };
     new SegmentScan(disk, source, {
       onBatch,
       done: (scan) => {

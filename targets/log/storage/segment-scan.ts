@@ -7,7 +7,7 @@ import { CorruptFileError, type Disk } from '../../../src/index.ts';
 import { type BatchHead, headsOf } from '../batch.ts';
 import { isWriteIntact, MARK_BYTES, type Mark, markAt } from './mark.ts';
 
-const PART_BYTES = 4 << 20;
+export const SCAN_BYTES = 4 << 20;
 
 export interface ScanSource {
   readonly file: string;
@@ -18,6 +18,8 @@ export interface ScanSource {
   readonly firstBytes: number;
   /** The offset at which the next segment starts, or null for the last segment. */
   readonly end: number | null;
+  /** Size of a read, unless one write is larger. */
+  readonly scanBytes: number;
 }
 
 /** The last intact write. */
@@ -55,7 +57,7 @@ export class SegmentScan {
     this.#onBatch = onBatch;
     this.#done = done;
     this.last = { number: source.firstBytes > 0 ? 0 : 1, position: 0, bytes: NO_BYTES };
-    this.#fetch(0, PART_BYTES);
+    this.#fetch(0, source.scanBytes);
   }
 
   /** The end of the intact writes, in bytes after the header. */
@@ -73,7 +75,7 @@ export class SegmentScan {
   }
 
   #scanPart(content: Uint8Array): void {
-    const { headBytes, fileBytes, end } = this.#source;
+    const { headBytes, fileBytes, end, scanBytes } = this.#source;
     const view = new DataView(content.buffer, content.byteOffset, content.length);
     const isLastPart = headBytes + this.#position + content.length >= fileBytes;
     let at = 0;
@@ -81,7 +83,7 @@ export class SegmentScan {
       const mark = this.#markAt(content, view, at);
       const size = MARK_BYTES + (mark?.bytes ?? 0);
       if (at + size > content.length && !isLastPart) {
-        this.#fetch(this.#position + at, Math.max(PART_BYTES, size));
+        this.#fetch(this.#position + at, Math.max(scanBytes, size));
         return;
       }
       if (mark === null || !isWriteIntact(content, view, at, mark)) break;
@@ -91,7 +93,7 @@ export class SegmentScan {
       });
       at += size;
     }
-    if (at === content.length && !isLastPart) this.#fetch(this.#position + at, PART_BYTES);
+    if (at === content.length && !isLastPart) this.#fetch(this.#position + at, scanBytes);
     else this.#finish();
   }
 

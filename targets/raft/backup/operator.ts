@@ -3,7 +3,7 @@ import type { BadInputError, Env, NodeId, Settings } from '../../../src/index.ts
 import { Caller } from '../caller.ts';
 import type { Message, Reply } from '../messages.ts';
 import { PARTS } from '../server.ts';
-import { storeConfigOf } from '../settings.ts';
+import { sessionsMaxOf, storeConfigOf } from '../settings.ts';
 import { reads } from '../store/requests.ts';
 import { readResponse } from '../store/responses.ts';
 import { Store } from '../store/store.ts';
@@ -29,7 +29,10 @@ export class BackupOpener {
 
   constructor(settings: Settings, until?: RestorePoint) {
     this.#store = new Store(storeConfigOf(settings));
-    this.#recovery = new Recovery(PARTS.machine(new Replaceable(this.#store)), until);
+    this.#recovery = new Recovery(
+      PARTS.machine(new Replaceable(this.#store), sessionsMaxOf(settings)),
+      until,
+    );
   }
 
   /** Throws `BadInputError`; see `Recovery`. */

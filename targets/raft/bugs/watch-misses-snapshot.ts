@@ -5,8 +5,6 @@ import { PARTS } from '../server.ts';
 import { SessionMachine } from '../session-machine.ts';
 import { StoreServer } from '../store-server.ts';
 
-const SESSIONS_MAX = 4096;
-
 /** Reports when a snapshot replaces its state. */
 class ObservedMachine extends SessionMachine {
   onClear = () => {};
@@ -22,8 +20,8 @@ class WatchMissesSnapshot extends StoreServer {
 
   constructor(env: Env<Message>) {
     const machines: ObservedMachine[] = [];
-    const machine: typeof PARTS.machine = (state) => {
-      machines.push(new ObservedMachine(state, SESSIONS_MAX));
+    const machine: typeof PARTS.machine = (state, sessionsMax) => {
+      machines.push(new ObservedMachine(state, sessionsMax));
       return machines[0]!;
     };
     super(env, { parts: { ...PARTS, machine } });

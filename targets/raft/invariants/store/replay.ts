@@ -1,10 +1,9 @@
 /** Replays the committed commands on a model of the sessions, the store and the expiry of its leases. */
 import { type ObservedCluster, Reader } from '../../../../src/index.ts';
 import { kindOf } from '../../backup/replaceable.ts';
-import { SESSIONS_MAX } from '../../server.ts';
 import { readRequest } from '../../session-machine.ts';
 import type { SessionRequest } from '../../sessions.ts';
-import { storeConfigOf } from '../../settings.ts';
+import { sessionsMaxOf, storeConfigOf } from '../../settings.ts';
 import { REQUEST, type StoreResponse, type Transaction } from '../../store/protocol.ts';
 import { splitBatch } from '../../store/responses.ts';
 import { FAST_CLOCK } from '../protocol/turn.ts';
@@ -52,7 +51,9 @@ export class Replay {
     if (request.session.endsWith('.own')) this.#checkExpired(body, timeMs);
     const responses = kind === 'inner' ? this.respond(body, timeMs) : null;
     this.sessions.set(request.session, { request, responses });
-    return this.sessions.size <= SESSIONS_MAX && this.store.changeCount <= CHANGES_MAX;
+    return (
+      this.sessions.size <= sessionsMaxOf(this.#cluster.settings) && this.store.changeCount <= CHANGES_MAX
+    );
   }
 
   /** Executes a command or a query, which may be a batch. */
