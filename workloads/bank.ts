@@ -15,8 +15,8 @@ import {
 } from '../src/index.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
-const ACCOUNTS = 8;
-const BALANCE = 10;
+export const ACCOUNTS = 8;
+export const BALANCE = 10;
 const AMOUNT_MAX = 5;
 
 const READ: Invocation = { f: 'read', value: null };

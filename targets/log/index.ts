@@ -2,6 +2,7 @@
 
 import type { ObservedCluster, Target } from '../../src/index.ts';
 import { drained } from '../shared/drained.ts';
+import { bankBalances } from '../shared/invariants/bank.ts';
 import { clientRules } from '../shared/invariants/clients.ts';
 import { BankClient } from './clients/bank.ts';
 import { LogClient } from './clients/log.ts';
@@ -25,6 +26,7 @@ const log: Target<Message> = {
     ...logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
     ...brokerInvariants(cluster),
     clientRules(cluster),
+    bankBalances(cluster),
     drained(cluster, (node) => node.backlog()),
   ],
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },

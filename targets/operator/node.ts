@@ -3,7 +3,7 @@
  * messages as if on separate machines, but messages to the same node bypass the network.
  */
 
-import { type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
+import { type Disk, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
 import type { RaftGroup } from '../raft/index.ts';
 import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
@@ -133,6 +133,10 @@ export class OperatorNode implements NodeProgram<Message> {
 
   get registry(): Registry {
     return this.#server.registry;
+  }
+
+  get disk(): Disk {
+    return this.#env.disk;
   }
 
   get informer(): Informer {

@@ -2,6 +2,7 @@
 
 import type { ObservedCluster, Target } from '../../src/index.ts';
 import { drained } from '../shared/drained.ts';
+import { bankBalances } from '../shared/invariants/bank.ts';
 import { clientRules } from '../shared/invariants/clients.ts';
 import { BackupWorkloadClient } from './clients/backup.ts';
 import { bankClient } from './clients/bank.ts';
@@ -40,6 +41,7 @@ const raft: Target<Message> = {
     protocolRules(cluster),
     new StoreModel(cluster),
     clientRules(cluster),
+    bankBalances(cluster),
     drained(cluster, (server) => server.backlog()),
   ],
   membership: (env, node) => new MembershipClient(env, node),

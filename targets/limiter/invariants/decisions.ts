@@ -22,6 +22,8 @@ export function watchCoordinator(node: LimiterNode, check: Check): void {
   function watch(coordinator: Coordinator, startMs: number): void {
     const budgets = new ReferenceBudgets({ ...config, emptyAtMs: startMs + expiryMs });
     const leases = new Map<NodeId, Lease>();
+    const { group } = node.server;
+    const term = group.currentTerm;
 
     function reclaim(gate: NodeId, nowMs: number): void {
       for (const [key, permits] of leases.get(gate)?.held ?? [])
@@ -63,6 +65,8 @@ export function watchCoordinator(node: LimiterNode, check: Check): void {
     });
 
     after(coordinator, 'expire', (_, nowMs) => {
+      // Its budgets would refill while the leader of another term grants the same permits.
+      check(group.currentTerm === term, () => `the coordinator of term ${term} has outlived it`);
       for (const [gate, { renewedMs }] of leases) if (nowMs - renewedMs > expiryMs) reclaim(gate, nowMs);
       check(coordinator.sessions.size === leases.size, 'a session ends when its lease has certainly expired');
       budgets.followEvictions((key) => coordinator.hasBudget(key), nowMs, check);

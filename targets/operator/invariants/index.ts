@@ -8,8 +8,10 @@ import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
 import { settingsOf } from '../settings.ts';
 import { AuditModel } from './audit.ts';
+import { backupFiles } from './backup-files.ts';
 import { Changes } from './changes.ts';
 import { convergence } from './convergence.ts';
+import { fencing } from './fencing.ts';
 import { ObjectRules } from './objects.ts';
 import { plans } from './plans.ts';
 import { WatchModel } from './watches.ts';
@@ -45,6 +47,8 @@ export function invariants(cluster: ObservedCluster<OperatorNode>): Monitor[] {
     { afterTurn },
     new WatchModel(cluster, changes),
     plans(cluster),
+    fencing(cluster),
+    backupFiles(cluster, changes),
     clientRules(cluster),
     ...goals,
   ];

@@ -6,6 +6,7 @@
  *   changes    revision | key    the version that the revision replaced or deleted; empty if none
  *   past       key | revision    the same, omitting the empty ones
  */
+import { assert } from '../../../src/index.ts';
 import { ByteMap } from './byte-map.ts';
 import { CompositeKey, NUMBER_BYTES, numberAt } from './composite-key.ts';
 import { Slice } from './slice.ts';
@@ -122,6 +123,7 @@ export class History {
       return true;
     });
     this.#changes.removeFirst(count);
+    assert(this.#past.size <= this.#changes.size, 'a purged change has left the index');
   }
 
   #removeFromIndex(revision: number, key: Slice): void {

@@ -3,6 +3,7 @@
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { logInvariants } from '../../log/index.ts';
 import { SETTLING_TIMEOUT_MS_MAX } from '../../shared/drained.ts';
+import { bankBalances } from '../../shared/invariants/bank.ts';
 import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { StreamNode } from '../node.ts';
@@ -18,7 +19,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     brokerOf: (node) => node.broker,
     messageOf: (sent) => (sent.kind === 'log' ? sent.message : undefined),
   });
-  return [...log, jobs(cluster), clientRules(cluster), rebalanced(cluster)];
+  return [...log, jobs(cluster), clientRules(cluster), bankBalances(cluster), rebalanced(cluster)];
 }
 
 /** Attaches an observer to every runner. A node starts none in its first turn, before it has read its log. */

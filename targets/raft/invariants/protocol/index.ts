@@ -174,7 +174,9 @@ class ProcessRules {
     this.#storage.afterTurn(after);
     if (this.#leader !== null) this.#afterLeaderTurn(this.#leader, after);
     const isNewSnapshot = after.snapshotIndex > before.snapshotIndex;
-    if (after.members !== before.members || after.term !== before.term || isNewSnapshot)
+    // An append may overwrite an uncommitted configuration.
+    const mayRevert = before.membersIndex > before.commitIndex && turn.message?.kind === 'append';
+    if (after.members !== before.members || after.term !== before.term || isNewSnapshot || mayRevert)
       this.#configurations.checkLatest(turn, after);
     if (isNewSnapshot && !before.isInstalling) this.#storage.onSnapshotTaken(node, after, this.#slowestAck());
     turn.before = after;

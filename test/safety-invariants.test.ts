@@ -1,0 +1,68 @@
+/** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from './contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+async function violations(options) {
+  const base = { nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, nemesisIntervalS: 0.7, seed: 1 };
+  const { results } = await compiled.run({
+    scenario: await compiled.resolveScenario({ ...base, ...options }),
+  });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+/** `wrapper` gets the original method, and then the arguments. */
+function patch(method, wrapper) {
+  const [file, type, name] = method.split(' ');
+  const { prototype } = compiled.load(`../targets/${file}.js`)[type];
+  const original = prototype[name];
+  vi.spyOn(prototype, name).mockImplementation(function (...args) {
+    return wrapper(original.bind(this), ...args);
+  });
+}
+
+it.each([
+  ['acknowledged but lost', (invoke, _op, done) => invoke({ f: 'read' }, () => done({ type: 'ok' }))],
+  ['applied twice', (invoke, op, done) => invoke(op, () => invoke(op, done))],
+])('a transfer that is %s violates bank-balances', async (_, transfer) => {
+  const options = { target: 'log', workload: 'bank' };
+  expect(await violations(options)).toEqual([]);
+  patch('log/clients/bank BankClient invoke', (invoke, op, done) =>
+    op.f === 'read' ? invoke(op, done) : transfer(invoke, op, done),
+  );
+  expect(await violations(options)).toEqual(['bank-balances']);
+});
+
+it('a write with a stale fence that is accepted violates fencing', async () => {
+  const options = { target: 'operator', workload: 'rollout', timeLimitS: 3 };
+  patch('operator/api/client ApiClient change', (change, what, done, fence) =>
+    change(what, done, fence && { ...fence, holder: 'deposed' }),
+  );
+  expect(await violations(options)).not.toContain('fencing');
+  patch('operator/api/registry Registry apply', (apply, what, request) =>
+    apply(what, { ...request, fence: null }),
+  );
+  expect(await violations(options)).toContain('fencing');
+});
+
+it('a sweep from a cache without backups violates backup-retention', async () => {
+  patch('operator/vault/vault DiskVault clear', (clear, { revision }) => clear({ revision, list: () => [] }));
+  expect(await violations({ target: 'operator', workload: 'rollout' })).toContain('backup-retention');
+});
+
+it('a coordinator that outlives its term violates exact-decisions', async () => {
+  const options = { target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'] };
+  expect(await violations(options)).toEqual([]);
+  patch('limiter/coordinator-host CoordinatorHost close', () => {});
+  expect(await violations(options)).toContain('exact-decisions');
+});
+
+it('a retried backup leaves no timer behind', async () => {
+  const options = {
+    ...{ target: 'raft', workload: 'backup', settings: { sweepChanges: 2, requests: 'varied' }, seed: 8 },
+    ...{ nemeses: ['clock', 'partition'], nemesisTargets: ['leader', 'one'], nemesisIntervalS: 3 },
+    ...{ nodes: 5, concurrency: '5', rate: 10, timeLimitS: 30, recoveryS: 10, opTimeoutS: 3 },
+  };
+  expect(await violations(options)).toEqual([]);
+});
