@@ -51,6 +51,28 @@ it('a sweep from a cache without backups violates backup-retention', async () =>
   expect(await violations({ target: 'operator', workload: 'rollout' })).toContain('backup-retention');
 });
 
+it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
+  patch(`../src/env/sim/sim-disk SimDisk ${method}`, (sync, ...args) =>
+    new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
+  );
+  expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
+});
+
+it('a command that gets a new session after a timeout violates session-renewal', async () => {
+  const options = {
+    target: 'raft',
+    workload: 'counter',
+    settings: { sessionsMax: 2 },
+    nemeses: ['partition'],
+    nemesisTargets: ['leader'],
+  };
+  expect(await violations(options)).toEqual([]);
+  patch('../src/env/sim/sim-env SimEnv send', (send, to, message) =>
+    send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
+  );
+  expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
+});
+
 it('a coordinator that outlives its term violates exact-decisions', async () => {
   const options = { target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'] };
   expect(await violations(options)).toEqual([]);

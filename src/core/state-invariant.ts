@@ -18,6 +18,11 @@ export interface ObservedNode<P> {
   readonly diskLosses: number;
   /** The size in bytes of each file on its disk, synced or not. Each call lists the disk. */
   files(): ReadonlyMap<string, number>;
+  /**
+   * The smallest size that a power failure could leave the file with. Null if it does not exist, or if its
+   * directory has not been synced since it got its name. Overwrites in place do not count.
+   */
+  durableSize(file: string): number | null;
 }
 
 /** A node whose program is running. */

@@ -20,6 +20,7 @@ import { WatchClient } from './clients/watch.ts';
 import { commands } from './commands.ts';
 import { RaftInvariants } from './invariants/index.ts';
 import { protocolRules } from './invariants/protocol/index.ts';
+import { sessionRenewal } from './invariants/session-renewal.ts';
 import { StoreModel } from './invariants/store/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
@@ -40,6 +41,7 @@ const raft: Target<Message> = {
     }),
     protocolRules(cluster),
     new StoreModel(cluster),
+    sessionRenewal(cluster),
     clientRules(cluster),
     bankBalances(cluster),
     drained(cluster, (server) => server.backlog()),

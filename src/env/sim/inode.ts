@@ -66,6 +66,11 @@ export class Inode {
     return this.#pending.length;
   }
 
+  /** The smallest size that a power failure can leave. */
+  get durableSize(): number {
+    return this.#pending.reduce((size, { sizeBefore }) => Math.min(size, sizeBefore), this.size);
+  }
+
   /** `isWhole` is false for a short write on a full disk, which looks like a torn one. */
   write(offset: number, bytes: Uint8Array, isWhole = true): void {
     // As on a real file system, an empty write does not extend the file.

@@ -50,6 +50,10 @@ class NodeView implements ObservedNode<unknown> {
   files(): ReadonlyMap<string, number> {
     return this.#machine.storage!.sizes();
   }
+
+  durableSize(file: string): number | null {
+    return this.#machine.storage!.durableSize(file);
+  }
 }
 
 export class InvariantChecker implements WorldObserver {

@@ -156,6 +156,12 @@ export class Storage {
     return entry instanceof Inode ? entry : undefined;
   }
 
+  /** Null if there is no such file, or if a power failure can lose its name. */
+  durableSize(name: string): number | null {
+    const inode = this.file(name);
+    return inode !== undefined && this.root.durable.get(name) === inode ? inode.durableSize : null;
+  }
+
   fileOrNew(name: string): Inode {
     const known = this.file(name);
     if (known !== undefined) return known;

@@ -1,22 +1,31 @@
-/** However far its informer lags, a node deletes no file that a backup needs. */
+/** A node acknowledges only durable files, and however far its informer lags, deletes none that is needed. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { before, checkOf, perProcess } from '../../shared/invariants/calls.ts';
 import { type Backup, KIND } from '../databases.ts';
+import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
 import type { Changes } from './changes.ts';
 
 export function backupFiles(
   cluster: ObservedCluster<OperatorNode>,
   changes: Changes,
-): InvariantMonitor<OperatorNode> {
-  return perProcess(cluster, ({ id, program }) => {
+): InvariantMonitor<OperatorNode, Message> {
+  const ownerOf = (file: string) => changes.ofKind<Backup>(KIND.backup).find((each) => needs(each, file));
+  return perProcess(cluster, (node) => {
+    const { id, program } = node;
     const check = checkOf(cluster, 'backup-retention', id);
     before(program.disk, 'remove', (file) => {
       if (!file.startsWith('backup-')) return;
-      const owner = changes.ofKind<Backup>(KIND.backup).find((backup) => needs(backup, file));
+      const owner = ownerOf(file);
       check(owner === undefined, () => `${id} deleted ${file}, which ${owner?.metadata.name} needs`);
     });
-    return [];
+    const onSend = (_to: string, message: Message) => {
+      // A file of a stale attempt may be swept while it is being written.
+      if (message.kind !== 'file-put' || ownerOf(message.file) === undefined) return;
+      const isDurable = node.durableSize(message.file) === node.files().get(message.file);
+      check(isDurable, `${id} acknowledged ${message.file} before it was durable`);
+    };
+    return [{ onSend }];
   });
 }
 
