@@ -30,6 +30,7 @@ export class LeaderRules {
   #newAck = 0;
   #inspectionMs = 0;
   #strikes = 0;
+  #reconfiguredMs = 0;
 
   /** Call when the node is elected, before it appends anything. */
   constructor(turn: Turn) {
@@ -109,6 +110,7 @@ export class LeaderRules {
 
   #onReconfigured({ members }: MemberState): void {
     this.isUndisturbed = false;
+    this.#reconfiguredMs = this.#turn.cluster.timeMs;
     const [old, current] = [allMembers(this.#turn.before.members), allMembers(members)];
     for (const peer of this.#peers) {
       peer.heardMs = this.#turn.cluster.timeMs;
@@ -155,7 +157,11 @@ export class LeaderRules {
     if (after.leader !== '')
       this.#turn.fail('leader-duties', `stepped down but names ${after.leader} as leader`);
     else if (!isVoter(after.members, after.id)) {
-      if (after.membersIndex > after.commitIndex || !this.hasHandedOver)
+      // Without a quorum it cannot commit its removal, and steps down on its timer like any leader.
+      const hasReplied = (peer: Peer) =>
+        peer.isSteady && peer.heardMs > this.#reconfiguredMs && isActive(peer);
+      const hasLostQuorum = this.#turn.message === null && !this.hasQuorum(after, hasReplied);
+      if (after.membersIndex > after.commitIndex ? !hasLostQuorum : !this.hasHandedOver)
         this.#turn.fail('leader-duties', 'left before it had committed its removal and named a successor');
     } else if (this.isUndisturbed && this.hasQuorum(after, isActive))
       this.#turn.fail('leader-duties', 'stepped down although a quorum replies');
