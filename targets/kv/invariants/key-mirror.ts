@@ -53,6 +53,7 @@ export class KeyMirror {
     this.#latestSeq = core.latestSeq;
     this.previousDisk = truth.disks[self]?.losses === diskLosses ? truth.disks[self] : undefined;
     this.disk = new Disk(diskLosses);
+    this.disk.progress = this.#progressAt(journal.durable);
     truth.disks[self] = this.disk;
     for (const key of keysIn(store)) {
       const state = store.stateOf(key);
@@ -72,7 +73,7 @@ export class KeyMirror {
 
   /** Follows the changes of a turn. Only the keys in its message may be written, but any may be removed. */
   update(): void {
-    const { core, parts } = this.#replica;
+    const { core } = this.#replica;
     const { store, journal } = core;
     const { touched } = this.disk;
     if (touched.size > 0) {
@@ -82,11 +83,16 @@ export class KeyMirror {
     if (store.size !== this.#keys.size) for (const key of [...this.#keys.keys()]) this.#refresh(key);
     if (store.size !== this.#keys.size) this.#fail(`counts ${store.size} keys, but has ${this.#keys.size}`);
     if (journal.position === this.#position) return;
+    this.#progress.push(this.#progressAt(journal.position));
+    this.#position = journal.position;
+    this.#latestSeq = core.latestSeq;
+  }
+
+  #progressAt(position: number): Progress {
+    const { core, parts } = this.#replica;
     const { latestSeq, replicaId, ring } = core;
     const received = parts.streams.inbound.map(({ to }) => to);
-    this.#progress.push({ position: journal.position, epoch: ring.epoch, replicaId, latestSeq, received });
-    this.#position = journal.position;
-    this.#latestSeq = latestSeq;
+    return { position, epoch: ring.epoch, replicaId, latestSeq, received };
   }
 
   #refresh(key: string): void {
