@@ -64,6 +64,12 @@ export const SETTINGS = {
     choices: ['lazy', 'eager'],
     guided: ['lazy', 'eager'],
   },
+  itemEpoch: {
+    doc: 'the ring epoch of a message that waited for an fsync; when-sent is unsafe, and only replays old runs',
+    default: 'when-queued',
+    formerDefault: 'when-sent',
+    choices: ['when-queued', 'when-sent'],
+  },
   keyNames: {
     doc: 'plain: as the workload names them; colliding: renamed so that they share a few hash chains',
     default: 'plain',
@@ -73,7 +79,7 @@ export const SETTINGS = {
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type NumberName =
-  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames' | 'ringSnapshots'>
+  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames' | 'ringSnapshots' | 'itemEpoch'>
   | 'segmentBytes'
   | 'prefetchKeys';
 

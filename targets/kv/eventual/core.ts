@@ -36,6 +36,12 @@ export interface CoreEvents extends Pick<StorageOwner, 'writeHeader' | 'readHead
   recoverRecord(kind: number, from: Reader, position: number): void;
 }
 
+interface QueuedItem {
+  readonly item: PeerItem;
+  /** The ring epoch in which it was created. */
+  readonly epoch: number;
+}
+
 export class ReplicaCore implements StorageOwner {
   readonly env: Env<Message>;
   readonly settings: KvSettings;
@@ -51,7 +57,7 @@ export class ReplicaCore implements StorageOwner {
   /** The highest sequence number that this node has assigned or seen: a Lamport clock. */
   latestSeq = 0;
   readonly #events: CoreEvents;
-  readonly #peers: Outbox<PeerItem>;
+  readonly #peers: Outbox<QueuedItem>;
   readonly #replies: Outbox<Reply>;
   /** When each node was last heard from. */
   readonly #lastContactMs: number[];
@@ -73,9 +79,7 @@ export class ReplicaCore implements StorageOwner {
     this.others = env.peers.map((peer) => env.nodes.indexOf(peer));
     this.#lastContactMs = env.nodes.map(() => Number.NEGATIVE_INFINITY);
     this.ring = this.#ringOf(NO_RING);
-    this.#peers = new Outbox((to, items) =>
-      env.send(to, { kind: 'eventual', epoch: this.ring.epoch, items }),
-    );
+    this.#peers = new Outbox((to, queued) => this.#sendByEpoch(to, queued));
     this.#replies = new Outbox((to, items) => env.send(to, { kind: 'replies', items }));
   }
 
@@ -203,7 +207,22 @@ export class ReplicaCore implements StorageOwner {
       position <= this.journal.position,
       'a message waits for a journal position that was never written',
     );
-    this.#peers.add(this.env.nodes[to]!, item, position);
+    this.#peers.add(this.env.nodes[to]!, { item, epoch: this.ring.epoch }, position);
+  }
+
+  /**
+   * The ring may change while an item waits for an fsync. Under the new epoch, an old heartbeat would tell a
+   * new owner that it has writes that were never sent to it.
+   */
+  #sendByEpoch(to: NodeId, queued: readonly QueuedItem[]): void {
+    const isRestamped = this.env.settings.itemEpoch === 'when-sent';
+    let items: PeerItem[] = [];
+    queued.forEach(({ item, epoch }, i) => {
+      items.push(item);
+      if (i + 1 < queued.length && (isRestamped || queued[i + 1]!.epoch === epoch)) return;
+      this.env.send(to, { kind: 'eventual', epoch: isRestamped ? this.ring.epoch : epoch, items });
+      items = [];
+    });
   }
 
   /** Sends once everything written so far is durable. */
@@ -227,8 +246,7 @@ export class ReplicaCore implements StorageOwner {
   }
 
   reply({ client, via }: Requester, reply: Reply, position = 0): void {
-    if (via !== this.self)
-      this.#peers.add(this.env.nodes[via]!, { kind: 'forward-reply', client, reply }, position);
+    if (via !== this.self) this.send(via, { kind: 'forward-reply', client, reply }, position);
     else this.#replies.add(client, reply, position);
   }
 }
