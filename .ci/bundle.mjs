@@ -15,7 +15,7 @@ const PRELOADED = 'src/catalog/preloaded.js';
 const BUNDLED_IMPORTS = { 'src/cli/invocation.js': './parse.js', 'src/cli/commands.js': './check.js' };
 /** Every check loads it. Any other library stays external. */
 const INLINED_LIBRARY = 'valibot';
-/** The compressor would turn `const` into `let`, and V8 parses one-byte text faster. */
+/** Without the compressor, declarations stay as they are. ASCII keeps the source a one-byte string. */
 const MINIFY = { compress: false, mangle: true, codegen: { removeWhitespace: true, asciiOnly: true } };
 const MANIFEST_WRITER = 'src/cli/listing.js';
 
@@ -39,7 +39,7 @@ async function bundle(root) {
 
 /**
  * Returns the bundled source files. V8 folds a top-level `const` into optimized code, but not a `var` or an
- * import, which costs a large check a sixth. Hence one file, and Rolldown: esbuild writes `var` for `const`.
+ * import, which slows the hot loops. Hence one file, and Rolldown: esbuild writes `var` for `const`.
  */
 async function writeBundle(file, options) {
   const { build } = await import('rolldown');
