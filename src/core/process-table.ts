@@ -16,16 +16,20 @@ export class ProcessTable {
   }
 
   get(process: number): number {
-    if (!isDense(process)) return this.#sparse.get(process) ?? this.#initial;
-    return process + 1 < this.#dense.length ? this.#dense[process + 1]! : this.#initial;
+    return this.#dense[process + 1] ?? this.#sparse.get(process) ?? this.#initial;
   }
 
   set(process: number, value: number): void {
+    if (this.#dense[process + 1] === undefined) this.#setOutside(process, value);
+    else this.#dense[process + 1] = value;
+  }
+
+  #setOutside(process: number, value: number): void {
     if (!isDense(process)) {
       this.#sparse.set(process, value);
       return;
     }
-    if (process + 1 >= this.#dense.length) this.#grow(2 * (process + 8));
+    this.#grow(Math.min(2 * (process + 8), DENSE_MAX + 1));
     this.#dense[process + 1] = value;
   }
 

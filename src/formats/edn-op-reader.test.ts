@@ -15,6 +15,7 @@ const plain = fc
   .map(String);
 const odd = fc.constantFrom(
   ...['nil', 'nile', '-1', '-0', '007', '999999999', '2147483648', '9007199254740993', '1.5', '3N', 'true'],
+  ...['1234', '0123', '12345678', '123:', '123/', '123456789012345', '1234567890123456'],
   ...[
     ':x',
     ':a/very-long-keyword',
@@ -87,6 +88,49 @@ it('reads maps whose keys differ from those of the map before', () => {
     }),
     { numRuns: cases(300) },
   );
+});
+
+it('treats the fields of a transaction as the general reader does', () => {
+  const field = fc.constantFrom('index', 'type', 'process', 'time', 'key', 'error', 'node');
+  const value = fc.constantFrom(
+    ...[undefined, 'nil', '-1', '-2', '0', '1', '3', '3000000000', '"7"', '"2024-01-01T00:00:00Z"'],
+    ...[':info', ':fail', ':nemesis', ':a'],
+  );
+  const edits = fc.array(fc.tuple(fc.nat(7), fc.integer({ min: 1, max: 4 }), field, value), { maxLength: 2 });
+  const options = fc.constantFrom({}, {}, { ignoreTimes: true }, { sortByTime: true });
+  fc.assert(
+    fc.property(edits, options, fc.boolean(), (all, given, overlap) => {
+      const events = Array.from({ length: 8 }, (_, index) => ({
+        index,
+        type: (index & (overlap ? 2 : 1)) === 0 ? ':invoke' : ':ok',
+        process: overlap ? index & 1 : index >> 1,
+        time: 2 * index,
+      }));
+      for (const [from, count, name, text] of all)
+        for (const event of events.slice(from, from + count)) event[name] = text;
+      const read = (start) => {
+        const lines = events.map((event) => {
+          const fields = Object.entries(event).flatMap(([name, text]) =>
+            text === undefined ? [] : `:${name} ${text}`,
+          );
+          return `${start}${fields.join(' ')} :f :txn :value [[:append 1 2]]}\n`;
+        });
+        // The two readers list a record's fields in different orders.
+        const error = texts.errorMessageOf(lines.join(''), given)?.replace(/the record has [^;]*/, '');
+        if (error !== undefined) return error;
+        const { history, format: _, ...rest } = texts.read(lines.join(''), given);
+        return { ops: [...history], ...rest };
+      };
+      expect(read('{')).toEqual(read('{#_0 '));
+    }),
+    { numRuns: cases(1500) },
+  );
+});
+
+it('reads the operations of a window that is larger than its buffer', () => {
+  const line = (process) => `{:type :invoke, :process ${process}, :f :write, :value "${'x'.repeat(1e6)}"}\n`;
+  const { history } = texts.read([0, 1, 2, 3, 4, 5].map(line).join(''), { chunkBytes: 1 << 23 });
+  expect([...history].map(({ value }) => value.length)).toEqual(Array(6).fill(1e6));
 });
 
 it('reads a transaction that is larger than its buffer', () => {

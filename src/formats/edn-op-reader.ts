@@ -5,7 +5,7 @@
  */
 import { LENGTH_INT, LENGTH_NULL } from '../core/packed-txns.ts';
 import { TxnBuffer } from '../core/txn-buffer.ts';
-import type { OpFields } from '../store/op-parser.ts';
+import { PROCESS_MAX } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import type { RecordSink } from './format.ts';
 
@@ -44,35 +44,41 @@ const CLASSES = new Uint8Array(256).map((_, code) => {
 });
 
 const FIELDS = ['index', 'type', 'process', 'f', 'value', 'time', 'key', 'error', 'node'] as const;
-const [PROCESS, F, VALUE] = [2, 3, 4];
+const [INDEX, TYPE, PROCESS, F, VALUE, TIME, KEY, ERROR] = [0, 1, 2, 3, 4, 5, 6, 7];
+/** A bit for each field from `index` to `time`. */
+const PLAIN_FIELDS = (2 << TIME) - 1;
 const END_OF_MAP = FIELDS.length;
 const KEY_BYTES_MAX = 12;
 const KEY_WORDS = 8;
 const TAG = Buffer.from('#jepsen.history.Op');
 
+/** Operations beyond this offset in a window take the general path. */
+const TEXT_CHARS_MAX = 4 * 1024 * 1024;
+
+// V8 compiles the address and length of a constant array into the code, which makes scanning faster.
+// Reading is synchronous, so only one reader uses these at a time.
+const bytes = Buffer.allocUnsafeSlow(TEXT_CHARS_MAX + 2 * KEY_BYTES_MAX);
+const view = new DataView(bytes.buffer);
+const txn = new TxnBuffer();
+const { words } = txn;
+/**
+ * For each position in a map, the key that was last seen there: three words of its text, each with its
+ * mask, then its length and its index in `FIELDS`.
+ */
+const keys = new Int32Array((FIELDS.length + 1) * KEY_WORDS).fill(-1);
+/** Recent names by hash, with their bytes packed into numbers for comparison, and their index in `FIELDS`. */
+const names = new Array<string>(NAME_SLOTS).fill('');
+const heads = new Int32Array(NAME_SLOTS);
+const tails = new Int32Array(NAME_SLOTS);
+const fieldOf = new Int8Array(NAME_SLOTS);
+
 export class EdnOpReader {
   readonly #window: TextWindow;
-  /** The text that `#bytes` holds. */
-  #text = '';
-  #bytes = Buffer.of(STOP);
-  #view = new DataView(this.#bytes.buffer, 0, 0);
-  /**
-   * For each position in a map, the key that was last seen there: three words of its text, each with its
-   * mask, then its length and its index in `FIELDS`.
-   */
-  readonly #keys = new Int32Array((FIELDS.length + 1) * KEY_WORDS).fill(-1);
   #at = 0;
-  /**
-   * Recent names by hash, with their bytes packed into numbers for comparison, and their place in `FIELDS`.
-   */
-  readonly #names = new Array<string>(NAME_SLOTS).fill('');
-  readonly #heads = new Int32Array(NAME_SLOTS);
-  readonly #tails = new Int32Array(NAME_SLOTS);
-  readonly #fieldOf = new Int8Array(NAME_SLOTS);
   /** The slot of the last keyword; -1 if it was too long for one. */
   #slot = -1;
-  readonly #fields = new Array<unknown>(FIELDS.length).fill(undefined);
-  readonly #txn = new TxnBuffer();
+  /** The text that `bytes` holds. */
+  #text: string | undefined;
 
   constructor(window: TextWindow) {
     this.#window = window;
@@ -82,53 +88,62 @@ export class EdnOpReader {
   readInto(sink: RecordSink): boolean {
     const window = this.#window;
     const mayPack = sink.takesTxnBuffers;
-    let op = this.#read(mayPack);
+    if (this.#read(sink, mayPack)) return true;
     // The end of the window has probably cut the operation.
-    if (op === undefined && window.text.length - window.at < OP_CHARS_USUAL && window.more())
-      op = this.#read(mayPack);
-    if (op !== undefined) sink.addStandard(op);
-    return op !== undefined;
+    return window.text.length - window.at < OP_CHARS_USUAL && window.more() && this.#read(sink, mayPack);
   }
 
-  #read(mayPack: boolean): OpFields | undefined {
+  #read(sink: RecordSink, mayPack: boolean): boolean {
     const window = this.#window;
     if (window.text !== this.#text) this.#load(window.text);
-    const bytes = this.#bytes;
     let at = window.at;
+    if (at >= TEXT_CHARS_MAX) return false;
     while (CLASSES[bytes[at]!] === BLANK) at++;
     const start = at;
-    if (bytes[at] !== OPEN_MAP && isTag(bytes, at)) at += TAG.length;
-    if (bytes[at++] !== OPEN_MAP) return undefined;
-    const fields = this.#fields;
-    for (let i = 0; i < fields.length; i++) fields[i] = undefined;
+    if (bytes[at] !== OPEN_MAP && isTag(at)) at += TAG.length;
+    if (bytes[at++] !== OPEN_MAP) return false;
+    let index: unknown, type: unknown, process: unknown, f: unknown, value: unknown;
+    let time: unknown, key: unknown, error: unknown, node: unknown;
+    let seen = 0;
     for (let position = 0; bytes[at] !== CLOSE_MAP; position++) {
       let field = this.#expectedField(at, position);
-      if (field < 0) field = this.#field(bytes, at, position);
+      if (field < 0) field = this.#field(at, position);
       at = this.#at;
       if (field === END_OF_MAP) break;
-      if (field < 0 || fields[field] !== undefined) return undefined;
+      if (field < 0 || (seen & (1 << field)) !== 0) return false;
+      seen |= 1 << field;
       while (CLASSES[bytes[at]!] === BLANK) at++;
-      const isPacked = field === VALUE && mayPack && fields[F] === 'txn' && this.#readTxn(bytes, at);
-      const value = isPacked ? this.#txn : this.#value(bytes, at, 0);
-      if (value === undefined) return undefined;
-      fields[field] = value;
+      const isPacked = field === VALUE && mayPack && f === 'txn' && this.#readTxn(at);
+      const read = isPacked ? txn : this.#value(at, 0);
+      if (read === undefined) return false;
+      if (field === INDEX) index = read;
+      else if (field === TYPE) type = read;
+      else if (field === PROCESS) process = read;
+      else if (field === F) f = read;
+      else if (field === VALUE) value = read;
+      else if (field === TIME) time = read;
+      else if (field === KEY) key = read;
+      else if (field === ERROR) error = read;
+      else node = read;
       at = this.#at;
     }
     // The nemesis's values are inspected, so they cannot be packed.
-    if (fields[VALUE] === this.#txn && typeof fields[PROCESS] !== 'number') return this.#read(false);
+    if (value === txn && typeof process !== 'number') return this.#read(sink, false);
     window.mark = start;
     window.at = at + 1;
-    return {
-      index: fields[0],
-      type: fields[1],
-      process: fields[2],
-      f: fields[3],
-      value: fields[4],
-      time: fields[5],
-      key: fields[6],
-      error: fields[7],
-      node: fields[8],
-    };
+    if (
+      value === txn &&
+      (type === 'invoke' || type === 'ok') &&
+      (seen & ~PLAIN_FIELDS) === 0 &&
+      (index === undefined || isNatural(index)) &&
+      isNatural(time) &&
+      isNatural(process) &&
+      process <= PROCESS_MAX &&
+      sink.takesPlainTxns
+    )
+      sink.addPlainTxn({ index: undefined, type, process, f: 'txn', value: txn, timeNs: time }, index);
+    else sink.addStandard({ index, type, process, f, value, time, key, error, node });
+    return true;
   }
 
   /**
@@ -136,8 +151,6 @@ export class EdnOpReader {
    * `, :type `, is compared with that of the previous map. Sets `#at` to its end; -1 if it differs.
    */
   #expectedField(at: number, position: number): number {
-    const view = this.#view;
-    const keys = this.#keys;
     const key = position * KEY_WORDS;
     const difference =
       ((view.getInt32(at, true) ^ keys[key]!) & keys[key + 1]!) |
@@ -148,70 +161,67 @@ export class EdnOpReader {
   }
 
   /** The index in `FIELDS` of the next key, with `#at` set to its end; `END_OF_MAP`; or -1 to give up. */
-  #field(bytes: Buffer, from: number, position: number): number {
+  #field(from: number, position: number): number {
     let at = from;
     while (CLASSES[bytes[at]!] === BLANK) at++;
     this.#at = at;
     if (bytes[at] === CLOSE_MAP) return END_OF_MAP;
-    if (bytes[at] !== COLON || this.#keyword(bytes, at + 1) === undefined || this.#slot < 0) return -1;
-    const field = this.#fieldOf[this.#slot]!;
+    if (bytes[at] !== COLON || this.#keyword(at + 1) === undefined || this.#slot < 0) return -1;
+    const field = fieldOf[this.#slot]!;
     // With the blank that ends it, or it would match the start of a longer key.
     const length = this.#at + 1 - from;
     if (length > KEY_BYTES_MAX || CLASSES[bytes[this.#at]!] !== BLANK) return field;
     const key = position * KEY_WORDS;
     for (let word = 0; word < KEY_BYTES_MAX / 4; word++) {
       const count = length - 4 * word;
-      this.#keys[key + 2 * word] = this.#view.getInt32(from + 4 * word, true);
-      this.#keys[key + 2 * word + 1] = count >= 4 ? -1 : (1 << (8 * Math.max(0, count))) - 1;
+      keys[key + 2 * word] = view.getInt32(from + 4 * word, true);
+      keys[key + 2 * word + 1] = count >= 4 ? -1 : (1 << (8 * Math.max(0, count))) - 1;
     }
-    this.#keys[key + 6] = length;
-    this.#keys[key + 7] = field;
+    keys[key + 6] = length;
+    keys[key + 7] = field;
     return field;
   }
 
   /** One byte per character, so that offsets are those of the text. */
   #load(text: string): void {
-    if (this.#bytes.length < text.length + KEY_BYTES_MAX) {
-      this.#bytes = Buffer.allocUnsafeSlow(2 * text.length + KEY_BYTES_MAX);
-      this.#view = new DataView(this.#bytes.buffer);
-    }
     const isAscii = Buffer.byteLength(text) === text.length;
-    this.#bytes.write(isAscii ? text : text.replace(/[\u0080-\uffff]/g, '\x7F'), 'latin1');
-    this.#bytes[text.length] = STOP;
+    const ascii = isAscii ? text : text.replace(/[\u0080-\uffff]/g, '\x7F');
+    bytes[bytes.write(ascii, 0, TEXT_CHARS_MAX, 'latin1')] = STOP;
     this.#text = text;
   }
 
   /** The value that starts at `at`, with `#at` set to its end; undefined to give up. So are the following. */
-  #value(bytes: Buffer, at: number, depth: number): unknown {
+  #value(at: number, depth: number): unknown {
     const code = bytes[at]!;
-    if ((code - ZERO) >>> 0 < 10) return this.#natural(bytes, at);
-    if (code === COLON) return this.#keyword(bytes, at + 1);
-    if (code === OPEN_VECTOR) return depth < DEPTH_MAX ? this.#vector(bytes, at + 1, depth + 1) : undefined;
-    if (code === QUOTE) return this.#string(bytes, at + 1);
+    if ((code - ZERO) >>> 0 < 10) return this.#natural(at);
+    if (code === COLON) return this.#keyword(at + 1);
+    if (code === OPEN_VECTOR) return depth < DEPTH_MAX ? this.#vector(at + 1, depth + 1) : undefined;
+    if (code === QUOTE) return this.#string(at + 1);
     if (code === MINUS) {
-      const number = this.#natural(bytes, at + 1);
+      const number = this.#natural(at + 1);
       return number ? -number : undefined;
     }
-    if (!isNil(bytes, at)) return undefined;
+    if (!isNil(at)) return undefined;
     this.#at = at + 3;
     return endsToken(bytes[at + 3]!) ? null : undefined;
   }
 
-  #natural(bytes: Buffer, from: number): number | undefined {
+  #natural(from: number): number | undefined {
     let at = from;
-    let digit = bytes[at]! - ZERO;
-    // Nine digits need no floating point.
-    let small = 0;
-    for (; digit >>> 0 < 10 && at - from < 9; digit = bytes[++at]! - ZERO) small = (small * 10 + digit) | 0;
-    let number = small;
-    for (; digit >>> 0 < 10; digit = bytes[++at]! - ZERO) number = number * 10 + digit;
+    let number = 0;
+    for (let four = fourDigits(at); four >= 0; four = fourDigits(at)) {
+      number = number * 10_000 + four;
+      at += 4;
+    }
+    for (let digit = bytes[at]! - ZERO; digit >>> 0 < 10; digit = bytes[++at]! - ZERO)
+      number = number * 10 + digit;
     const digits = at - from;
     if (digits === 0 || digits > DIGITS_MAX || !endsToken(bytes[at]!)) return undefined;
     this.#at = at;
     return digits > 1 && bytes[from] === ZERO ? undefined : number;
   }
 
-  #vector(bytes: Buffer, from: number, depth: number): unknown[] | undefined {
+  #vector(from: number, depth: number): unknown[] | undefined {
     const items: unknown[] = [];
     for (let at = from; ; at = this.#at) {
       while (CLASSES[bytes[at]!] === BLANK) at++;
@@ -219,57 +229,57 @@ export class EdnOpReader {
         this.#at = at + 1;
         return items;
       }
-      const item = this.#value(bytes, at, depth);
+      const item = this.#value(at, depth);
       if (item === undefined) return undefined;
       items.push(item);
     }
   }
 
   /**
-   * Reads `[[:f key value] …]` with small natural numbers and single spaces into `#txn`; false for any other.
+   * Reads `[[:f key value] …]` with small natural numbers and single spaces into `txn`; false for any other.
    */
-  #readTxn(bytes: Buffer, from: number): boolean {
-    const { words, fs } = this.#txn;
+  #readTxn(from: number): boolean {
+    const { fs } = txn;
     let at = from;
     let end = 1;
     let count = 0;
     if (bytes[at] !== OPEN_VECTOR) return false;
     do {
       if (bytes[at + 1] !== OPEN_VECTOR || bytes[at + 2] !== COLON) return false;
-      const f = this.#keyword(bytes, at + 3);
+      const f = this.#keyword(at + 3);
       if (f === undefined || bytes[this.#at] !== SPACE) return false;
       fs[count] = f;
       words[end] = count++;
-      at = readWord(bytes, this.#at + 1, words, end + 1);
+      at = readWord(this.#at + 1, end + 1);
       if (at < 0 || bytes[at++] !== SPACE) return false;
       const lengthAt = end + 2;
       end += 3;
       if (bytes[at] === OPEN_VECTOR) {
         if (bytes[at + 1] === CLOSE_VECTOR) at++;
         else {
-          do at = readWord(bytes, at + 1, words, end++);
+          do at = readWord(at + 1, end++);
           while (at >= 0 && bytes[at] === SPACE);
           if (at < 0) return false;
         }
         if (bytes[at++] !== CLOSE_VECTOR) return false;
         words[lengthAt] = end - lengthAt - 1;
-      } else if (isNil(bytes, at)) {
+      } else if (isNil(at)) {
         words[lengthAt] = LENGTH_NULL;
         at += 3;
       } else {
         words[lengthAt] = LENGTH_INT;
-        at = readWord(bytes, at, words, end++);
+        at = readWord(at, end++);
       }
       if (at < 0 || bytes[at++] !== CLOSE_VECTOR || end > words.length) return false;
     } while (bytes[at] === SPACE);
     if (bytes[at] !== CLOSE_VECTOR) return false;
     words[0] = count;
-    this.#txn.end = end;
+    txn.end = end;
     this.#at = at + 1;
     return true;
   }
 
-  #keyword(bytes: Buffer, from: number): string | undefined {
+  #keyword(from: number): string | undefined {
     let at = from;
     let head = 0;
     let tail = 0;
@@ -282,21 +292,20 @@ export class EdnOpReader {
     this.#slot = -1;
     if (at - from > 8) return this.#copy(from, at);
     const slot = Math.imul(head ^ (tail * 31), 0x9e3779b1) >>> 22;
-    if (this.#heads[slot] !== head || this.#tails[slot] !== tail)
-      this.#remember(slot, head, tail, this.#copy(from, at));
+    if (heads[slot] !== head || tails[slot] !== tail) this.#remember(slot, head, tail, this.#copy(from, at));
     this.#slot = slot;
-    return this.#names[slot];
+    return names[slot];
   }
 
   #remember(slot: number, head: number, tail: number, name: string): void {
     // A property name is interned, so later comparisons with literals need only its address.
-    this.#names[slot] = Object.keys({ [name]: 0 })[0]!;
-    this.#heads[slot] = head;
-    this.#tails[slot] = tail;
-    this.#fieldOf[slot] = (FIELDS as readonly string[]).indexOf(name);
+    names[slot] = Object.keys({ [name]: 0 })[0]!;
+    heads[slot] = head;
+    tails[slot] = tail;
+    fieldOf[slot] = (FIELDS as readonly string[]).indexOf(name);
   }
 
-  #string(bytes: Buffer, from: number): string | undefined {
+  #string(from: number): string | undefined {
     let at = from;
     for (; bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH || bytes[at] === STOP) return undefined;
     this.#at = at + 1;
@@ -304,14 +313,20 @@ export class EdnOpReader {
   }
 
   #copy(from: number, to: number): string {
-    return to - from > COPIED_CHARS_MAX
-      ? this.#bytes.toString('latin1', from, to)
-      : this.#text.slice(from, to);
+    return to - from > COPIED_CHARS_MAX ? bytes.toString('latin1', from, to) : this.#text!.slice(from, to);
   }
 }
 
+/** The value of the four bytes at `at`; -1 unless all are digits. */
+function fourDigits(at: number): number {
+  const digits = view.getInt32(at, true) ^ 0x30303030;
+  if ((((digits + 0x76767676) | digits) & 0x80808080) !== 0) return -1;
+  const pairs = (Math.imul(digits, 10) + (digits >> 8)) & 0x00ff00ff;
+  return (pairs & 0xff) * 100 + (pairs >> 16);
+}
+
 /** Stores a natural number of up to nine digits, and returns its end; -1 if there is none. */
-function readWord(bytes: Buffer, from: number, words: Int32Array, index: number): number {
+function readWord(from: number, index: number): number {
   let at = from;
   let number = 0;
   for (let digit = bytes[at]! - ZERO; digit >>> 0 < 10; digit = bytes[++at]! - ZERO)
@@ -321,12 +336,17 @@ function readWord(bytes: Buffer, from: number, words: Int32Array, index: number)
   return digits === 1 || (digits > 1 && digits <= 9 && bytes[from] !== ZERO) ? at : -1;
 }
 
-function isTag(bytes: Buffer, at: number): boolean {
+/** For values of this reader, whose numbers are all safe integers. */
+function isNatural(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0;
+}
+
+function isTag(at: number): boolean {
   for (let i = 0; i < TAG.length; i++) if (bytes[at + i] !== TAG[i]) return false;
   return true;
 }
 
-function isNil(bytes: Buffer, at: number): boolean {
+function isNil(at: number): boolean {
   return bytes[at] === LETTER_N && bytes[at + 1] === LETTER_I && bytes[at + 2] === LETTER_L;
 }
 

@@ -1,9 +1,16 @@
 /** The interface of a history format: detection and parsing. */
-import type { OpFields } from '../store/op-parser.ts';
+import type { TxnBuffer } from '../core/txn-buffer.ts';
+import type { OpFields, ParsedOp } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 
 /** For formats in which a truncated line can look complete. */
 export const UNENDED = 'the last line has no end: if the file was cut off there, its value may be too';
+
+/** A client's transaction whose fields are valid as they are. `timeNs` is an integer in the file's unit. */
+export interface PlainTxn extends ParsedOp {
+  readonly process: number;
+  readonly value: TxnBuffer;
+}
 
 /** Takes the records of a file. Its methods throw `LineError`. */
 export interface RecordSink {
@@ -13,6 +20,10 @@ export interface RecordSink {
   addStandard(fields: OpFields): void;
   /** Whether `addStandard` now accepts a `TxnBuffer` as the value of a client's `txn`. */
   readonly takesTxnBuffers: boolean;
+  /** Given `takesTxnBuffers`: whether the records so far had numeric processes and times, and no keys. */
+  readonly takesPlainTxns: boolean;
+  /** Like `addStandard`, but much faster, because there is nothing to convert or infer. */
+  addPlainTxn(event: PlainTxn, index: number | undefined): void;
   /** The records that follow are final reads, made after the system had time to converge. */
   startFinalPhase(): void;
   /** Reports an assumption. */

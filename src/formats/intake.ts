@@ -56,6 +56,10 @@ export class Intake {
     return this.#tuples.isRuledOut;
   }
 
+  get hasKeys(): boolean {
+    return this.#builder.history.keys.length > 0;
+  }
+
   /** The process's invocation that has not completed yet. */
   pending(process: ProcessId): Op | undefined {
     const index = this.#builder.underWay(process);
@@ -88,6 +92,11 @@ export class Intake {
     else this.#builder.add(this.#tuples.seen(op, this.#builder));
   }
 
+  /** Adds a client's event that omits nothing, once `ignoresValues`. Throws `LineError`. */
+  addParsed(op: ParsedOp): void {
+    this.#builder.add(op);
+  }
+
   /** A completion may omit its function, and Elle's histories omit it for transactions. */
   #impliedName(type: ParsedOp['type'], process: ProcessId, value: unknown): string | undefined {
     const open = type === 'invoke' ? undefined : this.#builder.underWay(process);
@@ -99,10 +108,9 @@ export class Intake {
 
   /** A completion may omit its key. */
   #impliedKey(type: ParsedOp['type'], process: ProcessId): unknown {
-    const { history } = this.#builder;
-    if (type === 'invoke' || history.keys.length === 0) return undefined;
+    if (type === 'invoke' || !this.hasKeys) return undefined;
     const open = this.#builder.underWay(process);
-    return open === undefined ? undefined : history.keyAt(open);
+    return open === undefined ? undefined : this.#builder.history.keyAt(open);
   }
 
   #timeOf(time: unknown): number {

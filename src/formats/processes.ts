@@ -17,14 +17,23 @@ export class Processes {
     return this.#style === 'absent';
   }
 
+  get areNumbers(): boolean {
+    return this.#style === 'number';
+  }
+
   /** Throws `LineError`. */
   idOf(process: unknown, type: OpType): ProcessId {
     if (typeof process === 'string' && !/^\d+$/.test(process)) return this.#named(process, type);
     if (process === undefined && this.#adopt('absent')) return this.#named('', type);
     const id = processField(typeof process === 'string' ? Number(process) : process) as number;
     if (!this.#adopt('number')) throw this.#mixed(process);
-    if (id > this.#highest) this.#highest = id;
+    this.addNumber(id);
     return id;
+  }
+
+  /** Registers a valid number, in a file whose processes `areNumbers`. */
+  addNumber(id: number): void {
+    if (id > this.#highest) this.#highest = id;
   }
 
   /** A number that no process has had. With numbered processes, call it only after the last `idOf`. */

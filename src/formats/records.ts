@@ -9,7 +9,7 @@ import { TxnBuffer } from '../core/txn-buffer.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields } from '../store/op-parser.ts';
 import { type FieldMapping, FieldNames, missingField, type NamedFields } from './field-names.ts';
-import type { RecordSink } from './format.ts';
+import type { PlainTxn, RecordSink } from './format.ts';
 import { Intake } from './intake.ts';
 import { callOf } from './intervals.ts';
 import type { KeyTuplesOption } from './key-tuples.ts';
@@ -105,6 +105,22 @@ export class Records implements RecordSink {
   addStandard(fields: OpFields): void {
     if (this.#names.isMapped || this.#shape === 'calls') this.add(withoutAbsent(fields));
     else this.#addEvent(fields, undefined);
+  }
+
+  get takesPlainTxns(): boolean {
+    return this.#times.areNumbers && this.#processes.areNumbers && !this.#intake.hasKeys;
+  }
+
+  addPlainTxn(event: PlainTxn, index: number | undefined): void {
+    const { process, timeNs: time } = event;
+    const isCompletion = event.type !== 'invoke';
+    if (index !== undefined) this.#order.addIndex(index);
+    this.#processes.addNumber(process);
+    this.#times.include(time);
+    this.#hasValues = true;
+    this.#order.addClientEvent(process, isCompletion, time);
+    const timeNs = this.#order.monotonic(time, isCompletion);
+    this.#intake.addParsed(timeNs === time ? event : { ...event, timeNs });
   }
 
   add(record: OpFields): void {

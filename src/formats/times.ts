@@ -58,10 +58,19 @@ export class Times {
     this.#kind ??= kind;
     if (kind !== this.#kind) throw badTime(field, time, `a ${this.#kind}, like the times above it`);
     if (!Number.isInteger(number)) this.#hasFractions = true;
-    if (number < this.#min) this.#min = number;
-    if (number > this.#max) this.#max = number;
-    this.#count++;
+    this.include(number);
     return number;
+  }
+
+  get areNumbers(): boolean {
+    return this.#kind === 'number';
+  }
+
+  /** Extends the range of times. This is all that `parse` does for a natural number, once they `areNumbers`. */
+  include(time: number): void {
+    if (time < this.#min) this.#min = time;
+    if (time > this.#max) this.#max = time;
+    this.#count++;
   }
 
   /** Infers the unit from all times that were parsed, unless it is given. */

@@ -26,18 +26,20 @@ export class HistoryBuilder {
   }
 
   add(op: ParsedOp): void {
+    const { history } = this;
     const process = processNumber(op.process);
     const at = this.#states.get(process);
-    const type = typeOf(op, at);
+    const type = process === NEMESIS_PROCESS ? faultTypeOf(op, at) : op.type;
     this.#checkOrder(op);
     if (type === 'invoke') {
-      this.#checkInvocation(op, at);
-      this.#states.set(process, this.history.length);
+      if (at !== IDLE) throw this.#badInvocation(op, at);
+      this.#states.set(process, history.length);
     } else {
-      this.#checkCompletion(op, at);
+      if (at < 0 || history.fAt(at) !== op.f || history.keyAt(at) !== op.key)
+        throw this.#badCompletion(op, at);
       this.#states.set(process, type === 'info' && process !== NEMESIS_PROCESS ? CRASHED : IDLE);
     }
-    this.history.append(type === op.type ? op : { ...op, type });
+    history.append(type === op.type ? op : { ...op, type });
   }
 
   #checkOrder({ index, timeNs }: ParsedOp): void {
@@ -51,30 +53,25 @@ export class HistoryBuilder {
     this.#lastTimeNs = timeNs;
   }
 
-  #checkInvocation(op: ParsedOp, at: number): void {
-    if (at >= 0) {
-      const busy = this.history.fAt(at);
-      throw new LineError(`process ${op.process} invokes ${op.f} while its ${busy} is in flight`);
-    }
-    if (at === CRASHED) {
-      const why = 'a process whose operation ended in info may never invoke again';
-      throw new LineError(`process ${op.process} invokes ${op.f} after a crash; ${why}`);
-    }
+  #badInvocation({ process, f }: ParsedOp, at: number): LineError {
+    if (at >= 0)
+      return new LineError(`process ${process} invokes ${f} while its ${this.history.fAt(at)} is in flight`);
+    const why = 'a process whose operation ended in info may never invoke again';
+    return new LineError(`process ${process} invokes ${f} after a crash; ${why}`);
   }
 
-  #checkCompletion({ process, type, f, key }: ParsedOp, at: number): void {
-    if (at < 0) throw new LineError(`process ${process} ends ${f} (${type}), which it never invoked`);
+  #badCompletion({ process, type, f, key }: ParsedOp, at: number): LineError {
+    if (at < 0) return new LineError(`process ${process} ends ${f} (${type}), which it never invoked`);
     const invoked = this.history.fAt(at);
-    if (invoked !== f) throw new LineError(`process ${process} ends ${f}, but what it invoked is ${invoked}`);
-    const invokedKey = this.history.keyAt(at);
-    if (invokedKey === key) return;
-    throw new LineError(
-      `process ${process} ends ${f} with key ${key ?? 'none'}, not ${invokedKey ?? 'none'}`,
+    if (invoked !== f)
+      return new LineError(`process ${process} ends ${f}, but what it invoked is ${invoked}`);
+    return new LineError(
+      `process ${process} ends ${f} with key ${key ?? 'none'}, not ${this.history.keyAt(at) ?? 'none'}`,
     );
   }
 }
 
 /** Other tools record the start of a fault as `info` too. */
-function typeOf({ process, type }: ParsedOp, at: number): OpType {
-  return type === 'info' && process === 'nemesis' && at < 0 ? 'invoke' : type;
+function faultTypeOf({ type }: ParsedOp, at: number): OpType {
+  return type === 'info' && at < 0 ? 'invoke' : type;
 }
