@@ -60,7 +60,8 @@ class Tarjan {
   }
 
   run(): Int32Array[] {
-    for (let root = 0; root < this.#graph.nodeCount; root++) {
+    // Most edges lead to later nodes, so starting at the end keeps the path short and in the cache.
+    for (let root = this.#graph.nodeCount - 1; root >= 0; root--) {
       if (this.#low[root] === 0) this.#from(root);
     }
     return this.#found.sort((a, b) => a[0]! - b[0]!);
