@@ -78,6 +78,7 @@ export const COMMON_FIELDS = {
   setUp: v.optional(fn),
   role: v.optional(fn),
   readClock: v.optional(fn),
+  invariants: v.optional(fn),
   survivesLostDisks: v.optional(flag),
   clients: v.record(v.string(), v.union([fn, v.object({ command: argv })], 'a function or { command }')),
   workloads: v.optional(listOf(object)),

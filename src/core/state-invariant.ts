@@ -12,7 +12,10 @@ export const STATE_INVARIANTS = 'invariants';
 /** A live, read-only view of one simulated node. `P` is the type of the target's program. */
 export interface ObservedNode<P> {
   readonly id: NodeId;
-  /** Null while the node is down. Each restart creates a new program. */
+  /**
+   * Null while the node is down. Each restart creates a new program. For a Node program it is the exports of
+   * the node's script, once that has been evaluated.
+   */
   readonly program: P | null;
   /** How often a fault has wiped its disk. */
   readonly diskLosses: number;
@@ -44,7 +47,7 @@ export interface ObservedClient {
   readonly isClosed: boolean;
 }
 
-/** What a program passed to `env.log`. */
+/** What a program passed to `env.log`, or a line that a Node program printed, in `text`. */
 export interface ObservedLogEvent {
   readonly name: string;
   readonly [field: string]: unknown;
@@ -64,6 +67,8 @@ export interface InvariantViolation {
 export interface ObservedCluster<P> {
   readonly nodes: readonly ObservedNode<P>[];
   readonly settings: Settings;
+  /** The name of the run's workload. */
+  readonly workload: string;
   /** Virtual time since the start of the run. No node's clock shows it exactly. */
   readonly timeMs: number;
   /** True until the first fault starts. Until then no message is lost, though latencies have long tails. */

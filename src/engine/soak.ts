@@ -21,6 +21,7 @@ import { GuidedSearch } from './search/guided-search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { ALL } from './seeds/swarm.ts';
+import { noteUncheckedInvariants } from './unchecked-invariants.ts';
 import { verdictOf } from './verdict.ts';
 
 export const SEARCHES = ['guided', 'random'] as const;
@@ -103,11 +104,13 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
 /** Validates what can be validated before the first seed. */
 async function planSoak(
   { input, open, search, firstSeed, seeds, workers, recording }: SoakRequest,
-  { catalog }: Context,
+  context: Context,
 ): Promise<{ readonly subject: SoakSubject; readonly execution: Execution; readonly isGuided: boolean }> {
   if (search !== undefined && !SEARCHES.includes(search))
     throw new BadInputError('unknown-name', unknownName('search', String(search), SEARCHES));
+  const { catalog } = context;
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
+  await noteUncheckedInvariants(first, context);
   const { deployment, target: found } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;

@@ -7,6 +7,7 @@ import type { Context } from './context.ts';
 import type { Recording } from './recorded-run.ts';
 import type { SeedSpec } from './seeds/seed.ts';
 import { runSeeds, type SeedJob, seedRange } from './seeds/seed-loop.ts';
+import { noteUncheckedInvariants } from './unchecked-invariants.ts';
 import { type CheckedSeed, verdictOf } from './verdict.ts';
 
 /** Random seeds are short enough to read out. */
@@ -46,6 +47,7 @@ export async function test({ subject, recording }: TestRequest, context: Context
     context,
   );
   if (runs.length === 0) throw new FaultlineError('interrupted', 'interrupted before the run started');
+  await noteUncheckedInvariants(runs[0]!.result.scenario, context);
   const last = verdictOfLast();
   if (last.valid !== true) return { ...last, gaps: [], runs };
   return { ...verdictOf({ results, planned, interrupted: context.signal.aborted }), runs };

@@ -9,6 +9,7 @@ import { assert } from '../core/errors.ts';
 import type { NodeId } from '../core/node.ts';
 import { nodeIds } from '../core/scenario.ts';
 import type { Setting, Settings } from '../core/setting.ts';
+import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
 import type { MaelstromTarget } from './maelstrom/target.ts';
 import type { Target } from './target.ts';
@@ -127,6 +128,12 @@ export interface ServerTarget extends NodeDefinition {
    * Enables the `lost-disk` nemesis in the simulator.
    */
   readonly survivesLostDisks?: boolean;
+  /**
+   * Invariants over the states of all nodes, checked when Node programs run in the simulator. Annotate the
+   * parameter as `ObservedCluster<typeof import('./server.ts')>`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: the exports have a type that only the target knows
+  readonly invariants?: StateInvariants<any>;
   /** Clients by workload name. */
   readonly clients: Readonly<Record<string, ServerClient>>;
   /** The target's own workloads. */

@@ -11,12 +11,17 @@ import { ServingNodeTracker } from '../../env/serving-node.ts';
 import { Guard } from '../../env/sim/guard.ts';
 import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
 import { MonitoredClient } from '../../env/sim/monitored-client.ts';
+import type { Machine } from '../../env/sim/process.ts';
 import { SimEnv } from '../../env/sim/sim-env.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
 import type { ClientFactory, Target } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import type { SimSystem } from './system.ts';
+
+function programOf({ process }: Machine): unknown {
+  return process?.handler;
+}
 
 export class EnvSystem implements SimSystem {
   readonly guard = new Guard();
@@ -31,7 +36,8 @@ export class EnvSystem implements SimSystem {
     this.#spec = spec;
     this.#target = programTarget(spec.target);
     const { invariants } = this.#target;
-    this.#invariants = invariants && new InvariantChecker(world, invariants);
+    this.#invariants =
+      invariants && new InvariantChecker(world, { invariants, workload: spec.workload, programOf });
     if (this.#invariants !== undefined) world.observers.push(this.#invariants);
     this.faults = ownFaults(this.#target, this.#open.bind(this));
     this.#setDistances();

@@ -9,6 +9,7 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
+import type { CheckResult } from '../../core/verdict.ts';
 import { FileTree } from '../../env/node/fs/file-tree.ts';
 import { addressOf, isListening } from '../../env/node/net/modules.ts';
 import type { NodeProgram } from '../../env/node/program.ts';
@@ -27,6 +28,7 @@ import { DEFAULT_TIMEOUT_S, definitionOf, serverNodes } from '../linux/server/no
 import { type ControlClock, sleep } from '../linux/server/timeout.ts';
 import { logOutput } from './program-output.ts';
 import { SimServer } from './server.ts';
+import { ServerInvariants } from './server-invariants.ts';
 import type { SimSystem } from './system.ts';
 import type { SliceGuard } from './time.ts';
 
@@ -42,6 +44,7 @@ export class ServerSystem implements SimSystem {
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
   readonly #servers = new Map<NodeId, SimServer>();
+  readonly #invariants: ServerInvariants | undefined;
   #access: ServerAccess | undefined;
 
   constructor(world: SimWorld, spec: ClusterSpec) {
@@ -65,6 +68,24 @@ export class ServerSystem implements SimSystem {
     }));
     this.#nodes = serverNodes(spec, machines);
     this.#control = this.#startControl();
+    const { invariants } = target;
+    if (invariants === undefined) return;
+    const exportsOf = (node: NodeId) => this.#servers.get(node)?.exports;
+    this.#invariants = new ServerInvariants(this.#runtime, {
+      invariants,
+      workload: spec.workload,
+      exportsOf,
+    });
+    world.observers.push(this.#invariants);
+  }
+
+  get invariants(): CheckResult | undefined {
+    return this.#invariants?.result;
+  }
+
+  settle(done: () => void): void {
+    if (this.#invariants === undefined) done();
+    else this.#invariants.settle(done);
   }
 
   #startControl(): NodeProgram {
@@ -179,7 +200,11 @@ export class ServerSystem implements SimSystem {
     return {
       invoke: (op, done) =>
         void this.#control.later(0, () =>
-          client.invoke(op, (completion) => isClosed || turns.outside(() => done(completion))),
+          client.invoke(op, (completion) => {
+            if (isClosed) return;
+            this.#invariants?.onCompletion(`c${process}`, op, completion);
+            turns.outside(() => done(completion));
+          }),
         ),
       get servingNode() {
         return client.servingNode;

@@ -5,6 +5,7 @@ import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
 import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
 import { parseNodeCommand } from '../../env/node/node-command.ts';
+import type { NodeProgram } from '../../env/node/program.ts';
 import type { ProgramExit } from '../../env/node/program-host.ts';
 import type { NodeRuntime } from '../../env/node/runtime.ts';
 import type { CommandLine, ServerCommand } from '../../env/server-target.ts';
@@ -20,6 +21,7 @@ export class SimServer {
   readonly #machine: Machine;
   readonly #command: ServerCommand;
   readonly #onLog: (text: string) => void;
+  #server: NodeProgram | undefined;
   #isPrepared = false;
   #lastLine = '';
 
@@ -28,6 +30,11 @@ export class SimServer {
     this.#machine = runtime.world.machine(node);
     this.#command = command;
     this.#onLog = onLog;
+  }
+
+  /** What the script of `run` exports; undefined unless it has been evaluated and is running. */
+  get exports(): unknown {
+    return this.#server?.exports;
   }
 
   boot(): void {
@@ -49,15 +56,15 @@ export class SimServer {
     if (!this.#isPrepared) this.#machine.storage!.keepAll();
     this.#isPrepared = true;
     const { run, beside = [] } = this.#command;
-    for (const each of [run, ...beside]) this.#run(process, each, (exit) => this.#stop(exit));
+    [this.#server] = [run, ...beside].map((each) => this.#run(process, each, (exit) => this.#stop(exit)));
   }
 
-  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): void {
+  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): NodeProgram {
     const { id } = this.#machine;
     const command = parseNodeCommand(commandLine);
     if (typeof command === 'string')
       throw new BadInputError('not-simulated', `node ${id} cannot be simulated: ${command}; use --on local`);
-    this.#runtime.start(process, {
+    return this.#runtime.start(process, {
       command,
       environment: { ...ENVIRONMENT, ...this.#command.environment },
       cwd: dataDirectory(id),

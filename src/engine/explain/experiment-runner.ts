@@ -5,6 +5,7 @@ import type { History } from '../../core/history.ts';
 import { hashString } from '../../core/random.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Turn } from '../../core/turn.ts';
+import { HOOK_NAMES } from '../../env/sim/monitor-hooks.ts';
 import { BROKEN, type Experiment, type Outcome } from '../../rca/blame/experiment.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { Probes } from '../../rca/instrument/probes.ts';
@@ -75,18 +76,16 @@ export class ExperimentRunner {
 
 function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): StateInvariants<unknown> {
   return (cluster) =>
-    [probes.suspended(() => invariants(cluster))].flat().map(
-      (monitor): Required<typeof monitor> => ({
-        afterTurn: (node) => probes.suspended(() => monitor.afterTurn?.(node)),
-        onSend: (node, to, message) => probes.suspended(() => monitor.onSend?.(node, to, message)),
-        onMessage: (node, from, message) => probes.suspended(() => monitor.onMessage?.(node, from, message)),
-        onLog: (node, event) => probes.suspended(() => monitor.onLog?.(node, event)),
-        afterClientTurn: (client) => probes.suspended(() => monitor.afterClientTurn?.(client)),
-        onCompletion: (...all) => probes.suspended(() => monitor.onCompletion?.(...all)),
-        eventually: () => probes.suspended(() => monitor.eventually?.()),
-        atEnd: () => probes.suspended(() => monitor.atEnd?.()),
-      }),
-    );
+    [probes.suspended(() => invariants(cluster))]
+      .flat()
+      .map((monitor) =>
+        Object.fromEntries(
+          HOOK_NAMES.filter((name) => monitor[name] !== undefined).map((name) => [
+            name,
+            (...all: unknown[]) => probes.suspended(() => Reflect.apply(monitor[name]!, monitor, all)),
+          ]),
+        ),
+      );
 }
 
 /** A fix may turn a wrong success into a rightful rejection. */

@@ -93,6 +93,11 @@ export class NodeProgram implements ProgramHost, Tenant {
     return this.#loader;
   }
 
+  /** What its script exports; undefined unless that has been evaluated and the program is running. */
+  get exports(): unknown {
+    return this.isAlive && !this.#isLoading ? this.loader.mainExports : undefined;
+  }
+
   /**
    * Delivers data to standard input, or with null ends it. Call it from an event of this program's process.
    */
@@ -172,7 +177,9 @@ export class NodeProgram implements ProgramHost, Tenant {
   }
 
   #readClock(): number {
-    if (++this.#clockReads > CLOCK_READS_MAX) this.block(BUSY_READ_NS);
+    // Between turns the reader is an invariant monitor, which must not change the run.
+    if (this.#runtime.turns.current !== null && ++this.#clockReads > CLOCK_READS_MAX)
+      this.block(BUSY_READ_NS);
     return this.#nowNs();
   }
 

@@ -3,7 +3,6 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Completion, Invocation } from '../../core/op.ts';
 import {
-  type InvariantMonitor,
   type InvariantViolation,
   type ObservedClient,
   type ObservedNode,
@@ -13,34 +12,39 @@ import {
 } from '../../core/state-invariant.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict.ts';
 import type { LogEvent } from '../env.ts';
+import { type HookName, type Hooks, hooksOf } from './monitor-hooks.ts';
 import type { Machine } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 
 /** How long an idle system has to satisfy `eventually`, and how often it is asked. */
 const SETTLE_S = 60;
 const POLL_NS = 100e6;
-const HOOKS = [
-  'afterTurn',
-  'onSend',
-  'onMessage',
-  'onLog',
-  'afterClientTurn',
-  'onCompletion',
-  'eventually',
-  'atEnd',
-] as const;
+
+type HookList<A, B, C> = readonly ((a: A, b: B, c: C) => void)[];
+
+/** What differs between kinds of targets. */
+export interface InvariantOptions {
+  readonly invariants: StateInvariants<unknown>;
+  readonly workload: string;
+  /** The hooks that a monitor may have. Default: all. */
+  readonly hooks?: readonly HookName[];
+  /** The value of `node.program`. */
+  programOf(machine: Machine): unknown;
+}
 
 class NodeView implements ObservedNode<unknown> {
   readonly id: NodeId;
   readonly #machine: Machine;
+  readonly #options: InvariantOptions;
 
-  constructor(machine: Machine) {
+  constructor(machine: Machine, options: InvariantOptions) {
     this.id = machine.id;
     this.#machine = machine;
+    this.#options = options;
   }
 
   get program(): unknown {
-    return this.#machine.process?.handler ?? null;
+    return this.#options.programOf(this.#machine) ?? null;
   }
 
   get diskLosses(): number {
@@ -61,20 +65,21 @@ export class InvariantChecker implements WorldObserver {
   /** By machine index: the nodes are the first machines of a world. */
   readonly #nodes: readonly NodeView[];
   readonly #violations = new Map<string, Anomaly>();
-  #monitors: readonly InvariantMonitor<unknown>[] = [];
+  #hooks = hooksOf([]);
   /** Set once a monitor has thrown. */
   #error: string | null = null;
   #turns = 0;
   /** Set while `eventually` or `atEnd` is called. */
   #provisional: InvariantViolation[] | null = null;
 
-  constructor(world: SimWorld, invariants: StateInvariants<unknown>) {
+  constructor(world: SimWorld, options: InvariantOptions) {
     this.#world = world;
-    this.#nodes = world.nodes.map((id) => new NodeView(world.machine(id)));
+    this.#nodes = world.nodes.map((id) => new NodeView(world.machine(id), options));
     try {
-      const created = invariants({
+      const created = options.invariants({
         nodes: this.#nodes,
         settings: world.settings,
+        workload: options.workload,
         get timeMs() {
           return world.nowNs / 1e6;
         },
@@ -83,32 +88,18 @@ export class InvariantChecker implements WorldObserver {
         },
         fail: (violation) => this.#fail(violation),
       });
-      this.#monitors = validated([created].flat());
+      this.#hooks = hooksOf([created].flat(), options.hooks);
     } catch (error) {
       this.#stop(error);
     }
   }
 
   afterTurn(machine: Machine): void {
-    const node = this.#nodes[machine.index] as RunningNode<unknown>;
-    if (node.program === null) return;
-    this.#turns++;
-    try {
-      for (const monitor of this.#monitors) monitor.afterTurn?.(node);
-    } catch (error) {
-      this.#stop(error);
-    }
+    if (this.#callFor(machine, this.#hooks.afterTurn)) this.#turns++;
   }
 
   onSend(from: Machine, to: NodeId, message: unknown): void {
-    const node = this.#nodes[from.index] as RunningNode<unknown>;
-    // A program that sends from its constructor cannot be observed yet.
-    if (node.program === null) return;
-    try {
-      for (const monitor of this.#monitors) monitor.onSend?.(node, to, message);
-    } catch (error) {
-      this.#stop(error);
-    }
+    this.#callFor(from, this.#hooks.onSend, to, message);
   }
 
   /** A node cannot know that a client is gone, so a monitor sees an ordinary send. */
@@ -121,36 +112,32 @@ export class InvariantChecker implements WorldObserver {
   }
 
   onMessage(machine: Machine, from: NodeId, message: unknown): void {
-    const node = this.#nodes[machine.index] as RunningNode<unknown>;
-    if (node.program === null) return;
-    try {
-      for (const monitor of this.#monitors) monitor.onMessage?.(node, from, message);
-    } catch (error) {
-      this.#stop(error);
-    }
+    this.#callFor(machine, this.#hooks.onMessage, from, message);
   }
 
   onLog(machine: Machine, event: LogEvent): void {
-    const node = this.#nodes[machine.index] as RunningNode<unknown>;
-    if (node.program === null) return;
-    try {
-      for (const monitor of this.#monitors) monitor.onLog?.(node, event);
-    } catch (error) {
-      this.#stop(error);
-    }
+    this.#callFor(machine, this.#hooks.onLog, event);
   }
 
   afterClientTurn(client: ObservedClient): void {
-    try {
-      for (const monitor of this.#monitors) monitor.afterClientTurn?.(client);
-    } catch (error) {
-      this.#stop(error);
-    }
+    this.#call(this.#hooks.afterClientTurn, client);
   }
 
   onCompletion(client: ObservedClient, operation: Invocation, completion: Completion): void {
+    this.#call(this.#hooks.onCompletion, client, operation, completion);
+  }
+
+  /** False if the node's program cannot be observed yet, as in its constructor. */
+  #callFor<B, C>(machine: Machine, hooks: HookList<RunningNode<unknown>, B, C>, b?: B, c?: C): boolean {
+    const node = this.#nodes[machine.index]!;
+    if (node.program === null) return false;
+    this.#call(hooks, node, b, c);
+    return true;
+  }
+
+  #call<A, B, C>(hooks: HookList<A, B, C>, a?: A, b?: B, c?: C): void {
     try {
-      for (const monitor of this.#monitors) monitor.onCompletion?.(client, operation, completion);
+      for (let i = 0; i < hooks.length; i++) hooks[i]!(a!, b!, c!);
     } catch (error) {
       this.#stop(error);
     }
@@ -163,9 +150,9 @@ export class InvariantChecker implements WorldObserver {
   /** Polls the monitors' `eventually` in virtual time, until each has held once or the time is up. */
   settle(done: () => void): void {
     const endNs = this.#world.nowNs;
-    const poll = (monitors: readonly InvariantMonitor<unknown>[]): void => {
-      const reports = monitors.map((monitor) => this.#collect(() => monitor.eventually?.()));
-      const unsettled = monitors.filter((_, i) => reports[i]!.length > 0);
+    const poll = (checks: Hooks['eventually']): void => {
+      const reports = checks.map((check) => this.#collect(check));
+      const unsettled = checks.filter((_, i) => reports[i]!.length > 0);
       if (unsettled.length > 0 && this.#world.nowNs < endNs + SETTLE_S * 1e9) {
         this.#world.wakeAt(this.#world.nowNs + POLL_NS, () => poll(unsettled));
         return;
@@ -174,11 +161,11 @@ export class InvariantChecker implements WorldObserver {
       const wait = `even ${SETTLE_S} s later, without faults and clients`;
       for (const each of reports.flat())
         this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs);
-      for (const monitor of this.#monitors)
-        for (const each of this.#collect(() => monitor.atEnd?.())) this.#record(each, endNs);
+      for (const check of this.#hooks.atEnd)
+        for (const each of this.#collect(check)) this.#record(each, endNs);
       done();
     };
-    poll(this.#monitors);
+    poll(this.#hooks.eventually);
   }
 
   /** What `check` reports, unrecorded. */
@@ -186,15 +173,9 @@ export class InvariantChecker implements WorldObserver {
     if (this.#error !== null) return [];
     const reported: InvariantViolation[] = [];
     this.#provisional = reported;
-    try {
-      check();
-      return reported;
-    } catch (error) {
-      this.#stop(error);
-      return [];
-    } finally {
-      this.#provisional = null;
-    }
+    this.#call([check]);
+    this.#provisional = null;
+    return this.#error === null ? reported : [];
   }
 
   #fail(violation: InvariantViolation): void {
@@ -222,7 +203,7 @@ export class InvariantChecker implements WorldObserver {
   /** The monitors' state cannot be trusted after an exception. It must not look like a crash of the node. */
   #stop(error: unknown): void {
     this.#error = `an invariant monitor threw at ${(this.#world.nowNs / 1e9).toFixed(3)} s: ${messageOf(error)}`;
-    this.#monitors = [];
+    this.#hooks = hooksOf([]);
   }
 
   get result(): CheckResult {
@@ -233,10 +214,4 @@ export class InvariantChecker implements WorldObserver {
     if (this.#error !== null) return { ...result, valid: 'unknown', summary: this.#error };
     return { ...result, valid: true, summary: `held after each of ${this.#turns} turns` };
   }
-}
-
-/** A monitor with a misspelled method would check nothing. */
-function validated(monitors: readonly InvariantMonitor<unknown>[]): readonly InvariantMonitor<unknown>[] {
-  if (monitors.every((each) => HOOKS.some((hook) => typeof each?.[hook] === 'function'))) return monitors;
-  throw new TypeError(`"invariants" must return objects with one of the methods ${HOOKS.join(', ')}`);
 }

@@ -157,9 +157,14 @@ export class Storage {
   }
 
   /** Null if there is no such file, or if a power failure can lose its name. */
-  durableSize(name: string): number | null {
-    const inode = this.file(name);
-    return inode !== undefined && this.root.durable.get(name) === inode ? inode.durableSize : null;
+  durableSize(path: string): number | null {
+    let entry: Entry | undefined = this.root;
+    // The names of a program on `Env` are flat, even with a slash.
+    for (const name of this.root.entries.has(path) ? [path] : path.split('/')) {
+      if (!(entry instanceof Directory) || entry.durable.get(name) !== entry.entries.get(name)) return null;
+      entry = entry.entries.get(name);
+    }
+    return entry instanceof Inode ? entry.durableSize : null;
   }
 
   fileOrNew(name: string): Inode {

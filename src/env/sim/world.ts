@@ -371,7 +371,7 @@ export class SimWorld {
   /** Shows observers a line of output of a Node program. */
   observeOutput(machine: Machine, text: string): void {
     if (machine.storage !== null)
-      for (const each of this.observers) each.onLog?.(machine, { name: logEventName(text) });
+      for (const each of this.observers) each.onLog?.(machine, { name: logEventName(text), text });
   }
 
   emit(machine: Machine, what: NodeHappening): void {

@@ -35,9 +35,14 @@ export class Loader {
   /** Modules that use top-level await or import one that does, with their evaluation. */
   readonly #evaluations = new Map<string, Promise<unknown>>();
   readonly #namespaces = new WeakMap<object, Exports>();
+  #main: Module | undefined;
 
   constructor(options: LoaderOptions) {
     this.#options = options;
+  }
+
+  get mainExports(): unknown {
+    return this.#main?.exports;
   }
 
   /** Evaluates a module. Returns a promise only if top-level await makes that asynchronous. */
@@ -112,6 +117,7 @@ export class Loader {
       require: (specifier) => this.createRequire(file)(specifier),
     };
     this.#cache[file] = module;
+    if (file === this.#options.main) this.#main ??= module;
     return module;
   }
 

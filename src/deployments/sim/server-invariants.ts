@@ -1,0 +1,65 @@
+/** State invariants for Node programs. Monitors see what each node's script exports, and what it prints. */
+import type { NodeId } from '../../core/node.ts';
+import type { Completion, Invocation } from '../../core/op.ts';
+import type { StateInvariants } from '../../core/state-invariant.ts';
+import type { CheckResult } from '../../core/verdict.ts';
+import type { LogEvent } from '../../env/env.ts';
+import type { NodeRuntime } from '../../env/node/runtime.ts';
+import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
+import type { Machine } from '../../env/sim/process.ts';
+import type { WorldObserver } from '../../env/sim/world.ts';
+
+/** Their messages are byte streams, and all their clients share one process. */
+const HOOKS = ['afterTurn', 'onLog', 'onCompletion', 'eventually', 'atEnd'] as const;
+
+export interface ServerInvariantOptions {
+  readonly invariants: StateInvariants<unknown>;
+  readonly workload: string;
+  /** Undefined while the node is down or its script is being evaluated. */
+  exportsOf(node: NodeId): unknown;
+}
+
+export class ServerInvariants implements WorldObserver {
+  readonly #runtime: NodeRuntime;
+  readonly #checker: InvariantChecker;
+  readonly #unobserved: Set<NodeId>;
+
+  constructor(runtime: NodeRuntime, { invariants, workload, exportsOf }: ServerInvariantOptions) {
+    this.#runtime = runtime;
+    this.#unobserved = new Set(runtime.world.nodes);
+    const programOf = ({ id }: Machine): unknown => {
+      const exports = exportsOf(id);
+      if (exports !== undefined) this.#unobserved.delete(id);
+      return exports;
+    };
+    this.#checker = new InvariantChecker(runtime.world, { invariants, workload, hooks: HOOKS, programOf });
+  }
+
+  afterTurn(machine: Machine): void {
+    this.#checker.afterTurn(machine);
+  }
+
+  onSend(): void {}
+
+  onLog(machine: Machine, event: LogEvent): void {
+    this.#runtime.turns.outside(() => this.#checker.onLog(machine, event));
+  }
+
+  onCompletion(id: NodeId, operation: Invocation, completion: Completion): void {
+    const client = { id, operation, program: null, timerCount: 0, isClosed: false };
+    this.#runtime.turns.outside(() => this.#checker.onCompletion(client, operation, completion));
+  }
+
+  settle(done: () => void): void {
+    this.#checker.settle(done);
+  }
+
+  get result(): CheckResult {
+    const { result } = this.#checker;
+    if (result.valid !== true || this.#unobserved.size === 0) return result;
+    const summary =
+      `not checked on ${[...this.#unobserved].join(', ')}, whose script never finished evaluating; ` +
+      'move an endless top-level await into an async function';
+    return { ...result, valid: 'unknown', summary };
+  }
+}

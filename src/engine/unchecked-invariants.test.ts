@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import { quietContext } from './context.ts';
+import { noteUncheckedInvariants } from './unchecked-invariants.ts';
+
+const invariants = () => [];
+const command = () => ({ run: [] });
+
+it.each([
+  [{ command, invariants }, false, 1],
+  [{ command, invariants }, true, 0],
+  [{ command }, false, 0],
+])("notes that a real deployment skips a server's invariants (%#)", async (plugin, deterministic, count) => {
+  const notes = [];
+  const catalog = { target: () => ({ plugin }), find: () => ({ plugin: { deterministic } }) };
+  const context = { ...quietContext(undefined, (note) => notes.push(note)), catalog };
+  await noteUncheckedInvariants({ target: 'mine', on: 'local' }, context);
+  expect(notes).toHaveLength(count);
+});

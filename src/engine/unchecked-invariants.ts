@@ -1,0 +1,14 @@
+/** A server target runs as real processes by default, so its author may not notice that invariants are skipped. */
+import type { Scenario } from '../core/scenario.ts';
+import { isServerTarget } from '../env/server-target.ts';
+import type { Context } from './context.ts';
+
+export async function noteUncheckedInvariants(
+  { target, on }: Pick<Scenario, 'target' | 'on'>,
+  { catalog, observer }: Context,
+): Promise<void> {
+  const { plugin } = await catalog.target(target);
+  if (!isServerTarget(plugin) || plugin.invariants === undefined) return;
+  if (!(await catalog.find('deployment', on)).plugin.deterministic)
+    observer.note(`faultline: the target's invariants are not checked on ${on}; they need --on sim`);
+}
