@@ -21,6 +21,7 @@ import type { Counts } from './core/run-result.ts';
 import { loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
+import type { StateInvariants } from './core/state-invariant.ts';
 import type { Turn } from './core/turn.ts';
 import { isServerTarget } from './env/server-target.ts';
 import { type Analysis, analyze } from './run/analysis.ts';
@@ -58,6 +59,8 @@ export interface RunRequest {
   readonly onSend?: (sent: SentMessage) => void;
   /** Called before each turn, and with null after it; simulated runs only. */
   readonly onTurn?: (turn: Turn | null) => void;
+  /** Replaces the target's state invariants, if it has any; simulated runs only. */
+  readonly wrapInvariants?: (invariants: StateInvariants<unknown>) => StateInvariants<unknown>;
   /** Called for starts, crashes and syncs; simulated runs only. */
   readonly onNodeEvent?: (event: NodeEvent) => void;
   /** Called once when the workload starts. */
@@ -179,6 +182,7 @@ async function startCluster(
       }),
     onSend: request.onSend,
     onTurn: request.onTurn,
+    wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
     needs: [...new Set(parts.nemeses.flatMap((nemesis) => nemesis.needs))],
     hasSelectedNodes: parts.eligibleNodes !== null,

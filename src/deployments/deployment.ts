@@ -9,6 +9,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { Fork } from '../core/random.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
+import type { StateInvariants } from '../core/state-invariant.ts';
 import type { TriggerSpec } from '../core/trigger.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
@@ -42,6 +43,7 @@ export interface ClusterSpec {
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   /** Simulated runs: receives each turn before it is taken, and null after it. */
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
+  readonly wrapInvariants?: ((invariants: StateInvariants<unknown>) => StateInvariants<unknown>) | undefined;
   /** Simulated runs: receives starts, crashes and syncs. */
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
   /** Receives each send and receipt, if the deployment routes the messages itself. */

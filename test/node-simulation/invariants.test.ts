@@ -96,3 +96,15 @@ it.each([
   expect(stdout).toContain(reason);
   expect(exitCode).toBe(2);
 });
+
+it('explain blames the program, not the invariant', async () => {
+  const monitor = `{ afterTurn({ program }) {
+    if (program.leaked.length > 0) cluster.fail({ invariant: 'no-leak', message: 'a request is retained' });
+  } }`;
+  const server = EXPORTING.replace('const key', 'if (request.url) leaked.push(request);\nconst key');
+  const user = userWith(monitor, `${server}\nexport const leaked = [];`);
+  await user.run(TEST.replace('--rate 20', '--rate 5'));
+  const { stdout, stderr } = await user.start('explain latest --jobs 1');
+  expect(stdout, stderr).toMatch(/server\.mjs:\d+ answer/);
+  expect(stdout).not.toMatch(/my-server\.ts:\d/);
+});

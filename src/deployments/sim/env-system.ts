@@ -17,7 +17,7 @@ import type { SimWorld } from '../../env/sim/world.ts';
 import type { ClientFactory, Target } from '../../env/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ownFaults } from '../members/member-faults.ts';
-import type { SimSystem } from './system.ts';
+import { invariantsOf, type SimSystem } from './system.ts';
 
 function programOf({ process }: Machine): unknown {
   return process?.handler;
@@ -35,7 +35,7 @@ export class EnvSystem implements SimSystem {
     this.#world = world;
     this.#spec = spec;
     this.#target = programTarget(spec.target);
-    const { invariants } = this.#target;
+    const invariants = invariantsOf(spec);
     this.#invariants =
       invariants && new InvariantChecker(world, { invariants, workload: spec.workload, programOf });
     if (this.#invariants !== undefined) world.observers.push(this.#invariants);

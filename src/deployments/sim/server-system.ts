@@ -29,7 +29,7 @@ import { type ControlClock, sleep } from '../linux/server/timeout.ts';
 import { logOutput } from './program-output.ts';
 import { SimServer } from './server.ts';
 import { ServerInvariants } from './server-invariants.ts';
-import type { SimSystem } from './system.ts';
+import { invariantsOf, type SimSystem } from './system.ts';
 import type { SliceGuard } from './time.ts';
 
 const CLIENT = 'client';
@@ -68,7 +68,7 @@ export class ServerSystem implements SimSystem {
     }));
     this.#nodes = serverNodes(spec, machines);
     this.#control = this.#startControl();
-    const { invariants } = target;
+    const invariants = invariantsOf(spec);
     if (invariants === undefined) return;
     const exportsOf = (node: NodeId) => this.#servers.get(node)?.exports;
     this.#invariants = new ServerInvariants(this.#runtime, {

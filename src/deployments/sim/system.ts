@@ -4,9 +4,11 @@ import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict.ts';
 import type { SimWorld } from '../../env/sim/world.ts';
+import type { ClusterSpec } from '../deployment.ts';
 import type { SliceGuard } from './time.ts';
 
 export interface SimSystem {
@@ -27,6 +29,10 @@ export interface SimSystem {
   settle?(done: () => void): void;
   lastWords?(): readonly string[];
   close?(): void;
+}
+
+export function invariantsOf({ target, wrapInvariants }: ClusterSpec): StateInvariants<unknown> | undefined {
+  return target.invariants && (wrapInvariants?.(target.invariants) ?? target.invariants);
 }
 
 export type SimSystemFactory = (world: SimWorld) => SimSystem;

@@ -31,7 +31,7 @@ export class ExperimentRunner {
     const { target, bug, workload } = warmUp.scenario;
     const program = JSON.stringify([target, bug, workload]);
     try {
-      if (program !== this.#loaded) await this.#load(warmUp);
+      if (program !== this.#loaded) await this.#run({ run: warmUp });
       this.#loaded = program;
       return await this.#run(experiment);
     } catch (thrown) {
@@ -39,13 +39,6 @@ export class ExperimentRunner {
       if (experiment.patch !== undefined || thrown instanceof FaultlineError) return BROKEN;
       throw thrown;
     }
-  }
-
-  async #load(warmUp: Experiment['run']): Promise<void> {
-    const { plugin } = await this.#catalog.target(warmUp.scenario.target);
-    if ('invariants' in plugin && plugin.invariants !== undefined)
-      Object.assign(plugin, { invariants: withoutProbes(plugin.invariants, this.#probes) });
-    await this.#run({ run: warmUp });
   }
 
   async #run(experiment: Experiment): Promise<Outcome> {
@@ -59,6 +52,7 @@ export class ExperimentRunner {
       scenario,
       catalog: this.#catalog,
       onTurn,
+      wrapInvariants: (invariants) => withoutProbes(invariants, probes),
       soughtChecker: failure.checker,
       ...(plan && { plan }),
     });
