@@ -97,7 +97,9 @@ describe('a trigger', () => {
     const triggers = ['file:rename', 'send', 'start'];
     const outcome = await test({ target, on: 'sim', nodes: 1, nemeses: ['kill'], triggers, recoveryS: 1 });
     const { scenario, triggered, trace } = outcome;
-    expect(new Set(triggered.map(({ trigger }) => trigger))).toEqual(new Set(triggers));
+    expect(new Set(triggered.map(({ trigger }) => trigger))).toEqual(
+      new Set(['file:rename', 'send:http', 'send:tcp-data', 'start']),
+    );
     expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
   });
 

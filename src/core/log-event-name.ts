@@ -9,7 +9,7 @@ const WORDS_MAX = 6;
  * For an `Env` program, the name of the event. For free text, its first words without digits, in lower case:
  * `12:00:01 Node n2 became leader` is `node-became-leader`.
  */
-export function logEventName(text: string): string {
+export function logEventName(text: string, wordsMax = WORDS_MAX): string {
   const name = /^[^\s{]+(?= \{)/.exec(text)?.[0];
   if (name !== undefined && !/\d/.test(name)) return name;
   const words =
@@ -17,5 +17,5 @@ export function logEventName(text: string): string {
       .slice(0, CHARACTERS_MAX)
       .toLowerCase()
       .match(/\b[a-z_]+\b/g) ?? [];
-  return words.slice(0, WORDS_MAX).join('-');
+  return words.slice(0, wordsMax).join('-');
 }

@@ -20,7 +20,7 @@ export const ANY_TRIGGER = 'any';
 /** Which events of a run may fire. */
 export interface TriggerSpec {
   readonly patterns: readonly string[];
-  /** The mean time between two triggers, if enough events occur. */
+  /** The nemesis interval. */
   readonly intervalMs: number;
   /** Only their events fire. Null for all nodes. */
   readonly eligibleNodes: readonly NodeId[] | null;
@@ -44,6 +44,16 @@ export interface TriggerSource {
   start(): void;
   /** Called in the turn in which one fires. */
   onFire: () => void;
+}
+
+const LONG_INTERVAL_MS = 5000;
+
+/**
+ * With a long nemesis interval, triggers test timeouts such as those of leases. Their faults then last at
+ * least one interval, follow one another, and replace the regular ones.
+ */
+export function areTriggeredFaultsLong(intervalMs: number): boolean {
+  return intervalMs > LONG_INTERVAL_MS;
 }
 
 /** Whether an event is the one that the pattern names, or of the kind that it names. */

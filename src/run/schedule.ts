@@ -18,7 +18,7 @@ import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history.ts';
 import type { Nemesis, NemesisOptions } from '../core/nemesis.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { TriggerSource } from '../core/trigger.ts';
+import { areTriggeredFaultsLong, type TriggerSource } from '../core/trigger.ts';
 import type { Parts } from './assemble.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { type Round, roundsOf } from './rounds.ts';
@@ -94,12 +94,14 @@ function faultsOfRound(
   triggers: TriggerSource | undefined,
 ): GeneratorLike {
   const intervalNs = Math.min(options.intervalMs * 1e6, (endNs - beginNs) / 4);
+  const areReplaced = triggers !== undefined && areTriggeredFaultsLong(options.intervalMs);
+  const regular = nemeses.filter(({ triggered }) => !areReplaced || triggered === undefined);
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
-  const faults = nemeses.map((each, i) => {
+  const faults = regular.map((each, i) => {
     const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
     return between({ beginNs: firstNs, endNs }, each.generator(options));
   });
-  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses);
+  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses, options.intervalMs);
   return concat(between({ beginNs, endNs }, any(...faults, triggered)), healing(nemeses, options));
 }
 

@@ -12,7 +12,13 @@ import type { FaultValue, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Invocation } from '../core/op.ts';
 import type { Random } from '../core/random.ts';
-import { ANY_TRIGGER, matchesTrigger, type Trigger, type TriggerSource } from '../core/trigger.ts';
+import {
+  ANY_TRIGGER,
+  areTriggeredFaultsLong,
+  matchesTrigger,
+  type Trigger,
+  type TriggerSource,
+} from '../core/trigger.ts';
 import { eligibleNodes } from '../core/victims.ts';
 
 /** From a restart that nobody notices to an outage that outlasts common timeouts. */
@@ -38,6 +44,7 @@ interface Scheduled {
 interface State {
   readonly source: TriggerSource;
   readonly nemeses: readonly Nemesis[];
+  readonly intervalMs: number;
   /** Heals, and the second faults of compound ones, in time order. */
   readonly scheduled: readonly Scheduled[];
   readonly handled: Trigger | null;
@@ -51,9 +58,11 @@ class TriggeredFaults implements Generator {
   }
 
   op(context: Context): Asked {
-    const { source, scheduled, handled } = this.#state;
+    const { source, scheduled, handled, intervalMs } = this.#state;
     const { latest } = source;
-    if (latest !== null && latest !== handled) {
+    // A second long outage would heal the first early, or leave no node to take over.
+    const isBusy = areTriggeredFaultsLong(intervalMs) && scheduled.length > 0;
+    if (latest !== null && latest !== handled && !isBusy) {
       const dueNs = latest.timeNs + DELAY_NS;
       if (dueNs > context.timeNs) return dueNs;
       // Otherwise it fired while the nemesis was busy, and has missed its moment.
@@ -76,7 +85,7 @@ class TriggeredFaults implements Generator {
     const { node, event } = trigger;
     const aim = { nodes: victimsOf(trigger, eligible, random), node, links: linksOf(trigger, all, random) };
     const count = random.chance(COMPOUND_RATIO) ? 2 : 1;
-    const endNs = timeNs + Math.round(random.pick(DURATIONS_MS) * (0.5 + random.unit()) * 1e6);
+    const endNs = timeNs + Math.round(durationMs(this.#state.intervalMs, random) * 1e6);
     const [first, ...later] = random
       .shuffle(this.#state.nemeses)
       .slice(0, count)
@@ -101,6 +110,12 @@ class TriggeredFaults implements Generator {
   }
 }
 
+function durationMs(intervalMs: number, random: Random): number {
+  return areTriggeredFaultsLong(intervalMs)
+    ? intervalMs * (1 + random.unit())
+    : random.pick(DURATIONS_MS) * (0.5 + random.unit());
+}
+
 /** Mostly the node itself; sometimes the receiver of its message, or every node. */
 function victimsOf({ node, peer }: Trigger, eligible: readonly NodeId[], random: Random): readonly NodeId[] {
   const draw = random.unit();
@@ -120,12 +135,16 @@ function linksOf({ node, peer }: Trigger, all: readonly NodeId[], random: Random
 }
 
 /** Endless. Faults that are active when it is abandoned are left to the nemeses' final generators. */
-export function triggeredFaults(source: TriggerSource, nemeses: readonly Nemesis[]): GeneratorLike {
+export function triggeredFaults(
+  source: TriggerSource,
+  nemeses: readonly Nemesis[],
+  intervalMs: number,
+): GeneratorLike {
   source.start();
   const able = nemeses.filter(({ triggered }) => triggered !== undefined);
   return able.length === 0
     ? null
-    : new TriggeredFaults({ source, nemeses: able, scheduled: [], handled: null });
+    : new TriggeredFaults({ source, nemeses: able, intervalMs, scheduled: [], handled: null });
 }
 
 /** The triggers that the user named, and that injected no fault. A misspelled event name is among them. */

@@ -39,8 +39,6 @@ export class ServerInvariants implements WorldObserver {
     this.#checker.afterTurn(machine);
   }
 
-  onSend(): void {}
-
   onLog(machine: Machine, event: LogEvent): void {
     this.#runtime.turns.outside(() => this.#checker.onLog(machine, event));
   }

@@ -14,16 +14,36 @@ type Pace = Required<Pick<ScenarioInput, 'nemesisIntervalS' | 'timeLimitS' | 're
 const LONG: Pace = { nemesisIntervalS: 8, timeLimitS: 40, recoveryS: 30, rate: 5 };
 const VERY_LONG: Pace = { nemesisIntervalS: 30, timeLimitS: 180, recoveryS: 130, rate: 2 };
 
-const FIRST_SEED = 5;
+export interface LongOutages {
+  readonly pace: Pace;
+  /** Triggers stall a node in the middle of a procedure, such as between checking a lease and using it. */
+  readonly areStalls: boolean;
+}
+
+interface Series {
+  readonly first: number;
+  readonly every: number;
+  readonly paces: readonly Pace[];
+  readonly areStalls: boolean;
+}
+
 /** A program on `Env` can shorten its timeouts with `simulated` settings; a Node program runs as it is. */
-const ENV_PROGRAMS = { every: 10, paces: [LONG] };
-const NODE_PROGRAMS = { every: 5, paces: [VERY_LONG, LONG] };
+const ENV_PROGRAMS: readonly Series[] = [
+  { first: 5, every: 10, paces: [LONG], areStalls: false },
+  { first: 18, every: 20, paces: [LONG], areStalls: true },
+];
+const NODE_PROGRAMS: readonly Series[] = [
+  { first: 5, every: 5, paces: [VERY_LONG, LONG], areStalls: false },
+  { first: 8, every: 5, paces: [VERY_LONG, LONG], areStalls: true },
+];
 
 /** Undefined for most seeds. */
-export function longOutages(target: AnyTarget, seed: number): Pace | undefined {
+export function longOutages(target: AnyTarget, seed: number): LongOutages | undefined {
   // Maelstrom's workloads assume its own pace of faults.
   if (isMaelstromTarget(target)) return undefined;
-  const { every, paces } = isServerTarget(target) ? NODE_PROGRAMS : ENV_PROGRAMS;
-  const round = (seed - FIRST_SEED) / every;
-  return round >= 0 && Number.isInteger(round) ? paces[round % paces.length] : undefined;
+  for (const { first, every, paces, areStalls } of isServerTarget(target) ? NODE_PROGRAMS : ENV_PROGRAMS) {
+    const round = (seed - first) / every;
+    if (round >= 0 && Number.isInteger(round)) return { pace: paces[round % paces.length]!, areStalls };
+  }
+  return undefined;
 }

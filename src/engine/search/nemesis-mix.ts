@@ -26,9 +26,17 @@ const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {
   membership: 0.3,
 };
 
+const STALLS = ['process.pause', 'net.partition'] as const satisfies readonly Capability[];
+
 /** By the first capability that it needs; any others are auxiliary. */
 function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis): number | undefined {
   return needs[0] === undefined ? undefined : table[needs[0]];
+}
+
+/** One fault that holds a node up and lets it keep its memory, so that it resumes with stale beliefs. */
+export function stallNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
+  const stalls = possible.filter(({ needs }) => STALLS.some((each) => each === needs[0]));
+  return stalls.length > 0 ? [random.pick(stalls)] : mixNemeses(possible, random);
 }
 
 export function mixNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {

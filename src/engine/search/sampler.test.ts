@@ -50,15 +50,18 @@ it('puts guided values into the reproduce command', async () => {
     );
 });
 
-it('gives every tenth seed long outages and time to recover from them, unless the pace is given', async () => {
+it('gives some seeds long outages and time to recover from them, unless the pace is given', async () => {
   const long = async (input) =>
     (await sample({ target: 'raft', ...input })).filter(({ nemesisIntervalS }) => nemesisIntervalS > 3);
   const scenarios = await long({});
-  expect(scenarios.map(({ seed }) => seed)).toEqual([5, 15]);
-  for (const { recoveryS, nemesisIntervalS, triggers } of scenarios) {
+  expect(scenarios.map(({ seed, triggers }) => [seed, triggers])).toEqual([
+    [5, undefined],
+    [15, undefined],
+    [18, ['any']],
+  ]);
+  expect(scenarios[2].nemeses.join()).toMatch(/^(pause|partition)$/);
+  for (const { recoveryS, nemesisIntervalS } of scenarios)
     expect(recoveryS).toBeGreaterThan(2 * nemesisIntervalS);
-    expect(triggers).toBeUndefined();
-  }
   for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }, { nemesisIntervalS: 1 }])
     expect(await long(given)).toEqual([]);
 });

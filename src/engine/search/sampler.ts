@@ -16,7 +16,7 @@ import { canTrigger } from '../../run/resolve-search.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import { guidedSettings } from './guided-settings.ts';
 import { longOutages } from './long-outages.ts';
-import { mixNemeses } from './nemesis-mix.ts';
+import { mixNemeses, stallNemeses } from './nemesis-mix.ts';
 
 interface Load {
   readonly rate: number;
@@ -64,20 +64,21 @@ export async function sampleScenario(
   const isPaceOpen = isLoadOpen && areOpen(input.triggers, input.nemesisIntervalS, input.recoveryS);
   const long = isPaceOpen && !isCalm ? longOutages(target, seed) : undefined;
   const load =
-    long ??
+    long?.pace ??
     (isLoadOpen
       ? sampleLoad(isCalm ? CALM_LOADS : LOADS, { target, workload: workload ?? served[0]! }, random)
       : {});
-  const isTriggered = areFaultsOpen && !long && random.chance(TRIGGERED_RATIO);
+  const isTriggered = areFaultsOpen && (long?.areStalls ?? random.chance(TRIGGERED_RATIO));
   const pace = areFaultsOpen && !long && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
   const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
   const settings = guidedSettings(target, draw);
   const rivals = await rivalsIn(target, catalog);
+  const choose = long?.areStalls ? stallNemeses : mixNemeses;
   const scenario = await swarm(
     { ...load, ...pace, ...input, settings, ...(workload && { workload }) },
     seed,
     catalog,
-    (possible, choices) => mixNemeses(withRivals(possible, rivals), choices),
+    (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
   if (isCalm) {
     const faultFree = await withoutFaults(scenario, target, catalog);

@@ -30,6 +30,8 @@ export interface Packet {
   readonly notBeforeNs: number;
   /** What observers see as `SentMessage.message`. */
   describe(): unknown;
+  /** It carries nothing of the program's, like a bare TCP acknowledgement. */
+  readonly isControl?: boolean;
 }
 
 const HELD_MAX = 256;

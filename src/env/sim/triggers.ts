@@ -2,11 +2,14 @@
  * Watches the events of simulated nodes, and fires some of them as triggers. Each distinct event has its own
  * cooldown, so a rare one (an election, a snapshot) is hit about as often as a frequent one (a heartbeat).
  */
+
+import { logEventName } from '../../core/log-event-name.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { NodeHappening } from '../../core/node-event.ts';
 import { type Fork, hash3, hashString, KeyedRandom, type Random, seedBits } from '../../core/random.ts';
 import {
   ANY_TRIGGER,
+  areTriggeredFaultsLong,
   matchesTrigger,
   type TRIGGERS,
   type Trigger,
@@ -14,6 +17,7 @@ import {
   type TriggerSpec,
 } from '../../core/trigger.ts';
 import type { LogEvent } from '../env.ts';
+import type { Packet } from './network.ts';
 import type { Machine, Process } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 
@@ -22,14 +26,24 @@ interface TriggerOptions extends TriggerSpec {
   readonly forks?: readonly Fork[] | undefined;
 }
 
-/** The share of the distinct events that `any` enables in a run. With few, each is hit repeatedly. */
-const ENABLED_RATIOS = [0.15, 0.4, 1] as const;
-/** An armed event does not always fire, or the first step of an election would hide all later ones. */
-const FIRE_RATIO = 0.5;
+interface Pace {
+  /** The share of the distinct events that `any` enables in a run. With few, each is hit repeatedly. */
+  readonly enabledRatios: readonly number[];
+  /** An armed event does not always fire, or the first step of an election would hide all later ones. */
+  readonly fireRatio: number;
+  /** The mean time between two triggers, in nemesis intervals. */
+  readonly pauseRatio: number;
+}
+
+const BRIEF_FAULTS: Pace = { enabledRatios: [0.15, 0.4, 1], fireRatio: 0.5, pauseRatio: 1 };
+/** A run has time for only a few, so each should hit another step. */
+const LONG_FAULTS: Pace = { enabledRatios: [1], fireRatio: 0.05, pauseRatio: 0.3 };
 /** Some bugs need the same fault several times in a row, so this share of the cooldowns is skipped. */
 const REPEAT_RATIO = 0.3;
 /** Bounds the table if a program puts values into the names of its events. */
 const NAMES_MAX = 256;
+/** The method and the start of the path of an HTTP request; the rest of a path tends to be a key. */
+const PACKET_WORDS = 4;
 
 interface Slot {
   readonly event: string;
@@ -44,6 +58,7 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   onFire: () => void = () => {};
   readonly #world: SimWorld;
   readonly #options: TriggerOptions;
+  readonly #pace: Pace;
   readonly #random: Random;
   readonly #forks: Fork[];
   #seed: number;
@@ -59,6 +74,7 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   constructor(world: SimWorld, options: TriggerOptions) {
     this.#world = world;
     this.#options = options;
+    this.#pace = areTriggeredFaultsLong(options.intervalMs) ? LONG_FAULTS : BRIEF_FAULTS;
     this.#random = world.noise('triggers');
     this.#forks = [...(options.forks ?? [])];
     this.#seed = options.seed;
@@ -91,7 +107,15 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   }
 
   onSend(from: Machine, to: NodeId, message: unknown): void {
-    const name = nameOf(message);
+    this.#onSend(from, to, nameOf(message));
+  }
+
+  onPacket(from: Machine, to: NodeId, packet: Packet): void {
+    if (packet.isControl) return;
+    this.#onSend(from, to, logEventName(nameOf(packet.describe()), PACKET_WORDS));
+  }
+
+  #onSend(from: Machine, to: NodeId, name: string): void {
     const slot = this.#slot('unsynced-send', name);
     if (slot.armedAtNs <= this.#world.nowNs) this.#sent = { slot, to, turn: this.#world.eventCount };
     this.#offer(this.#slot('send', name), from, to);
@@ -100,7 +124,8 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   #offer(slot: Slot, { id: node }: Machine, to?: NodeId): void {
     const { nowNs, nodes } = this.#world;
     if (slot.armedAtNs > nowNs || !this.#isStarted || this.latest?.timeNs === nowNs) return;
-    if (this.#options.eligibleNodes?.includes(node) === false || !this.#random.chance(FIRE_RATIO)) return;
+    if (this.#options.eligibleNodes?.includes(node) === false || !this.#random.chance(this.#pace.fireRatio))
+      return;
     slot.armedAtNs = nowNs + (this.#random.chance(REPEAT_RATIO) ? 0 : this.#cooldownNs());
     const peer = to !== undefined && to !== node && nodes.includes(to) ? to : null;
     this.latest = { event: slot.event, timeNs: nowNs, node, peer };
@@ -108,7 +133,8 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   }
 
   #cooldownNs(): number {
-    return this.#random.exponential(this.#options.intervalMs * 1e6 * this.#enabledCount);
+    const pauseMs = this.#pace.pauseRatio * this.#options.intervalMs;
+    return this.#random.exponential(pauseMs * 1e6 * this.#enabledCount);
   }
 
   #slot(category: Category, name: string): Slot {
@@ -135,7 +161,7 @@ export class SimTriggers implements WorldObserver, TriggerSource {
     const { patterns } = this.#options;
     if (patterns.some((pattern) => matchesTrigger(pattern, event))) return true;
     if (!patterns.includes(ANY_TRIGGER)) return false;
-    const ratio = new KeyedRandom(this.#seed, 'enabled triggers').at(0).pick(ENABLED_RATIOS);
+    const ratio = new KeyedRandom(this.#seed, 'enabled triggers').at(0).pick(this.#pace.enabledRatios);
     return (hash3(seedBits(this.#seed), hashString(event), 0) >>> 0) / 0x1_0000_0000 < ratio;
   }
 }

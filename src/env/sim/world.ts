@@ -52,8 +52,9 @@ export interface WorldOptions {
 export interface WorldObserver {
   /** The node has handled an event, and is still running. */
   afterTurn(machine: Machine): void;
-  /** `message` is undefined for a packet of a Node program. */
-  onSend(from: Machine, to: NodeId, message: unknown): void;
+  onSend?(from: Machine, to: NodeId, message: unknown): void;
+  /** Instead of `onSend`, for a Node program. */
+  onPacket?(from: Machine, to: NodeId, packet: Packet): void;
   /** Instead of `onSend`, if the recipient does not exist. The sender may be a client. */
   onUndeliverable?(from: Machine, to: NodeId, message: unknown): void;
   onMessage?(machine: Machine, from: NodeId, message: unknown): void;
@@ -261,7 +262,7 @@ export class SimWorld {
       for (const each of this.observers) each.onUndeliverable?.(from, toId, envelope.message);
       return;
     }
-    if (from.storage !== null) for (const each of this.observers) each.onSend(from, toId, envelope.message);
+    if (from.storage !== null) for (const each of this.observers) each.onSend?.(from, toId, envelope.message);
     if (from.storage === null || to.storage === null) this.#carry(from, to, envelope);
     else this.#carryNumbered(from, to, envelope);
   }
@@ -313,7 +314,7 @@ export class SimWorld {
   transmit(from: Machine, receiver: Process, packet: Packet): number {
     const to = receiver.machine;
     if (from === to) return this.#enqueuePacket(from, receiver, packet, this.nowNs + NO_LINK_NS);
-    if (from.storage !== null) for (const each of this.observers) each.onSend(from, to.id, undefined);
+    if (from.storage !== null) for (const each of this.observers) each.onPacket?.(from, to.id, packet);
     const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
     const override = number === null ? NO_OVERRIDE : this.#whatIf.overrideOf(number);
     const link = this.link(from, to);

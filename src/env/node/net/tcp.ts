@@ -59,6 +59,10 @@ class Segment implements KernelPacket {
     this.bytes = HEADER_BYTES + (data?.length ?? 0);
   }
 
+  get isControl(): boolean {
+    return this.data === null;
+  }
+
   describe(): unknown {
     if (this.data === null) return { kind: `tcp ${this.type}` };
     return { ...nameOfData(this.unsplit!), bytes: this.data.length };
