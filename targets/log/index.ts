@@ -59,6 +59,7 @@ export { PartitionLock } from './client/partition-lock.ts';
 export { Producer } from './client/producer.ts';
 export { Table } from './client/table.ts';
 export { readAll } from './clients/read-all.ts';
+export { type BackgroundClient, WithBackground } from './clients/with-background.ts';
 export { logInvariants } from './invariants/index.ts';
 export type { Message as LogMessage } from './messages.ts';
 export type { TopicState } from './metadata/state.ts';

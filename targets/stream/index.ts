@@ -5,6 +5,7 @@ import { LOG_SETTINGS } from '../log/index.ts';
 import { BankClient } from './clients/bank.ts';
 import { CounterClient } from './clients/counter.ts';
 import { EffectsClient } from './clients/effects.ts';
+import { withExporter } from './clients/exporter.ts';
 import { commands } from './commands.ts';
 import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
@@ -32,9 +33,9 @@ const stream: Target<Message> = {
   slowestOpS: { effects: 3, counter: 3, bank: 3 },
   isReady: ({ controller }) => controller !== null,
   clients: {
-    effects: (env, node) => new EffectsClient(env, node),
-    counter: (env, node) => new CounterClient(env, node),
-    bank: (env, node) => new BankClient(env, node),
+    effects: (env, node) => withExporter(env, node, new EffectsClient(env, node)),
+    counter: (env, node) => withExporter(env, node, new CounterClient(env, node)),
+    bank: (env, node) => withExporter(env, node, new BankClient(env, node)),
   },
 };
 

@@ -8,6 +8,7 @@ import { JOBS } from './jobs/jobs.ts';
 import { LogHost } from './log-host.ts';
 import type { Message } from './messages.ts';
 import type { RunnerObserver } from './observer.ts';
+import { outputTopic } from './runtime/topics.ts';
 import { settingsOf } from './settings.ts';
 
 const TICK_MS = 100;
@@ -49,13 +50,16 @@ export class StreamNode implements NodeProgram<Message> {
   readonly #tick = (): void => {
     this.#env.after(TICK_MS, this.#tick);
     this.#jobs.forEach((job, number) => {
-      if (!this.#runners.has(number) && job.sources.some(({ topic }) => this.#log.hasTopic(topic)))
-        this.#startJob(number);
+      if (!this.#runners.has(number) && this.#isWanted(job)) this.#startJob(number);
     });
     for (const runner of this.#runners.values()) runner.tick();
   };
 
-  /** A job starts once one of its source topics exists. */
+  #isWanted({ name, sources, isOnDemand }: Job): boolean {
+    if (isOnDemand) return this.#log.hasTopic(outputTopic(name));
+    return sources.some(({ topic }) => this.#log.hasTopic(topic));
+  }
+
   #startJob(job: number): void {
     const env = this.#env;
     const { checkpointMs, keyGroups, upgradeAfter, rebalanceMs } = settingsOf(env);

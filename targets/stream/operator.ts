@@ -11,6 +11,7 @@ import {
   scopedEnv,
 } from '../../src/index.ts';
 import { BrokerClient, type LogMessage } from '../log/index.ts';
+import { Timers } from '../shared/timers.ts';
 import type { Job } from './api/job.ts';
 import type { Done } from './clients/job-client.ts';
 import { JOBS } from './jobs/jobs.ts';
@@ -22,11 +23,13 @@ const POLL_MS = 100;
 export class Operator implements ClientProgram<Message> {
   readonly #env: Env<Message>;
   readonly #link: BrokerClient;
+  readonly #timers: Timers;
   readonly #jobs: readonly Job[];
 
   constructor(env: Env<Message>, node: NodeId, jobs: readonly Job[] = JOBS) {
     this.#env = env;
     this.#jobs = jobs;
+    this.#timers = new Timers(env);
     const wrap = (message: LogMessage): Message => ({ kind: 'log', message });
     this.#link = new BrokerClient(scopedEnv(env, { files: '', wrap }), node);
   }
@@ -36,6 +39,7 @@ export class Operator implements ClientProgram<Message> {
   }
 
   close(): void {
+    this.#timers.cancelAll();
     this.#link.close();
   }
 
@@ -66,7 +70,7 @@ export class Operator implements ClientProgram<Message> {
         return;
       }
       for (const node of this.#env.nodes) this.#env.send(node, { kind: 'savepoint', job, name });
-      this.#env.after(POLL_MS, () => this.#await(job, name, done));
+      this.#timers.after(POLL_MS, () => this.#await(job, name, done));
     });
   }
 }

@@ -2,6 +2,7 @@
 import type { Env, Setting } from '../../src/index.ts';
 
 const EFFECTS = ['single', 'windows', 'sliding', 'sessions', 'join'] as const;
+const EXPORTED_JOBS = ['none', 'own', 'copy', 'coincidences'] as const;
 
 export const SETTINGS = {
   checkpointMs: {
@@ -53,17 +54,36 @@ export const SETTINGS = {
     default: 0,
     simulated: [0, 5, 30],
   },
+  eventStepMs: {
+    doc: 'the effects client rounds event times down to a multiple of this, so that they meet window edges',
+    default: 0,
+    guided: { effects: [0, 50] },
+  },
+  exportedJob: {
+    doc:
+      "the job whose output a background client delivers to a sink: none, the workload's (own), one that " +
+      'starts from a savepoint of it (copy), or a join of the counter amounts (coincidences)',
+    default: 'none',
+    choices: EXPORTED_JOBS,
+    guided: {
+      effects: ['none', 'none', 'own', 'copy'],
+      counter: ['none', 'copy', 'coincidences'],
+      bank: ['none', 'none', 'own', 'copy'],
+    },
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 export type StreamSettings = {
   readonly [Name in
     | 'checkpointMs'
     | 'changesMax'
+    | 'eventStepMs'
     | 'keyGroups'
     | 'pollMs'
     | 'rebalanceMs'
     | 'upgradeAfter']: number;
 } & {
+  readonly exportedJob: (typeof EXPORTED_JOBS)[number];
   readonly markers: 'skip' | 'refetch';
   readonly effects: (typeof EFFECTS)[number];
 };

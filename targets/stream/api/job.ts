@@ -58,6 +58,8 @@ export interface Job {
   readonly before?: Job;
   /** Starts from another job's savepoint, with its state and source offsets. */
   readonly from?: Savepoint;
+  /** Starts once a client has opened its output, instead of once one of its sources exists. */
+  readonly isOnDemand?: boolean;
 }
 
 export interface Savepoint {
@@ -70,9 +72,8 @@ export function versionOf({ before }: Job): number {
   return before === undefined ? 1 : 1 + versionOf(before);
 }
 
-/** The given version of the job, or undefined if it is unknown. */
+/** The given version of the job, under its current name, or undefined if that version is unknown. */
 export function inVersion(job: Job, version: number): Job | undefined {
-  const latest = versionOf(job);
-  if (version === latest) return job;
-  return version > latest || job.before === undefined ? undefined : inVersion(job.before, version);
+  if (version === versionOf(job)) return job;
+  return job.before === undefined ? undefined : inVersion({ ...job.before, name: job.name }, version);
 }

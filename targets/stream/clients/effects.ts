@@ -24,13 +24,10 @@ const JOB_OF: Readonly<Record<StreamSettings['effects'], Job>> = {
 };
 
 export class EffectsClient extends JobClient {
-  readonly #job: Job;
   readonly #seen: unknown[] = [];
 
   constructor(env: Env<Message>, node: NodeId) {
-    const job = JOB_OF[settingsOf(env).effects];
-    super(env, node, job);
-    this.#job = job;
+    super(env, node, JOB_OF[settingsOf(env).effects]);
   }
 
   invoke({ f, value }: Invocation, done: Done): void {
@@ -41,9 +38,12 @@ export class EffectsClient extends JobClient {
 
   /** Submits to each source in turn. */
   #submit(id: unknown, source: number, done: Done): void {
-    this.put([id, this.env.now()], source, (isVisible) => {
+    const { eventStepMs } = settingsOf(this.env);
+    const nowMs = this.env.now();
+    const timeMs = eventStepMs === 0 ? nowMs : Math.floor(nowMs / eventStepMs) * eventStepMs;
+    this.put([id, timeMs], source, (isVisible) => {
       if (!isVisible) done({ type: 'info', error: 'unknown' });
-      else if (source + 1 < this.#job.sources.length) this.#submit(id, source + 1, done);
+      else if (source + 1 < this.job.sources.length) this.#submit(id, source + 1, done);
       else done({ type: 'ok' });
     });
   }
@@ -51,7 +51,7 @@ export class EffectsClient extends JobClient {
   /** Acknowledged events may be in open windows, so advance event time past their ends first. */
   #read(done: () => void): void {
     this.#catchUp(() => {
-      if (this.#job === effects || this.#job === joinedEffects) done();
+      if (this.job === effects || this.job === joinedEffects) done();
       else
         this.putEverywhere([TICK, Math.max(0, this.latestWatermarkMs) + ALL_ENDED_MS], () =>
           this.#catchUp(done),
@@ -61,7 +61,7 @@ export class EffectsClient extends JobClient {
 
   #catchUp(done: () => void): void {
     this.output((events) => {
-      for (const { value } of events) this.#seen.push(...effectsIn(this.#job, value));
+      for (const { value } of events) this.#seen.push(...effectsIn(this.job, value));
       done();
     });
   }

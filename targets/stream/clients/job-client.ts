@@ -23,7 +23,7 @@ export type Done = (completion: Completion) => void;
 
 export abstract class JobClient implements ClientProgram<Message> {
   protected readonly env: Env<Message>;
-  readonly #job: Job;
+  readonly job: Job;
   readonly #link: BrokerClient;
   readonly #producer: Producer;
   /**
@@ -40,7 +40,7 @@ export abstract class JobClient implements ClientProgram<Message> {
 
   constructor(env: Env<Message>, node: NodeId, job: Job) {
     this.env = env;
-    this.#job = job;
+    this.job = job;
     const wrap = (message: LogMessage): Message => ({ kind: 'log', message });
     this.#link = new BrokerClient(scopedEnv(env, { files: '', wrap }), node);
     const topics = {
@@ -69,7 +69,7 @@ export abstract class JobClient implements ClientProgram<Message> {
   #open(done: (partitions: JobPartitions) => void): void {
     const replicationFactor = Number(this.env.settings.replicas);
     const { keyGroups } = settingsOf(this.env);
-    openTopics(this.#link, this.#job, { replicationFactor, keyGroups }, done);
+    openTopics(this.#link, this.job, { replicationFactor, keyGroups }, done);
   }
 
   /**
@@ -78,7 +78,7 @@ export abstract class JobClient implements ClientProgram<Message> {
    */
   protected put(value: unknown, source: number, done: (isVisible: boolean) => void): void {
     this.#open((partitions) => {
-      const inputs = partitions.sources.get(this.#job.sources[source]!.topic)!;
+      const inputs = partitions.sources.get(this.job.sources[source]!.topic)!;
       this.#send(inputs[this.env.random.int(inputs.length)]!, value, (sent) => {
         if (sent === null) done(false);
         else this.#awaitCheckpoint(partitions, sent, () => done(true));
@@ -99,7 +99,7 @@ export abstract class JobClient implements ClientProgram<Message> {
             else next(inputs.slice(1), () => this.#awaitCheckpoint(partitions, sent, then));
           });
       };
-      next(partitions.sources.get(this.#job.sources[0]!.topic)!, done);
+      next(partitions.sources.get(this.job.sources[0]!.topic)!, done);
     });
   }
 

@@ -3,6 +3,7 @@ import type { ObservedCluster } from '../../../src/index.ts';
 import type { Job } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { StoredKey } from '../runtime/keyed-state.ts';
+import { type OutputEvent, savepointTopic } from '../runtime/topics.ts';
 import { REFERENCE_STAGES, type ReferenceStage } from './reference-stages.ts';
 
 /** What the reference stage remembers of a key, and what the real one held at the last barrier. */
@@ -11,10 +12,17 @@ export interface KeyModel {
   readonly stored: StoredKey | undefined;
 }
 
+/** A job as of the checkpoint that wrote a savepoint. */
+interface Snapshot extends Pick<JobModel, 'checkpoint' | 'keys' | 'sources' | 'watermarkMs'> {
+  readonly version: number;
+}
+
 /** What the workers of an attempt contribute to one checkpoint. */
 export class Cut {
   readonly changes: [stage: number, key: string, KeyModel][] = [];
   readonly sources: SourceOffset[] = [];
+  readonly output: [partition: number, OutputEvent][] = [];
+  savepoint: { readonly topic: string; readonly version: number } | null = null;
   /** The lowest watermark that a worker had announced at its barrier. */
   watermarkMs = Number.POSITIVE_INFINITY;
   /** By stage and worker: the events on their way there, as JSON with counts. */
@@ -73,28 +81,32 @@ export class JobModel {
   /** By stage. */
   readonly keys: readonly Map<string, KeyModel>[];
   checkpoint = 0;
-  /** Empty before the first checkpoint. */
-  sources: readonly SourceOffset[] = [];
-  watermarkMs = Number.NEGATIVE_INFINITY;
+  /** Empty before the first checkpoint, unless the job starts from a savepoint. */
+  sources: readonly SourceOffset[];
+  watermarkMs: number;
   /** The virtual time at which a manager last started or stopped. */
   managerChangedMs = 0;
-  #hasSavepointRequests = false;
+  /** The committed events of each output partition. */
+  readonly output = new Map<number, OutputEvent[]>();
+  /** By topic: the committed savepoints, and those that an operator has requested. */
+  readonly savepoints = new Map<string, Snapshot>();
+  readonly requested = new Set<string>();
+  /** The savepoint that the job started from. */
+  readonly origin: Snapshot | undefined;
   readonly #cluster: ObservedCluster<unknown>;
   readonly #attempts = new Map<number, Attempt>();
 
-  constructor(cluster: ObservedCluster<unknown>, job: Job) {
+  constructor(cluster: ObservedCluster<unknown>, job: Job, others: ReadonlyMap<string, JobModel>) {
+    const { from, stages } = job;
+    const parent = from && others.get(from.job);
+    const origin = from && parent?.savepoints.get(savepointTopic(from.job, from.name));
     this.#cluster = cluster;
     this.job = job;
-    this.references = REFERENCE_STAGES.get(job);
-    this.keys = job.stages.map(() => new Map());
-  }
-
-  get hasSavepointRequests(): boolean {
-    return this.#hasSavepointRequests;
-  }
-
-  onSavepointRequested(): void {
-    this.#hasSavepointRequests = true;
+    this.origin = origin;
+    this.references = origin && parent?.job.stages === stages ? parent.references : REFERENCE_STAGES.get(job);
+    this.keys = stages.map((_, stage) => new Map(origin?.keys[stage]));
+    this.sources = origin?.sources ?? [];
+    this.watermarkMs = origin?.watermarkMs ?? Number.NEGATIVE_INFINITY;
   }
 
   attempt(number: number): Attempt | undefined {
@@ -106,7 +118,7 @@ export class JobModel {
     if (!this.#attempts.has(attempt)) this.#attempts.set(attempt, new Attempt(this.#cluster, base));
   }
 
-  /** A manager knows that this checkpoint is committed. */
+  /** A manager or a client knows that this checkpoint is committed. */
   onCommitted(checkpoint: number): void {
     while (this.references !== undefined && this.checkpoint < checkpoint) {
       const next = ++this.checkpoint;
@@ -124,11 +136,27 @@ export class JobModel {
     }
   }
 
-  #apply({ changes, sources, watermarkMs }: Cut): void {
+  #apply({ changes, sources, watermarkMs, output, savepoint }: Cut): void {
     for (const [stage, key, model] of changes)
       if (model.memory === undefined && model.stored === undefined) this.keys[stage]!.delete(key);
       else this.keys[stage]!.set(key, model);
     this.sources = sources;
     this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
+    for (const [partition, event] of output) {
+      if (!this.output.has(partition)) this.output.set(partition, []);
+      this.output.get(partition)!.push(event);
+    }
+    if (savepoint !== null) this.#save(savepoint.topic, savepoint.version);
+  }
+
+  #save(topic: string, version: number): void {
+    const { checkpoint, sources, watermarkMs } = this;
+    if (this.savepoints.has(topic))
+      this.#cluster.fail({
+        invariant: 'savepoints',
+        message: `checkpoint ${checkpoint} overwrites ${topic}`,
+      });
+    const keys = this.keys.map((stage) => new Map(stage));
+    this.savepoints.set(topic, { checkpoint, keys, sources, watermarkMs, version });
   }
 }

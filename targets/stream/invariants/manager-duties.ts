@@ -4,6 +4,7 @@ import { versionOf } from '../api/job.ts';
 import { HEARTBEAT_TIMEOUT_MS, type JobRunner } from '../job-runner.ts';
 import { type Manager, TIMEOUT_MS } from '../manager/manager.ts';
 import type { StreamMessage } from '../messages.ts';
+import { savepointTopic } from '../runtime/topics.ts';
 import { settingsOf } from '../settings.ts';
 import type { JobModel } from './job-model.ts';
 
@@ -123,16 +124,29 @@ export class ManagerDuties {
       if (this.#nowMs - this.#resumedMs < settingsOf(cluster).checkpointMs - ROUNDING_MS)
         this.#fail(`starts checkpoint ${message.checkpoint} early`);
       this.#begin(message.checkpoint);
+      const cut =
+        message.savepoint === '' ? undefined : model.attempt(message.attempt)?.cut(message.checkpoint);
+      if (cut !== undefined) cut.savepoint = { topic: message.savepoint, version: this.#version };
     }
     if (this.#replied.has(to)) this.#fail(`repeats ${message.kind} to worker ${to}, which has replied`);
-    if (model.hasSavepointRequests || versionOf(model.job) > 2) return;
+    if (model.references !== undefined)
+      this.#checkUpgrade(checkpoint, message.kind === 'checkpoint' ? message.savepoint : undefined);
+  }
+
+  /** `savepoint` is the topic that the next checkpoint names. No bundled job has more than two versions. */
+  #checkUpgrade(checkpoint: number, savepoint: string | undefined): void {
+    const { cluster, model } = this.#context;
     const { upgradeAfter } = settingsOf(cluster);
     const latest = versionOf(model.job);
-    const version = upgradeAfter === 0 || checkpoint > upgradeAfter ? latest : 1;
+    const rollback = savepointTopic(model.job.name, 'version 1');
+    const isUpgraded = checkpoint >= (model.savepoints.get(rollback)?.checkpoint ?? Number.POSITIVE_INFINITY);
+    const version = upgradeAfter === 0 || isUpgraded ? latest : (model.origin?.version ?? 1);
     if (this.#version !== version) this.#fail(`runs version ${this.#version} after checkpoint ${checkpoint}`);
-    const isUpgrade = version < latest && checkpoint === upgradeAfter;
-    if (message.kind === 'checkpoint' && (message.savepoint !== '') !== isUpgrade)
-      this.#fail(`takes ${isUpgrade ? 'no' : 'a'} savepoint with checkpoint ${message.checkpoint}`);
+    // A requested savepoint may go first.
+    if (savepoint === undefined || model.requested.has(savepoint)) return;
+    const expected = version < latest && checkpoint >= upgradeAfter ? rollback : '';
+    if (savepoint !== expected)
+      this.#fail(`takes the savepoint "${savepoint}" after checkpoint ${checkpoint}, not "${expected}"`);
   }
 
   #onResumed(checkpoint: number): void {
@@ -190,10 +204,17 @@ export class ManagerDuties {
         this.#fail(`does not repeat its request to worker ${worker}`);
   }
 
-  afterReply(): void {
-    const phase = this.#context.runner.manager?.phase;
+  aroundReply(handle: () => void): void {
+    const { manager } = this.#context.runner;
+    const before = manager?.phase;
+    handle();
+    const phase = manager?.phase;
+    if (before === 'writing' && phase === 'ending' && this.#replied.size < this.#workers.size)
+      this.#fail('commits before all workers have replied');
     if (phase === 'deploying' || phase === 'writing') {
       if (this.#replied.size === this.#workers.size) this.#fail('waits, although all workers have replied');
+      if (manager!.awaited.length < this.#workers.size - this.#replied.size)
+        this.#fail('counts a reply to an earlier request');
       if (this.#hasFailure) this.#fail('ignores the failure of a worker');
     }
     this.#hasFailure = false;

@@ -1,6 +1,7 @@
 /** What each stage of the bundled jobs must emit, written without the operators, keyed state or timers. */
 import type { Job, StreamEvent } from '../api/job.ts';
 import { bank, INITIAL_BALANCE, type Transfer } from '../jobs/bank.ts';
+import { coincidences, WITHIN_STEPS } from '../jobs/coincidences.ts';
 import { counter } from '../jobs/counter.ts';
 import {
   effects,
@@ -146,20 +147,26 @@ const sessions = windows(
   (member, group) => member.fromMs <= group.toMs,
 );
 
-const pairs: ReferenceStage<readonly StreamEvent[]> = {
-  onEvent(earlier = [], event, { key, emitted }) {
-    for (const other of earlier) {
-      const [left, right] = (event.value as Half).isLeft ? [event, other] : [other, event];
-      const isPair = (left.value as Half).isLeft && !(right.value as Half).isLeft;
-      if (isPair && Math.abs(left.timeMs - right.timeMs) <= HALVES_WITHIN_MS)
-        emitted.push({ key, value: [left.value, right.value], timeMs: Math.max(left.timeMs, right.timeMs) });
-    }
-    return [...earlier, event];
-  },
-  dueMs: (events) => Math.min(...events.map(({ timeMs }) => timeMs)) + HALVES_WITHIN_MS + 1,
-  onDue: (events, { watermarkMs }) =>
-    orNothing(events.filter(({ timeMs }) => watermarkMs - timeMs <= HALVES_WITHIN_MS)),
-};
+function pairs(withinMs: number): ReferenceStage<readonly StreamEvent[]> {
+  return {
+    onEvent(earlier = [], event, { key, emitted }) {
+      for (const other of earlier) {
+        const [left, right] = (event.value as Half).isLeft ? [event, other] : [other, event];
+        const isPair = (left.value as Half).isLeft && !(right.value as Half).isLeft;
+        if (isPair && Math.abs(left.timeMs - right.timeMs) <= withinMs)
+          emitted.push({
+            key,
+            value: [left.value, right.value],
+            timeMs: Math.max(left.timeMs, right.timeMs),
+          });
+      }
+      return [...earlier, event];
+    },
+    dueMs: (events) => Math.min(...events.map(({ timeMs }) => timeMs)) + withinMs + 1,
+    onDue: (events, { watermarkMs }) =>
+      orNothing(events.filter(({ timeMs }) => watermarkMs - timeMs <= withinMs)),
+  };
+}
 
 function orNothing<T>(items: readonly T[]): readonly T[] | undefined {
   return items.length === 0 ? undefined : items;
@@ -173,5 +180,9 @@ export const REFERENCE_STAGES: ReadonlyMap<Job, readonly ReferenceStage[]> = new
   [windowedEffects, [once((event) => toRoom(event, event.timeMs)), fixedWindows(1, true)]],
   [slidingEffects, [toRoomOnTime, fixedWindows(2, false)]],
   [sessionEffects, [toRoomOnTime, sessions]],
-  [joinedEffects, [once((event) => ({ ...event, key: String((event.value as Half).id) })), pairs]],
+  [
+    joinedEffects,
+    [once((event) => ({ ...event, key: String((event.value as Half).id) })), pairs(HALVES_WITHIN_MS)],
+  ],
+  [coincidences, [pairs(WITHIN_STEPS)]],
 ]);

@@ -81,8 +81,7 @@ export class RunnerMonitor implements RunnerObserver {
       handle();
     } else if (kind === 'deployed' || kind === 'written' || kind === 'failed') {
       this.#manager.onReply(from, message);
-      handle();
-      this.#manager.afterReply();
+      this.#manager.aroundReply(handle);
     } else if (this.#worker?.attempt !== message.attempt) handle();
     else {
       const { channels, isDeployed, written } = this.#worker;

@@ -11,6 +11,7 @@ export interface StageModelOptions {
   /** Its keys and watermark in the last checkpoint. */
   readonly keys: Map<string, KeyModel>;
   readonly watermarkMs: number;
+  readonly isFromSavepoint: boolean;
   fail(invariant: string, message: string): void;
 }
 
@@ -22,13 +23,17 @@ export class StageModel {
   readonly #due: { readonly dueMs: number; readonly key: string }[] = [];
   #emitted: StreamEvent[] = [];
   /** The keys that have been used or written since the last barrier. */
-  readonly #touched = new Set<string>();
+  readonly #touched: Set<string>;
+  /** The keys of a savepoint that are not yet in the job's own changelog. */
+  readonly #inherited: Set<string>;
   #saved = 0;
 
   constructor(options: StageModelOptions) {
     this.#options = options;
     this.#keys = options.keys;
     this.#watermarkMs = options.watermarkMs;
+    this.#inherited = new Set(options.isFromSavepoint ? options.keys.keys() : []);
+    this.#touched = new Set(this.#inherited);
     const { dueMs } = options.reference;
     if (dueMs === undefined) return;
     for (const [key, { memory }] of this.#keys)
@@ -105,6 +110,7 @@ export class StageModel {
   }
 
   onKeyWritten(key: string, isSavepoint: boolean): void {
+    if (!isSavepoint) this.#inherited.delete(key);
     if (isSavepoint) this.#saved++;
     else if (!this.#touched.has(key)) {
       const hasTimerFired = this.#keys.get(key)?.stored?.timers.some((ms) => ms <= this.#watermarkMs);
@@ -130,6 +136,8 @@ export class StageModel {
       return [key, model];
     });
     this.#touched.clear();
+    if (this.#inherited.size > 0)
+      fail('savepoints', `the first checkpoint lacks ${this.#inherited.size} keys of the savepoint`);
     const { size } = this.#keys;
     if (part.keys.size !== size) fail('worker-economy', `it holds ${part.keys.size} keys, but needs ${size}`);
     if (this.#saved !== (isSavepoint ? size : 0))

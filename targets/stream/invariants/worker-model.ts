@@ -50,11 +50,12 @@ export class WorkerModel implements WorkerObserver {
           reference: job.references![stage]!,
           keys: new Map([...job.keys[stage]!].filter(([key]) => placement.workerOf(key) === self)),
           watermarkMs: job.watermarkMs,
+          isFromSavepoint: job.origin !== undefined && attempt.base === 0,
           fail: (invariant, message) => this.#fail(invariant, `in stage ${stage}, ${message}`),
         }),
     );
     this.#compare('checkpoint-round-trip', 'the checkpoint to start from', attempt.base, job.checkpoint);
-    if (job.checkpoint > 0)
+    if (job.sources.length > 0)
       this.#compare('checkpoint-round-trip', 'the list of offsets', sorted(sources), sorted(job.sources));
   }
 
@@ -165,6 +166,10 @@ export class WorkerModel implements WorkerObserver {
   onEncoded(checkpoint: number): void {
     const select = this.#options.job.output === 'latest' ? latestOf : (events: StreamEvent[]) => events;
     this.#compare('job-results', `output ${checkpoint}`, select(this.#output), select(this.#results));
+    const { partitions, placement } = this.#options;
+    const { output } = this.#attempt.cut(checkpoint);
+    for (const { key, value, timeMs } of this.#output)
+      output.push([partitions.output[placement.groupOf(key)]!, { key, value, timeMs, checkpoint }]);
     this.#encoded = checkpoint;
     this.#results = [];
     this.#output = [];

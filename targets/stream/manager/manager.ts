@@ -87,7 +87,7 @@ export class Manager {
 
   #restart(why: string): void {
     this.#options.observer?.onRestart(why);
-    const waitsFor = [...this.#workers.keys()].filter((worker) => !this.#replies.has(worker)).join(' ');
+    const waitsFor = this.awaited.join(' ');
     this.#options.link.env.log({
       name: 'attempt-ended',
       attempt: this.#attempt,
@@ -308,6 +308,11 @@ export class Manager {
   /** Called when another node has become the manager. */
   stop(): void {
     this.#phase = 'stopped';
+  }
+
+  /** The workers that have not replied in the current phase. */
+  get awaited(): readonly number[] {
+    return [...this.#workers.keys()].filter((worker) => !this.#replies.has(worker));
   }
 
   /** For invariants. */

@@ -1,0 +1,94 @@
+/**
+ * A background client that delivers a job's output to a sink in its memory. If the job starts from a
+ * savepoint, it requests that first.
+ */
+import { type ClientProgram, type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
+import { type BackgroundClient, BrokerClient, type LogMessage, WithBackground } from '../../log/index.ts';
+import { Timers } from '../../shared/timers.ts';
+import type { Job } from '../api/job.ts';
+import { commands } from '../commands.ts';
+import { Delivery, type ExternalSink, type OutputBatch } from '../delivery.ts';
+import { coincidences } from '../jobs/coincidences.ts';
+import { copyOf } from '../jobs/jobs.ts';
+import type { Message } from '../messages.ts';
+import { settingsOf } from '../settings.ts';
+import type { JobClient } from './job-client.ts';
+
+const PAUSE_MS_MAX = 4000;
+const DELIVERY_MS = 400;
+
+/** Adds the exporter that the settings ask for to the clients of the first node. */
+export function withExporter(env: Env<Message>, node: NodeId, client: JobClient): ClientProgram<Message> {
+  const jobs = { none: null, own: client.job, copy: copyOf(client.job), coincidences };
+  const job = jobs[settingsOf(env).exportedJob];
+  if (job === null || node !== env.nodes[0]) return client;
+  return new WithBackground(client, new Exporter(env, node, job));
+}
+
+export class Exporter implements BackgroundClient<Message>, ExternalSink {
+  readonly job: Job;
+  readonly link: BrokerClient;
+  readonly commands: ClientProgram<Message>;
+  /** Those that are running. They compete for the sink. */
+  deliveries: readonly Delivery[] = [];
+  readonly #env: Env<Message>;
+  readonly #timers: Timers;
+  readonly #offsets = new Map<number, number>();
+
+  constructor(env: Env<Message>, node: NodeId, job: Job) {
+    const wrap = (message: LogMessage): Message => ({ kind: 'log', message });
+    this.job = job;
+    this.link = new BrokerClient(scopedEnv(env, { files: '', wrap }), node);
+    this.commands = commands(env, node);
+    this.#env = env;
+    this.#timers = new Timers(env);
+  }
+
+  start(): void {
+    const { from } = this.job;
+    this.#timers.after(this.#env.random.int(PAUSE_MS_MAX), () =>
+      from === undefined
+        ? this.#deliver()
+        : this.commands.invoke({ f: 'savepoint', value: [from.job, from.name] }, () => this.#deliver()),
+    );
+  }
+
+  #deliver(): void {
+    const { job, link } = this;
+    const replicationFactor = Number(this.#env.settings.replicas);
+    const options = {
+      job,
+      link,
+      system: this,
+      replicationFactor,
+      keyGroups: settingsOf(this.#env).keyGroups,
+    };
+    this.deliveries = [new Delivery(options), new Delivery(options)];
+    this.#timers.after(DELIVERY_MS, () => {
+      for (const delivery of this.deliveries) delivery.close();
+      this.deliveries = [];
+      this.start();
+    });
+  }
+
+  position(partition: number, done: (offset: number) => void): void {
+    done(this.#offsets.get(partition) ?? 0);
+  }
+
+  take({ partition, from, to }: OutputBatch, done: (isTaken: boolean) => void): void {
+    const isNext = from === (this.#offsets.get(partition) ?? 0);
+    if (isNext) this.#offsets.set(partition, to);
+    done(isNext);
+  }
+
+  onMessage(from: NodeId, message: Message): void {
+    if (message.kind === 'log') this.link.onMessage(message.message);
+    this.commands.onMessage(from, message);
+  }
+
+  close(): void {
+    this.#timers.cancelAll();
+    this.link.close();
+    this.commands.close();
+  }
+}
