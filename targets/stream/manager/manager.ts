@@ -136,7 +136,9 @@ export class Manager {
         return;
       }
       this.#state = savepointTopic(from.job, from.name);
-      this.#last = { ...found, checkpoint: 0, version };
+      // An earlier version than the savepoint's could not read its state.
+      const resumed = Math.min(versionOf(job), Math.max(version, found.version));
+      this.#last = { ...found, checkpoint: 0, version: resumed };
       this.#deploy();
     });
   }
