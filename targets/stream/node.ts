@@ -6,12 +6,13 @@ import type { Job } from './api/job.ts';
 import { JOB_PARTS, type JobParts, JobRunner, type JobRunnerOptions } from './job-runner.ts';
 import { JOBS } from './jobs/jobs.ts';
 import { LogHost } from './log-host.ts';
-import type { Message } from './messages.ts';
+import type { Message, StreamMessage } from './messages.ts';
 import type { RunnerObserver } from './observer.ts';
 import { outputTopic } from './runtime/topics.ts';
 import { settingsOf } from './settings.ts';
 
 const TICK_MS = 100;
+const DUPLICATED: readonly StreamMessage['kind'][] = ['deploy', 'deployed', 'checkpoint', 'written'];
 
 export class StreamNode implements NodeProgram<Message> {
   /** For invariants. */
@@ -73,12 +74,22 @@ export class StreamNode implements NodeProgram<Message> {
       upgradeAfter,
       rebalanceMs,
       parts: this.#parts,
-      send: (to, message) => env.send(env.nodes[to - 1]!, { kind: 'stream', job, message }),
+      send: (to, message) => this.#send(env.nodes[to - 1]!, job, message),
     };
     const runner = new JobRunner(options);
     runner.observer = this.newObserver?.(runner, options);
     this.#runners.set(job, runner);
     runner.start();
+  }
+
+  /** A network fault that delays a message also stalls the job, so it hardly ever makes one stale. */
+  #send(to: NodeId, job: number, message: StreamMessage): void {
+    const env = this.#env;
+    const { duplicateMs } = settingsOf(env);
+    const send = () => env.send(to, { kind: 'stream', job, message });
+    send();
+    if (duplicateMs > 0 && DUPLICATED.includes(message.kind))
+      env.after(duplicateMs * env.random.unit(), send);
   }
 
   /** For invariants. */

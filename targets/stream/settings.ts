@@ -54,6 +54,11 @@ export const SETTINGS = {
     default: 0,
     simulated: [0, 5, 30],
   },
+  duplicateMs: {
+    doc: 'fault injection: repeats deployment and checkpoint messages up to this much later; 0 for never',
+    default: 0,
+    guided: [0, 0, 1500],
+  },
   eventStepMs: {
     doc: 'the effects client rounds event times down to a multiple of this, so that they meet window edges',
     default: 0,
@@ -77,6 +82,7 @@ export type StreamSettings = {
   readonly [Name in
     | 'checkpointMs'
     | 'changesMax'
+    | 'duplicateMs'
     | 'eventStepMs'
     | 'keyGroups'
     | 'pollMs'

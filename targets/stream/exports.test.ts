@@ -1,0 +1,53 @@
+/** The paths that only a guided soak reaches: each passes when intact, and reports a broken method. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../../test/contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** `wrapper` gets the original method, and then the arguments. */
+function patch(method, wrapper) {
+  const [file, type, name] = method.split(' ');
+  const { prototype } = compiled.load(`../targets/stream/${file}.js`)[type];
+  const original = prototype[name];
+  vi.spyOn(prototype, name).mockImplementation(function (...args) {
+    return wrapper.call(this, original.bind(this), ...args);
+  });
+}
+
+async function violations(settings) {
+  const scenario = await compiled.resolveScenario({
+    ...{
+      target: 'stream',
+      workload: settings.exportedJob === 'coincidences' ? 'counter' : 'effects',
+      nodes: 3,
+      concurrency: '6',
+      rate: 30,
+      timeLimitS: 6,
+      recoveryS: 1,
+      seed: 2,
+    },
+    settings: { keyGroups: 2, upgradeAfter: 1, effects: 'single', ...settings },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+function acceptStale(onMessage, from, message) {
+  onMessage(from, { ...message, checkpoint: this.status.checkpoint + 1 });
+}
+
+it.each([
+  [{ exportedJob: 'copy' }, 'runtime/keyed-state KeyedState markAllDirty', 'savepoints', () => {}],
+  [{ exportedJob: 'own' }, 'delivery Delivery close', 'delivery', () => {}],
+  [{ exportedJob: 'coincidences' }, 'runtime/keyed-state KeyedState fire', 'job-results', () => {}],
+  [
+    { duplicateMs: 1500, checkpointMs: 20 },
+    'manager/manager Manager onMessage',
+    'job-coordination',
+    acceptStale,
+  ],
+])('with %j, a broken %s violates %s', async (settings, method, invariant, broken) => {
+  expect(await violations(settings)).toEqual([]);
+  patch(method, broken);
+  expect(await violations(settings)).toContain(invariant);
+});
