@@ -7,6 +7,7 @@ import { clientRules } from '../shared/invariants/clients.ts';
 import { BankClient } from './clients/bank.ts';
 import { LogClient } from './clients/log.ts';
 import { QueueClient } from './clients/queue.ts';
+import { withScratch } from './clients/scratch.ts';
 import { SetClient } from './clients/set.ts';
 import { TableClient } from './clients/table.ts';
 import { commands } from './commands.ts';
@@ -36,11 +37,11 @@ const log: Target<Message> = {
   operator: commands,
   isReady: ({ controller }) => controller !== null,
   clients: {
-    log: (env, node) => new LogClient(env, node),
-    set: (env, node) => new SetClient(env, node),
-    table: (env, node) => new TableClient(env, node),
-    queue: (env, node) => new QueueClient(env, node),
-    bank: (env, node) => new BankClient(env, node),
+    log: withScratch((env, node) => new LogClient(env, node)),
+    set: withScratch((env, node) => new SetClient(env, node)),
+    table: withScratch((env, node) => new TableClient(env, node)),
+    queue: withScratch((env, node) => new QueueClient(env, node)),
+    bank: withScratch((env, node) => new BankClient(env, node)),
   },
 };
 

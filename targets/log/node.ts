@@ -69,8 +69,6 @@ export class LogNode implements NodeProgram<Message> {
     );
     const wrap = (items: readonly ReplicaMessage[]): Message => ({ kind: 'replicas', items });
     this.#replicas = new Replicas(scopedEnv(env, { files: 'log-', wrap }), this.#quorum, {
-      storage: settings,
-      limits: settings,
       roles: parts.roles,
       invariantViolated: parts.invariantViolated,
       onDiskError: (operation, error) => this.#fail(operation, error),
@@ -228,6 +226,11 @@ export class LogNode implements NodeProgram<Message> {
   /** For invariants. */
   get metadata(): MetadataState {
     return this.#quorum.state;
+  }
+
+  /** For invariants. */
+  get quotas(): Quotas {
+    return this.#quotas;
   }
 
   /** For invariants. */

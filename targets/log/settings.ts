@@ -98,9 +98,25 @@ export const SETTINGS = {
     formerDefault: 0,
     simulated: [250, 0],
   },
+  resync: {
+    doc:
+      'whether a returning follower allows for records that retention has dropped or a background flush has ' +
+      'lost (partial-logs), or assumes that every log is complete (whole-logs)',
+    default: 'partial-logs',
+    formerDefault: 'whole-logs',
+    choices: ['partial-logs', 'whole-logs'],
+  },
+  resend: {
+    doc:
+      'when a producer resends a batch that is out of order: if it was sent before its predecessor completed ' +
+      '(if-early), or while any other batch is in flight (if-busy)',
+    default: 'if-early',
+    formerDefault: 'if-busy',
+    choices: ['if-early', 'if-busy'],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-/** Settings of the workload clients only. Targets that embed the broker do not include them. */
+/** Settings of the workloads only. Targets that embed the broker do not include them. */
 export const CLIENT_SETTINGS = {
   pollBytes: {
     doc: 'fetch size of the log workload; a larger batch is still returned whole',
@@ -120,11 +136,22 @@ export const CLIENT_SETTINGS = {
     formerDefault: 'info',
     choices: ['fail', 'info'],
   },
+  scratch: {
+    doc:
+      'adds a background client on a topic of its own, which has a small retention limit (by-size, by-age) ' +
+      'or is flushed in the background (unsynced)',
+    default: 'none',
+    choices: ['none', 'by-size', 'by-age', 'unsynced'],
+    guided: ['none', 'none', 'none', 'by-size', 'by-age', 'unsynced'],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'flush'>;
+type NumberName = Exclude<keyof typeof SETTINGS, 'flush' | 'resync' | 'resend'>;
 
 export type LogSettings = { readonly [Name in NumberName]: number } & {
+  readonly scratch?: (typeof CLIENT_SETTINGS.scratch.choices)[number];
+  readonly resync: (typeof SETTINGS.resync.choices)[number];
+  readonly resend: (typeof SETTINGS.resend.choices)[number];
   readonly flush: 'before-ack' | 'background';
 };
 

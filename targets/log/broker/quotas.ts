@@ -4,8 +4,8 @@
  */
 import type { NodeId } from '../../../src/index.ts';
 
-/** A bucket that has been idle for this long and is not in debt is dropped. */
-const IDLE_MS = 60_000;
+/** A full bucket equals a new one, so those are dropped at this interval. */
+const CLEAN_MS = 1000;
 
 interface Account {
   /** Negative if the client is in debt. */
@@ -31,20 +31,29 @@ export class Quotas {
     if (this.#bytesPerS > 0) this.#accountOf(client, nowMs).bytes -= bytes;
   }
 
+  /** For invariants: the balance at the client's last request, unless it has been forgotten. */
+  balanceOf(client: NodeId): number | undefined {
+    return this.#accounts.get(client)?.bytes;
+  }
+
   #accountOf(client: NodeId, nowMs: number): Account {
     this.#clean(nowMs);
-    const full = this.#bytesPerS;
-    const account = this.#accounts.get(client) ?? { bytes: full, atMs: nowMs };
-    account.bytes = Math.min(full, account.bytes + (full * (nowMs - account.atMs)) / 1000);
+    const account = this.#accounts.get(client) ?? { bytes: this.#bytesPerS, atMs: nowMs };
+    account.bytes = this.#refilled(account, nowMs);
     account.atMs = nowMs;
     this.#accounts.set(client, account);
     return account;
   }
 
+  #refilled({ bytes, atMs }: Account, nowMs: number): number {
+    const full = this.#bytesPerS;
+    return Math.min(full, bytes + (full * (nowMs - atMs)) / 1000);
+  }
+
   #clean(nowMs: number): void {
-    if (nowMs - this.#cleanedMs < IDLE_MS) return;
+    if (nowMs - this.#cleanedMs < CLEAN_MS) return;
     this.#cleanedMs = nowMs;
-    for (const [client, { atMs, bytes }] of this.#accounts)
-      if (nowMs - atMs > IDLE_MS && bytes >= 0) this.#accounts.delete(client);
+    for (const [client, account] of this.#accounts)
+      if (this.#refilled(account, nowMs) === this.#bytesPerS) this.#accounts.delete(client);
   }
 }

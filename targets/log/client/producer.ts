@@ -6,6 +6,7 @@
 import { encodeBatch, type LogRecord, NO_PRODUCER, type Producer as ProducerId } from '../batch.ts';
 import { TRANSACTIONS } from '../coordinators/coordinator.ts';
 import type { Acks, GroupOffset, Reply, Request } from '../requests.ts';
+import { settingsOf } from '../settings.ts';
 import type { BrokerClient, Destination, NewTopic } from './broker-client.ts';
 
 const IN_FLIGHT_MAX = 5;
@@ -21,7 +22,9 @@ interface Message extends LogRecord {
 interface PartitionQueue {
   readonly partition: number;
   waiting: Message[];
-  inFlight: number;
+  /** The numbers of the batches in flight, in order, and that of the next one. */
+  readonly inFlight: Set<number>;
+  nextBatch: number;
   sequence: number;
 }
 
@@ -92,13 +95,15 @@ export class Producer {
   #queueOf(partition: number): PartitionQueue {
     const known = this.#queues.get(partition);
     if (known !== undefined) return known;
-    const queue: PartitionQueue = { partition, waiting: [], inFlight: 0, sequence: 0 };
+    const queue: PartitionQueue = { partition, waiting: [], inFlight: new Set(), nextBatch: 0, sequence: 0 };
     this.#queues.set(partition, queue);
     return queue;
   }
 
   #pump(queue: PartitionQueue): void {
-    if (queue.waiting.length === 0 || queue.inFlight >= IN_FLIGHT_MAX) return;
+    // A broker recognizes retries of its latest batches only, so the oldest in flight limits the window.
+    const [oldest = queue.nextBatch] = queue.inFlight;
+    if (queue.waiting.length === 0 || queue.nextBatch - oldest >= IN_FLIGHT_MAX) return;
     const messages = queue.waiting.slice(0, BATCH_RECORDS);
     queue.waiting = queue.waiting.slice(messages.length);
     const { acks = 'all', name } = this.#options;
@@ -113,16 +118,21 @@ export class Producer {
       timeMs: this.#link.env.now(),
     } as const;
     queue.sequence += messages.length;
-    queue.inFlight++;
+    const number = queue.nextBatch++;
+    queue.inFlight.add(number);
     const batch = encodeBatch(origin, messages);
     const { partition } = queue;
-    this.#sendBatch({ kind: 'produce', partition, acks, batch }, (reply) => {
-      queue.inFlight--;
-      for (const [i, { done }] of messages.entries()) {
-        done(reply.kind === 'produced' ? reply.offset + i : 'refused');
-      }
-      this.#pump(queue);
-    });
+    this.#sendBatch(
+      { kind: 'produce', partition, acks, batch },
+      () => Math.min(...queue.inFlight) < number,
+      (reply) => {
+        queue.inFlight.delete(number);
+        for (const [i, { done }] of messages.entries()) {
+          done(reply.kind === 'produced' ? reply.offset + i : 'refused');
+        }
+        this.#pump(queue);
+      },
+    );
   }
 
   /** Sends without sequence numbers, so a lost batch leaves no gap. */
@@ -137,10 +147,19 @@ export class Producer {
   }
 
   /** A batch that overtakes its predecessor is rejected as out of order, and is resent. */
-  #sendBatch(request: Extract<Request, { kind: 'produce' }>, done: (reply: Reply) => void): void {
+  #sendBatch(
+    request: Extract<Request, { kind: 'produce' }>,
+    hasPredecessor: () => boolean,
+    done: (reply: Reply) => void,
+  ): void {
+    const isEarly = hasPredecessor();
+    const mayResend = () =>
+      settingsOf(this.#link.env).resend === 'if-busy'
+        ? this.#queueOf(request.partition).inFlight.size > 1
+        : isEarly;
     this.#link.request(this.#link.leaderOf(request.partition), request, (reply) => {
-      const isEarly = reply.kind === 'refused' && reply.why === 'out-of-order';
-      if (isEarly && this.#queueOf(request.partition).inFlight > 1) this.#sendBatch(request, done);
+      if (reply.kind === 'refused' && reply.why === 'out-of-order' && mayResend())
+        this.#sendBatch(request, hasPredecessor, done);
       else done(reply);
     });
   }

@@ -3,23 +3,27 @@ import type { BatchHead } from '../batch.ts';
 import type { Replica } from '../replication/replica.ts';
 import type { AbortedTransaction } from '../storage/aborted-transactions.ts';
 import type { PartitionLog } from '../storage/partition-log.ts';
-import { type Batch, endOf } from './history.ts';
+import { type Batch, endOf, indexAt } from './history.ts';
 
 /** A producer has at most so many batches in flight, and may retry each. */
-const IN_FLIGHT_MAX = 5;
+export const IN_FLIGHT_MAX = 5;
 /** An idle producer is remembered at least this long. */
 const PRODUCER_IDLE_MS = 86_400_000;
 const SAMPLES = 8;
 
-/** `batches` are exactly those of the replica. */
+/** `all` are exactly the batches of the replica, and those before its start. */
 export function derivedStateProblem(
   { log, isCompacted }: Replica,
-  batches: readonly Batch[],
+  all: readonly Batch[],
   latestMs: number,
 ): string | undefined {
+  const batches = all.slice(indexAt(all, log.start));
   const problem = epochProblem(log, batches);
   // A replica that copies a compacted log never sees some of the batches.
   if (problem !== undefined || isCompacted) return problem;
+  if (log.offsetAt(latestMs + 1) !== log.end) return 'finds a batch for a time after the latest';
+  // Whether a replica knows the transactions before its start depends on whether it ever had them.
+  if (log.start > 0) return sequenceProblem(log, batches, latestMs) ?? timeProblem(log, batches);
   return (
     transactionProblem(log, batches) ?? sequenceProblem(log, batches, latestMs) ?? timeProblem(log, batches)
   );

@@ -3,11 +3,12 @@ import type { ObservedCluster } from '../../../src/index.ts';
 import { type BatchHead, headsOf, type OffsetRecord, recordsOf } from '../batch.ts';
 import type { Leader } from '../replication/leader.ts';
 import type { Replica } from '../replication/replica.ts';
+import { SCRATCH } from '../scratch-topic.ts';
 
 export interface Batch {
   readonly head: BatchHead;
   readonly checksum: number;
-  /** Decoded only in compacted partitions. */
+  /** Decoded only in compacted partitions and the scratch topic. */
   readonly records: readonly OffsetRecord[];
   /** `open` until a leader appends the marker of its transaction. */
   outcome: 'open' | 'commit' | 'abort';
@@ -33,6 +34,15 @@ export class PartitionHistory {
   latestMs = 0;
   /** In a compacted partition, the committed batches that write each key. */
   readonly writers = new Map<string, Batch[]>();
+  /** The highest log start offset of any replica. */
+  droppedTo = 0;
+  /** A replica has lost writes that it was flushing in the background. The model cannot follow that. */
+  hasLostWrites = false;
+
+  /** The leader's log, if there has been only one leader. */
+  get onlyLog(): readonly Batch[] | undefined {
+    return this.#epochs.size === 1 && !this.hasLostWrites ? this.ofEpoch(1) : undefined;
+  }
 
   /** Returns false if the epoch has had a leader, or if no leader ever had this log. */
   onElected(replica: Replica, leader: Leader): boolean {
@@ -55,6 +65,9 @@ export class PartitionHistory {
 
   /** The log of which the replica's is a prefix, or undefined if there is none. */
   logOf({ log }: Replica): readonly Batch[] | undefined {
+    // An empty log starts at a committed offset, and may not know the epoch before it.
+    if (log.end > 0 && log.end === log.start)
+      return log.end <= this.highWatermark ? this.committed : undefined;
     const batches = this.ofEpoch(log.lastEpoch);
     if (batches === undefined || log.end === 0) return batches;
     const last = batches[indexAt(batches, log.end - 1)];
@@ -63,13 +76,13 @@ export class PartitionHistory {
 
   /** Unwritten batches are in the tail cache, even that of a leader that crashed in the middle of a turn. */
   #copyAppended({ replica, batches, open }: EpochLog): void {
-    const { log, isCompacted } = replica;
+    const { log, isCompacted, topic } = replica;
     for (let end = endOf(batches.at(-1)); end < log.end; end = endOf(batches.at(-1))) {
       const cached = log.tail.read(end, { bytesMax: 0, below: log.end });
       if (cached === null || cached.length === 0) return;
       for (const { at, head } of headsOf(cached)) {
         if (head.baseOffset !== endOf(batches.at(-1))) return;
-        const records = isCompacted ? recordsOf(cached.slice(at, at + head.size)) : [];
+        const records = isCompacted || topic === SCRATCH ? recordsOf(cached.slice(at, at + head.size)) : [];
         const outcome = head.kind === 'transactional' ? 'open' : 'commit';
         const batch: Batch = { head, checksum: checksumAt(cached, at), records, outcome };
         batches.push(batch);
@@ -109,9 +122,15 @@ export class History {
     return this.#partitions[partition];
   }
 
+  /** True if the partition can be checked against its history. */
+  follows(partition: number): boolean {
+    return !this.hasDiverged && !this.of(partition).hasLostWrites;
+  }
+
   /** Records what the leader has appended, and commits it up to its high watermark. */
   commitUpTo({ state, committed }: Replica): void {
     const history = this.of(state.partition);
+    if (history.hasLostWrites) return;
     const batches = history.ofEpoch(state.epoch);
     // A leader that was elected in this turn has not been recorded yet.
     if (batches === undefined || committed <= history.highWatermark) return;

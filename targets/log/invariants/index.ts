@@ -66,9 +66,13 @@ class PartitionLeaders {
     }
   }
 
-  #checkCompleteness(id: NodeId, { state, log }: Replica, epochs: ReadonlyMap<number, Epoch>): void {
+  #checkCompleteness(
+    id: NodeId,
+    { state, log, settings }: Replica,
+    epochs: ReadonlyMap<number, Epoch>,
+  ): void {
     // Otherwise a power failure may legitimately take committed records with it.
-    if (this.#cluster.settings.flush === 'background') return;
+    if (settings.flush === 'background') return;
     for (const [epoch, { leader, committed }] of epochs) {
       if (epoch > state.epoch || committed <= log.end) continue;
       const message =

@@ -1,15 +1,19 @@
 /** Feeds the history from the leaders, and checks replication, truncation and recovery against it. */
 import type { InvariantMonitor, LogEvent, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import type { Check } from '../../shared/invariants/calls.ts';
 import type { Message } from '../messages.ts';
 import type { LogNode } from '../node.ts';
 import type { Leader } from '../replication/leader.ts';
 import type { Append } from '../replication/messages.ts';
 import type { Replica } from '../replication/replica.ts';
 import { settingsOf } from '../settings.ts';
+import { watchCompaction } from './compaction-output.ts';
 import { derivedStateProblem } from './derived-state.ts';
 import { type Batch, type History, indexAt } from './history.ts';
 import type { MetadataRules } from './metadata.ts';
+import { watchRetention } from './retention.ts';
 import { ServedBatches } from './served-batches.ts';
+import { watchSlabs } from './slab-memory.ts';
 
 /** A replica as of its last check. */
 interface View {
@@ -70,7 +74,9 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     if (before?.leader != null) this.#recordCrashedLeaders();
     const synced = before?.replica.log.synced ?? 0;
     if (replica.log.end < synced) {
-      if (before?.diskLosses !== diskLosses || this.#torn.has(`${id}/p${partition}`)) this.#damaged.add(id);
+      if (replica.settings.flush === 'background') this.#history.of(partition).hasLostWrites = true;
+      else if (before?.diskLosses !== diskLosses || this.#torn.has(`${id}/p${partition}`))
+        this.#damaged.add(id);
       else
         this.#fail(
           'durable-log',
@@ -78,6 +84,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
           `was synced up to ${synced}, but recovered to ${replica.log.end}`,
         );
     }
+    this.#watchStorage(replica);
     return {
       replica,
       diskLosses,
@@ -90,10 +97,25 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     };
   }
 
+  #watchStorage(replica: Replica): void {
+    const { partition } = replica.state;
+    const history = this.#history.of(partition);
+    const checkOf =
+      (invariant: string): Check =>
+      (holds, problem) => {
+        if (!holds && this.#history.follows(partition)) this.#fail(invariant, partition, String(problem));
+      };
+    if (replica.log.tail.chunks.every(({ isEmpty }) => isEmpty))
+      watchSlabs(replica.log.slabs, checkOf('slab-memory'));
+    if (replica.isCompacted) watchCompaction(replica, history, checkOf('compaction-output'));
+    else watchRetention(replica, history, checkOf('retention'));
+  }
+
   #check(view: View): void {
     const { replica } = view;
     const { log, leader, committed, state } = replica;
     const history = this.#history.of(state.partition);
+    if (history.hasLostWrites) return;
     const isElected = leader !== null && leader !== view.leader;
     const batches = history.logOf(replica);
     if (batches === undefined || (isElected && !history.onElected(replica, leader))) {
@@ -127,7 +149,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
 
   #checkDerivedState(view: View): void {
     const { replica, batches, end } = view;
-    if (replica.log.producers.isBehind) return;
+    if (replica.log.producers.isBehind || !this.#history.follows(replica.state.partition)) return;
     view.isRebuilt = false;
     const { partition } = replica.state;
     const { latestMs } = this.#history.of(partition);
@@ -138,7 +160,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
   /** Every replica that can be elected has all committed records on disk. */
   #checkDurability(partition: number): void {
     const state = this.#metadata.latest(partition);
-    if (state === undefined || this.#history.hasDiverged) return;
+    if (state === undefined || !this.#history.follows(partition)) return;
     const { highWatermark } = this.#history.of(partition);
     for (const broker of state.eligible.length === 0 ? state.isr : [...state.isr, ...state.eligible]) {
       const { id, diskLosses } = this.#cluster.nodes[broker - 1]!;
@@ -152,7 +174,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
   onLog({ id }: Node, event: LogEvent): void {
     if (event.name === 'log-recovered' && event.tornBytes === 0) this.#torn.delete(event.log);
     else if (event.name === 'log-recovered') this.#torn.add(event.log);
-    if (event.name !== 'truncated' || this.#history.hasDiverged) return;
+    if (event.name !== 'truncated' || !this.#history.follows(Number(event.partition))) return;
     const [partition, to] = [Number(event.partition), Number(event.to)];
     const view = this.#views.get(id)![partition];
     if (view === undefined || to >= view.end) return;
@@ -180,7 +202,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
   #checkAppend(replica: Replica, { partition, epoch, from, batches }: Append): void {
     // The sender may crash before the end of this turn.
     this.#history.commitUpTo(replica);
-    if (batches.length === 0) return;
+    if (batches.length === 0 || !this.#history.follows(partition)) return;
     const history = this.#history.of(partition);
     const end = this.#served.check({ history, log: history.ofEpoch(epoch) ?? [], from, bytes: batches });
     if (typeof end === 'string') this.#fail('served-batches', partition, `replicates ${end}`);

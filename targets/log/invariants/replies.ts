@@ -93,7 +93,13 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     // It is unknown which copy is answered. The first permits the most.
     if (copies.length === 1) pending.delete(id);
     else copies.pop();
-    if (this.#history.hasDiverged) return;
+    if (reply.kind === 'fetched')
+      for (const { batches } of reply.partitions) this.#charge(program, to, batches.length);
+    if (
+      this.#history.hasDiverged ||
+      !partitionsOf(first.request).every((each) => this.#history.follows(each))
+    )
+      return;
     const problem =
       reply.kind === 'refused'
         ? this.#refusalProblem(program, first, reply.why)
@@ -114,19 +120,29 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       return names.join() === request.names.join() ? undefined : 'lists other topics';
     }
     if (request.kind === 'produce' && reply.kind === 'produced')
-      return this.#produceProblem(request, reply.offset);
+      return this.#produceProblem(broker, request, reply.offset);
     if (request.kind === 'fetch' && reply.kind === 'fetched')
       return this.#fetchProblem(broker, pending, request, reply.partitions);
     if (request.kind === 'offsets' && reply.kind === 'offsets') {
       const { highWatermark } = this.#history.of(request.partition);
-      const isOrdered = reply.start === 0 && reply.at <= reply.end && reply.end <= highWatermark;
+      const isOrdered =
+        reply.start === broker.replica(request.partition)?.log.start &&
+        reply.start <= reply.at &&
+        reply.at <= reply.end &&
+        reply.end <= highWatermark;
       return isOrdered ? undefined : 'has offsets outside the committed log';
     }
     return this.#coordinators.replyProblem(request, reply);
   }
 
-  #produceProblem({ partition, acks, batch }: Of<'produce'>, offset: number): string | undefined {
-    if (acks !== 'all') return undefined;
+  #produceProblem(
+    broker: LogNode,
+    { partition, acks, batch }: Of<'produce'>,
+    offset: number,
+  ): string | undefined {
+    if (acks === 'none') return 'was not asked for';
+    if (acks === 'leader')
+      return offset < broker.replica(partition)!.log.synced ? undefined : 'precedes the write of its batch';
     const { committed } = this.#history.of(partition);
     const found = committed[indexAt(committed, offset)];
     const isThere = found?.head.baseOffset === offset && found.checksum === checksumAt(batch, 0);
@@ -135,7 +151,7 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
 
   #fetchProblem(
     broker: LogNode,
-    { from, ends, receivedMs }: Pending,
+    { ends, receivedMs }: Pending,
     request: Of<'fetch'>,
     partitions: readonly Fetched[],
   ): string | undefined {
@@ -148,6 +164,9 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     let bytes = 0;
     for (const fetched of partitions) {
       const { length } = fetched.batches;
+      // Retention can overtake a read. The consumer then fetches again.
+      const { offset } = positions.find(({ partition }) => partition === fetched.partition) ?? { offset: 0 };
+      if (length === 0 && offset < broker.replica(fetched.partition)!.log.start) continue;
       if (length === 0) return `has no batch for partition ${fetched.partition}`;
       if (bytes >= bytesMax || (bytes + length > bytesMax && readHead(fetched.batches).size < length))
         return `exceeds ${bytesMax} bytes`;
@@ -155,7 +174,6 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       const problem = this.#batchesProblem(request, fetched);
       if (problem !== undefined) return `has ${problem} in partition ${fetched.partition}`;
     }
-    this.#charge(broker, from, bytes);
     return undefined;
   }
 
@@ -204,7 +222,9 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
         const replica = broker.replica(partition);
         if (replica?.leader == null || replica.leader !== leaders[i]) return true;
         const mayHaveMissed = seen !== null && offset > 0 && offset < replica.log.cleanTo;
-        return why === 'out-of-range' && (offset > replica.log.end || mayHaveMissed);
+        return (
+          why === 'out-of-range' && (offset < replica.log.start || offset > replica.log.end || mayHaveMissed)
+        );
       });
     }
     if (request.kind === 'topics') {
@@ -231,6 +251,11 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       }
     }
   }
+}
+
+function partitionsOf(request: Request): readonly number[] {
+  if (request.kind === 'fetch') return request.positions.map(({ partition }) => partition);
+  return 'partition' in request ? [request.partition] : [];
 }
 
 function isInFirstEpoch({ partitions }: MetadataState['topics'][number]): boolean {

@@ -1,5 +1,5 @@
 /** Compares the batches that a leader sends with those that were appended, allowing for compaction. */
-import { type BatchHead, type OffsetRecord, readHead, recordsOf } from '../batch.ts';
+import { type BatchHead, type LogRecord, type OffsetRecord, readHead, recordsOf } from '../batch.ts';
 import { type Batch, checksumAt, endOf, indexAt, keyText, type PartitionHistory } from './history.ts';
 
 export interface Served {
@@ -76,7 +76,8 @@ export class ServedBatches {
         if (offset < head.baseOffset || source.outcome === 'abort') continue;
         if (records[next]?.offset === offset) {
           if (!isSameRecord(records[next++]!, record)) return `has a changed record at ${offset}`;
-          if (head.timeMs < timeMs) return `is older than its record at ${offset}`;
+          if (head.timeMs < timeMs || !isSameWindow(head.timeMs, timeMs, this.#tombstoneMs))
+            return `has the wrong age for its record at ${offset}`;
         } else if (!(value === null && isExpired) && !isSuperseded(history, record))
           return `lacks the live record at ${offset}`;
       }
@@ -85,7 +86,13 @@ export class ServedBatches {
   }
 }
 
-function isSameRecord(a: OffsetRecord, b: OffsetRecord): boolean {
+/** Merging only within such a window bounds how long it can postpone the expiry of a tombstone. */
+export function isSameWindow(aMs: number, bMs: number, tombstoneMs: number): boolean {
+  const windowMs = Math.max(1, tombstoneMs);
+  return Math.floor(aMs / windowMs) === Math.floor(bMs / windowMs);
+}
+
+export function isSameRecord(a: LogRecord, b: LogRecord): boolean {
   return isSameBytes(a.key, b.key) && isSameBytes(a.value, b.value);
 }
 

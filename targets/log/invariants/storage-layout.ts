@@ -4,6 +4,7 @@ import type { LogNode } from '../node.ts';
 import type { Replica } from '../replication/replica.ts';
 import { type LogSettings, settingsOf } from '../settings.ts';
 import { MARK_BYTES } from '../storage/mark.ts';
+import { retentionProblem } from './retention.ts';
 
 /** A log with fewer offsets is far from the cache's limit on the number of chunks. */
 const SHORT_LOG = 500;
@@ -29,6 +30,8 @@ export class StorageLayout implements InvariantMonitor<LogNode> {
           this.#segmentProblem(replica) ??
           this.#fileProblem(replica, files) ??
           this.#cacheProblem(replica) ??
+          syncProblem(replica, (file) => node.durableSize(file)) ??
+          retentionProblem(replica) ??
           compactionProblem(replica);
         const message = `partition ${replica.state.partition} ${problem}`;
         if (problem === undefined) this.#passed.add(replica);
@@ -37,10 +40,11 @@ export class StorageLayout implements InvariantMonitor<LogNode> {
     }
   }
 
-  #segmentProblem({ log, state, leader }: Replica): string | undefined {
-    // Only a truncation or a compaction makes a short segment.
-    const isUndisturbed = this.#cluster.isFaultFree && state.epoch === 1 && !log.cleanTo;
-    let end = 0;
+  #segmentProblem({ log, state, leader, settings }: Replica): string | undefined {
+    // Only a truncation, a compaction or an age limit makes a short segment.
+    const isUndisturbed =
+      this.#cluster.isFaultFree && state.epoch === 1 && !log.cleanTo && !settings.retentionMs;
+    let end = log.start;
     for (const segment of log.segments) {
       const { number, base, index, dataBytes, cleanTo } = segment;
       if (base !== end || !segment.isWritten) return `has a gap before segment ${number}`;
@@ -48,11 +52,11 @@ export class StorageLayout implements InvariantMonitor<LogNode> {
       if (cleanTo > end) return `has segment ${number} compacted beyond its end`;
       if (end > base && (index.find(base)?.offset !== base || index.find(Infinity)!.offset >= end))
         return `has an index that does not match segment ${number}`;
-      if (isUndisturbed && end < log.end && dataBytes < this.#settings.segmentBytes)
+      if (isUndisturbed && end < log.end && dataBytes < settings.segmentBytes)
         return `has rolled segment ${number} at ${dataBytes} bytes`;
       // A follower appends several batches at once, and does not roll between them.
       const lastAt = index.find(end)?.position ?? 0;
-      if (isUndisturbed && leader !== null && lastAt > this.#settings.segmentBytes + MARK_BYTES)
+      if (isUndisturbed && leader !== null && lastAt > settings.segmentBytes + MARK_BYTES)
         return `has not rolled segment ${number} in time`;
     }
     return end === log.end && end === log.synced ? undefined : `is not written up to its end ${log.end}`;
@@ -72,6 +76,9 @@ export class StorageLayout implements InvariantMonitor<LogNode> {
       // A full disk can prevent a footer.
       if (!isActive && (!hasFooter || (isFaultFree && footerBytes === 0))) return `has no footer in ${file}`;
     }
+    // One empty file records how far retention has come.
+    const marker = [...files.keys()].find((file) => file.startsWith(`${name}-`) && file.endsWith('.dropped'));
+    if (marker !== undefined && (files.get(marker) === 0 || !isFaultFree)) expected.add(marker);
     for (const file of files.keys()) {
       // An abandoned compaction leaves its temporary file until the next restart.
       if (file.startsWith(`${name}-`) && !expected.has(file) && !file.endsWith('.new'))
@@ -83,13 +90,27 @@ export class StorageLayout implements InvariantMonitor<LogNode> {
   #cacheProblem({ log, state }: Replica): string | undefined {
     const { chunks, bytes } = log.tail;
     const isUndisturbed = this.#cluster.isFaultFree && state.epoch === 1 && !log.cleanTo;
-    const fits = log.end > 0 && log.end < SHORT_LOG && 2 * log.bytes < this.#settings.cacheBytes;
+    const fits =
+      log.start === 0 && log.end > 0 && log.end < SHORT_LOG && 2 * log.bytes < this.#settings.cacheBytes;
     if (isUndisturbed && fits && chunks[0]?.base !== 0) return 'has evicted batches from a cache with room';
     const held = chunks.reduce((sum, chunk) => sum + chunk.bytes, 0);
     if (held !== bytes || held > this.#settings.cacheBytes) return `caches ${held} bytes and counts ${bytes}`;
     const isContiguous = chunks.every((chunk, i) => chunk.end === (chunks[i + 1]?.base ?? log.end));
     return isContiguous ? undefined : 'has a gap in its cache';
   }
+}
+
+/** With background flushing too, a power failure of an idle broker loses nothing. */
+function syncProblem(
+  { log, state }: Replica,
+  durableSize: (file: string) => number | null,
+): string | undefined {
+  const segments = [...log.segments];
+  const unsynced = segments.find(({ number, headBytes, dataBytes }, i) => {
+    const file = numberedFile(`log-p${state.partition}`, number, i === segments.length - 1 ? '.open' : '');
+    return (durableSize(file) ?? 0) < headBytes + dataBytes;
+  });
+  return unsynced && `has not synced segment ${unsynced.number}`;
 }
 
 function compactionProblem({ log, isCompacted }: Replica): string | undefined {

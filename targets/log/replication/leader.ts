@@ -122,16 +122,19 @@ export class Leader {
   // ---- followers --------------------------------------------------------------------------------
 
   onFollow(node: number, { stream, registration, end, lastEpoch, synced }: Follow): void {
-    const { env, log, state } = this.replica;
+    const { env, log, state, settings } = this.replica;
     const of = { partition: state.partition, epoch: this.epoch, stream };
     const known = this.#streams.get(node);
     const isSame = known?.registration === registration;
     const since = end === log.start ? log.purgeCount : isSame ? known.since : -1;
-    if (end < log.start || log.hasPurged(end, since)) {
+    const allowsPartial = settings.resync === 'partial-logs';
+    // An empty log has no epoch. It starts at a committed offset, so it cannot diverge.
+    const same = allowsPartial && lastEpoch === 0 ? { epoch: 0, end: log.end } : log.endOfEpoch(lastEpoch);
+    const isEpochDropped = allowsPartial && lastEpoch > 0 && same.epoch === 0 && log.start > 0;
+    if (end < log.start || isEpochDropped || log.hasPurged(end, since)) {
       this.replica.send(node, { kind: 'restart', ...of, start: log.start });
       return;
     }
-    const same = log.endOfEpoch(lastEpoch);
     if (same.epoch !== lastEpoch || same.end < end) {
       this.replica.send(node, { kind: 'diverged', ...of, lastEpoch: same.epoch, end: same.end });
       return;
@@ -177,6 +180,10 @@ export class Leader {
   #pump(to: Stream): void {
     const { log } = this.replica;
     while (!to.isReading && to.next < log.end && to.inFlight.length < IN_FLIGHT_MAX) {
+      if (to.next < log.start) {
+        this.#restart(to);
+        return;
+      }
       to.isReading = true;
       log.read(to.next, { bytesMax: APPEND_BYTES, below: log.end }, (batches) => {
         to.isReading = false;
@@ -193,7 +200,7 @@ export class Leader {
     }
   }
 
-  /** Compaction has purged something that the follower needs, so it must start over. */
+  /** Compaction or retention has removed something that the follower needs, so it must start over. */
   #restart({ node, stream }: Stream): void {
     const { log, send, state } = this.replica;
     this.#streams.delete(node);

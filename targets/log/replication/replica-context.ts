@@ -2,6 +2,7 @@
 import type { Env } from '../../../src/index.ts';
 import type { Change } from '../metadata/changes.ts';
 import type { PartitionState } from '../metadata/state.ts';
+import type { LogSettings } from '../settings.ts';
 import type { PartitionLog } from '../storage/partition-log.ts';
 import type { ReplicaMessage } from './messages.ts';
 
@@ -9,6 +10,8 @@ export interface ReplicaContext {
   readonly env: Pick<Env<never>, 'monotonic' | 'random' | 'log'>;
   /** This broker's id. */
   readonly brokerId: number;
+  /** Those of the broker, with the overrides of the topic. */
+  readonly settings: LogSettings;
   readonly log: PartitionLog;
   /** The local view of the partition's metadata. Replaced on each change. */
   readonly state: PartitionState;

@@ -1,8 +1,10 @@
 /** One replica of a partition: its log, and its role in the current leader epoch. */
 import type { DurableEnv, Env } from '../../../src/index.ts';
 import type { Change } from '../metadata/changes.ts';
-import type { Cleanup, PartitionState } from '../metadata/state.ts';
-import { PartitionLog, type PartitionLogOptions } from '../storage/partition-log.ts';
+import type { PartitionState, TopicState } from '../metadata/state.ts';
+import { topicSettings } from '../scratch-topic.ts';
+import { type LogSettings, settingsOf } from '../settings.ts';
+import { PartitionLog } from '../storage/partition-log.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import type { ReplicaMessage } from './messages.ts';
@@ -14,8 +16,6 @@ const CLEANUP_MS = 1000;
 export interface ReplicaOwner {
   readonly env: Env<never>;
   readonly brokerId: number;
-  readonly storage: Omit<PartitionLogOptions, 'name' | 'owner'>;
-  readonly limits: Limits;
   readonly roles: Roles;
   invariantViolated(reason: string): void;
   send(to: number, message: ReplicaMessage): void;
@@ -24,13 +24,6 @@ export interface ReplicaOwner {
   registrationOf(node: number): number;
   onDiskError(operation: string, error: string): void;
   wake(replica: Replica): void;
-}
-
-/** Retention limits; see the settings. */
-export interface Limits {
-  readonly retentionBytes: number;
-  readonly retentionMs: number;
-  readonly tombstoneMs: number;
 }
 
 /** Factories for the roles. Planted bugs substitute their own. */
@@ -48,24 +41,28 @@ export class Replica implements ReplicaContext {
   readonly env: Env<never>;
   readonly brokerId: number;
   readonly log: PartitionLog;
+  readonly topic: string;
+  readonly settings: LogSettings;
   state: PartitionState;
   committed = 0;
   leader: Leader | null = null;
   #follower: Follower | null = null;
   #isReady = false;
   readonly #owner: ReplicaOwner;
-  readonly #cleanup: Cleanup;
+  readonly #cleanup: TopicState['cleanup'];
   #cleanedMs = 0;
 
-  constructor(owner: ReplicaOwner, cleanup: Cleanup, state: PartitionState) {
+  constructor(owner: ReplicaOwner, { name, cleanup }: TopicState, state: PartitionState) {
     this.#owner = owner;
     this.#cleanup = cleanup;
+    this.topic = name;
+    this.settings = topicSettings(settingsOf(owner.env), name);
     this.env = owner.env;
     this.brokerId = owner.brokerId;
     this.state = state;
     const durable: DurableEnv = owner.env;
     this.log = new PartitionLog(durable, {
-      ...owner.storage,
+      ...this.settings,
       name: `p${state.partition}`,
       owner: {
         onSynced: () => this.wake(),
@@ -163,7 +160,7 @@ export class Replica implements ReplicaContext {
   /** Each replica runs retention or compaction independently. */
   #clean(): void {
     this.#cleanedMs = this.env.monotonic();
-    const { retentionBytes, retentionMs, tombstoneMs } = this.#owner.limits;
+    const { retentionBytes, retentionMs, tombstoneMs } = this.settings;
     const at = { below: this.committed, nowMs: this.env.now() };
     if (this.#cleanup === 'compact') this.log.compact({ ...at, deleteAfterMs: tombstoneMs }, () => {});
     else

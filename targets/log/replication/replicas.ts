@@ -5,16 +5,13 @@
 import type { Env, NodeId } from '../../../src/index.ts';
 import { nodeOf } from '../metadata/changes.ts';
 import type { MetadataQuorum } from '../metadata/quorum.ts';
-import type { Cleanup, MetadataState, PartitionState } from '../metadata/state.ts';
+import type { MetadataState, PartitionState, TopicState } from '../metadata/state.ts';
 import type { ReplicaMessage } from './messages.ts';
 import { Replica, type ReplicaOwner } from './replica.ts';
 
 const TICK_MS = 100;
 
-export type ReplicasOptions = Pick<
-  ReplicaOwner,
-  'storage' | 'limits' | 'roles' | 'invariantViolated' | 'onDiskError'
->;
+export type ReplicasOptions = Pick<ReplicaOwner, 'roles' | 'invariantViolated' | 'onDiskError'>;
 
 export class Replicas {
   readonly #env: Env<readonly ReplicaMessage[]>;
@@ -84,14 +81,14 @@ export class Replicas {
     const { registration, state } = this.#quorum;
     if (registration === 0 || state === this.#seen) return;
     this.#seen = state;
-    for (const { cleanup, partitions } of state.topics)
-      for (const partition of partitions) this.#applyPartition(cleanup, partition);
+    for (const topic of state.topics)
+      for (const partition of topic.partitions) this.#applyPartition(topic, partition);
   }
 
-  #applyPartition(cleanup: Cleanup, state: PartitionState): void {
+  #applyPartition(topic: TopicState, state: PartitionState): void {
     if (!state.replicas.includes(this.#quorum.brokerId)) return;
     const known = this.#all.get(state.partition);
-    if (known === undefined) this.#all.set(state.partition, new Replica(this.#owner, cleanup, state));
+    if (known === undefined) this.#all.set(state.partition, new Replica(this.#owner, topic, state));
     else if (known.state !== state) known.onMetadata(state);
   }
 

@@ -59,6 +59,8 @@ export interface PartitionLogOptions {
    * crash, but a power failure can lose the latest writes.
    */
   readonly flush: 'before-ack' | 'background';
+  /** See the setting. */
+  readonly resync?: 'partial-logs' | 'whole-logs';
   readonly owner: PartitionLogOwner;
 }
 
@@ -165,6 +167,11 @@ export class PartitionLog {
   /** For invariants. */
   get tail(): Pick<Tail, 'read' | 'chunks' | 'bytes'> {
     return this.#tail;
+  }
+
+  /** For invariants. */
+  get slabs(): Slabs {
+    return this.#slabs;
   }
 
   /** Increases whenever compaction purges tombstones or transaction markers. */
@@ -338,12 +345,14 @@ export class PartitionLog {
 
   /** Empties the log and restarts it at `start`, for a replica that is behind the leader's start offset. */
   reset(start: number): void {
+    // Until the new segment is written, a crash brings the old log back.
+    const synced = this.#options.resync === 'whole-logs' ? start : Math.min(this.#synced, start);
     this.#replay.stop();
     this.#dropFrom(0);
     this.#epochs.clear();
     this.producers.reset(start);
     this.#end = start;
-    this.#synced = start;
+    this.#synced = synced;
     this.#startSegment(start);
   }
 
