@@ -30,6 +30,8 @@ function watch(broker: LogNode, bytesPerMs: number, check: Check): ProcessMonito
   const charge = (client: NodeId, bytes: number, nowMs: number) =>
     fullMs.set(client, Math.max(nowMs, fullMs.get(client) ?? nowMs) + bytes / bytesPerMs);
 
+  // A late reply counts as activity, even if it has no records.
+  after(quotas, 'charge', (_, client, _bytes, nowMs) => charge(client, 0, nowMs));
   after(quotas, 'isAllowed', (isAllowed, client, nowMs) => {
     charge(client, 0, nowMs);
     const expected = (nowMs + 1000 - fullMs.get(client)!) * bytesPerMs;
