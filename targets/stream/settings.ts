@@ -23,7 +23,8 @@ export const SETTINGS = {
     default: 'single',
     simulated: ['single', 'windows', 'join'],
     choices: EFFECTS,
-    guided: { effects: EFFECTS },
+    // No other job runs the operators of these two.
+    guided: { effects: [...EFFECTS, 'sliding', 'sessions'] },
   },
   keyGroups: {
     doc: 'number of key groups, the unit in which state moves between workers; also the maximum parallelism',
