@@ -144,11 +144,12 @@ export class AntiEntropy {
   }
 
   onKeys(from: number, { round, leaves, digests }: Keys): void {
-    const own = new Map<number, number>();
+    // Keys with the same hash can have digests that differ in only one half.
+    const own = new Set<string>();
     for (const at of leaves) {
-      for (const { low, high } of this.#core.store.digestsAt(at)) own.set(low, high);
+      for (const { low, high } of this.#core.store.digestsAt(at)) own.add(`${low} ${high}`);
     }
-    const keys = digests.flatMap(({ low, high }, i) => (own.get(low) === high ? [] : i));
+    const keys = digests.flatMap(({ low, high }, i) => (own.has(`${low} ${high}`) ? [] : i));
     this.#core.sendWhenDurable(from, { kind: 'fetch-keys', round, keys });
   }
 
