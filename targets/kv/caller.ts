@@ -4,7 +4,7 @@
  */
 import type { Completion, Env, NodeId, Timer } from '../../src/index.ts';
 import { NOTHING_SEEN } from '../shared/version-vector.ts';
-import { collidingNames } from './clients/key-names.ts';
+import { collidingNames, twinNames } from './clients/key-names.ts';
 import type { Message } from './messages.ts';
 import type { Reply, Request } from './requests.ts';
 
@@ -15,6 +15,7 @@ const WRITE_MS = 1500;
 const PAUSE_MS = 50;
 /** Passes over all nodes before the request fails as rejected. */
 const ROUNDS = 2;
+const KEY_NAMES: Readonly<Record<string, typeof twinNames>> = { colliding: collidingNames, twins: twinNames };
 
 export type NewRequest = Omit<Request, 'id'>;
 
@@ -53,7 +54,7 @@ export class Caller {
 
   constructor(env: Env<Message>, node: NodeId) {
     this.#env = env;
-    this.#nameOf = env.settings.keyNames === 'colliding' ? collidingNames() : String;
+    this.#nameOf = KEY_NAMES[String(env.settings.keyNames)]?.() ?? String;
     this.#node = env.nodes.indexOf(node);
   }
 

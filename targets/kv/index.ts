@@ -2,16 +2,16 @@
 import type { ClientFactory, Target } from '../../src/index.ts';
 import raft, { RAFT_SETTINGS } from '../raft/index.ts';
 import { CausalClient } from './clients/causal.ts';
+import { stalenessClient } from './clients/front-ends.ts';
 import { MembershipClient } from './clients/membership.ts';
 import { SetClient } from './clients/set.ts';
 import { SiblingsClient } from './clients/siblings.ts';
-import { StalenessClient } from './clients/staleness.ts';
 import { WeakClient } from './clients/weak.ts';
 import { commands } from './commands.ts';
 import { MAJORITY } from './eventual/quorum.ts';
 import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
-import { KvNode } from './node.ts';
+import { isReady, KvNode } from './node.ts';
 import { SETTINGS } from './settings.ts';
 import { ShardedClient } from './strong/sharded-client.ts';
 
@@ -35,14 +35,14 @@ const kv: Target<Message> = {
   membership: (env) => new MembershipClient(env),
   settings: { ...RAFT_SETTINGS, ...SETTINGS },
   operator: commands,
-  isReady: ({ role }) => role !== 'starting',
+  isReady,
   clients: {
     register: orWeaker((env, node) => new ShardedClient(env, node, raft.clients.register!)),
     append: (env, node) => new ShardedClient(env, node, raft.clients.append!),
     siblings: (env, node) => new SiblingsClient(env, node),
     set: (env, node) => new SetClient(env, node),
     causal: orWeaker((env, node) => new CausalClient(env, node)),
-    staleness: orWeaker((env, node) => new StalenessClient(env, node)),
+    staleness: orWeaker(stalenessClient),
   },
 };
 

@@ -86,3 +86,8 @@ export class KvNode implements NodeProgram<Message> {
     return { ...this.#eventual.status(), ...this.#strong.status() };
   }
 }
+
+/** The readiness probe, on what a node reports. */
+export function isReady({ role }: Readonly<Record<string, unknown>>): boolean {
+  return role !== 'starting';
+}

@@ -55,7 +55,7 @@ export const SETTINGS = {
   loadFactor: {
     doc: "keys per chain at which a partition's hash table doubles",
     default: 1,
-    guided: [1, 0.002],
+    guided: [1, 0.002, 0.01],
     min: 0.001,
   },
   ringSnapshots: {
@@ -71,15 +71,26 @@ export const SETTINGS = {
     choices: ['when-queued', 'when-sent'],
   },
   keyNames: {
-    doc: 'plain: as the workload names them; colliding: renamed so that they share a few hash chains',
+    doc:
+      'plain: as the workload names them; colliding: renamed so that they share a few hash chains; ' +
+      'twins: pairs of them also have the same hash',
     default: 'plain',
-    choices: ['plain', 'colliding'],
-    guided: ['plain', 'plain', 'colliding'],
+    choices: ['plain', 'colliding', 'twins'],
+    guided: ['plain', 'plain', 'twins'],
+  },
+  frontEnd: {
+    doc: 'what the staleness workload uses: the client library, the command-line client, or quorum registers',
+    default: 'library',
+    choices: ['library', 'commands', 'registers'],
+    guided: { staleness: ['library', 'library', 'library', 'registers', 'library'] },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
 type NumberName =
-  | Exclude<keyof typeof SETTINGS, 'level' | 'quorums' | 'keyNames' | 'ringSnapshots' | 'itemEpoch'>
+  | Exclude<
+      keyof typeof SETTINGS,
+      'level' | 'quorums' | 'keyNames' | 'ringSnapshots' | 'itemEpoch' | 'frontEnd'
+    >
   | 'segmentBytes'
   | 'prefetchKeys';
 

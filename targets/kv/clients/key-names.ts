@@ -1,8 +1,10 @@
-/** Key names for `keyNames=colliding`. A few such keys have the long hash chains of a large store. */
+/** Key names for the `keyNames` setting. A few such keys have the long hash chains of a large store. */
 import { hashBytes } from '../../../src/index.ts';
 
 /** The hashes in which these bits are zero fall into two leaves of two partitions. */
 const SHARED_BITS = 0x7ff0_0000;
+/** Their FNV-1a hashes are equal. */
+const PREFIXES = ['declinate', 'macallums'] as const;
 
 /** Returns a function that appends to a key the first suffix that makes it collide. */
 export function collidingNames(): (key: string) => string {
@@ -20,4 +22,13 @@ function collidingName(key: string): string {
     bytes[length - 3] = 0x40 | ((suffix >> 12) & 0x3f);
   }
   return bytes.toString();
+}
+
+/** Like `collidingNames`, but a key's lowest bit moves into a prefix, so pairs share their whole hash. */
+export function twinNames(): (key: string) => string {
+  const nameOf = collidingNames();
+  return (key) => {
+    const last = key.charCodeAt(key.length - 1);
+    return nameOf(`${PREFIXES[last & 1]}/${key.slice(0, -1)}${String.fromCharCode(last & ~1)}`);
+  };
 }

@@ -1,7 +1,7 @@
 /**
  * The keys of one partition: a chained hash table, plus the leaves of its Merkle tree. Successive bits of a
  * key's hash select the partition, the leaf and the chain, so each leaf is a contiguous range of the table.
- * Flat arrays minimize cache misses. The table is rehashed incrementally, one leaf per insert, to avoid
+ * Flat arrays minimize cache misses. The table is rehashed incrementally, leaf by leaf, to avoid
  * pauses.
  */
 import { type Cells, FIELD, NO_CELL } from './cells.ts';
@@ -12,7 +12,7 @@ const LEAF_BITS = 8;
 export const PARTITIONS = 1 << PARTITION_BITS;
 export const LEAVES = 1 << LEAF_BITS;
 /** A leaf of this many chains is worth prefetching. */
-const PREFETCH_CHAINS_MIN = 8;
+export const PREFETCH_CHAINS_MIN = 8;
 
 /** A 64-bit digest or sum of digests, in two halves. */
 export interface Sum {
@@ -46,6 +46,11 @@ export class MerkleTree {
   constructor(cells: Cells, loadFactor: number) {
     this.#loadFactor = loadFactor;
     this.#cells = cells;
+  }
+
+  /** For invariants. */
+  get chainCount(): number {
+    return this.#chains.length;
   }
 
   #tableOf(leaf: number): Int32Array {
@@ -82,13 +87,19 @@ export class MerkleTree {
   }
 
   add(cell: number): void {
-    if (this.#moved < LEAVES) this.#moveLeaf();
+    if (this.#moved < LEAVES) this.#continueRehash();
     else if (this.size >= this.#loadFactor * this.#chains.length) {
       this.#chains = new Int32Array(2 * this.#smaller.length).fill(NO_CELL);
       this.#moved = 0;
     }
     this.#link(cell);
     this.size++;
+  }
+
+  /** A lower load factor leaves fewer inserts until the next doubling, so each of them moves more leaves. */
+  #continueRehash(): void {
+    const end = Math.min(LEAVES, this.#moved + Math.ceil(1 / this.#loadFactor));
+    while (this.#moved < end) this.#moveLeaf();
   }
 
   #moveLeaf(): void {

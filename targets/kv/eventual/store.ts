@@ -53,6 +53,11 @@ export class Store {
     return this.#cells.bytes;
   }
 
+  /** For invariants. */
+  inspect(): { readonly cells: Cells; readonly trees: readonly (MerkleTree | undefined)[] } {
+    return { cells: this.#cells, trees: this.#trees };
+  }
+
   // ---- single keys ------------------------------------------------------------------------------
 
   /** The partition that holds the key. */

@@ -7,10 +7,14 @@ import type { Message } from '../messages.ts';
 import type { KvNode } from '../node.ts';
 import { shardCount } from '../strong/shards.ts';
 import { AntiEntropyCheck } from './anti-entropy.ts';
+import { CheckpointsCheck } from './checkpoints.ts';
 import { convergence } from './convergence.ts';
 import { DurabilityCheck } from './durability.ts';
 import { HandoffCheck } from './handoff.ts';
+import { MemoryCheck } from './memory.ts';
 import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { adminClient, nodeStatus } from './operators.ts';
+import { PrefetchCheck } from './prefetch.ts';
 import { sessionTokens, uniqueDots } from './replies.ts';
 import { RequestsCheck } from './requests.ts';
 import { ringChanges } from './ring.ts';
@@ -26,6 +30,9 @@ const CHECKS: readonly CheckClass[] = [
   HandoffCheck,
   StalenessCheck,
   RequestsCheck,
+  CheckpointsCheck,
+  MemoryCheck,
+  PrefetchCheck,
 ];
 
 export function invariants(cluster: Cluster): Monitor[] {
@@ -42,6 +49,8 @@ export function invariants(cluster: Cluster): Monitor[] {
     ...eventual,
     replicaChecks(cluster, CHECKS),
     clientRules(cluster),
+    adminClient(cluster),
+    nodeStatus(cluster),
     drained(cluster, (node) => node.replica.backlog()),
   ];
 }

@@ -117,6 +117,7 @@ export class KeyMirror {
     const seq = seen[replicaId] ?? 0;
     if (seq > this.#latestSeq) this.#ownWrites.push({ seq, key, partition, replicaId, position });
     this.#checkTombstone(key, state);
+    this.#checkSiblings(key, state);
     this.#onChange(key, isRemoved ? UNWRITTEN : before, state);
   }
 
@@ -154,6 +155,17 @@ export class KeyMirror {
       if (actual !== expected) this.#fail(`has ${key} as ${actual}, but stored ${expected}`);
       this.#checkTombstone(key, state);
     }
+  }
+
+  /** Clients take the last sibling for the newest, and digests depend on the order. */
+  #checkSiblings(key: string, state: KeyState): void {
+    const isValid = state.siblings.every(({ node, seq }, i) => {
+      const next = state.siblings[i + 1];
+      return (
+        seq <= (state.seen[node] ?? 0) && (next === undefined || (next.seq - seq || next.node - node) > 0)
+      );
+    });
+    if (!isValid) this.#fail(`has unordered or unseen siblings of ${key}: ${formatState(state)}`);
   }
 
   #checkTombstone(key: string, { siblings }: KeyState): void {

@@ -78,15 +78,21 @@ export class RequestsCheck implements ReplicaCheck {
       return;
     }
     const open: OpenRequest = {
-      ...{ client, request, receivedMs: replica.nowMs, epoch: ring.epoch, groups: ring.groupsOf(partition) },
-      ...{
-        seen: replica.seenOf(request.key),
-        failure: null,
-        fallbacks: [],
-        seq: 0,
-        position: Number.POSITIVE_INFINITY,
-      },
-      ...{ replicas: request.replicas, responses: null, result: null, isAnswered: false },
+      client,
+      request,
+      receivedMs: replica.nowMs,
+      epoch: ring.epoch,
+      groups: ring.groupsOf(partition),
+
+      seen: replica.seenOf(request.key),
+      failure: null,
+      fallbacks: [],
+      seq: 0,
+      position: Number.POSITIVE_INFINITY,
+      replicas: request.replicas,
+      responses: null,
+      result: null,
+      isAnswered: false,
     };
     this.#open.set(client, (this.#open.get(client) ?? new Map()).set(request.id, open));
     this.#arrived.push(open);

@@ -11,6 +11,7 @@ import type { Message } from '../messages.ts';
 import type { KvNode } from '../node.ts';
 import { REPLICAS, shardCount } from '../strong/shards.ts';
 import type { Cluster, Monitor } from './observed-replica.ts';
+import { preferenceList } from './placement.ts';
 
 /** Longer than the interval at which nodes repeat a step. */
 const QUIET_MS = 250;
@@ -155,6 +156,7 @@ class RingChanges implements Monitor {
     }
     this.#rings[ring.epoch] = ring;
     this.#checkOwners(ring);
+    this.#checkPlacement(ring);
     const before = this.#rings[ring.epoch - 1];
     if (before !== undefined) this.#checkTransition(before, ring);
   }
@@ -179,6 +181,19 @@ class RingChanges implements Monitor {
         this.#fail(
           `partition ${partition} has the owners [${groups.join('], [')}] among ${formatMembers(ring)}`,
         );
+    }
+  }
+
+  #checkPlacement(ring: Ring): void {
+    const { members } = ring.state;
+    if (members.some(({ phase }) => phase !== 'member')) return;
+    const nameOf = (node: number) => this.#cluster.nodes[node]!.id;
+    const names = members.map(({ node }) => nameOf(node));
+    for (let partition = 0; partition < PARTITIONS; partition++) {
+      const owners = ring.ownersOf(partition).map(nameOf);
+      const expected = preferenceList(partition, names).slice(0, owners.length);
+      if (owners.join() !== expected.join())
+        this.#fail(`partition ${partition} has the owners [${owners}], not [${expected}]`);
     }
   }
 

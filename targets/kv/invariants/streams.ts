@@ -1,5 +1,6 @@
 /** Replication streams deliver every write in order, and a watermark never claims one that is missing. */
 import { DurableProgress } from '../../shared/durable-progress.ts';
+import { after as afterCall } from '../../shared/invariants/calls.ts';
 import type { InboundStream } from '../eventual/inbound-stream.ts';
 import type { Batch, BatchAck, PeerItem } from '../eventual/messages.ts';
 import { HEARTBEAT_MS } from '../settings.ts';
@@ -24,6 +25,8 @@ class Link {
   /** For how many ticks the backlog has been over its limit, and when that was last counted. */
   overflow = { ticks: 0, atMs: 0 };
   wasOverflowing = false;
+  /** Where the stream was waiting for an acknowledgement at the last tick, if it was. */
+  stalledAt: number | null = null;
 }
 
 export class StreamsCheck implements ReplicaCheck {
@@ -34,6 +37,23 @@ export class StreamsCheck implements ReplicaCheck {
   constructor(replica: ObservedReplica) {
     this.#replica = replica;
     this.#links = replica.cluster.nodes.map(() => new Link());
+    for (const peer of replica.core.others) {
+      const stream = replica.parts.streams.outbound[peer]!;
+      afterCall(stream, 'overdue', (batches) => this.#checkRetransmission(peer, batches));
+    }
+  }
+
+  /** A stream repeats its backlog exactly if a whole tick has passed without progress. */
+  #checkRetransmission(peer: number, batches: readonly Batch[]): void {
+    const { acked, unackedBytes } = this.#replica.parts.streams.outbound[peer]!;
+    const link = this.#links[peer]!;
+    const isStalled = unackedBytes > 0 && link.stalledAt === acked;
+    link.stalledAt = unackedBytes > 0 ? acked : null;
+    if (isStalled !== batches.length > 0)
+      this.#fail(peer, isStalled ? 'is stalled, but does not retransmit' : 'retransmits without a reason');
+    if (!isStalled) return;
+    const isRepeated = (sent: PeerItem) => sent.kind === 'batch' && sent.from === acked;
+    this.#replica.expect(peer, `its writes after ${acked} again`, isRepeated);
   }
 
   onRingChanged(): void {
