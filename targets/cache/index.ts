@@ -1,13 +1,17 @@
 /** The `cache` target: a distributed cache in front of a backing store. See README.md. */
 
-import type { Target } from '../../src/index.ts';
+import type { ClientFactory, Target } from '../../src/index.ts';
 import { HotReadsClient } from './clients/hot-reads.ts';
 import { RegisterClient } from './clients/register.ts';
+import { viaCommands } from './clients/via-commands.ts';
 import { commands } from './commands.ts';
 import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { programOf } from './node.ts';
 import { SETTINGS } from './settings.ts';
+
+const chosenFrontEnd: ClientFactory<Message> = (env, node) =>
+  env.settings.frontEnd === 'commands' ? viaCommands(env, node) : new RegisterClient(env);
 
 const cache: Target<Message> = {
   name: 'cache',
@@ -22,9 +26,9 @@ const cache: Target<Message> = {
   operator: commands,
   clients: {
     register: (env) => new RegisterClient(env),
-    table: (env) => new RegisterClient(env),
+    table: chosenFrontEnd,
     'hot-reads': (env) => new HotReadsClient(env),
-    staleness: (env) => new RegisterClient(env),
+    staleness: chosenFrontEnd,
   },
 };
 

@@ -27,6 +27,7 @@ export const SETTINGS = {
     doc: 'memory budget of each cache, including per-entry overhead',
     default: 64 << 20,
     simulated: [4096, 65_536, 64 << 20],
+    guided: [4096, 4096, 12_288, 65_536, 64 << 20],
     min: 4096,
   },
   policy: {
@@ -39,6 +40,7 @@ export const SETTINGS = {
     doc: 'size of the disk tier of each cache, which survives restarts; 0 disables it',
     default: 256 << 20,
     simulated: [0, 8192, 1 << 20],
+    guided: [0, 512, 2048, 8192, 1 << 20],
   },
   replicas: {
     formerName: 'copies',
@@ -51,6 +53,7 @@ export const SETTINGS = {
     doc: 'reads per second above which a key is spread over several caches',
     default: 20_000,
     simulated: [5, 50, 20_000],
+    guided: [5, 5, 50, 64, 20_000],
     min: 1,
   },
   writes: {
@@ -83,9 +86,19 @@ export const SETTINGS = {
     default: 0,
     guided: [0, 300, 1500, 5000],
   },
+  backgroundKeys: {
+    doc: 'number of other keys, one of which a register client reads or writes before each operation',
+    default: 0,
+    guided: [0, 0, 0, 60, 600],
+  },
+  frontEnd: {
+    doc: 'what the table and staleness workloads use: the client library, or the command-line client',
+    default: 'library',
+    choices: ['library', 'commands'],
+  },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type StringSetting = 'writes' | 'policy';
+type StringSetting = 'writes' | 'policy' | 'frontEnd';
 
 export type CacheSettings = { readonly [Name in Exclude<keyof typeof SETTINGS, StringSetting>]: number } & {
   readonly [Name in StringSetting]: string;

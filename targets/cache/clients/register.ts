@@ -18,19 +18,28 @@ import { CacheClient, changeOf, getOf, type Outcome, type Write } from '../clien
 import type { Message } from '../messages.ts';
 import { F, KEY_BYTES_MAX, STATUS } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
+import { sendBackground } from './background.ts';
 
 export class RegisterClient implements ClientProgram<Message> {
+  readonly #env: Env<Message>;
   readonly #client: CacheClient;
   readonly #isBehind: boolean;
   readonly #paddingBytes: number;
 
   constructor(env: Env<Message>) {
+    this.#env = env;
     this.#client = new CacheClient(env);
     this.#isBehind = settingsOf(env).writes === 'behind';
     this.#paddingBytes = settingsOf(env).paddingBytes;
   }
 
-  invoke({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
+  invoke(op: Invocation, done: (completion: Completion) => void): void {
+    if (settingsOf(this.#env).backgroundKeys)
+      sendBackground(this.#env, this.#client, () => this.#send(op, done));
+    else this.#send(op, done);
+  }
+
+  #send({ f, key, value }: Invocation, done: (completion: Completion) => void): void {
     // The padding of a key comes first, so that keys differ only in their last block.
     const padding = this.#paddingBytes === 0 ? 0 : (hashString(String(key)) >>> 0) % this.#paddingBytes;
     const name = `${'.'.repeat(Math.min(padding >> 3, KEY_BYTES_MAX / 2))}register-${key}`;

@@ -53,6 +53,14 @@ export function watchMemoryTier(cache: Cache, check: Check): void {
     usedBytes -= entry.bytes;
   });
 
+  /** A mistake here costs hit rate or speed long before it changes a victim. */
+  function checkShape(): void {
+    const actual = memory.inspect();
+    const [sizes, expected] = [`${actual.policy.segmentSizes?.()}`, `${policy.segmentSizes?.()}`];
+    check(sizes === expected, () => `the policy's segments have ${sizes} entries instead of ${expected}`);
+    check(stored.size <= actual.buckets, 'the hash table has not grown with its entries');
+  }
+
   function checkInfo(slot: number, { version, lease, load, knownMs, expiresMs }: EntryInfo): void {
     const isSame =
       memory.versionOf(slot) === version &&
@@ -90,6 +98,7 @@ export function watchMemoryTier(cache: Cache, check: Check): void {
     usedBytes += entry.bytes;
     policy.added(slot, memory.hashOf(slot));
     checkInfo(slot, info);
+    checkShape();
     const read = entries.valueAt(slot);
     const isSame =
       read === null || value === null

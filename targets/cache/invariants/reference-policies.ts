@@ -39,6 +39,10 @@ class ReferenceTinyLfu implements ReferencePolicy {
   #period = 0;
   #untilHalving = 0;
 
+  segmentSizes(): readonly number[] {
+    return [this.#window.size, this.#probation.size, this.#protected.size];
+  }
+
   grow(slots: number): void {
     this.#sketch = new ReferenceSketch(slots);
     this.#period = SAMPLES_PER_SLOT * slots;

@@ -65,6 +65,11 @@ export class MemoryTier {
     return this.#size * SLOT_BYTES + this.#blocks.count * BLOCK_BYTES;
   }
 
+  /** For invariants. */
+  inspect(): { readonly policy: Policy; readonly buckets: number } {
+    return { policy: this.#policy, buckets: this.#table.length };
+  }
+
   /** For invariants: how the counters, the hash table and the policy disagree, if they do. */
   inconsistency(): string | null {
     let [entries, blocks] = [0, 0];

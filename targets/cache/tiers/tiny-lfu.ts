@@ -32,6 +32,10 @@ export class TinyLfu implements Policy {
     return this.#window.size + this.#probation.size + this.#protected.size;
   }
 
+  segmentSizes(): readonly number[] {
+    return this.#lists.map(({ size }) => size);
+  }
+
   grow(slots: number): void {
     this.#links.grow(slots);
     this.#in = copied(this.#in, new Uint8Array(slots));
