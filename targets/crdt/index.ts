@@ -6,10 +6,11 @@ import { CrdtClient } from './clients/crdt.ts';
 import { MembershipClient } from './clients/membership.ts';
 import { MonotonicClient } from './clients/monotonic.ts';
 import { SequenceClient } from './clients/sequence.ts';
+import { viaCommands } from './clients/via-commands.ts';
 import { commands } from './commands.ts';
 import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
-import { CrdtNode } from './node.ts';
+import { CrdtNode, isReady } from './node.ts';
 import { distanceMs } from './regions.ts';
 import { SETTINGS } from './settings.ts';
 
@@ -24,9 +25,10 @@ const crdt: Target<Message> = {
   distanceMs,
   settings: SETTINGS,
   operator: commands,
-  isReady: ({ serving }) => serving === true,
+  isReady,
   clients: {
-    crdt: (env, node) => new CrdtClient(env, node),
+    crdt: (env, node) =>
+      env.settings.requests === 'commands' ? viaCommands(env, node) : new CrdtClient(env, node),
     causal: (env, node) => new CausalClient(env, node),
     sequence: (env, node) => new SequenceClient(env, node),
     monotonic: (env, node) => new MonotonicClient(env, node),

@@ -159,3 +159,8 @@ export class CrdtNode implements NodeProgram<Message> {
     };
   }
 }
+
+/** The readiness probe, on what a node reports. */
+export function isReady({ serving }: Readonly<Record<string, unknown>>): boolean {
+  return serving === true;
+}

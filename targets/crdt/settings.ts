@@ -23,6 +23,7 @@ export const SETTINGS = {
     doc: 'updates retained per replica for retransmission; a peer that is further behind uses anti-entropy',
     default: 32 << 20,
     simulated: [500, 65_536, 32 << 20],
+    guided: [0, 500, 500, 65_536, 32 << 20],
   },
   partBytes: {
     doc: 'size of one part of an anti-entropy transfer',
@@ -42,10 +43,13 @@ export const SETTINGS = {
     doc:
       'plain: one command for each operation; varied: clients keep an OR-set as the fields of a map, and read ' +
       'back where an insert landed; probing: the crdt client sends no session token, and adds random ' +
-      'commands on other objects to its updates',
+      'commands on other objects to its updates; commands: it uses the command-line client',
     default: 'plain',
-    choices: ['plain', 'varied', 'probing'],
-    guided: { crdt: ['probing', 'varied', 'probing', 'plain'], sequence: ['plain', 'varied'] },
+    choices: ['plain', 'varied', 'probing', 'commands'],
+    guided: {
+      crdt: ['probing', 'varied', 'probing', 'plain', 'probing', 'varied', 'plain'],
+      sequence: ['plain', 'varied'],
+    },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -66,7 +66,7 @@ function onFields(f: string, key: string, element: string): Command {
 }
 
 /** Elements and values are strings in the store and numbers in the workload. */
-function numbersIn(value: unknown): unknown {
+export function numbersIn(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(Number);
   return value === null ? null : Number(value);
 }

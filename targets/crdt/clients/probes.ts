@@ -38,8 +38,18 @@ const INVALID: readonly Update[] = [
   ['sequence', 'remove', 'x', ''],
   ['tree', 'add', 'x', ''],
   ['or-set', 'add', 'x'.repeat(65_536), ''],
+  ['lww-register', 'write', '', 'x'.repeat(65_536)],
+  // Exactly at the limit, unless it has a path.
+  ['or-set', 'remove', 'x'.repeat(65_531), ''],
 ];
 const INVALID_RATIO = 0.04;
+/** These all go to one field, so that clears race with each other and with increments. */
+const CONTENDED: readonly Update[] = [
+  ['pn-counter', 'increment', '', '5'],
+  ['pn-counter', 'decrement', '', '3'],
+  ['map', 'clear', '', ''],
+];
+const CONTENDED_RATIO = 0.25;
 const PATHS: readonly (readonly string[])[] = [
   [],
   ['a'],
@@ -51,7 +61,10 @@ const PATHS: readonly (readonly string[])[] = [
 
 /** An update between two reads of its object, and a read of the map that holds all fields. */
 export function probe(random: Random): readonly Command[] {
-  const [type, f, at, value] = random.pick(random.chance(INVALID_RATIO) ? INVALID : VALID);
-  const read = { f: 'read', type, key: 'probe', path: random.pick(PATHS), at: '', value: '' };
+  const isContended = random.chance(CONTENDED_RATIO);
+  const updates = isContended ? CONTENDED : random.chance(INVALID_RATIO) ? INVALID : VALID;
+  const [type, f, at, value] = random.pick(updates);
+  const path = isContended ? ['a'] : random.pick(PATHS);
+  const read = { f: 'read', type, key: 'probe', path, at: '', value: '' };
   return [read, { ...read, f, at, value }, read, { ...read, type: 'map', path: [] }];
 }

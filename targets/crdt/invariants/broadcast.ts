@@ -1,6 +1,8 @@
 /**
  * Batches take the planned route and are delivered at once. Pulls repair any gap, and so hide faults in that.
  */
+
+import { after as afterCall } from '../../shared/invariants/calls.ts';
 import { covers } from '../../shared/version-vector.ts';
 import type { PeerItem, Pull } from '../messages.ts';
 import type { Batch } from '../replica/batch.ts';
@@ -17,6 +19,10 @@ export class BroadcastCheck implements ReplicaCheck {
   readonly #heartbeatMs: number[];
   /** By origin. */
   readonly #pulledMs: number[];
+  /** By origin, the updates that heartbeats have reported and the replica lacks, oldest first. */
+  readonly #gaps: { readonly upTo: number; readonly sinceMs: number }[][];
+  /** By origin, since when heartbeats have found the replica stuck at one sequence number. */
+  readonly #stalls = new Map<number, { readonly seq: number; readonly sinceMs: number }>();
   readonly #backlogs: { start: number; bytes: number }[];
   /** By peer, the origins whose batches it has pulled. */
   readonly #pulledBy: Set<number>[];
@@ -35,6 +41,22 @@ export class BroadcastCheck implements ReplicaCheck {
     this.#pulledMs = env.nodes.map(() => Number.NEGATIVE_INFINITY);
     this.#backlogs = env.nodes.map(() => ({ start: Number.POSITIVE_INFINITY, bytes: 0 }));
     this.#pulledBy = env.nodes.map(() => new Set());
+    this.#gaps = env.nodes.map(() => []);
+    afterCall(replica.parts.broadcast, 'tick', () => {
+      for (const origin of env.nodes.keys())
+        if (replica.parts.broadcast.backlogOf(origin).bytes > settingsOf(env).backlogBytes)
+          this.#fail(`keeps a backlog of ${replica.nameOf(origin)} beyond its limit`);
+    });
+  }
+
+  #noteGaps(reported: readonly number[]): void {
+    const { seen } = this.#replica.parts.state;
+    for (let origin = 0; origin < reported.length; origin++) {
+      const [gaps, upTo] = [this.#gaps[origin]!, reported[origin]!];
+      if (upTo <= seen[origin]!) continue;
+      while (gaps.length > 0 && gaps[0]!.upTo <= seen[origin]!) gaps.shift();
+      if (upTo > (gaps.at(-1)?.upTo ?? 0)) gaps.push({ upTo, sinceMs: this.#replica.nowMs });
+    }
   }
 
   onLog(name: string): void {
@@ -50,6 +72,7 @@ export class BroadcastCheck implements ReplicaCheck {
     else if (item.kind === 'heartbeat') {
       this.#heartbeatMs[from] = this.#replica.nowMs;
       this.#heartbeatFrom = from;
+      this.#noteGaps(item.seen);
     }
   }
 
@@ -104,13 +127,19 @@ export class BroadcastCheck implements ReplicaCheck {
     const isOwn = origin === parts.state.me && last.members.isReady;
     if (isOwn || after < last.seen[origin]! || after >= (this.#replica.reported[peer]![origin] ?? 0))
       this.#fail(`pulled the updates after ${origin}:${after} from ${this.#replica.nameOf(peer)} needlessly`);
+    const sinceMs = this.#gaps[origin]!.find(({ upTo }) => upTo > after)?.sinceMs ?? nowMs;
+    if (peer !== origin && nowMs - sinceMs < this.#timeoutMs - 1)
+      this.#fail(`pulled the updates after ${origin}:${after} from a third node while they may be in flight`);
     this.#pulledMs[origin] = nowMs;
   }
 
   afterTurn(): void {
     const { state } = this.#replica.parts;
     if (this.#waiting.length > 0 && this.#isPeerTurn) this.#checkDelivered();
-    if (this.#heartbeatFrom >= 0) this.#checkGap(this.#heartbeatFrom);
+    if (this.#heartbeatFrom >= 0) {
+      this.#checkGap(this.#heartbeatFrom);
+      this.#checkStalls(this.#heartbeatFrom);
+    }
     if (state.seen[state.me] !== this.#replica.last.seen[state.me] && state.members.isReady)
       this.#expectBroadcast();
     this.#checkBacklogs();
@@ -141,6 +170,21 @@ export class BroadcastCheck implements ReplicaCheck {
       return;
     if (nowMs - this.#pulledMs[origin]! > this.#timeoutMs + 1)
       this.#fail(`does not pull the updates of ${this.#replica.nameOf(origin)} that it lacks`);
+  }
+
+  /** Updates spread while their origin is unreachable: after a timeout, any peer that has them will do. */
+  #checkStalls(peer: number): void {
+    const { nowMs, reported, last, parts } = this.#replica;
+    const { seen, me } = parts.state;
+    for (let origin = 0; origin < seen.length && !this.#hasOverflowed; origin++) {
+      const seq = seen[origin]!;
+      if (origin === me || (reported[peer]![origin] ?? 0) <= seq || seq !== last.seen[origin]) continue;
+      if (this.#waiting.some((each) => each.origin === origin)) continue;
+      const stall = this.#stalls.get(origin);
+      if (stall?.seq !== seq) this.#stalls.set(origin, { seq, sinceMs: nowMs });
+      else if (nowMs - Math.max(stall.sinceMs, this.#pulledMs[origin]!) > this.#timeoutMs + 1)
+        this.#fail(`does not pull the updates after ${origin}:${seq} from ${this.#replica.nameOf(peer)}`);
+    }
   }
 
   #expectBroadcast(): void {

@@ -5,10 +5,13 @@ import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Store } from '../data/store.ts';
 import type { CrdtNode } from '../node.ts';
 import { BroadcastCheck } from './broadcast.ts';
+import { CheckpointsCheck } from './checkpoints.ts';
+import { ConcurrentTypesCheck } from './concurrent-types.ts';
 import { MembershipCheck } from './membership.ts';
 import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
 import { RequestsCheck } from './requests.ts';
 import { StateCheck } from './state.ts';
+import { nodeStatus } from './status.ts';
 import { TransfersCheck } from './transfers.ts';
 
 const CHECKS: readonly CheckClass[] = [
@@ -17,6 +20,8 @@ const CHECKS: readonly CheckClass[] = [
   TransfersCheck,
   MembershipCheck,
   RequestsCheck,
+  CheckpointsCheck,
+  ConcurrentTypesCheck,
 ];
 
 export function invariants(cluster: Cluster): Monitor[] {
@@ -25,6 +30,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     convergence(cluster),
     replicaChecks(cluster, CHECKS),
     clientRules(cluster),
+    nodeStatus(cluster),
     drained(cluster, backlogOf),
   ];
 }

@@ -22,8 +22,8 @@ export class TransfersCheck implements ReplicaCheck {
   #inbound: Inbound | null = null;
   #hasStarted = false;
   #isMergeDue = false;
-  /** By peer: the round of its latest request, and the last part that it was sent. */
-  readonly #outbound = new Map<number, { readonly round: number; last: Part | null }>();
+  /** By peer: the round and part of its latest request, and the last part that it was sent. */
+  readonly #outbound = new Map<number, { readonly round: number; requested: number; last: Part | null }>();
 
   constructor(replica: ObservedReplica) {
     this.#replica = replica;
@@ -41,7 +41,7 @@ export class TransfersCheck implements ReplicaCheck {
 
   #onCompare(from: number, { round, digests }: Compare): void {
     if (this.#outbound.get(from)?.round === round) return;
-    this.#outbound.set(from, { round, last: null });
+    this.#outbound.set(from, { round, requested: 0, last: null });
     const { store, seen } = this.#replica.parts.state;
     const [ours, theirs, seenNow] = [
       store.digests(),
@@ -60,8 +60,13 @@ export class TransfersCheck implements ReplicaCheck {
   }
 
   #onMore(from: number, { round, number }: More): void {
-    const last = this.#outbound.get(from)?.last;
-    if (last?.round !== round || last.isLast || number !== last.number + 1) return;
+    const outbound = this.#outbound.get(from);
+    const last = outbound?.last;
+    if (last?.round !== round) return;
+    const isNext = !last.isLast && number === last.number + 1;
+    // A repeated request means that the part was lost, unless the next one has been requested since.
+    if (!isNext && (number !== last.number || number < outbound!.requested)) return;
+    outbound!.requested = number;
     this.#replica.expect(
       from,
       `part ${number} of a transfer`,
@@ -120,6 +125,13 @@ export class TransfersCheck implements ReplicaCheck {
 
   afterTurn(): void {
     if (this.#isMergeDue) this.#fail('did not merge a complete transfer');
+  }
+
+  /** A watcher copies objects before they change. Only a transfer that its receiver abandoned keeps one. */
+  eventually(): void {
+    const { watcherCount } = this.#replica.parts.state.store;
+    const open = [...this.#outbound.values()].filter(({ last }) => !last?.isLast).length;
+    if (watcherCount > open) this.#fail(`retains ${watcherCount} snapshots for ${open} open transfers`);
   }
 
   #fail(what: string): void {
