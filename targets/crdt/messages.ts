@@ -9,7 +9,7 @@ import { type Batch, batch, vector } from './replica/batch.ts';
 import { type MembersState, membersState } from './replica/members.ts';
 import { type Reply, type Request, reply, request } from './requests.ts';
 
-const { bytes, flag, list, oneOf, record, uint, union } = wire;
+const { bytes, list, oneOf, record, uint, union } = wire;
 
 /** Heartbeat with the sender's durable state. It serves for failure detection and reveals missing updates. */
 export interface Heartbeat {
@@ -45,6 +45,8 @@ export interface Part {
   readonly round: number;
   readonly number: number;
   readonly isLast: boolean;
+  /** Identifies the snapshot. A sender that restarts takes another one for the same round. */
+  readonly snapshot: number;
   readonly seen: VersionVector;
   /** The sender's early removals. */
   readonly early: readonly Dot[];
@@ -92,21 +94,32 @@ export type Message =
   | ({ readonly kind: 'membership-request' } & MembershipRequest)
   | ({ readonly kind: 'membership-status' } & MembershipStatus);
 
+const packedPart = record({
+  round: uint,
+  number: uint,
+  mark: uint,
+  seen: vector,
+  early: list(record<Dot>({ origin: uint, seq: uint })),
+  leaves: bytes,
+  objects: bytes,
+});
+
+/** The snapshot id shares a number with `isLast`, so that id 0 has the encoding of version 0.1.0. */
+const part: Codec<Omit<Part, 'kind'>> = {
+  encode: (value, to) => packedPart.encode({ ...value, mark: 2 * value.snapshot + Number(value.isLast) }, to),
+  decode(from) {
+    const { mark, ...rest } = packedPart.decode(from);
+    return { ...rest, snapshot: Math.floor(mark / 2), isLast: mark % 2 === 1 };
+  },
+};
+
 const peerItem: Codec<PeerItem> = union<PeerItem>({
   batch,
   heartbeat: record({ seen: vector, members: membersState, nowMs: uint }),
   pull: record({ origin: uint, after: uint }),
   truncated: record({}),
   compare: record({ round: uint, digests: bytes }),
-  part: record({
-    round: uint,
-    number: uint,
-    isLast: flag,
-    seen: vector,
-    early: list(record<Dot>({ origin: uint, seq: uint })),
-    leaves: bytes,
-    objects: bytes,
-  }),
+  part,
   more: record({ round: uint, number: uint }),
 });
 

@@ -31,6 +31,12 @@ export const SETTINGS = {
     guided: [150, 1 << 20],
     min: 1,
   },
+  snapshotIds: {
+    doc: 'how the parts of a transfer identify their snapshot; none is unsafe, and only replays old runs',
+    default: 'random',
+    formerDefault: 'none',
+    choices: ['random', 'none'],
+  },
   delivery: {
     doc:
       'causal: an update is visible only after its dependencies; arrival: it is visible on arrival, in FIFO ' +
@@ -53,7 +59,7 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'delivery' | 'requests'>;
+type NumberName = Exclude<keyof typeof SETTINGS, 'delivery' | 'requests' | 'snapshotIds'>;
 
 export type CrdtSettings = { readonly [Name in NumberName]: number } & {
   readonly delivery: string;

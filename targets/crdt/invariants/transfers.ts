@@ -20,6 +20,8 @@ interface Inbound {
 export class TransfersCheck implements ReplicaCheck {
   readonly #replica: ObservedReplica;
   #inbound: Inbound | null = null;
+  /** The snapshot of the inbound transfer's first part. */
+  #snapshot = 0;
   #hasStarted = false;
   #isMergeDue = false;
   /** By peer: the round and part of its latest request, and the last part that it was sent. */
@@ -74,10 +76,12 @@ export class TransfersCheck implements ReplicaCheck {
     );
   }
 
-  #onPart(from: number, { round, number, isLast }: Part): void {
+  #onPart(from: number, { round, number, isLast, snapshot }: Part): void {
     const inbound = this.#inbound;
     if (inbound?.from !== from || inbound.round !== round || inbound.number !== number) return;
     this.#inbound = null;
+    if (number === 0) this.#snapshot = snapshot;
+    else if (snapshot !== this.#snapshot) return;
     // A transfer that has timed out may have been abandoned.
     if (this.#replica.nowMs - inbound.requestedMs >= this.#replica.parts.peers.timeoutMs - 1) return;
     if (!isLast)

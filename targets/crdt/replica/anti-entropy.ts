@@ -98,6 +98,11 @@ export class AntiEntropy {
     const inbound = this.#inbound;
     if (inbound?.from !== from || inbound.round !== part.round) return;
     if (part.number !== inbound.parts.length) return;
+    // Whatever a mix of two snapshots lacks would count as removed. The next pull starts over.
+    if (part.snapshot !== (inbound.parts[0] ?? part).snapshot) {
+      this.#close(inbound);
+      return;
+    }
     inbound.parts.push(part);
     inbound.attempts = 0;
     if (!part.isLast) this.#requestNext(inbound);
@@ -141,7 +146,15 @@ export class AntiEntropy {
       state.seal();
       this.#outbound.get(from)?.close();
       const { partBytes } = settingsOf(this.#env);
-      const options = { round, digests, seen: state.seen.slice(), early: state.early.list(), partBytes };
+      const snapshot = this.#env.settings.snapshotIds === 'none' ? 0 : this.#env.random.int(0x8000_0000);
+      const options = {
+        round,
+        snapshot,
+        digests,
+        seen: state.seen.slice(),
+        early: state.early.list(),
+        partBytes,
+      };
       this.#outbound.set(from, new OutboundTransfer(state.store, options));
     }
     this.onMore(from, { round, number: 0 });

@@ -13,6 +13,7 @@ const NOTHING = new Uint8Array(0);
 
 export interface OutboundTransferOptions {
   readonly round: number;
+  readonly snapshot: number;
   /** The peer's leaf digests. */
   readonly digests: Uint8Array;
   readonly seen: VersionVector;
@@ -22,6 +23,7 @@ export interface OutboundTransferOptions {
 
 export class OutboundTransfer {
   readonly round: number;
+  readonly #snapshot: number;
   readonly #seen: VersionVector;
   readonly #early: readonly Dot[];
   readonly #leaves: Uint8Array;
@@ -29,8 +31,9 @@ export class OutboundTransfer {
   #next: Uint8Array | null;
   #last: Part | null = null;
 
-  constructor(store: Store, { round, digests, seen, early, partBytes }: OutboundTransferOptions) {
+  constructor(store: Store, { round, snapshot, digests, seen, early, partBytes }: OutboundTransferOptions) {
     this.round = round;
+    this.#snapshot = snapshot;
     this.#seen = seen;
     this.#early = early;
     this.#leaves = differentLeaves(digests, bytesOf(store.digests()));
@@ -49,6 +52,7 @@ export class OutboundTransfer {
       round: this.round,
       number,
       isLast: this.#next === null,
+      snapshot: this.#snapshot,
       seen: this.#seen,
       early: this.#early,
       leaves: this.#leaves,
