@@ -4,6 +4,8 @@
  */
 import { BadInputError, type Env, type NodeId, type Setting } from '../../src/index.ts';
 
+const MOSTLY_LIBRARY = ['library', 'library', 'library', 'library', 'commands'] as const;
+
 export const SETTINGS = {
   stores: {
     doc: 'number of backing store nodes, which shard the keys; the remaining nodes are caches',
@@ -95,6 +97,7 @@ export const SETTINGS = {
     doc: 'what the table and staleness workloads use: the client library, or the command-line client',
     default: 'library',
     choices: ['library', 'commands'],
+    guided: { table: MOSTLY_LIBRARY, staleness: MOSTLY_LIBRARY },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

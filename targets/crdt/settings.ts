@@ -32,7 +32,7 @@ export const SETTINGS = {
     min: 1,
   },
   snapshotIds: {
-    doc: 'how the parts of a transfer identify their snapshot; none is unsafe, and only replays old runs',
+    doc: 'how the parts of a transfer identify their snapshot; none is unsafe, but compatible with 0.1.0',
     default: 'random',
     formerDefault: 'none',
     choices: ['random', 'none'],
@@ -53,7 +53,7 @@ export const SETTINGS = {
     default: 'plain',
     choices: ['plain', 'varied', 'probing', 'commands'],
     guided: {
-      crdt: ['probing', 'varied', 'probing', 'plain', 'probing', 'varied', 'plain'],
+      crdt: ['probing', 'varied', 'probing', 'plain', 'probing', 'varied', 'commands'],
       sequence: ['plain', 'varied'],
     },
   },

@@ -82,7 +82,7 @@ export const SETTINGS = {
     doc: 'what the staleness workload uses: the client library, the command-line client, or quorum registers',
     default: 'library',
     choices: ['library', 'commands', 'registers'],
-    guided: { staleness: ['library', 'library', 'library', 'registers', 'library'] },
+    guided: { staleness: ['library', 'commands', 'library', 'registers', 'library'] },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -7,6 +7,7 @@ import {
   type NodeId,
   unknownName,
 } from '../../src/index.ts';
+import { Timers } from './timers.ts';
 
 export type Done = (completion: Completion) => void;
 
@@ -27,12 +28,13 @@ export interface CommandOptions<M> {
 export function commandClient<M>(env: Env<M>, options: CommandOptions<M>): ClientProgram<M> {
   const { commands, longRunning, clients } = options;
   const all = { ...commands, ...longRunning };
+  const timers = new Timers(env);
   return {
     invoke({ f, value }, done) {
       const args = value as readonly unknown[];
       const usage = usageOf(Object.keys(all), f, args.length);
       const timer =
-        usage in commands ? env.after(TIMEOUT_MS, () => done({ type: 'info', error: 'timeout' })) : null;
+        usage in commands ? timers.after(TIMEOUT_MS, () => done({ type: 'info', error: 'timeout' })) : null;
       all[usage]!(args, (completion) => {
         timer?.cancel();
         done(completion);
@@ -42,6 +44,7 @@ export function commandClient<M>(env: Env<M>, options: CommandOptions<M>): Clien
       for (const client of clients) client.onMessage(from, message);
     },
     close() {
+      timers.cancelAll();
       for (const client of clients) client.close();
     },
   };

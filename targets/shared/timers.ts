@@ -9,12 +9,18 @@ export class Timers {
     this.#env = env;
   }
 
-  after(ms: number, fn: () => void): void {
+  after(ms: number, fn: () => void): Timer {
     const timer = this.#env.after(ms, () => {
       this.#pending.delete(timer);
       fn();
     });
     this.#pending.add(timer);
+    return {
+      cancel: () => {
+        this.#pending.delete(timer);
+        timer.cancel();
+      },
+    };
   }
 
   cancelAll(): void {
