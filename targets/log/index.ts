@@ -27,7 +27,7 @@ const log: Target<Message> = {
     ...logInvariants(cluster, { brokerOf: (node) => node, messageOf: (message: Message) => message }),
     ...brokerInvariants(cluster),
     clientRules(cluster),
-    bankBalances(cluster),
+    ...bankBalances(cluster),
     drained(cluster, (node) => node.backlog()),
   ],
   settings: { ...SETTINGS, ...CLIENT_SETTINGS },

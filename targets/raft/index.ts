@@ -43,7 +43,7 @@ const raft: Target<Message> = {
     new StoreModel(cluster),
     sessionRenewal(cluster),
     clientRules(cluster),
-    bankBalances(cluster),
+    ...bankBalances(cluster),
     drained(cluster, (server) => server.backlog()),
   ],
   membership: (env, node) => new MembershipClient(env, node),

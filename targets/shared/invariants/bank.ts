@@ -21,13 +21,17 @@ function add({ credits, debits }: Flows, transfer: Invocation, sign = 1): void {
   credits[to]! += sign * amount;
 }
 
-export function bankBalances<P>(cluster: ObservedCluster<P>): InvariantMonitor<P> {
+/** Empty for the other workloads. */
+export function bankBalances<P>(cluster: ObservedCluster<P>): readonly InvariantMonitor<P>[] {
+  return cluster.workload === 'bank' ? [monitorOf(cluster)] : [];
+}
+
+function monitorOf<P>(cluster: ObservedCluster<P>): InvariantMonitor<P> {
   const acknowledged = noFlows();
   /** Invoked, and not failed. */
   const possible = noFlows();
-  /** By busy client, what was acknowledged when its operation started; null before the first transfer. */
-  const started = new WeakMap<ObservedClient, Flows | null>();
-  let isBank = false;
+  /** By busy client, what was acknowledged when its operation started. */
+  const started = new WeakMap<ObservedClient, Flows>();
 
   function checkRead(
     { id }: ObservedClient,
@@ -47,10 +51,9 @@ export function bankBalances<P>(cluster: ObservedCluster<P>): InvariantMonitor<P
   return {
     afterClientTurn(client) {
       const { operation } = client;
-      isBank ||= operation?.f === 'transfer';
       if (operation === null || started.has(client)) return;
       const { credits, debits } = acknowledged;
-      started.set(client, isBank ? { credits: [...credits], debits: [...debits] } : null);
+      started.set(client, { credits: [...credits], debits: [...debits] });
       if (operation.f === 'transfer') add(possible, operation);
     },
     onCompletion(client, operation, { type, value }) {

@@ -27,7 +27,7 @@ export function invariants(cluster: Cluster): Monitor[] {
     jobs(cluster, models),
     exportRules(cluster, models),
     clientRules(cluster),
-    bankBalances(cluster),
+    ...bankBalances(cluster),
     rebalanced(cluster),
     reported(cluster),
   ];
