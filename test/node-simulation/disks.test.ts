@@ -44,3 +44,22 @@ it('lost-disk wipes a data directory only if the target declares that it survive
   expect((await soak(`${options} --on local`, declared)).stderr).toContain('"local" cannot');
   expect((await soak(options, declared)).stdout).toMatch(/lost-disk .*files removed [1-9]/);
 });
+
+it('a power failure during a synchronous fsync loses the reply that follows it', async () => {
+  const user = new InProcessUser({ 'server.mjs': LOGGED, 'my-server.ts': tutorial.target() });
+  const faults = '--nemesis power --trigger file:fsync --nemesis-interval 0.3';
+  await user.run(
+    `test ./my-server.ts --on sim --no-report -t 8 --rate 20 --concurrency 1 --seed 1 ${faults}`,
+  );
+  const events = user
+    .read('runs/latest/history.jsonl')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const outcomes = events.flatMap(({ type, value }, i) =>
+    type === 'invoke' && value?.trigger && events[i - 1].type === 'invoke'
+      ? events.slice(i).find(({ process }) => process !== 'nemesis').type
+      : [],
+  );
+  expect(new Set(outcomes)).toEqual(new Set(['info']));
+});

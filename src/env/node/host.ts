@@ -38,6 +38,8 @@ export interface NodeHost {
   enter(fn: () => void): void;
   /** The program is busy for this long, as in a synchronous call: its clocks advance and its events wait. */
   block(durationNs: number): void;
+  /** When the latest `block` ends, in the time of the world. */
+  readonly busyUntilNs: number;
   /** A new, referenced handle. */
   handle(): Handle;
   /** Calls `fn` when the program ends. It releases resources in the world and must not run program code. */

@@ -168,6 +168,10 @@ export class NodeProgram implements ProgramHost, Tenant {
     this.#busyUntilNs = this.#nowNs() + Math.ceil(durationNs);
   }
 
+  get busyUntilNs(): number {
+    return this.#busyUntilNs;
+  }
+
   wallMs(): number {
     return this.process.machine.clock.wallMs(this.#readClock());
   }

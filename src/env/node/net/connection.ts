@@ -33,6 +33,8 @@ export class Connection implements OpenSocket {
   #isReferenced = true;
   #isClosed = false;
   #isPollPending = false;
+  /** Written, but still in the program's `SendQueue`. */
+  #queuedBytes = 0;
   /** The callback of a write that waits for room in the send buffer. */
   #blockedWrite: WriteCallback | null = null;
 
@@ -87,8 +89,13 @@ export class Connection implements OpenSocket {
       done(systemError('write', endpoint.error));
       return;
     }
-    endpoint.write(data);
-    if (endpoint.hasRoom) done();
+    this.#queuedBytes += data.length;
+    this.#network.sends.submit(() => {
+      this.#queuedBytes -= data.length;
+      if (endpoint.error === null) endpoint.write(data);
+      if (this.#blockedWrite !== null) this.#update();
+    });
+    if (endpoint.hasRoomFor(this.#queuedBytes)) done();
     else {
       this.#blockedWrite = done;
       this.#update();
@@ -96,7 +103,7 @@ export class Connection implements OpenSocket {
   }
 
   shutdown(): void {
-    if (this.#network.host.live()) this.endpoint!.shutdown();
+    if (this.#network.host.live()) this.#network.sends.submit(() => this.endpoint!.shutdown());
   }
 
   /** Returns the callback of a write that was still waiting. */
@@ -105,7 +112,7 @@ export class Connection implements OpenSocket {
     this.#isClosed = true;
     this.#handle.close();
     this.#network.sockets.delete(this);
-    this.endpoint?.[how]();
+    this.#network.sends.submit(() => this.endpoint?.[how](), { isClose: true });
     return this.#blockedWrite;
   }
 
@@ -135,7 +142,7 @@ export class Connection implements OpenSocket {
       if (endpoint.readableBytes > 0) return 'read';
       if (endpoint.hasFin || hasFailed) return 'end';
     }
-    return this.#blockedWrite !== null && endpoint.hasRoom ? 'write' : null;
+    return this.#blockedWrite !== null && endpoint.hasRoomFor(this.#queuedBytes) ? 'write' : null;
   }
 
   readonly #poll = (): void => {

@@ -134,14 +134,15 @@ class UdpSocket extends EventEmitter {
 
   #sendTo(data: Buffer, to: SocketAddress): Error | null {
     if (data.length > DATAGRAM_BYTES_MAX) return systemError('send', 'EMSGSIZE', to);
-    const { kernel, host } = this.#network;
+    const { kernel, host, sends } = this.#network;
     const address = destinationOf(to.address);
     const peer = kernel.route(address);
     if (peer === undefined) {
       this.#network.reportUnknownHost(to.address);
       return systemError('send', 'EHOSTUNREACH', to);
     }
-    if (host.live()) transmit(kernel, peer, data, this.#local!.port, { address, port: to.port });
+    const { port } = this.#local!;
+    if (host.live()) sends.submit(() => transmit(kernel, peer, data, port, { address, port: to.port }));
     return null;
   }
 

@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import type { NodeHost } from '../host.ts';
 import { addressOf, LOOPBACK } from './addresses.ts';
 import { Kernel } from './kernel.ts';
+import { SendQueue } from './send-queue.ts';
 
 /** A socket that the kernel closes when its program ends. */
 export interface OpenSocket {
@@ -15,6 +16,7 @@ const NETWORKS = new WeakMap<NodeHost, ProgramNetwork>();
 export class ProgramNetwork {
   readonly host: NodeHost;
   readonly kernel: Kernel;
+  readonly sends: SendQueue;
   readonly sockets = new Set<OpenSocket>();
   readonly #reportedHosts = new Set<string>();
 
@@ -26,7 +28,9 @@ export class ProgramNetwork {
   private constructor(host: NodeHost) {
     this.host = host;
     this.kernel = Kernel.of(host.world, host.process.machine);
-    host.onEnd(() => {
+    this.sends = new SendQueue(host);
+    host.onEnd((cause) => {
+      this.sends.end(cause);
       for (const socket of this.sockets) socket.release();
       this.sockets.clear();
     });

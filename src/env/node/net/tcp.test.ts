@@ -125,10 +125,10 @@ describe('simulated TCP', () => {
     const [client, server] = pair.established();
     client.write(Buffer.alloc(600 * 1024));
     pair.settle();
-    expect([client.hasRoom, server.readableBytes]).toEqual([false, 256 * 1024]);
+    expect([client.hasRoomFor(0), server.readableBytes]).toEqual([false, 256 * 1024]);
     server.read(Number.POSITIVE_INFINITY);
     pair.settle();
-    expect(client.hasRoom).toBe(true);
+    expect(client.hasRoomFor(0)).toBe(true);
   });
 
   it('refuses a connection to a port without a listener', () => {

@@ -130,9 +130,9 @@ export class Endpoint {
     return this.#received.length;
   }
 
-  /** Whether all that was written fits into the send buffer. */
-  get hasRoom(): boolean {
-    return this.#unsent.length <= BUFFER_BYTES;
+  /** Whether all that was written, and this much more, fits into the send buffer. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#unsent.length + bytes <= BUFFER_BYTES;
   }
 
   read(bytesMax: number): Buffer {
