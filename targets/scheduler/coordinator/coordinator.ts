@@ -141,7 +141,17 @@ export class Coordinator extends RaftServer {
 
   /** For invariants: what an idle node must not accumulate. */
   backlog(): Backlog {
-    return { 'watched jobs': this.#waiters.size };
+    const stale = [...this.#reported].filter((token) => !this.tables.leases.has(token));
+    return { 'watched jobs': this.#waiters.size, 'reports of released leases': stale.length };
+  }
+
+  /** For invariants: what is valid only within one term as leader. */
+  termState(): Backlog {
+    return {
+      'proposed reports': this.#reported.size,
+      'lease timers': this.#lessor.size,
+      'starvation timers': this.#starvation.size,
+    };
   }
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */

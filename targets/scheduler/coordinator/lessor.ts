@@ -24,6 +24,10 @@ export class Lessor {
     this.#options = options;
   }
 
+  get size(): number {
+    return this.#renewedMs.size + this.#expiring.size;
+  }
+
   /** Called when this node loses leadership. */
   reset(): void {
     this.#renewedMs.clear();

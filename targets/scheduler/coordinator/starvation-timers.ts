@@ -8,6 +8,10 @@ export class StarvationTimers {
     this.#timeoutMs = timeoutMs;
   }
 
+  get size(): number {
+    return this.#sinceMs.size;
+  }
+
   /** Called when this node loses leadership. */
   reset(): void {
     this.#sinceMs.clear();

@@ -70,6 +70,9 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
         const held = program.worker.tokens.toSorted().join();
         if (tables.workers.get(1 + index)?.isSilent !== false) fail(`the leader gives no jobs to ${id}`);
         else if (held !== expected) fail(`${id} holds the leases [${held}], but was given [${expected}]`);
+        const { running, workers } = program.status();
+        if (Number(running) > leased.length || workers !== tables.workers.size)
+          fail(`the status of ${id} shows ${running} running jobs and ${workers} workers`);
       });
     },
   };

@@ -145,9 +145,18 @@ class NodeMonitor implements CoordinatorObserver {
     this.worker.afterTurn();
     this.#polls.afterTurn();
     this.#leader?.afterTurn();
+    if (this.#lastTerm !== null && this.#leader === null) this.#onDeposed();
     const missed = this.#deadlines.missed(this.#node.clock.monotonic(), this.#outstanding);
     if (missed !== undefined)
       this.#cluster.fail({ invariant: 'timely-action', message: `the node fails to ${missed}` });
+  }
+
+  /** Leftovers would do harm only if the same node led again, which few runs reach in time. */
+  #onDeposed(): void {
+    this.#lastTerm = null;
+    for (const [what, count] of Object.entries(this.#node.server.termState()))
+      if (count > 0)
+        this.#cluster.fail({ invariant: 'term-state', message: `a deposed leader retains ${count} ${what}` });
   }
 
   readonly #outstanding = (): string[] => [
