@@ -3,6 +3,7 @@
  * not retried, since its outcome is unknown: the caller must re-read and decide again.
  */
 import { type Env, type NodeId, scopedEnv, type Timer } from '../../../src/index.ts';
+import { Timers } from '../../shared/timers.ts';
 import type { Message } from '../messages.ts';
 import { settingsOf } from '../settings.ts';
 import type { ApiMessage } from './messages.ts';
@@ -52,9 +53,11 @@ export class ApiClient implements Api {
    */
   #id: number;
   readonly #pending = new Map<number, Pending>();
+  readonly #backoffs: Timers;
 
   constructor(env: ClientEnv, options: ClientOptions) {
     this.#env = env;
+    this.#backoffs = new Timers(env);
     this.#node = options.node;
     this.#by = options.by;
     this.#attemptMs = options.attemptMs ?? ATTEMPT_MS;
@@ -102,24 +105,20 @@ export class ApiClient implements Api {
     pending.timer?.cancel();
     const isUnavailable = result.kind === 'rejection' && result.reason === 'ServiceUnavailable';
     if (!isUnavailable || this.#env.monotonic() >= pending.untilMs) pending.done(result);
-    else this.#redirect(id, pending, result.leader);
+    else this.#redirect(pending, result.leader);
   }
 
-  #redirect(id: number, pending: Pending, leader: NodeId): void {
+  #redirect(pending: Pending, leader: NodeId): void {
     const isHint = leader !== '' && leader !== this.#node;
     this.#node = isHint ? leader : this.#nodeAfter(this.#node);
-    // Under an id that no response has, so that `close` still finds the timer.
-    this.#pending.set(-id, pending);
-    pending.timer = this.#env.after(isHint ? 0 : BACKOFF_MS, () => {
-      this.#pending.delete(-id);
-      this.#try(pending);
-    });
+    this.#backoffs.after(isHint ? 0 : BACKOFF_MS, () => this.#try(pending));
   }
 
   /** Drops all pending calls without running their callbacks. */
   close(): void {
     for (const { timer } of this.#pending.values()) timer?.cancel();
     this.#pending.clear();
+    this.#backoffs.cancelAll();
   }
 }
 
