@@ -147,6 +147,10 @@ export class OperatorNode implements NodeProgram<Message> {
     return this.#candidate.operator;
   }
 
+  get isFenced(): boolean {
+    return this.#candidate.isFenced;
+  }
+
   role(): string {
     return this.#candidate.isLeading ? 'leader' : 'follower';
   }

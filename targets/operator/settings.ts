@@ -10,6 +10,30 @@ const OWN = {
     simulated: [5, 50, 10_000],
     min: 1,
   },
+  watchBatchEvents: {
+    doc: 'maximum events in one response to a watch',
+    default: 500,
+    guided: [3, 500],
+    min: 1,
+  },
+  backupChunkBytes: {
+    doc: 'size at which a backup continues in a new file',
+    default: 1 << 20,
+    guided: [200, 1 << 20],
+    min: 1,
+  },
+  migrationBatchRows: {
+    doc: 'maximum rows that a migration rewrites in one transaction',
+    default: 100,
+    guided: [4, 100],
+    min: 1,
+  },
+  replaceAfterSeconds: {
+    doc: "how long a member of the workloads' database may be not ready before it is replaced",
+    default: 3,
+    guided: [1, 3],
+    min: 1,
+  },
   leaseMs: {
     doc: "duration of the operator's leader election lease",
     default: 5000,

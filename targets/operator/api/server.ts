@@ -11,8 +11,6 @@ import { type ApiResponse, type Call, type Query, rejection, type WatchEvent } f
 
 /** Long-poll timeout of a watch. */
 export const WATCH_MS = 1000;
-/** Maximum events per response. */
-const EVENTS_MAX = 500;
 
 interface Watch {
   readonly from: NodeId;
@@ -26,6 +24,8 @@ interface Watch {
 export interface ApiSettings {
   /** Number of events retained for watches. */
   readonly watchCacheSize: number;
+  /** Maximum events per response. */
+  readonly watchBatchEvents: number;
   /** Number of log entries between snapshots. */
   readonly snapshotEntries: number;
 }
@@ -34,11 +34,13 @@ export class ApiServer implements GroupOwner {
   readonly #env: Env<ApiMessage>;
   readonly #machine: RegistryMachine;
   readonly #group: RaftGroup;
+  readonly #batchEvents: number;
   #watches: Watch[] = [];
   /** The revision at which watches were last checked. 0 forces a check. */
   #notifiedRevision = 0;
 
-  constructor(env: Env<ApiMessage>, { watchCacheSize, snapshotEntries }: ApiSettings) {
+  constructor(env: Env<ApiMessage>, { watchCacheSize, watchBatchEvents, snapshotEntries }: ApiSettings) {
+    this.#batchEvents = watchBatchEvents;
     this.#env = env;
     this.#machine = new RegistryMachine(new Registry(watchCacheSize, env.nodes));
     const wrap = (message: PeerMessage): ApiMessage => ({ kind: 'raft', message });
@@ -124,7 +126,7 @@ export class ApiServer implements GroupOwner {
     const matching = kinds.length === 0 ? all : all.filter(({ object }) => kinds.includes(object.kind));
     watch.since = Math.max(registry.revision, watch.since);
     if (matching.length === 0 && !isOver) return false;
-    const events = matching.slice(0, EVENTS_MAX);
+    const events = matching.slice(0, this.#batchEvents);
     const next = events.length < matching.length ? lastOf(events) : watch.since;
     this.#respond(watch.from, watch.id, { kind: 'events', next, events });
     return true;

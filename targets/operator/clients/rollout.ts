@@ -19,6 +19,7 @@ import { type ApiResponse, isRejected } from '../api/requests.ts';
 import { databaseOf, GROUP, KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import { clientEnv, toSlots } from '../pod-network.ts';
+import { settingsOf } from '../settings.ts';
 import { failed } from './failed.ts';
 import { OBSERVED_KINDS, observed } from './observed.ts';
 import { Rebuilder } from './rebuilder.ts';
@@ -28,9 +29,8 @@ type Done = (completion: Completion) => void;
 
 const DATABASE = 'db';
 const REF = { kind: KIND.cluster, namespace: NAMESPACE, name: DATABASE } as const;
-/** Short timeouts, so that a short run exercises replacement, rollback and backups. */
+/** Short timeouts, so that a short run exercises rollback and backups. */
 const DEFAULT_SPEC = {
-  replaceAfterSeconds: 3,
   rollBackAfterSeconds: 1,
   backups: { everySeconds: 15, keep: 1 },
 } as const;
@@ -43,6 +43,7 @@ export class RolloutClient implements ClientProgram<Message> {
   readonly #rebuilder: Rebuilder;
   readonly #database: ClientProgram<RaftMessage>;
   readonly #slots: readonly NodeId[];
+  readonly #defaults: object;
 
   /** `application` handles the operations on the database's data. */
   constructor(env: Env<Message>, node: NodeId, application: ClientFactory<RaftMessage>) {
@@ -51,6 +52,7 @@ export class RolloutClient implements ClientProgram<Message> {
     this.#rebuilder = new Rebuilder(this.#api, { database: DATABASE, timers: this.#timers });
     const inner = clientEnv(env, DATABASE, { id: env.id });
     this.#slots = inner.nodes;
+    this.#defaults = { replaceAfterSeconds: settingsOf(env).replaceAfterSeconds, ...DEFAULT_SPEC };
     const member = inner.nodes[env.nodes.indexOf(node)]!;
     this.#database = application(inner, member);
   }
@@ -84,7 +86,7 @@ export class RolloutClient implements ClientProgram<Message> {
           apiVersion: GROUP,
           kind: KIND.cluster,
           metadata,
-          spec: { ...DEFAULT_SPEC, ...spec },
+          spec: { ...this.#defaults, ...spec },
         };
         this.#api.change({ kind: 'create', object }, settle);
       } else done(failed(found));

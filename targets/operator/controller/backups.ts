@@ -12,7 +12,7 @@ const CHUNK_BYTES = 1 << 20;
 const ATTEMPTS = 0x1_0000_0000_0000;
 
 /** Copies the database into the vault. A string outcome is an error message. */
-export function copying(backup: Backup, vault: Vault): AdminTask<Stored | string> {
+export function copying(backup: Backup, vault: Vault, chunkBytes = CHUNK_BYTES): AdminTask<Stored | string> {
   return (env, node, end) => {
     const chunk = new Writer();
     let stored: Stored = { location: '', pieces: 0, bytes: 0 };
@@ -30,7 +30,7 @@ export function copying(backup: Backup, vault: Vault): AdminTask<Stored | string
         chunk.clear();
       },
       write: (bytes) => void chunk.raw(bytes),
-      whenReady: (more) => (chunk.length < CHUNK_BYTES ? more() : flush(more)),
+      whenReady: (more) => (chunk.length < chunkBytes ? more() : flush(more)),
       end: (outcome) => (outcome instanceof BadInputError ? end(outcome.message) : flush(() => end(stored))),
     };
     const operator = new BackupOperator(env, node);

@@ -13,6 +13,7 @@ import type {
   Stored,
 } from '../databases.ts';
 import { Migrator } from '../schema/migrator.ts';
+import { settingsOf } from '../settings.ts';
 import type { Vault } from '../vault/vault.ts';
 import { type Admin, type AdminTask, taskOf } from './admin.ts';
 import { copying, read, restoring, verifier } from './backups.ts';
@@ -59,7 +60,8 @@ export class Jobs {
     const failures = (backup.status?.failures ?? 0) + 1;
     const fail = (why: string) =>
       done(statusUpdate(backup, { phase: 'Waiting', failures, message: `${why}; it is tried again` }));
-    this.run(seen, copying(backup, vault), (stored = 'the database does not answer') => {
+    const task = copying(backup, vault, settingsOf(this.#options).backupChunkBytes);
+    this.run(seen, task, (stored = 'the database does not answer') => {
       if (typeof stored === 'string') fail(stored);
       else
         read({ ...stored, vault }, verifier(), ({ value, corruption = 'it cannot be read again' }) => {
@@ -106,6 +108,6 @@ export class Jobs {
   }
 
   protected migratorOf({ spec }: Migration): Migrator {
-    return new Migrator(spec!);
+    return new Migrator(spec!, settingsOf(this.#options).migrationBatchRows);
   }
 }

@@ -5,6 +5,7 @@ import { type Backup, type DatabaseCluster, databaseOf, KIND, type Migration } f
 import { memberOf, type Pod } from '../members.ts';
 import type { OperatorNode } from '../node.ts';
 import type { Changes } from './changes.ts';
+import { FUTURE_BACKUP } from './conformance/vault.ts';
 import {
   awaitsRestore,
   brokenPromise,
@@ -128,7 +129,8 @@ function orphansExplained(changes: Changes): Promises {
 
 /** Volumes are swept when the claims change, so a disk error can leave one behind for long. */
 function containersAndVolumes({ nodes, isFaultFree }: Cluster, changes: Changes): Promises {
-  const pods = changes.ofKind<Pod>(KIND.pod);
+  // An abandoned conformance scenario can leave a pod of no database, which has no volume to start on.
+  const pods = changes.ofKind<Pod>(KIND.pod).filter(({ metadata }) => metadata.labels !== undefined);
   const claims = changes.ofKind(KIND.claim).map(({ metadata }) => metadata.uid);
   const volumes = nodes
     .flatMap((node) => [...node.files().keys()])
@@ -153,7 +155,7 @@ function vaultCleared(
     nodes.flatMap((node) => [...node.files().keys()]).filter((name) => name.startsWith('backup-'));
   let initial: readonly string[] | undefined;
   return () => {
-    initial ??= files();
+    initial ??= files().filter((name) => !name.startsWith(FUTURE_BACKUP));
     const locations = changes.ofKind<Backup>(KIND.backup).map(({ status }) => `${status?.location}-`);
     const left = files().find(
       (name) => initial!.includes(name) && !locations.some((each) => name.startsWith(each)),

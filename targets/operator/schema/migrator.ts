@@ -31,9 +31,12 @@ export class Migrator {
   protected readonly change: ColumnChange;
   readonly #keys: TableKeys;
   /** Halved on each conflict with writers, so that some batch eventually commits. */
-  #batchRows = BATCH_ROWS;
+  #batchRows: number;
+  readonly #batchRowsMax: number;
 
-  constructor({ table, version, from, to, multiplyBy }: ColumnChange) {
+  constructor({ table, version, from, to, multiplyBy }: ColumnChange, batchRows = BATCH_ROWS) {
+    this.#batchRows = batchRows;
+    this.#batchRowsMax = batchRows;
     this.change = { table, version, from, multiplyBy, ...(to !== undefined && { to }) };
     this.#keys = keysOfTable(table);
   }
@@ -154,7 +157,7 @@ export class Migrator {
   #commit(guards: readonly Comparison[], operations: readonly StoreOperation[], end?: Completion): Next {
     return commandStep({ if: guards, do: operations }, ({ succeeded }) => {
       this.#batchRows = succeeded
-        ? Math.min(BATCH_ROWS, 2 * this.#batchRows)
+        ? Math.min(this.#batchRowsMax, 2 * this.#batchRows)
         : Math.ceil(this.#batchRows / 2);
       return succeeded && end !== undefined ? end : this.advance();
     });

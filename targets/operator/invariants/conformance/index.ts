@@ -9,6 +9,7 @@ import { manifest, request, type Script } from './http.ts';
 import {
   evictions,
   garbageCollection,
+  gracePeriods,
   jsonPatches,
   malformedRequests,
   selectors,
@@ -16,10 +17,11 @@ import {
 } from './objects.ts';
 import { Session } from './session.ts';
 import { sideDatabase } from './side-database.ts';
+import { VaultSession } from './vault.ts';
 import { freshWatch, resumedWatch } from './watches.ts';
 
 const SCENARIOS: readonly ((namespace: string) => Script)[] = [
-  ...[updates, malformedRequests, jsonPatches, selectors, garbageCollection, evictions],
+  ...[updates, malformedRequests, jsonPatches, selectors, garbageCollection, evictions, gracePeriods],
   ...[resumedWatch, freshWatch, discovery, schemas, subresources, deletedDefinition],
 ];
 const ID_RANGE = 0x1_0000_0000_0000;
@@ -37,25 +39,29 @@ export function withBackground(factory: ClientFactory<Message>): ClientFactory<M
     const { background = 'none' } = env.settings;
     if (background === 'none') return client;
     let sessions: Session[] = [];
+    let vault: VaultSession | undefined;
+    const newId = () => `test${env.random.int(ID_RANGE).toString(36)}`;
     const start = (script: Script) => {
       sessions = [...sessions.filter(({ isOver }) => !isOver), new Session(env, node, script)];
     };
-    const run = (scenario: (namespace: string) => Script) =>
-      start(scenario(`test${env.random.int(ID_RANGE).toString(36)}`));
+    const run = (scenario: (namespace: string) => Script) => start(scenario(newId()));
     return {
       invoke(op, done) {
         if (background === 'database') {
           if (op.f === 'declare' || op.f === 'rebuild') start(sideDatabase(env.random));
         } else if (op.f === 'declare') run(env.random.pick(SCENARIOS));
         else if (op.f === 'back-up') start(once('conformance', () => SCENARIOS.forEach(run)));
+        if (op.f === 'declare') vault ??= new VaultSession(env, node, newId());
         client.invoke(op, done);
       },
       onMessage(from, message) {
         client.onMessage(from, message);
+        vault?.onMessage(from, message);
         if (message.kind === 'api') for (const session of sessions) session.onMessage(from, message);
       },
       close() {
         client.close();
+        vault?.close();
         for (const session of sessions) session.close();
       },
     };

@@ -1,5 +1,5 @@
 /** Scenarios for the life cycle of built-in objects. Each has a namespace of its own. */
-import type { KubeObject } from '../../api/objects.ts';
+import { type KubeObject, NAMESPACE } from '../../api/objects.ts';
 import {
   APPLY,
   check,
@@ -189,4 +189,20 @@ export function* evictions(namespace: string): Script {
   yield* expect(request(`DELETE ${pods}/b`), 200);
   yield* expect(evict('d'), 201);
   yield* expect(request(`GET ${pods}`), 200, named('c'));
+}
+
+/** A pod that is bound to a node stays until its kubelet has stopped it, unless the deletion is forced. */
+export function* gracePeriods(id: string): Script {
+  const pods = `/api/v1/namespaces/${NAMESPACE}/pods`;
+  const spec = { containers: [{ image: 'i', args: [`${id}-0`] }] };
+  for (const gracePeriodSeconds of [0, 30, undefined]) {
+    const name = `${id}-${gracePeriodSeconds}`;
+    yield* expect(request(`POST ${pods}`, manifest('Pod', name, {}, { spec })), 201, {
+      spec: { nodeName: /./ },
+    });
+    yield* expect(request(`DELETE ${pods}/${name}`, { gracePeriodSeconds }), 200, {
+      metadata: { deletionTimestamp: gracePeriodSeconds === 0 ? undefined : /Z$/ },
+    });
+  }
+  yield* expect(request(`GET ${pods}/${id}-0`), 404);
 }

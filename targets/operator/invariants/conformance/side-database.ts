@@ -10,6 +10,8 @@ import { APPLY, check, type Exchange, request, type Script } from './http.ts';
 const NAME = 'side';
 const EDITS = 5;
 const GAP_MS = 1200;
+const CORE = `/api/v1/namespaces/${NAMESPACE}`;
+const MALFORMED_KEYS = ['{"shown":"k"}', '{"accepted":[]}'] as const;
 
 const change = (version: number, more: object) => ({ table: 't', version, from: 'a', ...more });
 const SPECS: readonly object[] = [
@@ -38,11 +40,17 @@ function apply(kind: string, name: string, spec: object): Exchange {
 export function* sideDatabase(random: Random): Script {
   for (let i = 0; i < EDITS; i++) {
     const spec = { size: 1, version: '2', paused: false, ...random.pick(SPECS), ...random.pick(SPECS) };
-    const edit = random.chance(0.75)
+    const edit = random.chance(0.6)
       ? apply(KIND.cluster, NAME, spec)
       : random.pick([
           request(`DELETE ${pathOf(KIND.cluster, NAME)}`),
           apply(KIND.backup, `${NAME}-kept`, { database: NAME }),
+          request(`PATCH ${CORE}/secrets/${NAME}-keys`, {
+            data: { keys: btoa(random.pick(MALFORMED_KEYS)) },
+          }),
+          request(`PATCH ${CORE}/pods/${NAME}-0/status`, {
+            status: { phase: random.pick(['Failed', 'Succeeded']) },
+          }),
         ]);
     const { status, lines } = yield { ...edit, delayMs: random.int(GAP_MS) };
     // The gateway retries a conflict with the operator's status updates. Two creations may still collide.
