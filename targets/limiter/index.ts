@@ -6,6 +6,7 @@ import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
 import { UsageClient } from './clients/usage.ts';
 import { commands } from './commands.ts';
+import { withBackground } from './invariants/background.ts';
 import { invariants } from './invariants/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { LimiterNode } from './node.ts';
@@ -26,8 +27,8 @@ const limiter: Target<Message> = {
   clients: {
     permits: (env, node) => new PermitsClient(env, node),
     goodput: (env, node) => new GoodputClient(env, node),
-    slots: (env, node) => new SlotsClient(env, node),
-    usage: (env, node) => new UsageClient(env, node),
+    slots: withBackground((env, node) => new SlotsClient(env, node)),
+    usage: withBackground((env, node) => new UsageClient(env, node)),
     quota: (env, node) => new PermitsClient(env, node),
     'permits-apart': (env, node) => new PermitsClient(env, node, true),
   },

@@ -217,9 +217,8 @@ export class LimiterNode implements NodeProgram<Message> {
 
   /** For invariants. */
   backlog(): Backlog {
-    const { admitted, pendingQueries } = this.#queries.status;
-    const { keys, gates } = this.#host.status;
-    return { ...this.#gate.backlog(), queries: admitted! + pendingQueries!, budgets: keys, leases: gates };
+    const { admitted, pendingQueries, keys, gates } = this.status() as Backlog;
+    return { ...this.#gate.backlog(), queries: admitted! + pendingQueries!, budgets: keys!, leases: gates! };
   }
 
   role(): string {

@@ -39,6 +39,24 @@ export const SETTINGS = {
     simulated: [256, 1 << 20],
     min: 64,
   },
+  sweepKeys: {
+    doc: 'budgets examined for eviction every 50 ms, plus two for each new one',
+    default: 1000,
+    guided: [4, 1000],
+    min: 1,
+  },
+  ledgerSweepTicks: {
+    doc: 'ledger ticks of about a second between evictions of refilled quotas; must be equal on all nodes',
+    default: 60,
+    guided: [2, 60],
+    min: 1,
+  },
+  background: {
+    doc: 'whether the slots and usage clients also send random rate limit requests and admin commands',
+    default: 'none',
+    choices: ['none', 'requests'],
+    guided: { slots: ['none', 'requests'], usage: ['none', 'requests', 'requests'] },
+  },
   decisions: {
     doc: 'who decides requests for hot keys: the nodes, or the clients of the permits workload themselves',
     default: 'nodes',
@@ -52,7 +70,7 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'backpressure' | 'decisions'>;
+type NumberName = Exclude<keyof typeof SETTINGS, 'backpressure' | 'decisions' | 'background'>;
 
 export type LimiterSettings = { readonly [Name in NumberName]: number } & {
   readonly backpressure: string;
@@ -64,8 +82,8 @@ export const TICK_MS = 50;
 
 /** The settings in the form that a node's components use. */
 export function configOf(env: Pick<Env<never>, 'settings'>) {
-  const { leaseMs, hotPerS, windowBuckets, driftPpm } = settingsOf(env);
-  return { leaseMs, hotPerS, windowBuckets, driftRatio: driftPpm / 1e6 };
+  const { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftPpm } = settingsOf(env);
+  return { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftRatio: driftPpm / 1e6 };
 }
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): LimiterSettings {

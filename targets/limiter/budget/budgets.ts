@@ -3,12 +3,10 @@
  * to the number of active keys.
  */
 import { type Limit, sameLimit } from '../limits.ts';
+import { SETTINGS } from '../settings.ts';
 import { Bucket } from './bucket.ts';
 import type { Budget, BudgetOptions } from './budget.ts';
 import { Window } from './window.ts';
-
-/** Keys examined per sweep, plus two for each new key so that eviction keeps up with insertion. */
-const SWEEP_KEYS = 1000;
 
 export interface BudgetsOptions {
   /** All budgets are empty at this time, and grant nothing before it. */
@@ -16,6 +14,8 @@ export interface BudgetsOptions {
   readonly driftRatio: number;
   /** See `Window`. */
   readonly windowBuckets: number;
+  /** Keys examined per sweep, plus two for each new key so that eviction keeps up with insertion. */
+  readonly sweepKeys?: number;
 }
 
 export class Budgets {
@@ -68,7 +68,7 @@ export class Budgets {
 
   /** Evicts full budgets incrementally. */
   sweep(nowMs: number): void {
-    const count = SWEEP_KEYS + 2 * this.#added;
+    const count = (this.#options.sweepKeys ?? SETTINGS.sweepKeys.default) + 2 * this.#added;
     this.#added = 0;
     for (let i = 0; i < count; i++) {
       const { done, value } = this.#sweep.next();

@@ -16,6 +16,7 @@ export interface CoordinatorConfig {
   /** Upper bound on clock drift from real time in either direction, as a fraction. */
   readonly driftRatio: number;
   readonly windowBuckets: number;
+  readonly sweepKeys?: number;
 }
 
 /** A gate's lease: the permits that it holds per key, according to its reports. */

@@ -26,9 +26,7 @@ const { flag, float, list, record, text, uint, union } = wire;
 /** The leader proposes a tick once this much time has passed, before it handles any further command. */
 export const LEDGER_TICK_MS = 1000;
 /** Approximate size of one budget. */
-const BUDGET_BYTES = 64;
-/** Full budgets are evicted at this interval, so all replicas evict at the same tick. */
-export const TICKS_PER_SWEEP = 60;
+export const BUDGET_BYTES = 64;
 
 /** Charges the cost to all of its limits, or to none. */
 export interface Charge {
@@ -80,6 +78,8 @@ const ledgerSnapshot: Codec<LedgerSnapshot> = record<LedgerSnapshot>({
 export interface LedgerOptions {
   readonly driftRatio: number;
   readonly windowBuckets: number;
+  /** Full budgets are evicted at this interval, so all replicas evict at the same tick. */
+  readonly ledgerSweepTicks: number;
 }
 
 export class Ledger implements StateMachine {
@@ -123,7 +123,7 @@ export class Ledger implements StateMachine {
 
   #tick(ms: number): void {
     this.#nowMs += ms;
-    if (++this.#ticks % TICKS_PER_SWEEP !== 0) return;
+    if (++this.#ticks % this.#options.ledgerSweepTicks !== 0) return;
     this.#budgets.evictFull(this.#nowMs);
     this.holds.expireAll(this.#nowMs);
   }

@@ -11,6 +11,7 @@ export interface FallbackOptions {
   readonly nodes: number;
   readonly driftRatio: number;
   readonly windowBuckets: number;
+  readonly sweepKeys?: number;
 }
 
 export class LocalFallback {
@@ -18,9 +19,9 @@ export class LocalFallback {
   /** They start empty, because what this node admitted before a restart is unknown. */
   readonly #budgets: Budgets;
 
-  constructor({ nodes, driftRatio, windowBuckets }: FallbackOptions, nowMs: number) {
+  constructor({ nodes, ...options }: FallbackOptions, nowMs: number) {
     this.#nodes = nodes;
-    this.#budgets = new Budgets({ emptyAtMs: nowMs, driftRatio, windowBuckets });
+    this.#budgets = new Budgets({ ...options, emptyAtMs: nowMs });
   }
 
   decide({ id, cost, claims }: PermitRequest, nowMs: number): Decision {

@@ -8,6 +8,7 @@ import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
 import { watchAdmission } from './admission.ts';
+import { clientOutcomes } from './client-outcomes.ts';
 import { ClientRetries } from './client-retries.ts';
 import { watchCoordinator, watchFallback } from './decisions.ts';
 import { watchGate } from './gate.ts';
@@ -45,6 +46,7 @@ export function invariants(cluster: ObservedCluster<LimiterNode>): InvariantMoni
     new LeaseInvariants(cluster),
     perProcess(cluster, watch),
     new ClientRetries(cluster),
+    clientOutcomes(cluster),
     clientRules(cluster, { untimed: ['count', 'estimate', 'distinct'] }),
     drained(cluster, (node) => node.backlog()),
   ];

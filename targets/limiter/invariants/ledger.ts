@@ -2,13 +2,13 @@
 import { type ObservedCluster, Reader } from '../../../src/index.ts';
 import { after, around, type Check, type ProcessMonitor } from '../../shared/invariants/calls.ts';
 import {
+  BUDGET_BYTES,
   LEDGER_TICK_MS,
   Ledger,
   type LedgerOp,
   ledgerCommand,
   type OpResult,
   opResults,
-  TICKS_PER_SWEEP,
 } from '../durable/ledger.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
@@ -56,7 +56,7 @@ export function watchLedger(
       !cluster.isFaultFree || state.nowMs <= cluster.timeMs * CLOCK_RATIO_MAX,
       "the ledger's clock is ahead",
     );
-    if (++state.ticks % TICKS_PER_SWEEP > 0) return;
+    if (++state.ticks % config.ledgerSweepTicks > 0) return;
     const { budgets, holds, nowMs } = state;
     state.holds = holds.filter(({ untilMs }) => untilMs > nowMs);
     for (const [key, budget] of budgets.byKey) if (budget.isFull(nowMs)) budgets.byKey.delete(key);
@@ -97,10 +97,9 @@ export function watchLedger(
       const results = opResults.decode(new Reader(response));
       for (const [i, op] of command.ops.entries()) replay(op, results[i]!);
     }
-    check(
-      ledger.isIdle === (state.budgets.byKey.size + state.holds.length === 0),
-      'only an empty ledger is idle',
-    );
+    const keys = state.budgets.byKey.size + new Set(state.holds.map(({ key }) => key)).size;
+    check(ledger.isIdle === (keys === 0), 'only an empty ledger is idle');
+    check(ledger.sizeBytes === keys * BUDGET_BYTES, () => `${keys} keys take ${ledger.sizeBytes} bytes`);
   });
 
   // A capture can be read only once, so this takes another.

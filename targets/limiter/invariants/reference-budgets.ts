@@ -6,6 +6,8 @@ import type { Claim } from '../requests.ts';
 
 /** The tolerance for rounding, in permits or milliseconds. */
 export const EPSILON = 1e-4;
+/** Even the slowest bucket refills by more than `EPSILON` in this time. */
+const REFILL_MS = 50;
 
 export class ReferenceBudget {
   readonly limit: Limit;
@@ -109,6 +111,9 @@ export interface ObservedDecision {
 export class ReferenceBudgets {
   readonly byKey = new Map<string, ReferenceBudget>();
   readonly #options: BudgetsOptions;
+  /** Budgets created since the last sweep. */
+  #added = 0;
+  #isSweepAtStart = true;
 
   constructor(options: BudgetsOptions) {
     this.#options = options;
@@ -120,6 +125,7 @@ export class ReferenceBudgets {
     const budget = new ReferenceBudget(limit, known ? { ...this.#options, emptyAtMs: nowMs } : this.#options);
     budget.leased = known?.leased ?? 0;
     this.byKey.set(key, budget);
+    this.#added++;
     return budget;
   }
 
@@ -146,10 +152,17 @@ export class ReferenceBudgets {
     if (isGranted) for (const budget of budgets) budget.take(cost, chargedMs);
   }
 
-  /** Forgets the budgets that the program has evicted. */
+  /** Call after a sweep. Forgets the budgets that the program has evicted. */
   followEvictions(isKept: (key: string) => boolean, nowMs: number, check: Check): void {
+    const reachesEnd = (this.#options.sweepKeys ?? 0) + 2 * this.#added > this.byKey.size;
+    const coversAll = this.#isSweepAtStart && reachesEnd;
+    [this.#isSweepAtStart, this.#added] = [reachesEnd, 0];
     for (const [key, budget] of this.byKey) {
-      if (isKept(key)) continue;
+      if (isKept(key)) {
+        if (coversAll && budget.isFull(nowMs - REFILL_MS))
+          check(false, `a sweep missed the full budget of ${key}`);
+        continue;
+      }
       check(budget.isFull(nowMs), () => `the budget of ${key} was evicted before it was full`);
       this.byKey.delete(key);
     }
