@@ -97,3 +97,11 @@ it('keeps a session when the first report of the previous one is settled after i
   expect(coordinator.lease('n2', { session: 7, number: 7, uses }, 200)).toBeNull();
   expect(coordinator.lease('n2', { session: 8, number: 9, uses }, 250)).not.toBeNull();
 });
+
+it('a changed limit grants nothing during the grace period of a new coordinator', () => {
+  const budgets = new Budgets({ emptyAtMs: 500, driftRatio: 0, windowBuckets: 0 });
+  budgets.of('k', { kind: 'bucket', ratePerS: 100, burst: 8 }, 0);
+  const changed = budgets.of('k', { kind: 'bucket', ratePerS: 100, burst: 9 }, 10);
+  expect(changed.available(499)).toBeLessThan(0);
+  expect(changed.available(520)).toBeCloseTo(2);
+});

@@ -39,6 +39,12 @@ export const SETTINGS = {
     simulated: [256, 1 << 20],
     min: 64,
   },
+  limitChanges: {
+    doc: "when a changed limit starts to refill; at-once ignores a former coordinator's leases, and is unsafe",
+    default: 'after-grace',
+    formerDefault: 'at-once',
+    choices: ['after-grace', 'at-once'],
+  },
   sweepKeys: {
     doc: 'budgets examined for eviction every 50 ms, plus two for each new one',
     default: 1000,
@@ -70,7 +76,10 @@ export const SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
-type NumberName = Exclude<keyof typeof SETTINGS, 'backpressure' | 'decisions' | 'background'>;
+type NumberName = Exclude<
+  keyof typeof SETTINGS,
+  'backpressure' | 'decisions' | 'background' | 'limitChanges'
+>;
 
 export type LimiterSettings = { readonly [Name in NumberName]: number } & {
   readonly backpressure: string;
@@ -83,7 +92,16 @@ export const TICK_MS = 50;
 /** The settings in the form that a node's components use. */
 export function configOf(env: Pick<Env<never>, 'settings'>) {
   const { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftPpm } = settingsOf(env);
-  return { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftRatio: driftPpm / 1e6 };
+  const changeEndsGrace = env.settings.limitChanges === 'at-once';
+  return {
+    changeEndsGrace,
+    leaseMs,
+    hotPerS,
+    windowBuckets,
+    sweepKeys,
+    ledgerSweepTicks,
+    driftRatio: driftPpm / 1e6,
+  };
 }
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): LimiterSettings {

@@ -17,6 +17,7 @@ export interface CoordinatorConfig {
   readonly driftRatio: number;
   readonly windowBuckets: number;
   readonly sweepKeys?: number;
+  readonly changeEndsGrace?: boolean;
 }
 
 /** A gate's lease: the permits that it holds per key, according to its reports. */

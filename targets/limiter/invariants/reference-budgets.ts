@@ -122,7 +122,11 @@ export class ReferenceBudgets {
   of({ key, limit }: Claim, nowMs: number): ReferenceBudget {
     const known = this.byKey.get(key);
     if (known !== undefined && isSameLimit(known.limit, limit)) return known;
-    const budget = new ReferenceBudget(limit, known ? { ...this.#options, emptyAtMs: nowMs } : this.#options);
+    const startsNow = known && (nowMs > this.#options.emptyAtMs || this.#options.changeEndsGrace);
+    const budget = new ReferenceBudget(
+      limit,
+      startsNow ? { ...this.#options, emptyAtMs: nowMs } : this.#options,
+    );
     budget.leased = known?.leased ?? 0;
     this.byKey.set(key, budget);
     this.#added++;
