@@ -106,6 +106,11 @@ export class Ledger implements StateMachine {
     return this.#budgets.size + this.holds.size === 0;
   }
 
+  /** For invariants. */
+  hasBudget(key: string): boolean {
+    return this.#budgets.known(key) !== undefined;
+  }
+
   get sizeBytes(): number {
     return (this.#budgets.size + this.holds.size) * BUDGET_BYTES;
   }

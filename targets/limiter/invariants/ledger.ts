@@ -59,7 +59,9 @@ export function watchLedger(
     if (++state.ticks % config.ledgerSweepTicks > 0) return;
     const { budgets, holds, nowMs } = state;
     state.holds = holds.filter(({ untilMs }) => untilMs > nowMs);
-    for (const [key, budget] of budgets.byKey) if (budget.isFull(nowMs)) budgets.byKey.delete(key);
+    for (const [key, budget] of budgets.byKey)
+      if (ledger.hasBudget(key) ? budget.isCertainlyFull(nowMs) : budget.isFull(nowMs))
+        budgets.byKey.delete(key);
   }
 
   function replay(op: LedgerOp, result: OpResult): void {

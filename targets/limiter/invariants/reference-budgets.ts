@@ -6,8 +6,6 @@ import type { Claim } from '../requests.ts';
 
 /** The tolerance for rounding, in permits or milliseconds. */
 export const EPSILON = 1e-4;
-/** Even the slowest bucket refills by more than `EPSILON` in this time. */
-const REFILL_MS = 50;
 
 export class ReferenceBudget {
   readonly limit: Limit;
@@ -52,6 +50,12 @@ export class ReferenceBudget {
   isFull(nowMs: number): boolean {
     const { limit } = this;
     return this.#availableAt(nowMs) > (limit.kind === 'bucket' ? limit.burst : limit.limit) - EPSILON;
+  }
+
+  /** Full however the program rounds, whereas `isFull` gives it the benefit of the doubt. */
+  isCertainlyFull(nowMs: number): boolean {
+    const { limit } = this;
+    return this.#availableAt(nowMs - EPSILON) >= (limit.kind === 'bucket' ? limit.burst : limit.limit);
   }
 
   take(permits: number, nowMs: number): void {
@@ -163,7 +167,7 @@ export class ReferenceBudgets {
     [this.#isSweepAtStart, this.#added] = [reachesEnd, 0];
     for (const [key, budget] of this.byKey) {
       if (isKept(key)) {
-        if (coversAll && budget.isFull(nowMs - REFILL_MS))
+        if (coversAll && budget.isCertainlyFull(nowMs))
           check(false, `a sweep missed the full budget of ${key}`);
         continue;
       }
