@@ -10,7 +10,6 @@ import {
   type Env,
   type NodeId,
   scopedEnv,
-  type Timer,
 } from '../../../src/index.ts';
 import { difference } from '../../shared/difference.ts';
 import { LimiterClient, type TakeOptions } from '../client/limiter-client.ts';
@@ -70,8 +69,6 @@ class CheckedRequests {
   readonly #pending = new Map<number, TakeOptions>();
   /** The final decisions in the message that is being handled. */
   #decisions: readonly Decision[] = [];
-  /** The command-line client does not cancel a deadline in `close`: it relies on its process to exit. */
-  #commandTimers: Timer[] = [];
   #lastId = 0;
   #sentId = 0;
   #dueMs = 0;
@@ -85,14 +82,9 @@ class CheckedRequests {
         }
       return message;
     };
-    const after = (ms: number, fn: () => void): Timer => {
-      const timer = env.after(ms, fn);
-      this.#commandTimers.push(timer);
-      return timer;
-    };
     const own = scopedEnv(env, { files: '', wrap });
     this.#env = env;
-    this.#client = env.random.chance(0.5) ? new LimiterClient(own, node) : commands({ ...own, after }, node);
+    this.#client = env.random.chance(0.5) ? new LimiterClient(own, node) : commands(own, node);
   }
 
   sendMore(): void {
@@ -122,7 +114,6 @@ class CheckedRequests {
     const numbers = limit.kind === 'bucket' ? [limit.ratePerS, limit.burst] : [limit.limit, limit.windowMs];
     const value = [key, ...numbers, ...(request.cost > 1 ? [request.cost] : [])].map(String);
     const id = this.#begin(request);
-    this.#commandTimers = [];
     client.invoke({ f: limit.kind, value }, (completion) => {
       const { outcome = isQuota ? 'unknown' : 'unavailable', retryMs = 0 } = this.#end(id) ?? {};
       const expected = {
@@ -158,6 +149,5 @@ class CheckedRequests {
 
   close(): void {
     this.#client.close();
-    for (const timer of this.#commandTimers) timer.cancel();
   }
 }
