@@ -54,8 +54,11 @@ function choose(name: string, setting: Setting, { given, seed, isSimulated }: Se
 function parseValue(name: string, setting: Setting, given: SettingValue): SettingValue {
   const { choices, min = 0 } = setting;
   const text = String(given).trim();
-  const isNumber = typeof settingDefault(name, setting) === 'number';
-  const value = isNumber ? Number(text) : text;
+  const type = typeof settingDefault(name, setting);
+  const isNumber = type === 'number';
+  // The type `Setting` has no booleans, but a target need not be type-checked, and "false" would be truthy.
+  const isBoolean = type === 'boolean' && (text === 'true' || text === 'false');
+  const value: SettingValue = isNumber ? Number(text) : isBoolean ? JSON.parse(text) : text;
   const invalid = (expected: string) =>
     new BadInputError('bad-option', `--set ${name} must be ${expected}, not "${given}"`);
   if (choices !== undefined && !choices.includes(value))

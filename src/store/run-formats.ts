@@ -67,7 +67,13 @@ const scenario = v.object({
   on: text,
   bug: v.nullable(text),
   settings: v.optional(
-    v.record(string, v.object({ value: v.union([string, number], 'a string or a number'), by: string })),
+    v.record(
+      string,
+      v.object({
+        value: v.union([string, number, v.boolean()], 'a string, a number or a boolean'),
+        by: string,
+      }),
+    ),
   ),
   hosts: v.optional(
     v.object({
