@@ -1,4 +1,4 @@
-/** A server target runs as real processes by default, so its author may not notice that invariants are skipped. */
+/** A server target runs as real processes by default, which would silently skip its invariants. */
 import type { Scenario } from '../core/scenario.ts';
 import { isServerTarget } from '../env/server-target.ts';
 import type { Context } from './context.ts';

@@ -66,7 +66,7 @@ export class Times {
     return this.#kind === 'number';
   }
 
-  /** Extends the range of times. This is all that `parse` does for a natural number, once they `areNumbers`. */
+  /** Extends the range of times: all that `parse` does for a natural number, once they `areNumbers`. */
   include(time: number): void {
     if (time < this.#min) this.#min = time;
     if (time > this.#max) this.#max = time;

@@ -1,26 +1,48 @@
 /** A default soak of ordinary Node services, each with and without one classic mistake. */
-import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { scaled } from '../tiers.ts';
+import { tutorial } from '../tutorial.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
-const ALL = readdirSync(DIRECTORY).flatMap((file) => /^(?!lib)(.*)\.mjs$/.exec(file)?.[1] ?? []);
+const ALL = [
+  'cache-fill.ts',
+  'checkpoint.ts',
+  'connection-pool.ts',
+  'failover.ts',
+  'group-commit.ts',
+  'id-blocks.ts',
+  'idempotent-retry.ts',
+  'outbox.ts',
+  'read-lease.ts',
+  'read-repair.ts',
+  'timestamps.ts',
+  'two-phase-commit.ts',
+];
 
-it.each(scaled(['connection-pool'], ALL))('finds the mistake in %s', { timeout: 600_000 }, async (name) => {
-  const user = new InProcessUser({});
-  const found = await user.run(`soak ${DIRECTORY}/${name}.ts --on sim --set bug=true --jobs 1 --no-report`);
-  expect(found.exitCode, found.stdout + found.stderr).toBe(1);
-  const [, reproduce] = /^reproduce +npx faultline (.*)$/m.exec(found.stdout);
-  const fixed = await user.run(`${reproduce.replace('bug=true', 'bug=false')} --no-report`);
-  expect(fixed.stdout, fixed.stderr).toContain('✓');
-  expect(fixed.stdout).not.toContain('✗');
-});
+it.each(scaled(['connection-pool.ts'], ALL))(
+  'finds the mistake in %s',
+  { timeout: 600_000 },
+  async (name) => {
+    const user = new InProcessUser({});
+    const found = await user.run(`soak ${DIRECTORY}/${name} --on sim --set bug=true --jobs 1 --no-report`);
+    expect(found.exitCode, found.stdout + found.stderr).toBe(1);
+    const [, reproduce] = /^reproduce +npx faultline (.*)$/m.exec(found.stdout);
+    const fixed = await user.run(`${reproduce.replace('bug=true', 'bug=false')} --no-report`);
+    expect(fixed.stdout, fixed.stderr).toContain('✓');
+    expect(fixed.stdout).not.toContain('✗');
+  },
+);
 
 it('a setting with a boolean default stays boolean, and its run replays', async () => {
-  const user = new InProcessUser({});
-  await user.run(`test ${DIRECTORY}/checkpoint.ts --on sim --set bug=false -t 1 --seed 1 --no-report`);
+  const user = new InProcessUser({
+    'server.mjs': tutorial.inMemory(),
+    'mine.ts': tutorial
+      .target()
+      .replace('ports:', "settings: { bug: { doc: 'a bug', default: true } }, ports:"),
+  });
+  await user.run('test ./mine.ts --on sim --set bug=false -t 1 --seed 1 --no-report');
   expect(JSON.parse(user.read('runs/latest/scenario.json')).settings.bug.value).toBe(false);
   const { exitCode, stderr } = await user.run('replay latest');
   expect(exitCode, stderr).toBe(0);

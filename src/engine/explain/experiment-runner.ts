@@ -2,10 +2,10 @@
 import { Catalog } from '../../catalog.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { History } from '../../core/history.ts';
+import { HOOK_NAMES } from '../../core/monitor-hooks.ts';
 import { hashString } from '../../core/random.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Turn } from '../../core/turn.ts';
-import { HOOK_NAMES } from '../../env/sim/monitor-hooks.ts';
 import { BROKEN, type Experiment, type Outcome } from '../../rca/blame/experiment.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { Probes } from '../../rca/instrument/probes.ts';

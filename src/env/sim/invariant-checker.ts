@@ -1,5 +1,6 @@
 /** Runs a target's invariant monitors in a simulated world, and turns what they report into a result. */
 import { messageOf } from '../../core/errors.ts';
+import { type HookName, type Hooks, hooksOf } from '../../core/monitor-hooks.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Completion, Invocation } from '../../core/op.ts';
 import {
@@ -12,7 +13,6 @@ import {
 } from '../../core/state-invariant.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict.ts';
 import type { LogEvent } from '../env.ts';
-import { type HookName, type Hooks, hooksOf } from './monitor-hooks.ts';
 import type { Machine } from './process.ts';
 import type { SimWorld, WorldObserver } from './world.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Holds back what a program sends while it is blocked. A turn runs at one instant, but a reply that follows
- * `fsyncSync` must leave only when the sync has ended. Otherwise no crash could fall between commit and reply.
+ * `fsyncSync` must leave only when the sync has ended. Otherwise no crash could fall between the two.
  */
 import type { EndCause, NodeHost } from '../host.ts';
 

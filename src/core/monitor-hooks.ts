@@ -1,5 +1,5 @@
 /** Validates what a target's `invariants` returned, and groups the monitors' methods by hook. */
-import type { InvariantMonitor } from '../../core/state-invariant.ts';
+import type { InvariantMonitor } from './state-invariant.ts';
 
 type Monitor = InvariantMonitor<unknown>;
 export type HookName = keyof Monitor;
