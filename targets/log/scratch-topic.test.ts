@@ -114,3 +114,28 @@ it('a leader restarts a follower that retention has overtaken', async () => {
   });
   expect(await anomalies({ ...BUSY, ...SLOW_DISK, seed: 306, settings: { scratch: 'by-size' } })).toEqual([]);
 });
+
+it('a leader may append in the turn of its election', async () => {
+  const faults = {
+    nemeses: ['packet', 'partition'],
+    nemesisTargets: ['bridge', 'duplicate', 'succession'],
+    nemesisIntervalS: 0.25,
+    triggers: ['any'],
+  };
+  const load = {
+    workload: 'log',
+    nodes: 5,
+    concurrency: 10,
+    rate: 400,
+    timeLimitS: 6,
+    opTimeoutS: 1,
+    recoveryRate: 25,
+  };
+  let count = 0;
+  patch('invariants/history PartitionHistory onElected', (original, replica, leader) => {
+    if (replica.log.lastEpoch === leader.epoch) count++;
+    return original(replica, leader);
+  });
+  expect(await anomalies({ ...faults, ...load, seed: 481, settings: { scratch: 'unsynced' } })).toEqual([]);
+  expect(count).toBeGreaterThan(0);
+});

@@ -46,9 +46,13 @@ export class PartitionHistory {
 
   /** Returns false if the epoch has had a leader, or if no leader ever had this log. */
   onElected(replica: Replica, leader: Leader): boolean {
-    const inherited = this.logOf(replica);
+    const { start, end, lastEpoch } = replica.log;
+    // A request that waited for the election is appended in the same turn.
+    const before =
+      lastEpoch === leader.epoch ? replica.log.endOfEpoch(lastEpoch - 1) : { epoch: lastEpoch, end };
+    const inherited = this.logOf({ log: { start, end: before.end, lastEpoch: before.epoch } });
     if (inherited === undefined || this.#epochs.has(leader.epoch)) return false;
-    const batches = inherited.slice(0, indexAt(inherited, replica.log.end));
+    const batches = inherited.slice(0, indexAt(inherited, before.end));
     const log: EpochLog = { replica, leader, batches, open: new Map() };
     for (const batch of batches) trackTransaction(log.open, batch);
     this.#epochs.set(leader.epoch, log);
@@ -64,7 +68,11 @@ export class PartitionHistory {
   }
 
   /** The log of which the replica's is a prefix, or undefined if there is none. */
-  logOf({ log }: Replica): readonly Batch[] | undefined {
+  logOf({
+    log,
+  }: {
+    readonly log: Pick<Replica['log'], 'start' | 'end' | 'lastEpoch'>;
+  }): readonly Batch[] | undefined {
     // An empty log starts at a committed offset, and may not know the epoch before it.
     if (log.end > 0 && log.end === log.start)
       return log.end <= this.highWatermark ? this.committed : undefined;

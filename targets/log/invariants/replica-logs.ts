@@ -117,8 +117,8 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     const history = this.#history.of(state.partition);
     if (history.hasLostWrites) return;
     const isElected = leader !== null && leader !== view.leader;
-    const batches = history.logOf(replica);
-    if (batches === undefined || (isElected && !history.onElected(replica, leader))) {
+    const batches = isElected && !history.onElected(replica, leader) ? undefined : history.logOf(replica);
+    if (batches === undefined) {
       const problem = `has a log up to ${log.end} in epoch ${log.lastEpoch}, or a leader, unknown so far`;
       this.#history.diverge(state.partition, problem);
       return;
