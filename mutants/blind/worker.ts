@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../src/core/errors.ts';
 import type * as contexts from '../../src/engine/context.ts';
@@ -69,6 +70,11 @@ function cpuSeconds(): number {
   return (user + system) / 1e6;
 }
 
+/** A mutant can make one seed take many minutes. That is a miss, even if the process crashes in the end. */
+async function untilCpuSeconds(limitS: number): Promise<void> {
+  while (cpuSeconds() < limitS) await sleep(1000, undefined, { ref: false });
+}
+
 serveJobs(
   async (hunt: Hunt): Promise<HuntResult> => {
     const startS = cpuSeconds();
@@ -89,7 +95,8 @@ serveJobs(
     };
     const isRelease = existsSync(path.join(hunt.dist, 'src/soak.js'));
     try {
-      await (isRelease ? soakRelease : soakCurrent)(hunt, onSeed);
+      const soaked = (isRelease ? soakRelease : soakCurrent)(hunt, onSeed);
+      await Promise.race([soaked, untilCpuSeconds(startS + hunt.budgetS)]);
     } catch (thrown) {
       if (hunt.mutant === null) throw thrown;
       state.foundBy = `crash: ${messageOf(thrown)}`;
