@@ -8,7 +8,8 @@ import { tutorial } from '../tutorial.ts';
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
 const ALL = [
   'cache-fill.ts',
-  'checkpoint.ts',
+  // A default soak misses this one.
+  'checkpoint.ts --nemesis crash-point',
   'connection-pool.ts',
   'failover.ts',
   'group-commit.ts',
