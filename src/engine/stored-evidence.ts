@@ -11,8 +11,10 @@ export function evidenceOf(stored: StoredRun): RunEvidence {
   // Without a result nothing shows the kind of target. That of an external server has the stricter rules.
   const recorded =
     result === null ? { historyLines, logLines: 0, isExternal: true } : recordedIn(result, historyLines);
+  // Older runs name a plug-in only by its path. If one of those was idle, the recorded verdict says so.
+  const evidence = { nemeses: stored.scenario.nemeses.filter((name) => !/[./]/.test(name)), ...recorded };
   const incomplete = incompleteness(stored);
-  return incomplete === undefined ? recorded : { ...recorded, incomplete };
+  return incomplete === undefined ? evidence : { ...evidence, incomplete };
 }
 
 /** Releases up to 3f510be7 stored no evidence, so it is inferred from the verdict and the results. */

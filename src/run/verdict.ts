@@ -139,8 +139,7 @@ function isShrunk({ scenario }: RunRecord): boolean {
 
 function idle(run: RunRecord): Reason[] {
   const { triggers = [] } = run.scenario;
-  // Older runs did not store the names of plug-ins. If one of those was idle, the recorded verdict says so.
-  const nemeses = run.evidence.nemeses ?? run.scenario.nemeses.filter((name) => !/[./]/.test(name));
+  const { nemeses = run.scenario.nemeses } = run.evidence;
   const ofNemeses = nemeses.flatMap((subject): Reason[] => {
     const what = idlenessOf(subject, run);
     if (what === undefined) return [];
