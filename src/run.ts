@@ -33,6 +33,7 @@ import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { clientErrorResults } from './run/client-errors.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
+import { ineffectiveFaults } from './run/cluster-size.ts';
 import { scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
@@ -61,7 +62,7 @@ export interface RunRequest {
   readonly signal?: AbortSignal;
   /** Reports slow steps before the workload starts. */
   onPhase?(doing: string): void;
-  /** Reports how the deployment departs from the user's files. */
+  /** Reports how the run departs from what the user wrote. */
   onNote?(text: string): void;
   /** Called for each message between nodes; simulated runs only. */
   readonly onSend?: (sent: SentMessage) => void;
@@ -90,6 +91,7 @@ export interface RunOutcome extends RunRecord, Reasoned {
 
 export async function run(request: RunRequest): Promise<RunOutcome> {
   const parts = await assemble(request.scenario, request.catalog ?? new Catalog());
+  for (const note of ineffectiveFaults(request.scenario, parts.nemeses)) request.onNote?.(note);
   const userErrors = new UserErrors(parts.hasUserCode);
   return userErrors.watch(() => runAssembled(request, parts, userErrors));
 }

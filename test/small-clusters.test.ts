@@ -11,9 +11,16 @@ const schedule = {
 
 it.each([
   [{ nodes: 2, nemeses: ['partition'], nemesisTargets: ['majorities-ring'] }, 'the target "majorities-ring"'],
-  [{ nodes: 2, schedule }, 'line 1: the target "bridge"'],
-])('rejects %j', async (input, message) => {
-  await expect(resolveScenario({ target: 'raft', ...input }, catalog)).rejects.toThrow(message);
+  [{ nodes: 2, schedule }, 'the target "bridge"'],
+])('a run with %j says so, and cuts a link in another shape', async (input, message) => {
+  const notes = [];
+  const scenario = await resolveScenario(
+    { target: 'raft', rate: 5, timeLimitS: 3, seed: 1, ...input },
+    catalog,
+  );
+  const outcome = await run({ scenario, catalog, onNote: (note) => notes.push(note) });
+  expect(outcome.faults[0].evidence.links).toBe(2);
+  expect(notes).toEqual([expect.stringContaining(message)]);
 });
 
 it.each([

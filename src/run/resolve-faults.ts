@@ -31,7 +31,6 @@ export interface FaultSetting {
 
 interface FaultInput {
   readonly nemeses?: readonly string[];
-  readonly nemesisTargets?: readonly string[];
   readonly quiet?: QuietWindows;
   readonly rotates?: boolean;
   readonly schedule?: FaultSchedule;
@@ -79,10 +78,7 @@ function checkRounds(quiet: QuietWindows, rounds: number, timeLimitS: number): v
  * `all` stands for every nemesis that the target and the deployment support, and `none` for none. A
  * capability group (`net`, `disk`) stands for the nemeses that need only that group.
  */
-async function nemesisNames(
-  { nemeses: given = [], nemesisTargets }: FaultInput,
-  setting: FaultSetting,
-): Promise<string[]> {
+async function nemesisNames({ nemeses: given = [] }: FaultInput, setting: FaultSetting): Promise<string[]> {
   if (given.length === 1 && given[0] === 'none') return [];
   const all = await setting.catalog.all('nemesis');
   const possible = await supportedNemeses(setting);
@@ -101,9 +97,6 @@ async function nemesisNames(
   const names = [...new Set(chosen)];
   const plugins = all.filter(({ name }) => names.includes(name));
   for (const each of plugins) {
-    // A nemesis that cannot affect the cluster at all leaves the run unknown, so that a suite still runs.
-    const problem = fits(each) ? tooFewNodes(each, setting.nodes, nemesisTargets) : undefined;
-    if (problem !== undefined) reject(problem);
     const rival = rivalOf(each, plugins);
     if (rival !== undefined)
       reject(
@@ -170,8 +163,6 @@ function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSett
   const known = [...Object.keys(nemesis.targets), ...nodes];
   const unknownNode = on.find((word) => !known.includes(word));
   if (unknownNode !== undefined) return unknownName(`node or target of ${nemesis.name}`, unknownNode, known);
-  const tooFew = tooFewNodes(nemesis, setting.nodes, on);
-  if (tooFew !== undefined) return tooFew;
   const fields = Object.keys(nemesis.settings ?? {});
   const unknown = Object.keys(settings).find((name) => !fields.includes(name));
   if (unknown !== undefined) return unknownName('field', unknown, ['at', 'for', 'fault', 'on', ...fields]);
