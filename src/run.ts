@@ -205,7 +205,6 @@ async function startCluster(
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,
-    ...(scenario.triggers?.includes('start') && { healsAtOnce: true }),
     // A plan already contains the faults that the triggers injected.
     ...(scenario.triggers !== undefined &&
       request.plan === undefined && {

@@ -103,6 +103,23 @@ describe('a trigger', () => {
     expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
   });
 
+  it.each([
+    [['start'], 1],
+    [['any'], 4],
+  ])('%j hits a server while a heal waits for it, and the plan replays', async (triggers, seeds) => {
+    const target = fileURLToPath(new URL('../examples/http-service/target.ts', import.meta.url));
+    let starts = 0;
+    for (let seed = 1; seed <= seeds; seed++) {
+      const input = { target, on: 'sim', nemeses: ['kill', 'pause'], triggers, seed, rate: 5, recoveryS: 2 };
+      const outcome = await test({ ...input, nodes: 1 });
+      const { scenario, triggered, trace, valid } = outcome;
+      starts += triggered.filter(({ trigger }) => trigger === 'start').length;
+      expect(valid).toBe(true);
+      expect((await run({ scenario, plan: planOfRun(outcome, scenario) })).trace!.hash).toBe(trace!.hash);
+    }
+    expect(starts).toBeGreaterThan(0);
+  });
+
   it('spares the nodes that --nemesis-targets excludes', async () => {
     const { triggered } = await test({ nemeses: ['kill'], triggers: ['send'], nemesisTargets: ['n2'] });
     expect(new Set(triggered.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));

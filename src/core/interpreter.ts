@@ -23,6 +23,7 @@ import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node.ts';
 import type { Completion, Op, OpType } from './op.ts';
 import type { Fork } from './random.ts';
+import { triggerOf } from './trigger.ts';
 import { restrictedView } from './victims.ts';
 
 /** What to execute, on which cluster, and where to record it. */
@@ -161,23 +162,45 @@ export class Interpreter {
   /** Starts all operations that are due, and returns the time of the next. */
   #beginDue(): number {
     for (let started = 0; started < OPS_PER_WAKE; started++) {
+      const triggerNs = this.#preemptHeal();
       const answer = this.#poll();
       if (this.#isFinished) return Infinity;
-      if (answer === 'pending') return this.#pollNs();
+      if (answer === 'pending') return Math.min(triggerNs, this.#pollNs());
       this.#idleSinceNs = undefined;
-      if (typeof answer === 'number') return checkTime(answer, this.#state.timeNs);
+      if (typeof answer === 'number') return Math.min(triggerNs, checkTime(answer, this.#state.timeNs));
       if (!isStep(answer)) {
         this.#generator = null;
         return Infinity;
       }
       const [op, next] = answer;
       checkPlanned(op, this.#context, this.#router);
-      if (op.timeNs > this.#state.timeNs) return op.timeNs;
+      if (op.timeNs > this.#state.timeNs) return Math.min(triggerNs, op.timeNs);
       this.#generator = next;
       this.#begin(op);
       if (this.#failure !== undefined) throw this.#failure;
     }
     return this.#nextFullWakeNs();
+  }
+
+  /**
+   * A triggered fault must hit its moment, which may be a server's start, so it ends a heal's wait for that
+   * server. Starts such a fault if one is due, and returns the time at which one may be.
+   */
+  #preemptHeal(): number {
+    const heal = this.#router.waitingHeal;
+    if (heal === undefined) return Infinity;
+    this.#state.free.add(NEMESIS_THREAD);
+    const answer = this.#poll();
+    this.#state.free.remove(NEMESIS_THREAD);
+    if (typeof answer === 'number') return checkTime(answer, this.#state.timeNs);
+    if (!isStep(answer)) return Infinity;
+    const [op, next] = answer;
+    if (op.timeNs > this.#state.timeNs) return op.timeNs;
+    if (op.thread !== NEMESIS_THREAD || triggerOf(op.value) === undefined) return Infinity;
+    this.#generator = next;
+    this.#complete(this.#openOn[NEMESIS_THREAD + 1]!, heal);
+    if (!this.#isFinished) this.#begin(op);
+    return Infinity;
   }
 
   #poll(): Step | NoStep {

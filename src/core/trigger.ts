@@ -60,3 +60,9 @@ export function areTriggeredFaultsLong(intervalMs: number): boolean {
 export function matchesTrigger(pattern: string, event: string): boolean {
   return event === pattern || event.startsWith(`${pattern}:`);
 }
+
+/** The event that triggered the nemesis operation with this value, if one did. */
+export function triggerOf(value: unknown): string | undefined {
+  const { trigger } = (value ?? {}) as { readonly trigger?: unknown };
+  return typeof trigger === 'string' ? trigger : undefined;
+}

@@ -37,8 +37,6 @@ export interface ClusterSpec {
   readonly forks?: readonly Fork[] | undefined;
   /** Simulated runs: counterfactual overrides. */
   readonly whatIf?: WhatIf | undefined;
-  /** Simulated runs: a heal does not wait for servers, so that the nemesis is free while they start. */
-  readonly healsAtOnce?: boolean;
   /** Simulated runs: the events that fire triggers. */
   readonly triggers?: TriggerSpec | undefined;
   /** Simulated runs: receives each message between nodes. */

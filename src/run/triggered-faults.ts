@@ -18,6 +18,7 @@ import {
   matchesTrigger,
   type Trigger,
   type TriggerSource,
+  triggerOf,
 } from '../core/trigger.ts';
 import { eligibleNodes } from '../core/victims.ts';
 
@@ -151,8 +152,8 @@ export function triggeredFaults(
 export function idleTriggers(patterns: readonly string[], history: History): string[] {
   const idle = new Set(patterns.filter((pattern) => pattern !== ANY_TRIGGER));
   for (let i = 0; i < history.length && idle.size > 0; i++) {
-    const { trigger } = history.isClient(i) ? {} : ((history.valueAt(i) ?? {}) as { trigger?: unknown });
-    if (typeof trigger !== 'string') continue;
+    const trigger = history.isClient(i) ? undefined : triggerOf(history.valueAt(i));
+    if (trigger === undefined) continue;
     for (const pattern of idle) if (matchesTrigger(pattern, trigger)) idle.delete(pattern);
   }
   return [...idle];

@@ -10,6 +10,8 @@ import type { Completion } from '../op.ts';
 import type { Time } from '../time.ts';
 
 export class HealWaiter {
+  /** The completion of the latest operation, while that is a heal which only waits for servers. */
+  waitingHeal: Completion | undefined;
   readonly #recovery: Recovery;
   readonly #time: Time;
   readonly #nemeses: readonly Nemesis[];
@@ -34,15 +36,25 @@ export class HealWaiter {
           { ...event, type: 'invoke', value: op.value },
           { ...event, value: op.value, ...completion },
         );
-        if (isHeal) this.#recovery.afterHeal(this.#isQuiet())((more) => done(withEvidence(completion, more)));
+        if (isHeal) this.#wait(completion, done);
         else done(completion);
       };
+      this.waitingHeal = undefined;
       if (!isHeal) this.#recovery.onFault();
       const result = perform();
       if (typeof result === 'function') result(finish);
       else if (isPromise(result)) this.#time.hold(result.then(finish));
       else finish(result);
     };
+  }
+
+  #wait(completion: Completion, done: (completion: Completion) => void): void {
+    this.waitingHeal = completion;
+    this.#recovery.afterHeal(this.#isQuiet())((more) => {
+      if (this.waitingHeal !== completion) return;
+      this.waitingHeal = undefined;
+      done(withEvidence(completion, more));
+    });
   }
 
   /** Uses `faultsOf`, so that it agrees with the checkers. */

@@ -33,6 +33,11 @@ export class NemesisRouter {
     this.#byF.set(f, nemesis);
   }
 
+  /** The completion of the open operation, if that is a heal which only waits for servers. */
+  get waitingHeal(): Completion | undefined {
+    return this.#heals?.waitingHeal;
+  }
+
   knows(f: string): boolean {
     return this.#byF.has(f);
   }

@@ -37,6 +37,7 @@ export class Supervisor {
   /** No fault is active. */
   #isQuiet = true;
   #quietSinceMs = 0;
+  #faultCount = 0;
   /** When the nodes were ready after the last heal; undefined until they are. */
   #recoveredMs: number | undefined;
   #isClosed = false;
@@ -115,6 +116,7 @@ export class Supervisor {
 
   onFault(): void {
     this.#isQuiet = false;
+    this.#faultCount++;
     for (const node of this.#nodes.values()) if (node.phase === 'starting') node.wasDisturbed = true;
   }
 
@@ -131,18 +133,21 @@ export class Supervisor {
     return [...this.#nodes.values()].every(({ phase }) => ['up', 'down', 'exited'].includes(phase));
   }
 
-  /** Resolves when the nodes that can start are ready. */
+  /** Resolves when the nodes that can start are ready, or a triggered fault has cut the wait short. */
   async untilRecovered(): Promise<void> {
     const nodes = [...this.#nodes.values()];
     const isQuiet = this.#isQuiet;
     const endMs = isQuiet ? Infinity : this.#nowMs + GRACE_MS;
+    const faultCount = this.#faultCount;
+    const isCutShort = (): boolean => this.#faultCount !== faultCount;
     await this.#until(() => {
+      if (isCutShort()) return true;
       for (const node of nodes)
         if (isQuiet && node.phase === 'failed' && node.wasDisturbed) node.enter('waiting');
       this.#launchDue();
       return this.#nowMs >= endMs || !nodes.some((node) => this.#isPending(node));
     });
-    if (isQuiet) this.#recoveredMs ??= this.#nowMs;
+    if (isQuiet && !isCutShort()) this.#recoveredMs ??= this.#nowMs;
   }
 
   /** All faults have been healed. */

@@ -49,7 +49,7 @@ export class ServerSystem implements SimSystem {
       const finish = (): void => done(this.#backoffEvidence());
       supervisor.onHeal(isLast);
       // Without a wait the next fault can follow at the same instant, before any packet is sent.
-      if (supervisor.isIdle || this.#spec.healsAtOnce) finish();
+      if (supervisor.isIdle) finish();
       else
         this.#control.later(
           0,
