@@ -93,6 +93,13 @@ edit = (line) => { const { body } = JSON.parse(line); if (!body.in_reply_to) las
       'kafka --max-writes-per-key 3',
       `${LOG} const { send: append } = on; on.send = (body) => (data[body.key]?.length === 3 ? process.exit(1) : append(body));`,
     ],
+    [
+      'cannot return more than four fifths of its logs at once',
+      'kafka --rate 100 --max-writes-per-key 3',
+      `${LOG} const { poll } = on; on.poll = (body) =>
+  (performance.now() > 9e3 && Object.keys(body.offsets).length > 0.8 * Object.keys(data).length
+    ? process.exit(1) : poll(body));`,
+    ],
   ])('that %s passes', async (_, options, code) => {
     const { exitCode, stdout } = await test(options, code);
     expect(stdout).toMatch(/^VALID[\s\S]*\nEverything looks good!$/);
@@ -132,6 +139,12 @@ edit = (line) => { const { body } = JSON.parse(line); if (!body.in_reply_to) las
       'kafka',
       `${LOG} const { send: append } = on; on.send = (body) => { next = 1_800_000_000_000_000_001n; return append(body); };`,
       /inconsistent-offsets: .* at offset 1800000000000000001/,
+    ],
+    [
+      'corrupts its newest log after the load',
+      'kafka --rate 100 --max-writes-per-key 3',
+      `${LOG} setTimeout(() => Object.values(data).findLast((log) => log.length > 1)[0][1] = 99, 9000);`,
+      /inconsistent-offsets|garbage/,
     ],
     [
       'is available only without faults',

@@ -24,6 +24,12 @@ const ASSIGN_RATIO = { again: 1 / 64, first: 1 / 4 } as const;
 /** The fraction of assignments that include every key with messages that were not polled yet. */
 const CATCH_UP_RATIO = 1 / 3;
 const DRAIN_NS = 10e9;
+/**
+ * The fraction of the keys in the first round of final polls. Maelstrom polls all at once, but its published
+ * runs reach only 74 to 86 % of `--rate`. Our logs are longer, and a reply with all of them can exceed the
+ * line limit of its Go library where Maelstrom's does not.
+ */
+const FIRST_ROUND_RATIO = 0.75;
 /** The wait after a final operation that brought nothing new. */
 const RETRY_NS = 0.25e9;
 const POLL = { f: 'poll', value: [['poll']] } as const;
@@ -90,7 +96,7 @@ interface DrainState {
   readonly notBeforeNs: number;
 }
 
-/** One client reads all keys from the beginning. An empty poll does not mean that it has reached the end. */
+/** One client reads keys from the beginning. An empty poll does not mean that it has reached the end. */
 class Drain implements Generator {
   readonly #state: DrainState;
 
@@ -156,5 +162,9 @@ function addSend(unread: Map<string, bigint>, value: unknown): Unread {
 export function drainLogs(options: WorkloadOptions, history?: History): GeneratorLike {
   const all = new Map<string, bigint>();
   for (const op of history ?? []) if (op.type === 'ok' && op.f === 'send') addSend(all, op.value);
-  return afterQuietPeriod(options, timeLimit(DRAIN_NS, eachThread(Drain.from(all, 0))));
+  const keys = [...all];
+  const split = Math.ceil(FIRST_ROUND_RATIO * keys.length);
+  const rounds = split < keys.length ? [keys.slice(0, split), keys.slice(split)] : [keys];
+  const drains = rounds.map((round) => timeLimit(DRAIN_NS, Drain.from(new Map(round), 0)));
+  return afterQuietPeriod(options, eachThread(drains));
 }

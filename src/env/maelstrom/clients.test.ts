@@ -91,5 +91,8 @@ describe('a client', () => {
       completion: { type: 'ok', value: [['poll', { 0: polled.msgs[0] }]] },
     });
     expect(perform(poll).requests).toMatchObject([{ offsets: { 0: 6, 1: 0 } }]);
+    const seek = perform({ f: 'assign', value: { keys: ['0'], seek: 'beginning' } });
+    expect(seek).toEqual({ completion: { type: 'ok' }, requests: [] });
+    expect(perform(poll).requests[0].offsets).toEqual({ 0: 0 });
   });
 });

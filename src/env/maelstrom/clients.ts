@@ -175,14 +175,16 @@ function kafka(): Translator {
         onReply: ({ msgs }) => poll(msgs as LogEntries),
       };
     const keys = ((isObject(value) ? value.keys : value) as readonly unknown[]).map(String);
+    const assign = (retained: JsonObject): Completion => {
+      positions = Object.fromEntries(keys.map((key) => [key, retained[key] ?? 0]));
+      return { type: 'ok' };
+    };
+    // As in Maelstrom, a seek to the beginning needs no request.
+    if (isObject(value)) return assign({});
     return {
       request: { type: 'list_committed_offsets', keys },
       reply: { offsets: mapOf(integer) },
-      onReply() {
-        const retained = isObject(value) ? {} : positions;
-        positions = Object.fromEntries(keys.map((key) => [key, retained[key] ?? 0]));
-        return { type: 'ok' };
-      },
+      onReply: () => assign(positions),
     };
   };
 }

@@ -25,7 +25,7 @@ function start(workload = 'echo') {
     },
   });
   bridge.onStart();
-  return { bridge, sent, runTimers, violations, stdin, print: program.onStdout };
+  return { bridge, sent, runTimers, violations, stdin, print: program.onStdout, exit: program.onExit };
 }
 
 describe('the bridge to a node', () => {
@@ -69,6 +69,19 @@ describe('the bridge to a node', () => {
     const { print, runTimers, violations } = start();
     print(output);
     runTimers();
+    expect(violations).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it.each([
+    [60_000, /^node-exit: exited with code 1$/],
+    [
+      70_000,
+      /^node-exit: exited with code 1; it was sent a message of 700\d\d characters, and .* Go library/,
+    ],
+  ])('explains an exit after a message of %i characters only if that is long', (length, expected) => {
+    const { bridge, exit, violations } = start();
+    bridge.onMessage('n1', Message.of('n1', 'n0', { type: 'x'.repeat(length) }));
+    exit('with code 1');
     expect(violations).toEqual([expect.stringMatching(expected)]);
   });
 

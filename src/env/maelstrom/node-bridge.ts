@@ -21,6 +21,8 @@ export const FLOOD_LINES = 100_000;
 const FLOOD_RATIO = 1000;
 const FLOOD_WINDOW_MS = 10_000;
 const EXCERPT_CHARS = 200;
+/** The default limit of Go's `bufio.Scanner`, with which Maelstrom's Go library reads its input. */
+const GO_LINE_BYTES_MAX = 64 * 1024;
 
 export interface ProgramEvents {
   onStdout(text: string): void;
@@ -55,6 +57,7 @@ export class NodeBridge implements NodeProgram<Message> {
   readonly #held: Message[] = [];
   #write: (text: string) => void = () => {};
   #window = { startMs: 0, printed: 0, received: 0 };
+  #longestInputChars = 0;
   #hasFailed = false;
 
   constructor(env: BridgeEnv) {
@@ -73,15 +76,23 @@ export class NodeBridge implements NodeProgram<Message> {
   onStart(): void {
     this.#write = this.#env.host.launch({
       onStdout: (text) => this.#onStdout(text),
-      onExit: (how) => this.#fail('node-exit', `exited ${how}`),
+      onExit: (how) => this.#fail('node-exit', `exited ${how}${this.#longLineHint()}`),
     });
     this.#continueHandshake();
   }
 
   onMessage(_: NodeId, message: Message): void {
     this.#window.received++;
+    const { line } = message;
+    this.#longestInputChars = Math.max(this.#longestInputChars, line.length);
     if (this.#handshake.length > 0 && isClient(message.src)) this.#held.push(message);
-    else this.#write(message.line);
+    else this.#write(line);
+  }
+
+  #longLineHint(): string {
+    if (this.#longestInputChars <= GO_LINE_BYTES_MAX) return '';
+    const limit = `Maelstrom's Go library stops at one above ${GO_LINE_BYTES_MAX} bytes`;
+    return `; it was sent a message of ${this.#longestInputChars} characters, and ${limit}`;
   }
 
   #continueHandshake(): void {
