@@ -20,6 +20,7 @@ import { counted } from '../shared/wording.ts';
 import { checkAll, type PartState, SEARCH, statesOf } from './check-parts.ts';
 import { explain } from './explain.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';
+import { registerVariant } from './register-variants.ts';
 import { Semantics } from './semantics.ts';
 import { suggestedModel } from './suggestion.ts';
 import { witnessOf } from './witness.ts';
@@ -37,6 +38,10 @@ export interface LinearizableOptions {
   readonly nilReads?: NilReads;
   /** The initial state; defaults to the model's. */
   readonly init?: unknown;
+  /** For registers: each may start with any value, as in a store that was not emptied before the test. */
+  readonly anyInit?: boolean;
+  /** For registers: a number equals its text, as in a store that returns "5" for 5. */
+  readonly numbersAsText?: boolean;
   /** If false, always use the search, even where a polynomial procedure applies. */
   readonly fast?: boolean;
 }
@@ -47,7 +52,10 @@ const NIL_READS: readonly NilReads[] = ['initial', 'unknown'];
 /** Throws `BadInputError` for an unknown model or an invalid initial state. */
 export function linearizable(options: LinearizableOptions): Checker {
   const named = typeof options.model === 'string' ? modelByName(options.model) : options.model;
-  const model = options.init === undefined ? named : startingAt(named, options.init);
+  const model = registerVariant(
+    options.init === undefined ? named : startingAt(named, options.init),
+    options,
+  );
   const partition = {
     failObserves: options.failObserves ?? false,
     nilIsUnknown: options.nilReads === 'unknown',
@@ -75,13 +83,23 @@ const plugin: CheckerPlugin = {
       'No order of the operations, each between its invocation and its completion, explains what they returned.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['model', 'failObserves', 'nilReads', 'init', 'fast']);
+    onlyOptions(NAME, options, [
+      'model',
+      'failObserves',
+      'nilReads',
+      'init',
+      'anyInit',
+      'numbersAsText',
+      'fast',
+    ]);
     const among = NIL_READS;
     return linearizable({
       model: textOption({ checker: NAME, name: 'model', options, fallback: 'cas-register' }),
       failObserves: booleanOption({ checker: NAME, name: 'failObserves', options, fallback: false }),
       nilReads: choiceOption({ checker: NAME, name: 'nilReads', options, fallback: 'initial', among }),
       init: initOption(options.init),
+      anyInit: booleanOption({ checker: NAME, name: 'anyInit', options, fallback: false }),
+      numbersAsText: booleanOption({ checker: NAME, name: 'numbersAsText', options, fallback: false }),
       fast: booleanOption({ checker: NAME, name: 'fast', options, fallback: true }),
     });
   },

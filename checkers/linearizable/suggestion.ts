@@ -3,7 +3,8 @@
  * cases. Collections with their own checker (sets, queues) and histories that fit two models get no
  * suggestion.
  */
-import type { CheckerOptions, History } from '../../src/index.ts';
+import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
+import { writesOf } from '../rw-register/index.ts';
 import { clientFs } from '../shared/client-ops.ts';
 
 interface Kind {
@@ -23,8 +24,14 @@ const KINDS: readonly Kind[] = [
 /** Number of values inspected. */
 const LOOKED_AT_MAX = 2000;
 
-export function suggestedModel(history: History): CheckerOptions | undefined {
+export function suggestedModel(
+  history: History,
+  { realtime }: HistoryTraits = {},
+): CheckerOptions | undefined {
   const fs = clientFs(history);
+  // Linearizable transactions are strictly serializable, and the search needs no unique values.
+  if (fs.size === 1 && fs.has('txn') && realtime !== false && writesOf(history) === 'repeated')
+    return readsOnlyWritten(history) ? { model: 'multi-register' } : undefined;
   const kind = KINDS.find(
     (each) => [...fs].every((f) => each.fs.includes(f)) && each.needs.some((f) => fs.has(f)),
   );
@@ -38,6 +45,20 @@ export function suggestedModel(history: History): CheckerOptions | undefined {
   if (seen.mapsRegisters && seen.readsByRecord) return undefined;
   if (seen.mapsRegisters) return { model: 'multi-register' };
   return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
+}
+
+/** False if a write may record something other than its value, such as an increment or a placeholder. */
+function readsOnlyWritten(history: History): boolean {
+  const written = new Set<string>();
+  for (const { type, process, value } of history) {
+    if (process === 'nemesis' || !Array.isArray(value)) continue;
+    for (const micro of value.filter(Array.isArray)) {
+      const text = JSON.stringify(micro.slice(1));
+      if (micro[0] === 'w') written.add(text);
+      else if (type === 'ok' && micro[2] !== null && !written.has(text)) return false;
+    }
+  }
+  return true;
 }
 
 function looked(history: History) {

@@ -112,6 +112,7 @@ const plugin: CheckerPlugin = {
     known.realtime !== false && looksLikeRegisters(history) ? {} : undefined,
 };
 export default plugin;
+export { writesOf } from './shape.ts';
 
 function check(history: History, context: CheckContext, settings: Settings): CheckResult {
   const table = readTxns(history);

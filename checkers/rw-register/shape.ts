@@ -58,7 +58,12 @@ type Micro = readonly [f: string, key: unknown, value: unknown];
  * checker.
  */
 export function looksLikeRegisters(history: History): boolean {
-  if (isOfLongFork(history)) return false;
+  return writesOf(history) === 'unique';
+}
+
+/** Undefined unless the history has register transactions that read and write. */
+export function writesOf(history: History): 'unique' | 'repeated' | undefined {
+  if (isOfLongFork(history)) return undefined;
   const { type } = history.columns();
   const written = new Set<string>();
   const count = { reads: 0, writes: 0, repeated: 0 };
@@ -67,7 +72,7 @@ export function looksLikeRegisters(history: History): boolean {
     if (type[i] !== TYPE.invoke || !history.isClient(i)) continue;
     left--;
     const micros = history.valueAt(i);
-    if (!Array.isArray(micros) || !micros.every(isMicro)) return false;
+    if (!Array.isArray(micros) || !micros.every(isMicro)) return undefined;
     count.reads += micros.filter(([f]) => f === READ).length;
     if (history.outcomeOf(i) === 'fail') continue;
     for (const text of writesIn(micros, history.keyAt(i))) {
@@ -76,7 +81,8 @@ export function looksLikeRegisters(history: History): boolean {
       written.add(text);
     }
   }
-  return count.writes > 0 && count.reads > 0 && count.repeated <= REPEATED_RATIO_MAX * count.writes;
+  if (count.writes === 0 || count.reads === 0) return undefined;
+  return count.repeated <= REPEATED_RATIO_MAX * count.writes ? 'unique' : 'repeated';
 }
 
 /** The distinct (key, value) pairs that a transaction writes. */

@@ -89,7 +89,13 @@ export class Operations {
       value = [expected.value, replacement?.value ?? value ?? null];
       for (const cell of [expected, replacement]) if (cell !== undefined) this.#names.take(cell.path);
     }
-    if (expected !== undefined) rest = rest.filter((cell) => cell !== expected && cell !== replacement);
+    // A table with the columns `old` and `new` has the value of a write in the second.
+    if (f !== 'cas' && WRITES.includes(f) && (value ?? null) === null && replacement !== undefined) {
+      value = replacement.value;
+      this.#names.take(replacement.path);
+    }
+    if (expected !== undefined || replacement !== undefined)
+      rest = rest.filter((cell) => cell !== expected && cell !== replacement);
     for (const cell of [expected, replacement]) if (cell !== undefined) this.#names.ignore(cell.path);
     if (!isRead(f))
       for (const each of Array.isArray(value) ? value : [value])
@@ -105,7 +111,11 @@ export class Operations {
     if (type !== undefined && typeNamed(type) !== 'return')
       cells.push({ path: names.type!, value: type, role: 'status', isType: true });
     if (error !== undefined) cells.push({ path: names.error!, value: error, role: 'error' });
-    const outcome = this.#outcomes.of(f, [...request.rest, ...cells]);
+    let outcome = this.#outcomes.of(f, [...request.rest, ...cells]);
+    if (f === 'cas' && outcome.isAssumed && isThirdValue(returned, argument)) {
+      const value = `cas returned ${JSON.stringify(returned)}`;
+      outcome = this.#outcomes.of(f, [{ path: names.output!, value, role: 'error' }]);
+    }
     if (outcome.type !== 'ok' || WRITES.includes(f)) return { ...outcome, result: argument };
     if (outcome.isAbsent) return { ...outcome, result: null };
     if (!isRead(f)) return { ...outcome, result: returned ?? argument };
@@ -185,6 +195,12 @@ export class Operations {
     for (const word of this.#returned)
       if (this.#written.has(word)) this.#lessons.learn('written-word', word as string);
   }
+}
+
+/** A cas may return the value that it found, which shows a mismatch, or something else, such as a version. */
+function isThirdValue(returned: unknown, argument: unknown): boolean {
+  const isValue = typeof returned === 'number' || (typeof returned === 'string' && returned !== '');
+  return isValue && Array.isArray(argument) && !argument.includes(returned);
 }
 
 function partOf(name: string): 'f' | 'key' | 'value' | undefined {

@@ -59,11 +59,16 @@ export function saysNoKey(word: string): boolean {
   return meaningOfWord(word) === 'absent' || NO_KEY.test(word);
 }
 
+export function saysTimeout(error: unknown): boolean {
+  return typeof error === 'string' && /timeout|timedout|deadline/.test(wordOf(error));
+}
+
 export function looksLikeError(text: string): boolean {
   return ERROR_TEXT.test(text.slice(0, WORD_CHARS_MAX));
 }
 
-export function meaningOfHttpStatus(status: unknown): Meaning | undefined {
+export function meaningOfHttpStatus(code: unknown): Meaning | undefined {
+  const status = typeof code === 'string' && /^\d{3}$/.test(code) ? Number(code) : code;
   if (typeof status !== 'number' || status < 200 || status > 599) return undefined;
   if (status < 300) return status === 202 ? 'info' : 'ok';
   if (status === 404) return 'absent';

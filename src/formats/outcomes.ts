@@ -19,6 +19,7 @@ import {
   type Role,
   roleOfName,
   saysNoKey,
+  saysTimeout,
   wordOf,
 } from './outcome-words.ts';
 import { isError, isRead, notApplied } from './vocabulary.ts';
@@ -27,6 +28,8 @@ export interface Outcome {
   readonly type: CompletionType;
   /** The operation found no key, whatever its value says. */
   readonly isAbsent: boolean;
+  /** No field says how the operation ended. */
+  readonly isAssumed?: boolean;
   readonly error: unknown;
 }
 
@@ -105,16 +108,27 @@ export class Outcomes {
     const isDeclared = signals.some(({ meaning, cell }) => meaning === 'ok' && cell.isType);
     const counted = isDeclared ? signals.filter(({ cell }) => this.#roleOf(cell) !== 'error') : signals;
     const noKey = signals.find(({ meaning }) => meaning === 'absent' && isRead(f));
-    const signal = strongest(noKey === undefined ? counted : [...counted, noKey]);
+    const signal = this.#decisive(noKey === undefined ? counted : [...counted, noKey], error);
     const meaning = signal?.meaning ?? 'ok';
     if (meaning === 'ok') this.#inspectSuccess(f, cells, signal !== undefined);
     if (meaning === 'error') this.#countError(f, error ?? signal!.cell.value);
     if (meaning === 'failed') this.#addUnclear(f, signal!.cell);
     if (meaning === 'absent' && (isRead(f) || f === 'delete'))
       return { type: 'ok', isAbsent: true, error: undefined };
-    if (meaning === 'ok') return { type: 'ok', isAbsent: false, error: undefined };
+    if (meaning === 'ok')
+      return { type: 'ok', isAbsent: false, isAssumed: signal === undefined, error: undefined };
     const isDefinite = meaning === 'fail' || meaning === 'absent' || meaning === 'refused';
     return { type: isDefinite ? 'fail' : 'info', isAbsent: false, error };
+  }
+
+  #decisive(signals: readonly Signal[], error: unknown): Signal | undefined {
+    // `found` is also false if the operation did not get as far as looking.
+    const others = signals.filter(({ cell }) => this.#roleOf(cell) !== 'found');
+    const signal = strongest(others.some(({ meaning }) => meaning !== 'ok') ? others : signals);
+    if (signal?.meaning !== 'fail' || signal.cell.path === 'type' || !saysTimeout(error)) return signal;
+    // Some programs write `fail` for every error, and an operation that timed out may have taken effect.
+    const word = wordOf(signal.cell.value);
+    return word === 'fail' && !this.#options.words.has(word) ? { ...signal, meaning: 'failed' } : signal;
   }
 
   /**

@@ -10,6 +10,7 @@ import { LineError } from '../store/line-error.ts';
 import { historyFiles, openSource, type Source } from '../store/text-source.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { awdit } from './awdit.ts';
+import { callLog } from './call-log.ts';
 import { csv } from './csv.ts';
 import { dbcop } from './dbcop.ts';
 import { edn, porcupineKv } from './edn.ts';
@@ -40,6 +41,7 @@ export const FORMATS = {
   plume,
   awdit,
   'jepsen-log': jepsenLog,
+  'call-log': callLog,
   csv,
   'porcupine-kv': porcupineKv,
   edn,

@@ -26,6 +26,14 @@ describe('the outcome of a call', () => {
     [get('', { exists: false }), '0 ok get null key "x"'],
     [get('', { error: 'etcd: key not found' }), '0 ok get null key "x"'],
     [get('a', { result: 'success' }), '0 ok get "a" key "x"'],
+    [get('', { found: false, err: 'EOF' }), '0 info get null key "x" error EOF'],
+    [get('', { output: { found: false, status: 'aborted' } }), '0 fail get null key "x"'],
+    [get('', { found: false, status: 'ok' }), '0 ok get null key "x"'],
+    [put('a', { status: '409' }), '0 fail put "a" key "x"'],
+    [{ op: 'write', old: null, new: 4 }, '0 ok write 4 key "x"'],
+    [{ op: 'cas', old: 1, new: 2, output: 1 }, '0 ok cas [1,2] key "x"'],
+    [{ op: 'cas', old: 1, new: 2, output: 3 }, '0 info cas [1,2] key "x" error cas returned 3'],
+    [{ op: 'cas', old: 1, new: 2, output: { ok: true, value: 0 } }, '0 ok cas [1,2] key "x"'],
   ])('is read from %j', (record, completion) => {
     expect(eventLines(texts.read(calls(record)).history)[1]).toBe(completion);
   });
@@ -89,6 +97,54 @@ describe('an ambiguous file', () => {
     expect(reasons[0]).toContain('VALID with --outcomes failed=info, INVALID with --outcomes failed=fail');
     expect(await check(text, '--outcomes failed=fail')).toMatchObject({ valid: false });
   });
+
+  it('may be one that records a timeout as fail', async () => {
+    const history = (error) => calls(put('a'), put('b', { status: 'fail', error }), get('b'));
+    expect((await check(history('i/o timeout'))).reasons[0]).toContain('VALID with --outcomes fail=info');
+    expect(await check(history('i/o timeout'), '--outcomes fail=fail')).toMatchObject({ valid: false });
+    expect(await check(history('read only'))).toMatchObject({ valid: false });
+  });
+});
+
+describe('a register', () => {
+  const write = (value, key = 'x') => ({ op: 'write', key, value });
+  const read = (value, key = 'x') => ({ op: 'read', key, value });
+
+  it.each([
+    ['anyInit', 'starts as 0', [read(0), write(1), read(1), write(0)]],
+    ['anyInit', 'has old contents', [read(7), read(8, 'y'), write(1), read(1), read(8, 'y')]],
+    ['numbersAsText', 'returns text', [write(5), read('5')]],
+    [
+      'numbersAsText',
+      'returns numbers',
+      [write('5'), { op: 'cas', value: [5, 6] }, read(6), write('7'), read(7)],
+    ],
+  ])('needs %s to decide if it %s', async (option, _, records) => {
+    const text = calls(...records);
+    const { valid, reasons } = await check(text);
+    expect(valid).toBe('unknown');
+    expect(reasons[0]).toContain(`INVALID with -o ${option}=false, VALID with -o ${option}=true`);
+    expect(await check(text, `-o ${option}=true`)).toMatchObject({ valid: true });
+    expect(await check(text, `-o ${option}=false`)).toMatchObject({ valid: false });
+  });
+
+  it.each([
+    ['changes before any write', [read(7), read(8), write(1)]],
+    ['returns its old contents again', [read('7'), read('7'), write(1), read('1'), read('7')]],
+    ['is null on another key', [read(7), read(7), read(null, 'y'), write(1)]],
+    ['once returns what was never written', [read(7), write(1)]],
+    ['returns a later write', [read(7), read(7), write(7)]],
+    ['returns other text', [write(5), read('05')]],
+  ])('is invalid if it %s', async (_, records) => {
+    expect(await check(calls(...records))).toMatchObject({ valid: false });
+  });
+
+  it('that may start as any value does not start as one that a failed cas rules out', async () => {
+    const failed = { op: 'cas', value: [1, 2], status: 'mismatch', error: 'precondition-failed' };
+    const options = '-o anyInit=true,failObserves=true';
+    expect(await check(calls(failed, read(3)), options)).toMatchObject({ valid: true });
+    expect(await check(calls(failed, read(1)), options)).toMatchObject({ valid: false });
+  });
 });
 
 describe('check', () => {
@@ -114,19 +170,23 @@ describe('check', () => {
     ]);
   });
 
-  it.each([
-    [5, '5', true],
-    ['5', 5, true],
-    [5, '05', false],
-  ])('points out that %j was written and %j read: %j', async (written, read, isPointedOut) => {
-    const history = calls({ op: 'write', value: written }, { op: 'read', value: read });
-    const { stdout } = await new InProcessUser({ history }).run('check history --no-report');
-    expect(stdout).toContain('INVALID');
-    expect(stdout.includes('a number and a string are different values')).toBe(isPointedOut);
+  it('searches transactions that repeat their writes', async () => {
+    const txns = (...texts) =>
+      calls(...texts.map((text) => ({ op: 'txn', key: undefined, value: JSON.parse(text) })));
+    const writes = ['[["w", "k", 1]]', '[["r", "k", 1], ["w", "k", 2]]', '[["w", "k", 1]]'];
+    expect(await check(txns(...writes, '[["r", "k", 1]]'))).toMatchObject({ valid: true });
+    expect(await check(txns(...writes, '[["r", "k", 2]]'))).toMatchObject({ valid: false });
   });
 
-  it('says why no checker fits transactions that repeat their writes', async () => {
-    const txn = { op: 'txn', key: undefined, value: JSON.parse('[["r", "k", 1], ["w", "k", 1]]') };
+  it('reads a log of calls and returns, unless a word has no known meaning', async () => {
+    const log = 't1 call write 4\nt1 return write ok\nt2 call cas 4 5\nt2 return cas false\nt2 call read\n';
+    expect(await check(`${log}t2 return read 4\n`)).toMatchObject({ valid: true, format: 'call-log' });
+    expect(await check(`${log}t2 return read 5\n`)).toMatchObject({ valid: false });
+    expect(texts.errorMessageOf('1 Call Write x 5\n')).toMatch(/line 1: the meaning of the values/);
+  });
+
+  it('says why no checker fits transactions whose writes hide their values', async () => {
+    const txn = { op: 'txn', key: undefined, value: JSON.parse('[["r", "k", 1], ["w", "k", "k"]]') };
     const { stderr } = await new InProcessUser({ history: calls(txn, txn, txn) }).run('check history');
     expect(stderr).toContain('writes whose values are unique for each key');
   });

@@ -22,7 +22,7 @@ import {
   clientFs,
   FS_SHOWN_MAX,
 } from './checker-selection.ts';
-import { initialValueHint } from './initial-value.ts';
+import { initialValueHint, isInvalidRegister } from './initial-value.ts';
 import { quotedNumberHint } from './quoted-numbers.ts';
 
 export interface CheckVerdict {
@@ -36,10 +36,14 @@ export interface CheckVerdict {
   readonly note?: string;
   /** An assumption on which an invalid verdict depends, and the option that changes it. */
   readonly hint?: string;
+  /** The history is not linearizable as a register. */
+  readonly isInvalidRegister?: boolean;
 }
 
 const EXAMPLES_MAX = 3;
-const TXN_NEEDS = 'The transaction checkers need reads, and writes whose values are unique for each key';
+const TXN_NEEDS =
+  'The transaction checkers need reads, and writes whose values are unique for each key. ' +
+  'Without those, --model multi-register checks strict serializability, if each write has the value it stored';
 
 export async function check(
   subject: LoadedHistory,
@@ -114,10 +118,10 @@ function checkWith(
     checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
   );
   const valid = mergeVerdicts(results.map(({ valid }) => valid));
-  const [hint] = choices.flatMap(
-    (choice, i) =>
-      initialValueHint(choice, results[i]!, history, context) ?? quotedNumberHint(results[i]!, history) ?? [],
-  );
+  const at = choices.findIndex((choice, i) => isInvalidRegister(choice, results[i]!));
+  const register = choices[at];
+  const hint =
+    register && (initialValueHint(register, history, context) ?? quotedNumberHint(register, history));
   return {
     valid,
     results,
@@ -125,6 +129,7 @@ function checkWith(
     faults,
     ...(note && { note }),
     ...(hint && { hint }),
+    isInvalidRegister: register !== undefined,
   };
 }
 

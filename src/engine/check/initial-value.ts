@@ -8,14 +8,19 @@ import type { Choice } from './checker-selection.ts';
 
 const REGISTER_MODELS: readonly unknown[] = ['register', 'cas-register'];
 
+export function isInvalidRegister({ options }: Choice, { checker, valid }: CheckResult): boolean {
+  return (
+    valid === false && checker === 'linearizable' && REGISTER_MODELS.includes(options.model ?? 'cas-register')
+  );
+}
+
 /** Names the initial value with which an invalid history is linearizable, if there is one. */
 export function initialValueHint(
   { checker, options }: Choice,
-  { valid }: CheckResult,
   history: History,
   context: CheckContext,
 ): string | undefined {
-  if (valid !== false || !REGISTER_MODELS.includes(options.model) || 'init' in options) return undefined;
+  if ('init' in options || options.anyInit === true) return undefined;
   const init = firstUnwritten(history);
   if (typeof init !== 'number' && typeof init !== 'string') return undefined;
   const other = checker.configuration?.recreate({ ...checker.configuration.options, init });
@@ -36,4 +41,31 @@ function firstUnwritten(history: History): unknown {
       return observed;
   }
   return undefined;
+}
+
+/**
+ * The results of the reads that began before any update of their key had succeeded, if no operation writes
+ * that value to the key in any form. A later write of 0 does not count, since many stores start with 0. Empty
+ * if a read returned null, which shows how registers start.
+ */
+export function unwrittenValues(history: History): unknown[] {
+  const textOf = (key: unknown, value: unknown) =>
+    JSON.stringify([key, typeof value === 'number' ? String(value) : value]);
+  const written = new Set<string>();
+  const updatedAt = new Map<unknown, number>();
+  const early: { key: unknown; value: unknown }[] = [];
+  for (const { index, type, process, f, key, value } of history) {
+    if (process === 'nemesis') continue;
+    if (f !== 'read') {
+      if (type === 'invoke') written.add(textOf(key, f === 'cas' && Array.isArray(value) ? value[1] : value));
+      else if (type === 'ok' && !updatedAt.has(key)) updatedAt.set(key, index);
+    } else if (type === 'ok') {
+      if (value === null) return [];
+      const isEarly = history.pairOf(index) < (updatedAt.get(key) ?? index);
+      if (isEarly && !written.has(textOf(key, value))) early.push({ key, value });
+    }
+  }
+  return early
+    .filter(({ key, value }) => value === 0 || !written.has(textOf(key, value)))
+    .map(({ value }) => value);
 }

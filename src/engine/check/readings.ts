@@ -1,6 +1,6 @@
 /**
- * Checks a file under each plausible reading: of its order, its outcomes, its keys and its model. A verdict
- * stands only if all readings give it.
+ * Checks a file under each plausible reading: of its order, its outcomes, its keys, its model and its
+ * initial state. A verdict stands only if all readings give it.
  */
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history.ts';
@@ -10,6 +10,7 @@ import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckVerdict, check } from './check-verdict.ts';
 import { type CheckerRequest, clientFs } from './checker-selection.ts';
+import { doubtsAbout } from './register-doubts.ts';
 
 export interface CheckedReading {
   readonly subject: LoadedHistory;
@@ -31,7 +32,7 @@ export async function checkReadings(
 ): Promise<CheckedReading> {
   const candidates = subjects.flatMap((subject) => candidatesOf(subject, request));
   if (candidates.length === 1) return checked(candidates[0]!, context);
-  const quiet = { ...context, observer: { ...context.observer, note() {} } };
+  const quiet = withoutNotes(context);
   const all: (CheckedReading & Candidate)[] = [];
   for (const candidate of candidates) all.push({ ...candidate, ...(await checked(candidate, quiet)) });
   const { subject, found } = all[0]!;
@@ -54,17 +55,49 @@ async function checked({ subject, request }: Candidate, context: Context): Promi
     const message = `${subject.keylessAt}: the operation has no key, but others have one; ${choice}`;
     throw new BadInputError('malformed-history', message);
   }
-  return { subject, found };
+  return reconsidered({ subject, found }, request, context);
+}
+
+function withoutNotes(context: Context): Context {
+  return { ...context, observer: { ...context.observer, note() {} } };
+}
+
+/** An invalid register stays invalid only if it is so without the defaults that its history puts in doubt. */
+async function reconsidered(
+  { subject, found }: CheckedReading,
+  request: CheckerRequest,
+  context: Context,
+): Promise<CheckedReading> {
+  const doubts =
+    subject.run === undefined && found.isInvalidRegister ? doubtsAbout(subject, optionNamesOf(request)) : [];
+  if (doubts.length === 0) return { subject, found };
+  const choiceOf = (value: boolean) => `-o ${doubts.map(({ option }) => `${option}=${value}`).join(',')}`;
+  const options = Object.fromEntries(doubts.map(({ option }) => [`linearizable.${option}`, 'true']));
+  const checkerOptions = { ...request.checkerOptions, ...options };
+  const lenient = await check(subject, { ...request, checkerOptions }, withoutNotes(context));
+  const evidence = doubts.map((doubt) => doubt.evidence).join('; ');
+  if (lenient.valid === false) {
+    const hint = `${evidence}; the history is invalid with ${choiceOf(true)} too, as shown`;
+    return { subject, found: { ...found, results: lenient.results, reasons: lenient.reasons, hint } };
+  }
+  const verdicts = `INVALID with ${choiceOf(false)}, ${verdictWord(lenient.valid)} with ${choiceOf(true)}`;
+  const isAboutInit = doubts.every(({ option }) => option === 'anyInit');
+  const hint = (isAboutInit ? found.hint : undefined) ?? evidence;
+  const reasons = [`the verdict depends on how the file is read: ${verdicts}`];
+  return { subject, found: { ...found, valid: 'unknown', results: [], reasons, hint } };
+}
+
+function optionNamesOf({ checkerOptions = {} }: CheckerRequest): string[] {
+  return Object.keys(checkerOptions).map((name) => name.slice(name.indexOf('.') + 1));
 }
 
 function candidatesOf(subject: LoadedHistory, request: CheckerRequest): Candidate[] {
   const { choice = '' } = subject;
-  const names = Object.keys(request.checkerOptions ?? {});
   const isOpen =
     subject.run === undefined &&
     request.model === undefined &&
     (request.checkers ?? ['linearizable']).includes('linearizable') &&
-    !names.some((name) => /(^|\.)model$/.test(name));
+    !optionNamesOf(request).includes('model');
   if (!isOpen || !mayHoldDocuments(subject.history)) return [{ subject, request, choice }];
   return ['multi-register', 'register'].map((model) => ({
     subject,

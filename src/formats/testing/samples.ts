@@ -32,6 +32,13 @@ INFO  jepsen.util - 1\t:fail\t:cas\t[4 1]
 INFO  jepsen.util - 2\t:invoke\t:read\tnil
 INFO  jepsen.util - 2\t:info\t:read\t:timed-out
 `,
+  'call-log': `1 Call Write 4
+2 Call Read
+1 Return Write
+2 Return Read 4
+1 Call CAS 3 5
+1 Return CAS false
+`,
   'porcupine-kv': `{:process 0, :type :invoke, :f :append, :key "7", :value "x 0 \u00f8 y"}
 {:process 0, :type :ok, :f :append, :key "7", :value "x 0 \u00f8 y"}
 {:process 1, :type :invoke, :f :get, :key "7", :value nil}
