@@ -235,6 +235,8 @@ export interface NodeHealth {
   readonly probe: 'process' | 'port' | 'ready' | 'healthcheck';
   /** Why the node is not healthy, as a predicate: `is not running`. Omitted if it is healthy. */
   readonly problem?: string;
+  /** Why it cannot be decided whether the node is healthy, as a predicate. */
+  readonly inconclusive?: string;
 }
 
 /** The trace of a deterministic run. */

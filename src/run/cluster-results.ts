@@ -54,6 +54,11 @@ export function healthResult(nodes: readonly NodeHealth[], atNs: number): CheckR
     const message = `at the end of the run, with no fault active, node ${node} ${problem}`;
     return [{ type: 'unhealthy', message, ops: [], detail: { node, atMs: atNs / 1e6 } }];
   });
+  const open = nodes.flatMap(({ node, inconclusive }) =>
+    inconclusive ? `node ${node} ${inconclusive}` : [],
+  );
+  if (anomalies.length === 0 && open.length > 0)
+    return { checker: NODE_HEALTH, valid: 'unknown', summary: open.join('; '), anomalies, stats: { nodes } };
   const covered = Object.entries(PROBES).flatMap(([probe, shown]) => {
     const names = nodes.filter((each) => each.probe === probe).map(({ node }) => node);
     return names.length === 0 ? [] : [`${names.join(', ')} ${shown}`];

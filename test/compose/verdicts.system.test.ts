@@ -14,7 +14,36 @@ const running = (script: string, more = {}) => ({
 });
 const healthcheck = (test: string) => ({ healthcheck: { test, interval: '0.5s', retries: 100 } });
 
+/** Exits with code 0 when `db` is killed. */
+const endsWithKill = (more = {}) => ({
+  db: running('exec 9> /state/lock; flock 9; touch /state/locked', { volumes: ['./state:/state'] }),
+  late: {
+    ...IDLE,
+    command: ['sh', '-c', 'until [ -e /state/locked ]; do sleep 0.1; done; flock /state/lock true'],
+    volumes: ['./state:/state'],
+    ...more,
+  },
+});
+
 const CASES = [
+  [
+    'a service that exits with code 0 after a fault',
+    endsWithKill(),
+    2,
+    /node late exited with code 0 after a fault.*--set\s+jobs=late/s,
+  ],
+  [
+    'a declared one-shot service that ends after a fault',
+    endsWithKill({ deploy: { restart_policy: { condition: 'none' } } }),
+    0,
+    /VALID/,
+  ],
+  [
+    'a server that exits with code 0 after a fault',
+    endsWithKill(healthcheck('true')),
+    1,
+    /node late exited unexpectedly/,
+  ],
   [
     'services that recover, beside a one-shot service',
     { db: running('true', healthcheck('true')), api: IDLE, init: { ...IDLE, command: 'true' } },
@@ -54,6 +83,45 @@ describe.runIf(CAN_RUN)(title('a project without test commands, with'), { timeou
     expect(stdout, stderr).toMatch(output);
     expect(exitCode, stdout).toBe(code);
     expect(await leftovers(user)).toEqual([]);
+  });
+});
+
+const TESTER = { ...IDLE, volumes: ['./test:/opt/antithesis/test/v1/main:ro', './state:/state'] };
+
+describe.runIf(CAN_RUN)(title('test commands'), { timeout: RUN_MS_MAX }, () => {
+  it.each([
+    ['kill', 'singleton_driver_once'],
+    ['pause', 'singleton_driver_once anytime_watch eventually_check'],
+  ])('show nothing about a %s that comes after the driver: %s', async (fault, commands) => {
+    const user = new User({
+      'compose.yaml': JSON.stringify({ services: { db: IDLE, tester: TESTER } }),
+      'late.yaml': `- { at: 5, fault: ${fault}, on: [db], for: 0.2 }`,
+    });
+    for (const name of commands.split(' ')) writeCommand(user, name, 'true');
+    const words = 'test compose.yaml --schedule late.yaml -t 6 --recovery 0 --no-report --json';
+    const { exitCode, stdout } = await start(user, words);
+    expect(stdout).toContain('no fault overlapped a driver: singleton_driver_once in tester ended');
+    expect(exitCode).toBe(2);
+  });
+
+  it.each([
+    [
+      'that precede the setup signal make the run unknown',
+      {},
+      'until [ -e /state/tried ]; do sleep 0.1; done',
+      2,
+    ],
+    ['wait for the setup signal on request', { waitForSetup: true }, 'sleep 3', 0],
+  ])('%s', async (_, extension, delay, code) => {
+    const signal = `echo '{"antithesis_setup":{"status":"complete"}}' >> $$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`;
+    const db = running(`${delay}; touch /state/ready; ${signal}`, { volumes: ['./state:/state'] });
+    const user = new User({
+      'compose.yaml': JSON.stringify({ 'x-faultline': extension, services: { db, tester: TESTER } }),
+    });
+    writeCommand(user, 'serial_driver_use', 'test -e /state/ready || { touch /state/tried; exit 1; }');
+    const { exitCode, stdout } = await start(user, 'test compose.yaml -t 3 --recovery 0 --no-report --json');
+    expect(stdout.includes('--set waitForSetup=yes'), stdout).toBe(code === 2);
+    expect(exitCode, stdout).toBe(code);
   });
 });
 

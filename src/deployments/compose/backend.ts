@@ -150,12 +150,11 @@ export class ComposeBackend implements NodeBackend {
     const service = this.#stack.model.services![replica.service]!;
     const isServer =
       hasCommands || service.ports !== undefined || HealthCheck.of(container, info) !== undefined;
+    const isJob = this.#jobs.includes(replica.service);
     const node = new ServiceNode({
       ...{ replica, service, container, info, agent, events, isSpared },
-      // After a fault, an exit with code 0 may be a worker that has lost its connection and given up.
-      mayFinish: () =>
-        this.#jobs.includes(replica.service) ||
-        (!isServer && (!this.#quiet.hasInjected || service.restart === 'no')),
+      mayFinish: isJob || !isServer,
+      isOneShot: isJob || service.restart === 'no' || service.deploy?.restart_policy?.condition === 'none',
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
     });

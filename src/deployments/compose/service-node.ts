@@ -27,8 +27,10 @@ export interface ServiceNodeOptions {
   readonly events: BackendEvents;
   /** Nemeses must not select it. */
   readonly isSpared: boolean;
-  /** Whether an exit with code 0, at this point of the run, is the end of a one-shot service. */
-  readonly mayFinish: () => boolean;
+  /** An exit with code 0 is not a crash, because it may be a one-shot service. */
+  readonly mayFinish: boolean;
+  /** The user has said that it is one. */
+  readonly isOneShot: boolean;
   /** The first start and the last stop are those of the whole project. */
   readonly project: { start(): Promise<void>; halt(): Promise<void> };
   readonly quiet: QuietPeriods;
@@ -55,6 +57,8 @@ export class ServiceNode implements ManagedNode {
   #pid: number | null = null;
   #hasBeenReady = false;
   #isRetired = false;
+  /** It has finished, but may as well be a worker that a fault made give up. */
+  #mayHaveGivenUp = false;
   /** The engine has reported a kill, and no start since. */
   #wasKilled = false;
   #starting: Promise<void> | undefined;
@@ -83,7 +87,7 @@ export class ServiceNode implements ManagedNode {
   }
 
   get mayFinish(): boolean {
-    return this.#options.mayFinish();
+    return this.#options.mayFinish;
   }
 
   get pid(): number | null {
@@ -105,6 +109,13 @@ export class ServiceNode implements ManagedNode {
       probe: this.#healthCheck === undefined ? 'process' : 'healthcheck',
     } as const;
     await this.#exiting;
+    if (this.#mayHaveGivenUp) {
+      const inconclusive =
+        'exited with code 0 after a fault, so it has either finished or given up: ' +
+        `if it is meant to exit, give it restart: "no" or pass --set jobs=${this.replica.service}; ` +
+        `if not, give it a health check or a restart policy; ${this.log.lastLines}`;
+      return { ...health, inconclusive };
+    }
     if (this.hasFinished) return health;
     const { Running, Paused, Restarting, ExitCode, Health } = await this.state();
     if (Restarting || !Running) {
@@ -138,8 +149,8 @@ export class ServiceNode implements ManagedNode {
 
   async #onExit(exitCode: number): Promise<void> {
     this.incarnation++;
-    const { events } = this.#options;
-    const { mayFinish } = this;
+    const { events, mayFinish, isOneShot, quiet } = this.#options;
+    const { hasInjected } = quiet;
     const { Running, OOMKilled } = await this.state();
     const how = `exit code ${exitCode}${OOMKilled ? ', out of memory' : ''}`;
     // A container that its restart policy will restart counts as running.
@@ -151,6 +162,7 @@ export class ServiceNode implements ManagedNode {
     this.#pid = null;
     if (exitCode === 0 && mayFinish) {
       this.hasFinished = true;
+      this.#mayHaveGivenUp = hasInjected && !isOneShot;
       events.onLog(this.id, JSON.stringify({ t: Date.now(), name: 'finished' }));
       return;
     }

@@ -5,15 +5,23 @@ import { STABLE_MS } from './restarts.ts';
 import type { SupervisedNode } from './supervised-node.ts';
 import type { ControlClock } from './timeout.ts';
 
-/** `recoveredMs`: when the last heal was complete. Earlier restarts may be the effect of faults. */
+export interface HealthOptions {
+  readonly clock: ControlClock;
+  /** When the last heal was complete. Earlier restarts may be the effect of faults. */
+  readonly recoveredMs: number;
+  /** The time for recovery is over, so a check that fails is not repeated. */
+  readonly isFinal: boolean;
+}
+
 export async function healthOf(
   node: SupervisedNode,
-  clock: ControlClock,
-  recoveredMs: number,
+  { clock, recoveredMs, isFinal }: HealthOptions,
 ): Promise<NodeHealth> {
   const { id, driver, restarts, lifeCycle } = node;
   const { port, ready, startTimeoutS, readyTimeoutS } = lifeCycle;
   let probe: NodeHealth['probe'] = ready ? 'ready' : port === undefined ? 'process' : 'port';
+  let inconclusive: string | undefined;
+  let hasBeenChecked = false;
   const crashLoop = (): string => `keeps exiting and being restarted: ${restarts.lastReason}`;
 
   const finalProblem = (): string | undefined => {
@@ -25,12 +33,14 @@ export async function healthOf(
 
   const check = async (): Promise<string | undefined> => {
     if (!restarts.isStable(clock.monotonicMs())) return crashLoop();
+    hasBeenChecked = true;
     if (node.phase === 'waiting') return `is not running: it starts after ${lifeCycle.after.join(', ')}`;
     if (driver.state() !== 'up') return 'is not running';
     if (port !== undefined && !(await driver.isListening()))
       return `does not accept connections on port ${port}`;
     const own = await driver.probe?.();
     if (own !== undefined && ready === undefined && own.probe !== 'process') probe = own.probe;
+    inconclusive = own?.inconclusive;
     if (own?.problem !== undefined) return own.problem;
     const problem = ready && (await hookCheck('ready', ready).check());
     return problem && `is not ready: ${problem}`;
@@ -38,9 +48,14 @@ export async function healthOf(
 
   const isRestarting = !restarts.isStable(clock.monotonicMs()) || node.phase === 'backoff';
   const timeoutS = readyTimeoutS + (isRestarting ? startTimeoutS + STABLE_MS / 1000 : 0);
-  const isAbandoned = (): boolean => finalProblem() !== undefined;
+  const isAbandoned = (): boolean => (isFinal && hasBeenChecked) || finalProblem() !== undefined;
   const silence = `did not respond to its check within ${timeoutS} s`;
   const last = await poll({ check, silence, timeoutS, clock, isAbandoned });
   const problem = last && (finalProblem() ?? last);
-  return { node: id, probe, ...(problem !== undefined && { problem }) };
+  return {
+    node: id,
+    probe,
+    ...(problem !== undefined && { problem }),
+    ...(inconclusive && { inconclusive }),
+  };
 }

@@ -18,6 +18,11 @@ const POLL_MS = 5;
 export interface SupervisorOptions {
   readonly nodes: readonly ServerNode[];
   readonly clock: ControlClock;
+  /**
+   * `readyTimeoutS` limits the whole recovery, from the last heal. By default it applies in turn to a start
+   * during a fault, to its retry, and to the final check, which suits only a short limit.
+   */
+  readonly hasSingleDeadline?: boolean;
   lifeCycleOf(node: ServerNode): LifeCycle;
   driverOf(node: ServerNode): NodeDriver;
   /**
@@ -117,7 +122,8 @@ export class Supervisor {
   onFault(): void {
     this.#isQuiet = false;
     this.#faultCount++;
-    for (const node of this.#nodes.values()) if (node.phase === 'starting') node.wasDisturbed = true;
+    for (const node of this.#nodes.values())
+      if (node.phase === 'starting' || this.#isOverdue(node)) node.wasDisturbed = true;
   }
 
   /** `isLast`: no other fault is active. */
@@ -126,6 +132,9 @@ export class Supervisor {
     this.#isQuiet = true;
     this.#quietSinceMs = this.#nowMs;
     this.#recoveredMs = this.isIdle ? this.#nowMs : undefined;
+    if (!this.#options.hasSingleDeadline) return;
+    // Their time starts over.
+    for (const node of this.#nodes.values()) if (node.phase === 'starting') node.enter('waiting');
   }
 
   /** Whether `untilRecovered` has nothing to wait for. */
@@ -155,7 +164,14 @@ export class Supervisor {
     this.onHeal(true);
     await this.untilRecovered();
     const { clock } = this.#options;
-    return Promise.all([...this.#nodes.values()].map((node) => healthOf(node, clock, this.#recoveredMs!)));
+    const nodes = [...this.#nodes.values()];
+    const check = (node: SupervisedNode, isFinal: boolean): Promise<NodeHealth> =>
+      healthOf(node, { clock, recoveredMs: this.#recoveredMs!, isFinal });
+    const overdue = new Map<SupervisedNode, NodeHealth>();
+    for (const node of nodes) if (this.#isOverdue(node)) overdue.set(node, await check(node, true));
+    // The others have had as long, and may be waiting for the one that has failed.
+    const hasFailed = [...overdue.values()].some(({ problem }) => problem !== undefined);
+    return Promise.all(nodes.map((node) => overdue.get(node) ?? check(node, hasFailed)));
   }
 
   close(): void {
@@ -202,6 +218,11 @@ export class Supervisor {
     return this.#dependenciesOf(node).every(
       (each) => (each.phase === 'up' || this.#isPending(each)) && this.#canReach(node, each),
     );
+  }
+
+  /** It has used up the time for its recovery. */
+  #isOverdue({ phase, error }: SupervisedNode): boolean {
+    return this.#options.hasSingleDeadline === true && phase === 'failed' && error?.code === 'start-timeout';
   }
 
   /** Its restarts have not brought it up in the time that a start may take. */

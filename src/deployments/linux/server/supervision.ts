@@ -21,11 +21,12 @@ export function realSupervisor(
   return new Supervisor({
     nodes: backend.servers!,
     clock: REAL_CLOCK,
+    hasSingleDeadline: isComposeTarget(target),
     lifeCycleOf(node) {
       const lifeCycle = lifeCycleOf(target, node);
       if (!isComposeTarget(target)) return lifeCycle;
       // The Compose file has the order and the restart policies, and one setting limits the whole start.
-      const readyTimeoutS = Math.max(lifeCycle.readyTimeoutS, Number(spec.settings.startTimeoutS));
+      const readyTimeoutS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
       return { ...lifeCycle, readyTimeoutS, after: [], restart: 'no' };
     },
     driverOf(server) {

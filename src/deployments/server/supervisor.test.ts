@@ -1,0 +1,45 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Supervisor } from './supervisor.ts';
+import { REAL_CLOCK } from './timeout.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Restarts `db` during a fault that lasts `faultS`. Times are virtual, and count from the heal. */
+async function recover(healthyAtS, faultS = 0) {
+  let healedMs = -Infinity;
+  const elapsedS = () => (Date.now() - healedMs) / 1000;
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }, { id: 'api' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    hasSingleDeadline: true,
+    lifeCycleOf: () => ({ startTimeoutS: 10, readyTimeoutS: 10, restart: 'no', after: [] }),
+    driverOf: ({ id }) => ({
+      state: () => 'up',
+      start: async () => {},
+      probe: async () => ({
+        probe: 'healthcheck',
+        problem: elapsedS() < healthyAtS[id] ? 'fails' : undefined,
+      }),
+      lastLines: () => [],
+    }),
+    defer: (fn) => fn(),
+  });
+  const settled = async (promise) => (await Promise.all([promise, vi.runAllTimersAsync()]))[0];
+  await settled(supervisor.startAll());
+  healedMs = Date.now() + faultS * 1000;
+  supervisor.onFault();
+  supervisor.onKill('db');
+  supervisor.start(['db']);
+  await vi.advanceTimersByTimeAsync(faultS * 1000);
+  const nodes = await settled(supervisor.health());
+  return [nodes.filter(({ problem }) => problem).map(({ node }) => node), Math.floor(elapsedS())];
+}
+
+it.each([0, 6, 15])('gives up one timeout after the heal of a fault of %i s', async (faultS) => {
+  expect(await recover({ db: Infinity, api: Infinity }, faultS)).toEqual([['db', 'api'], 10]);
+});
+
+it.each([0, 6, 15])('allows the whole timeout after the heal of a fault of %i s', async (faultS) => {
+  expect(await recover({ db: 9, api: 13 }, faultS)).toEqual([[], 13]);
+});
