@@ -17,7 +17,7 @@ import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.t
 import type { NodeId } from '../../../core/node.ts';
 import { runCommand } from '../agent/run-command.ts';
 import { isOpen } from './process.ts';
-import { environmentOf, NO_PORT, prepareTimeoutMs, type ServerSpec } from './spec.ts';
+import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
 const MARK = '.prepared';
@@ -35,12 +35,7 @@ export async function checkPortsFree(id: NodeId, host: string, ports: readonly n
 }
 
 export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]): Promise<void> {
-  const { id, dataDirectory, command, listen, user } = spec;
-  if (listen.port !== NO_PORT && (await isOpen(listen)))
-    throw new FaultlineError(
-      'node-died',
-      `node ${id} cannot be started: port ${listen.port} is already in use on ${listen.host}`,
-    );
+  const { id, dataDirectory, command, user } = spec;
   if (existsSync(join(dataDirectory, MARK))) return;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
   for (const [name, text] of Object.entries(command.files ?? {}))
