@@ -159,6 +159,15 @@ describe('networks', () => {
     expect(isolated(model({ networks: { n: null } }), options).networks.n).not.toHaveProperty('ipam');
     expect(() => isolated(model(fixed), options)).toThrow('the network "dev_n" occupies 10.5.0.0/16');
   });
+
+  it.each(['10.0.0.0/8', '10.5.0.77/32'])('do not shadow a route to %s, unless that is allowed', (subnet) => {
+    const { isolated } = project();
+    const options = { usedSubnets: [{ device: 'tun0', subnet }] };
+    const model = (db) => ({ services: { db }, networks: { n: { ipam } } });
+    expect(isolated(model({ networks: { n: null } }), options).networks.n).not.toHaveProperty('ipam');
+    expect(() => isolated(model(fixed), options)).toThrow(/route to 10\S+ on tun0.*--set share=n\.subnet/);
+    expect(isolated(model(fixed), { ...options, share: ['n.subnet'] }).networks.n.ipam).toEqual(ipam);
+  });
 });
 
 describe('images', () => {

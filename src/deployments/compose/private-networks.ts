@@ -1,13 +1,10 @@
 /** Gives a run bridge networks of its own, whatever the file's networks are attached to. */
-import { BlockList, isIPv6 } from 'node:net';
+import { overlap, type Route } from '../linux/routes.ts';
 import { type ComposeModel, type ComposeResource, mapValues, without } from './model.ts';
 import type { Sharing } from './sharing.ts';
 
-/** A subnet that a network of the engine occupies. */
-export interface UsedSubnet {
-  readonly network: string;
-  readonly subnet: string;
-}
+/** A subnet that a network of the engine occupies, or that this machine has a route to. */
+export type UsedSubnet = { readonly network: string; readonly subnet: string } | Route;
 
 /** It names an interface of the host, which may be the bridge of the user's own network. */
 const BRIDGE_NAME = 'com.docker.network.bridge.name';
@@ -43,8 +40,16 @@ export function withPrivateNetworks(
     const own = { ...network, driver_opts: without(network.driver_opts ?? {}, BRIDGE_NAME) };
     const subnets = (network.ipam?.config ?? []).flatMap(({ subnet }) => subnet ?? []);
     const taken = used.find(({ subnet }) => subnets.some((each) => overlap(each, subnet)));
-    if (taken === undefined) return own;
-    if (fixed.length > 0 || subnets.some((subnet) => mentions(model, subnet) > 1))
+    const isShared = subnets.length > 0 && sharing.has(`${key}.subnet`);
+    if (taken === undefined || (isShared && 'device' in taken)) return own;
+    const isNeeded = fixed.length > 0 || subnets.some((subnet) => mentions(model, subnet) > 1);
+    if (isNeeded && 'device' in taken)
+      sharing.reject(
+        `network "${key}" needs its fixed addresses, but they would shadow this machine's route to ` +
+          `${taken.subnet} on ${taken.device}`,
+        `${key}.subnet`,
+      );
+    if (isNeeded && 'network' in taken)
       sharing.reject(
         `network "${key}" needs its fixed addresses, but the network "${taken.network}" occupies ` +
           `${taken.subnet}; remove that network ("docker compose down"), or change the subnet`,
@@ -72,21 +77,4 @@ export function withPrivateNetworks(
 function mentions(model: ComposeModel, address: string): number {
   const [, ...rests] = JSON.stringify([model.services, model.networks, model.configs]).split(address);
   return rests.filter((rest) => !/^\d/.test(rest)).length;
-}
-
-function overlap(a: string, b: string): boolean {
-  return contains(a, b) || contains(b, a);
-}
-
-function contains(outer: string, inner: string): boolean {
-  const [[base = '', bits], [address = '']] = [outer.split('/'), inner.split('/')];
-  const family = isIPv6(base) ? 'ipv6' : 'ipv4';
-  const list = new BlockList();
-  try {
-    list.addSubnet(base, Number(bits), family);
-  } catch {
-    // The engine reports a malformed subnet.
-    return false;
-  }
-  return list.check(address, family);
 }

@@ -13,6 +13,7 @@ import { removeRun } from '../docker/removal.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import type { AgentStreams } from '../linux/machine.ts';
+import { hostRoutes } from '../linux/routes.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
 import { HelperContainers, inImage } from './helper-containers.ts';
 import { type Isolation, isolate } from './isolation.ts';
@@ -72,7 +73,8 @@ export class RunningProject {
       share: listIn(spec.settings.share),
       empty: listIn(spec.settings.empty),
       hasClients: spec.workload !== TEST_COMMANDS,
-      usedSubnets: await usedSubnets(engine),
+      // The engine's networks come first, because they have routes too.
+      usedSubnets: [...(await usedSubnets(engine)), ...hostRoutes()],
     });
     for (const note of [...stack.notes, ...isolation.notes]) spec.onNote?.(note);
     const sidecarImage = await nodeImage(engine, spec.onPhase ?? (() => {}));
