@@ -5,7 +5,6 @@ import path from 'node:path';
 import { execa } from 'execa';
 import { SimTime } from '../../src/deployments/sim/time.ts';
 import { dataDirectory, seedDataDirectory } from '../../src/env/node/fs/modules.ts';
-import type { Launch } from '../../src/env/node/launch/launch.ts';
 import { NodeRuntime } from '../../src/env/node/runtime.ts';
 import { SimWorld } from '../../src/env/sim/world.ts';
 
@@ -34,19 +33,23 @@ export async function onRealNode(script: string, args: readonly string[] = []): 
 }
 
 export function inSimulator(script: string, args: readonly string[] = [], seed = 1) {
-  const command = { script, args, execArgv: [], preload: [] };
-  return launched({ command, environment: { TZ: 'UTC' }, cwd: dataDirectory('n1') }, {}, seed);
+  return launched(['node', script, ...args], { environment: { TZ: 'UTC' }, seed });
 }
 
 /** `files` are those of the data directory. */
-export async function launched(launch: Launch, files: Readonly<Record<string, string>> = {}, seed = 1) {
+export async function launched(
+  words: readonly string[],
+  { environment = {}, projects = [], files = {}, seed = 1 },
+) {
   const world = new SimWorld({ seed, nodes: ['n1'] });
   const runtime = new NodeRuntime(world);
   const output = { stdout: '', stderr: '' };
   let status: Observed['status'] | undefined;
   seedDataDirectory(world.machine('n1'), files);
-  runtime.start(world.spawn(world.machine('n1')), {
-    ...launch,
+  runtime.run(world.spawn(world.machine('n1')), words, {
+    environment,
+    projects,
+    cwd: dataDirectory('n1'),
     onStdout: (text) => {
       output.stdout += text;
     },

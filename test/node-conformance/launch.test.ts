@@ -1,7 +1,6 @@
 /** Ways to start a program, other than `node /absolute/script`. */
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { launchOf } from '../../src/env/node/launch/launch.ts';
 import { launched } from './harness.ts';
 import { projectOf } from './project.ts';
 
@@ -17,6 +16,13 @@ const FILES = {
   '.env': '# comment\nA=file\nB="two words"\n',
   'more.env': 'A=more\nNODE_OPTIONS=--require ./one.cjs\n',
   'node_modules/.bin/tool': `#!/usr/bin/env node\n${SHOW}`,
+  'node_modules/.bin/with-env': `#!/usr/bin/env node
+    const [file, command, ...args] = process.argv.slice(2);
+    const env = { ...process.env, ...require('util').parseEnv(require('fs').readFileSync(file, 'utf8')) };
+    const child = require('child_process').spawn(command, args, { stdio: 'inherit', env: { ...env, P: process.pid } });
+    process.on('SIGTERM', () => console.log('forwarded', child.kill(), child.killed));
+    child.on('exit', (code, signal) => { console.log(code, signal); process.exit(code ?? 9); });`,
+  'term.js': 'process.kill(process.env.P); setTimeout(() => {}, 9000);',
   'package.json': JSON.stringify({
     name: 'shop',
     scripts: {
@@ -26,6 +32,8 @@ const FILES = {
       chain: 'npm run -s start -- nested && cd sub && exec node .',
       failing: 'node fail.js && node show.js',
       tool: 'env A=set tool --flag',
+      wrapped: 'with-env .env node show.js x && with-env .env npm run -s failing',
+      signalled: 'with-env .env node term.js',
       pipe: 'node show.js | cat',
       watch: 'nodemon show.js',
       build: 'tsc && node dist',
@@ -35,7 +43,7 @@ const FILES = {
 };
 
 const simulate = async (commandLine, project, environment = {}, files = {}) =>
-  launched(launchOf(commandLine, { environment, cwd: '/data/n1', projects: [project] }), files);
+  launched(commandLine, { environment, projects: [project], files });
 
 describe('as on Node:', () => {
   it.each([
@@ -44,13 +52,15 @@ describe('as on Node:', () => {
     ['npm run -s chain', {}],
     ['npm run -s failing', {}],
     ['npm run -s tool', {}],
+    ['npm run -s wrapped', {}],
+    ['npm run -s signalled', {}],
     ['node show x', {}],
     ['node --env-file=.env show.js', { A: 'environment' }],
     ['node --env-file .env --env-file=more.env show.js', {}],
     ['node --import ./late.mjs -r ./one.cjs show.js', { NODE_OPTIONS: '--no-warnings -r "./two words.cjs"' }],
   ])('%s %o', async (command, env) => {
     const cwd = projectOf(FILES);
-    await execa('chmod', ['+x', 'node_modules/.bin/tool'], { cwd });
+    await execa('chmod', ['+x', 'node_modules/.bin/tool', 'node_modules/.bin/with-env'], { cwd });
     const [program, ...args] = command.split(' ');
     const quiet = { npm_config_update_notifier: 'false', npm_config_logs_max: '0' };
     const real = await execa(program, args, { cwd, env: { ...env, ...quiet }, reject: false });

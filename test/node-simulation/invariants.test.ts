@@ -50,6 +50,15 @@ it.each([
   ]);
 });
 
+it('monitors see the exports of the server among the programs of a start script', async () => {
+  const user = userWith(NEVER_SHRINKS);
+  user.write('start.sh', 'node migrate.cjs && node "$@"; echo ended');
+  user.write('migrate.cjs', 'exports.up = setTimeout(() => {}, 5);');
+  user.write('my-server.ts', user.read('my-server.ts').replace(/run: \[[^,]*,/, "run: ['sh', 'start.sh',"));
+  expect((await resultOf(user)).valid).toBe(true);
+  expect((await resultOf(user, KILLS)).anomalies).toMatchObject([{ type: 'kept' }]);
+});
+
 it('a monitor does not change the run, even if it reads clocks', async () => {
   const server = `${EXPORTING}\nexport const now = () => Date.now();`;
   const read = '({ program }) { for (let i = 0; i < 1100; i++) program.now(); Date.now(); }';

@@ -1,9 +1,15 @@
 /** A limit of the simulator stops the run and is named. It never looks like the program's own failure. */
+import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { inSimulator } from '../node-conformance/harness.ts';
 import { projectOf } from '../node-conformance/project.ts';
 
 const run = (main, files = {}) => inSimulator(`${projectOf({ 'main.cjs': main, ...files })}/main.cjs`);
+
+const ODD_KEY = generateKeyPairSync('ec', { namedCurve: 'secp224r1' }).privateKey.export({
+  type: 'sec1',
+  format: 'pem',
+});
 
 const notSimulated = (message) => ({ code: 'not-simulated', message: expect.stringMatching(message) });
 
@@ -16,8 +22,17 @@ describe('the run names', () => {
     ['process.report.getReport()', /process\.report\.getReport/],
     ['Object.freeze(Object.prototype)', /Object\.freeze of a built-in object, used at/],
     ["process.env.TZ = 'Mars/Olympus'", /time zone "Mars\/Olympus"/],
-    ["require('module').register('./hooks.mjs')", /module\.register/],
-    ['crypto.subtle.deriveBits()', /crypto\.subtle\.deriveBits/],
+    [
+      `crypto.subtle.generateKey({ name: 'RSA-PSS', hash: 'SHA-1', modulusLength: 512,
+        publicExponent: Buffer.of(1, 0, 1) }, true, ['sign']).catch(() => {})`,
+      /crypto\.subtle\.generateKey with RSA-PSS/,
+    ],
+    ["new (require('crypto').ECDH)('prime256v1')", /crypto\.ECDH/],
+    [`require('crypto').sign('sha1', Buffer.of(), ${JSON.stringify(ODD_KEY)})`, /with a secp224r1 key/],
+    ["require('child_process').spawn('node', ['main.cjs'])", /spawn without stdio: "inherit"/],
+    ["require('child_process').spawn('git', { stdio: 'inherit' })", /its command is "git"/],
+    ['setTimeout(() => { const p = Map.prototype; p.has = p.get; })', /change of Map\.prototype\.has/],
+    ["const q = require('querystring'); setTimeout(() => delete q.encode)", /of querystring\.encode/],
     ["new (require('perf_hooks').PerformanceObserver)(() => {}).observe({ type: 'http' })", /"http" entries/],
     ['process.seteuid(0)', /process\.seteuid/],
     [

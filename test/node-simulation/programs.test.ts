@@ -128,6 +128,25 @@ describe('a program that', () => {
     expect(['owner' in [], 'owner' in Reflect, new Date().constructor]).toEqual([false, false, Date]);
   });
 
+  it('assigns to shared objects after it has loaded, which is as private', async () => {
+    const code = `import { Hash } from 'crypto'; import events from 'events';
+      const own = process.pid;
+      const holders = [BigInt.prototype, Map.prototype, Hash.prototype, TextDecoder.prototype, Set.prototype];
+      setTimeout(() => {
+        console.log('before', holders.some((each) => 'owner' in each), events.defaultMaxListeners);
+        BigInt.prototype.owner = Map.prototype['owner'] ??= own;
+        Hash.prototype.owner = TextDecoder.prototype.owner = events.defaultMaxListeners = own;
+      }, 10);
+      setTimeout(() => Object.assign(Set.prototype, { owner: own }), 20);
+      setTimeout(() => console.log('after', holders.every((each) => each.owner === own)), 50);`;
+    const { log } = await outcomeOf(
+      filesWith(code),
+      '--nodes 2 --nemesis kill --nemesis-interval 0.3 --recovery 1',
+    );
+    expect(new Set(log().match(/(before|after) .*/g))).toEqual(new Set(['before false 10', 'after true']));
+    expect(['owner' in new Map(), 'owner' in new TextDecoder()]).toEqual([false, false]);
+  });
+
   it('needs a native addon', async () => {
     const files = {
       ...filesWith("import './native.cjs';"),

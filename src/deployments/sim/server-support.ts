@@ -2,10 +2,11 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
-import { launchOf, NotInProjectError } from '../../env/node/launch/launch.ts';
+import { checkCommand, NotInProjectError } from '../../env/node/launch/launch.ts';
 import { LaunchError } from '../../env/node/launch/node-command.ts';
 import { addressOf } from '../../env/node/net/addresses.ts';
 import { layoutOf, type ServerTarget } from '../../env/server-target.ts';
+import { ENVIRONMENT } from './server.ts';
 
 /** The reason why it cannot, if any. */
 export function whyNotSimulated(target: ServerTarget): string | undefined {
@@ -20,19 +21,21 @@ export function whyNotSimulated(target: ServerTarget): string | undefined {
   const settings = settingsInForce(target.settings, {});
   for (const node of nodes) {
     const command = target.command({ ...node, nodes, settings, installFolder });
-    const { run, beside = [], prepare = [], environment = {} } = command;
+    const { run, beside = [], prepare = [], environment = {}, files } = command;
     const context = {
-      environment,
+      environment: { ...ENVIRONMENT, ...environment },
+      hostname: node.id,
       cwd: `/data/${node.id}`,
       projects: from === undefined ? [] : [installFolder],
     };
     for (const commandLine of [run, ...beside, ...prepare])
       try {
-        launchOf(commandLine, context);
+        checkCommand(commandLine, context);
       } catch (error) {
         if (!(error instanceof LaunchError)) throw error;
-        // The project is then the target's own directory, which only the run knows.
-        if (from !== undefined || !(error instanceof NotInProjectError)) return error.message;
+        // Only the run knows the target's own directory and the data directory.
+        const mayBeFound = from === undefined || files !== undefined;
+        if (!mayBeFound || !(error instanceof NotInProjectError)) return error.message;
       }
   }
   return undefined;

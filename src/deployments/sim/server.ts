@@ -1,12 +1,10 @@
 /** One node of a server target in the simulator: prepares its data directory and runs its programs. */
 import path from 'node:path';
-import { BadInputError, messageOf } from '../../core/errors.ts';
+import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
+import type { CommandRun } from '../../env/node/command-run.ts';
 import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
-import { type Launch, launchOf } from '../../env/node/launch/launch.ts';
-import { LaunchError } from '../../env/node/launch/node-command.ts';
-import type { NodeProgram } from '../../env/node/program.ts';
 import type { ProgramExit } from '../../env/node/program-host.ts';
 import type { NodeRuntime } from '../../env/node/runtime.ts';
 import type { CommandLine, ServerCommand } from '../../env/server-target.ts';
@@ -28,7 +26,7 @@ export class SimServer {
   readonly #machine: Machine;
   readonly #command: ServerCommand;
   readonly #events: SimServerEvents;
-  #server: NodeProgram | undefined;
+  #server: CommandRun | undefined;
   #isPrepared = false;
   #lastLines: string[] = [];
 
@@ -66,29 +64,17 @@ export class SimServer {
     [this.#server] = [run, ...beside].map((each) => this.#run(process, each, (exit) => this.#stop(exit)));
   }
 
-  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): NodeProgram {
-    return this.#runtime.start(process, {
-      ...this.#launchOf(commandLine),
+  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): CommandRun {
+    return this.#runtime.run(process, commandLine.map(String), {
+      environment: { ...ENVIRONMENT, ...this.#command.environment },
+      cwd: dataDirectory(this.#machine.id),
+      projects: this.#runtime.projects,
       ...logOutput((text) => {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);
       }),
       onExit,
     });
-  }
-
-  #launchOf(commandLine: CommandLine): Launch {
-    const { id } = this.#machine;
-    const environment = { ...ENVIRONMENT, ...this.#command.environment };
-    try {
-      return launchOf(commandLine, { environment, cwd: dataDirectory(id), projects: this.#runtime.projects });
-    } catch (error) {
-      if (!(error instanceof LaunchError)) throw error;
-      throw new BadInputError(
-        'not-simulated',
-        `node ${id} cannot be simulated: ${error.message}; use --on local`,
-      );
-    }
   }
 
   /** The world ends a process whose event throws, and records the message as the reason. */

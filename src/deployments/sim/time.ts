@@ -83,5 +83,6 @@ export class SimTime implements Time {
     } finally {
       this.#guard.disarm();
     }
+    if (this.#guard.failure) throw this.#guard.failure;
   }
 }

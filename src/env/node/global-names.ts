@@ -26,8 +26,16 @@ export const SIMULATED_GLOBALS = [
   'DecompressionStream',
   'WeakRef',
   'FinalizationRegistry',
+  'PerformanceObserver',
+  'navigator',
+  'File',
   'MessageChannel',
   'BroadcastChannel',
 ] as const;
 
 export type SimulatedGlobal = (typeof SIMULATED_GLOBALS)[number];
+
+/** Node's other globals. A program may replace them for itself. */
+export const STANDARD_GLOBALS: readonly string[] = Object.getOwnPropertyNames(globalThis).filter(
+  (name) => !SIMULATED_GLOBALS.includes(name as SimulatedGlobal) && !name.startsWith('__'),
+);

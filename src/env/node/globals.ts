@@ -1,12 +1,13 @@
 /** The global object of one program. */
 import { createHash } from 'node:crypto';
 import type * as Timers from 'node:timers';
-import { simulatedAtomics, simulatedIntl } from './builtins/date.ts';
+import { simulatedAtomics, simulatedFile, simulatedIntl } from './builtins/date.ts';
 import { overriding, rejecting } from './builtins/unsupported.ts';
 import { compressionStreams } from './builtins/zlib.ts';
-import { SIMULATED_GLOBALS, type SimulatedGlobal } from './global-names.ts';
+import { SIMULATED_GLOBALS, type SimulatedGlobal, STANDARD_GLOBALS } from './global-names.ts';
 import type { FetchGlobals } from './net/fetch/fetch.ts';
 import type { ProgramHost } from './program-host.ts';
+import { share, shareClasses } from './shared-objects.ts';
 
 type Fields = Record<PropertyKey, unknown>;
 
@@ -18,22 +19,23 @@ const SIMULATED: ReadonlySet<PropertyKey> = new Set(SIMULATED_GLOBALS);
 const STANDARD: object = Object.defineProperties(
   {},
   Object.fromEntries(
-    Object.getOwnPropertyNames(globalThis)
-      .filter((name) => !SIMULATED.has(name) && !name.startsWith('__'))
-      .map((name): [string, PropertyDescriptor] => [
-        name,
-        {
-          get: () => REAL[name],
-          set(this: object, value: unknown) {
-            Object.defineProperty(this, name, { value, writable: true, configurable: true });
-          },
+    STANDARD_GLOBALS.map((name): [string, PropertyDescriptor] => [
+      name,
+      {
+        get() {
+          share(name, REAL[name]);
+          return REAL[name];
         },
-      ]),
+        set(this: object, value: unknown) {
+          Object.defineProperty(this, name, { value, writable: true, configurable: true });
+        },
+      },
+    ]),
   ),
 );
 
 export interface GlobalObserver {
-  /** The program has replaced a simulated global. */
+  /** The program has replaced a global of Node. */
   onReplace(): void;
   /** The program has defined a global of its own. */
   onDefine(name: string): void;
@@ -44,7 +46,7 @@ export function createGlobals(host: ProgramHost, observer: GlobalObserver): Fiel
   const global = new Proxy(fields, {
     defineProperty(target, name, descriptor) {
       const isDefined = Reflect.defineProperty(target, name, descriptor);
-      if (SIMULATED.has(name)) observer.onReplace();
+      if (SIMULATED.has(name) || Object.hasOwn(STANDARD, name)) observer.onReplace();
       else if (name === GLOBAL_DISPATCHER) web.onGlobalDispatcher(descriptor.value);
       else if (typeof name === 'string' && !(name in STANDARD)) observer.onDefine(name);
       return isDefined;
@@ -67,6 +69,7 @@ export function createGlobals(host: ProgramHost, observer: GlobalObserver): Fiel
     queueMicrotask: (fn: () => void) => queueMicrotask(() => host.guarded(fn)),
     AbortSignal: simulatedAbortSignal(timers),
     Date: host.builtin('date'),
+    File: simulatedFile(host),
     Intl: simulatedIntl(host),
     Atomics: simulatedAtomics(host),
     performance: host.builtin<Fields>('perf_hooks').performance,
@@ -80,13 +83,25 @@ export function createGlobals(host: ProgramHost, observer: GlobalObserver): Fiel
     DecompressionStream,
     WeakRef: StrongRef,
     FinalizationRegistry: NoFinalization,
-    MessageChannel: rejecting(host, 'MessageChannel'),
+    MessageChannel: host.builtin('message-channel'),
+    PerformanceObserver: host.builtin<Fields>('perf_hooks').PerformanceObserver,
+    navigator: 'navigator' in globalThis ? simulatedNavigator() : undefined,
     BroadcastChannel: rejecting(host, 'BroadcastChannel'),
   };
   Object.assign(fields, simulated);
+  for (const name of ['WebAssembly', 'WeakRef', 'FinalizationRegistry'] as const)
+    share(name, simulated[name]);
+  shareClasses(simulated.Intl as object, Intl);
   // `'WebSocket' in globalThis` is how programs test for it.
-  for (const name of ['WebSocket', 'EventSource']) if (fields[name] === undefined) delete fields[name];
+  for (const name of ['WebSocket', 'EventSource', 'navigator'])
+    if (fields[name] === undefined) delete fields[name];
   return global;
+}
+
+/** As `os` and `LANG` describe the machine. */
+function simulatedNavigator(): object {
+  const { userAgent, platform } = REAL.navigator as Fields;
+  return { userAgent, platform, hardwareConcurrency: 1, language: 'en-US', languages: ['en-US'] };
 }
 
 function simulatedAbortSignal(timers: typeof Timers): unknown {

@@ -50,6 +50,8 @@ export interface NodeHost {
   onEnd(fn: (cause: EndCause) => void): void;
   /** This program's instance of a built-in module, by its name without `node:`. */
   builtin<T>(name: string): T;
+  /** Call when the program starts to listen on a port. */
+  onListen?(): void;
   cwd(): string;
   wallMs(): number;
   /** Adds a named action, such as `fsync wal.log`, to the trace and to the node's events. */

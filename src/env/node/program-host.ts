@@ -1,21 +1,30 @@
 /** What the runtime's own modules (`process`, timers, `module` and so on) need beyond a `NodeHost`. */
 import type { Entropy } from './entropy.ts';
-import type { Launch } from './launch/launch.ts';
+import type { Launch, Output } from './launch/job.ts';
 import type { Loader } from './loader/loader.ts';
 import type { LoaderHost } from './loader/module-files.ts';
 import type { TimeZone } from './time-zone.ts';
 
-export interface ProgramSpec extends Launch {
+export interface ProgramSpec extends Launch, Output {
   /** It runs no script and never exits for lack of work: the harness gives it events. */
   readonly isEmbedded?: boolean;
   /** Whether standard input stays open for `NodeProgram.writeStdin`. Default: it is empty. */
   readonly hasStdin?: boolean;
-  onStdout(text: string): void;
-  onStderr(text: string): void;
+  readonly lineage?: Lineage;
   /** Called at the end of the event in which the program has ended by itself. */
   onExit(exit: ProgramExit): void;
   /** If present, uncaught errors are passed here and do not end the program. */
   onUncaught?(thrown: unknown): void;
+}
+
+export type CommandSpec = Omit<ProgramSpec, 'command' | 'isEmbedded' | 'hasStdin' | 'onUncaught'>;
+
+/** What the programs that one command starts, directly or not, have in common. */
+export interface Lineage {
+  /** The latest of them to listen on a port. */
+  serverPid?: number;
+  /** The uncaught error whose exit code the programs above it are passing on. */
+  crash?: ProgramExit | undefined;
 }
 
 export interface ProgramExit {
@@ -41,7 +50,14 @@ export interface ProgramHost extends LoaderHost {
   guarded(fn: () => void): void;
   /** Makes later events run in the asynchronous context in which they were scheduled. */
   propagateAsyncContext(): void;
+  /** Runs faultline's own code, which may use the real machine. */
+  outside<T>(fn: () => T): T;
   chdir(directory: string): void;
+  /** Starts a command with this program's output. Undefined if this program has ended. */
+  spawn(
+    words: readonly string[],
+    spec: Pick<CommandSpec, 'environment' | 'cwd' | 'onExit'>,
+  ): { readonly pid: number } | undefined;
   /** Ends the program and unwinds its stack. */
   exit(code: number): never;
   /** Sends a signal, or with 0 tests for the process. False if there is no such process. */

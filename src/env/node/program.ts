@@ -17,7 +17,6 @@ import { CountedHandle } from './counted-handle.ts';
 import type { Entropy } from './entropy.ts';
 import { createGlobals } from './globals.ts';
 import type { EndCause, Handle } from './host.ts';
-import type { Launch } from './launch/launch.ts';
 import { LaunchError } from './launch/node-command.ts';
 import { startUp } from './launch/startup.ts';
 import { Loader } from './loader/loader.ts';
@@ -80,7 +79,6 @@ export class NodeProgram implements ProgramHost, Tenant {
     this.#cwd = spec.cwd;
     this.#startedMs = this.process.machine.clock.monotonicMs(this.world.nowNs);
     if (spec.isEmbedded === true) this.handle();
-    else if (spec.previous !== undefined) this.#startAfter(spec.previous);
     else this.later(0, () => this.#main());
   }
 
@@ -97,9 +95,9 @@ export class NodeProgram implements ProgramHost, Tenant {
     this.#loader ??= new Loader({
       host: this,
       sources,
-      onEvaluate: ({ mayCreateGlobals }) => {
+      onEvaluate: ({ mayCreateGlobals, assignments }) => {
         this.mayCreateGlobals ||= mayCreateGlobals;
-        turns.watchSharedObjects();
+        turns.watchSharedObjects(assignments);
       },
     });
     return this.#loader;
@@ -240,6 +238,10 @@ export class NodeProgram implements ProgramHost, Tenant {
     return this.#builtins.get(name) as T;
   }
 
+  outside<T>(fn: () => T): T {
+    return this.#runtime.turns.outside(fn);
+  }
+
   cwd(): string {
     return this.#cwd;
   }
@@ -268,18 +270,14 @@ export class NodeProgram implements ProgramHost, Tenant {
 
   // ---- lifetime ---------------------------------------------------------------------------------
 
-  /** A package script runs its programs one after the other, and ends with the first that fails. */
-  #startAfter(previous: Launch): void {
-    const waiting = this.handle();
-    const onExit = (exit: ProgramExit): void =>
-      this.enter(() => {
-        waiting.close();
-        if (exit.code === 0) this.#main();
-        else this.#endByItself(exit);
-      });
-    this.later(0, () =>
-      this.#runtime.start(this.process, { ...this.spec, previous: undefined, ...previous, onExit }),
-    );
+  spawn(...[words, spec]: Parameters<ProgramHost['spawn']>): ReturnType<ProgramHost['spawn']> {
+    if (!this.live()) return undefined;
+    const { projects = [], lineage = {}, onStdout, onStderr } = this.spec;
+    return this.#runtime.run(this.process, words, { projects, lineage, onStdout, onStderr, ...spec });
+  }
+
+  onListen(): void {
+    if (this.spec.lineage !== undefined) this.spec.lineage.serverPid = this.pid;
   }
 
   #main(): void {

@@ -1,11 +1,12 @@
 /** Runs unmodified Node programs in a `SimWorld`. See docs/reference/node-simulation.md. */
 import type { Machine, Process } from '../sim/process.ts';
 import type { SimWorld } from '../sim/world.ts';
+import { CommandRun } from './command-run.ts';
 import { Entropy } from './entropy.ts';
 import { Sources } from './loader/sources.ts';
 import { transform } from './loader/transform.ts';
 import { NodeProgram } from './program.ts';
-import type { ProgramSpec } from './program-host.ts';
+import type { CommandSpec, ProgramSpec } from './program-host.ts';
 import { Turns } from './turns.ts';
 
 /** Process ids are unique in the world, as they are when all nodes share a machine. */
@@ -22,7 +23,11 @@ export class NodeRuntime {
   projects: readonly string[] = [];
   /** The guard of the world's `SimTime`: programs can run only while it is armed. */
   readonly turns = new Turns();
-  readonly sources = new Sources((fn) => this.turns.outside(fn));
+  readonly sources = new Sources((fn) => {
+    // It may load a compiler.
+    this.turns.watchSharedObjects();
+    return this.turns.outside(fn);
+  });
   readonly #programs = new Map<number, NodeProgram>();
   readonly #machines = new Map<Machine, MachineState>();
 
@@ -48,6 +53,11 @@ export class NodeRuntime {
       for (const each of [...this.#programs.values()]) if (each.process === process) each.end('kill');
     };
     return program;
+  }
+
+  /** As `start`, for a command line. What the simulator cannot run in it ends the run. */
+  run(process: Process, words: readonly string[], spec: CommandSpec): CommandRun {
+    return new CommandRun(this, process, words, spec);
   }
 
   programOf(pid: number): NodeProgram | undefined {

@@ -6,6 +6,7 @@
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { StallMonitor } from '../real/stall-monitor.ts';
 import { LeakDetector } from './leak-detector.ts';
+import type { Assignment } from './loader/scan.ts';
 import { keepHttpParsers } from './net/http-parsers.ts';
 import { Patches } from './patches.ts';
 import { type Overlay, SharedObjects } from './shared-objects.ts';
@@ -19,6 +20,7 @@ export interface Tenant {
   /** Whether it has code that can assign to the real global object. */
   readonly mayCreateGlobals: boolean;
   builtin<T>(name: string): T;
+  uptimeMs(): number;
   guarded(fn: () => void): void;
   /** Called when the ticks and microtasks of a turn have run. */
   afterTurn(): void;
@@ -29,6 +31,7 @@ export interface Tenant {
 type Callback = (...args: unknown[]) => unknown;
 
 const REAL = globalThis as unknown as Record<string, unknown>;
+const EVENT_TIMES = new WeakMap<Event, number>();
 /** Runs ticks, microtasks and rejection handling. It works only from a macrotask, which a slice is. */
 const drain = (process as unknown as { _tickCallback?: () => void })._tickCallback;
 
@@ -39,12 +42,20 @@ export class Turns {
     isWatching: () => this.current !== null && !StallMonitor.shared().isNotifying,
     onLeak: (error) => this.abort(error),
   });
-  readonly #shared = new SharedObjects((api) => {
-    if (this.current === null) return;
-    const error = new BadInputError('not-simulated', notSimulated(api));
-    this.abort(error);
-    throw error;
-  });
+  readonly #shared = new SharedObjects(
+    (api) => {
+      if (this.current === null) return;
+      const error = new BadInputError('not-simulated', notSimulated(api));
+      this.abort(error);
+      throw error;
+    },
+    (property) => {
+      const message =
+        `an indirect change of ${property} after its module has loaded is not simulated, because all ` +
+        'programs share that object; use Object.defineProperty, or --on local';
+      this.abort(new BadInputError('not-simulated', message));
+    },
+  );
   #lastTenant: Tenant | null = null;
   /** Globals that programs have defined. As variables, they refer to the current program's. */
   readonly #exposed = new Set<string>();
@@ -61,6 +72,7 @@ export class Turns {
     this.#patches.set(process, 'emit', this.#emit(process.emit as Callback));
     this.#patches.set(Error, 'prepareStackTrace', prepareStackTrace);
     this.#patches.set(Blob.prototype, 'stream', blobStream);
+    this.#patches.define(Event.prototype, 'timeStamp', { get: this.#timeStamp() });
     // Restored afterwards, in case a program changes it.
     this.#patches.set(Error, 'stackTraceLimit', 10);
     this.#patches.set(Date.prototype, 'constructor', Date);
@@ -106,8 +118,8 @@ export class Turns {
   }
 
   /** Call before code that may change the built-in prototypes. */
-  watchSharedObjects(): void {
-    this.#shared.watch();
+  watchSharedObjects(assignments?: readonly Assignment[]): void {
+    this.#shared.watch(assignments);
   }
 
   /** Runs faultline's own code, which may use the real machine, from within a turn. */
@@ -165,6 +177,15 @@ export class Turns {
       const tenant = this.current;
       if (tenant === null || typeof callback !== 'function') real(callback, ...args);
       else real(() => tenant.guarded(() => callback(...args)));
+    };
+  }
+
+  /** Node stamps an event with the real clock. This takes the program's, when the stamp is first read. */
+  #timeStamp(): (this: Event) => number {
+    const nowMs = () => this.current?.uptimeMs() ?? 0;
+    return function () {
+      if (!EVENT_TIMES.has(this)) EVENT_TIMES.set(this, nowMs());
+      return EVENT_TIMES.get(this)!;
     };
   }
 

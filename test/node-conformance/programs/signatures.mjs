@@ -1,16 +1,6 @@
 // Signatures and their keys, in `node:crypto` and in Web Crypto.
 import crypto from 'node:crypto';
-
-// A key without a source of randomness: the product of two Mersenne primes.
-const [p, q, e] = [2n ** 1279n - 1n, 2n ** 607n - 1n, 65537n];
-const inverse = (a, m) => (a === 1n ? 1n : m - (inverse(m % a, a) * m - 1n) / a);
-const d = inverse(e, (p - 1n) * (q - 1n));
-const encode = (n) => Buffer.from(n.toString(16).replace(/^.(..)*$/, '0$&'), 'hex').toString('base64url');
-const numbers = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p) };
-const jwk = {
-  kty: 'RSA',
-  ...Object.fromEntries(Object.entries(numbers).map(([name, n]) => [name, encode(n)])),
-};
+import { jwk } from './modules/rsa-key.mjs';
 
 const { subtle } = globalThis.crypto;
 const data = Buffer.from('message');
@@ -50,6 +40,7 @@ for (const algorithm of [
   const key = { key: crypto.KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }), ...padding };
   for (const each of [
     crypto.sign('sha256', data, key),
+    new crypto.Sign('sha256').update(data).sign(key),
     crypto.createSign('RSA-SHA256').update(data).sign(key),
   ]) {
     console.error(each.toString('hex'));

@@ -4,7 +4,7 @@ import type { ProgramHost } from '../program-host.ts';
 import { seededSign, seededSigner } from './signatures.ts';
 import { type Bytes, subtleCrypto, viewOf } from './subtle-crypto.ts';
 import { withCallback } from './thread-pool.ts';
-import { overriding, rejectingEach } from './unsupported.ts';
+import { overriding, rejecting, rejectingEach } from './unsupported.ts';
 
 type AnyFunction = (...args: never[]) => unknown;
 
@@ -12,6 +12,7 @@ type AnyFunction = (...args: never[]) => unknown;
 const RANDOMIZED = [
   ...['generateKey', 'generateKeyPair', 'generatePrime'].flatMap((name) => [name, `${name}Sync`]),
   ...['createDiffieHellman', 'createDiffieHellmanGroup', 'getDiffieHellman', 'createECDH', 'publicEncrypt'],
+  ...['DiffieHellman', 'DiffieHellmanGroup', 'encapsulate', 'randomUUIDv7'],
 ];
 
 function webcrypto(host: ProgramHost): object {
@@ -54,8 +55,17 @@ function simulatedCrypto(host: ProgramHost): object {
     const [min, max] = bounds.length === 1 ? [0, bounds[0]] : bounds;
     return min + Math.floor(host.entropy.unit() * (max - min));
   };
+  function Sign(hash: string, options?: object): crypto.Sign {
+    return seededSigner(host, hash, options);
+  }
   return overriding(crypto, {
-    ...rejectingEach(host, 'crypto.', RANDOMIZED),
+    ...rejectingEach(
+      host,
+      'crypto.',
+      RANDOMIZED.filter((name) => name in crypto),
+    ),
+    // Its static `convertKey` only computes.
+    ECDH: Object.assign(rejecting(host, 'crypto.ECDH'), { convertKey: crypto.ECDH.convertKey }),
     ...Object.fromEntries(
       ['randomBytes', 'pseudoRandomBytes', 'prng', 'rng'].map((name) => [name, randomBytes]),
     ),
@@ -70,8 +80,9 @@ function simulatedCrypto(host: ProgramHost): object {
     scrypt: withCallback(host, crypto.scryptSync),
     hkdf: withCallback(host, crypto.hkdfSync),
     checkPrime: withCallback(host, crypto.checkPrimeSync),
-    sign: eitherForm((hash: string, data: Buffer, key: unknown) => seededSign(host.entropy, hash, data, key)),
-    createSign: (hash: string, options?: object) => seededSigner(host.entropy, hash, options),
+    sign: eitherForm((hash: string, data: Buffer, key: unknown) => seededSign(host, hash, data, key)),
+    createSign: Sign,
+    Sign: Object.assign(Sign, { prototype: crypto.Sign.prototype }),
     verify: eitherForm(crypto.verify),
   });
 }

@@ -44,6 +44,16 @@ export function simulatedIntl(host: ProgramHost): object {
   });
 }
 
+/** The default of `lastModified` is the current time. */
+export function simulatedFile(host: ProgramHost): object {
+  return new Proxy(File, {
+    construct(real, args, newTarget) {
+      const options = { ...args[2], lastModified: args[2]?.lastModified ?? Math.floor(host.wallMs()) };
+      return Reflect.construct(real, args.length < 2 ? args : [args[0], args[1], options], newTarget);
+    },
+  });
+}
+
 /** A wait blocks the program in virtual time. No other thread could end it sooner. */
 export function simulatedAtomics(host: ProgramHost): object {
   return overriding(Atomics, {

@@ -179,7 +179,17 @@ function perfHooks(host: ProgramHost): object {
     performance: completed(host, 'performance', performance, () => globalThis.performance),
     PerformanceObserver: observerClass(host, listeners, performance.getEntries),
     eventLoopUtilization: performance.eventLoopUtilization,
-    createHistogram,
+    createHistogram(options?: object): object {
+      const histogram = createHistogram(options);
+      let lastMs: number | undefined;
+      // The real method reads the real clock.
+      const recordDelta = (): void => {
+        const nowMs = host.uptimeMs();
+        if (lastMs !== undefined) histogram.record(Math.max(1, Math.round((nowMs - lastMs) * 1e6)));
+        lastMs = nowMs;
+      };
+      return Object.assign(histogram, { recordDelta });
+    },
     monitorEventLoopDelay,
   };
 }

@@ -1,11 +1,12 @@
 /**
- * ECDSA and RSA-PSS signatures are randomized, and OpenSSL's generator cannot be seeded. These are computed
- * here instead, with a nonce or salt from the program's entropy.
+ * ECDSA and RSA-PSS signatures and RSA-OAEP encryption are randomized, and OpenSSL's generator cannot be
+ * seeded. These are computed here instead, with a nonce or salt from the program's entropy.
  */
 import crypto, { type KeyObject } from 'node:crypto';
 import type { Entropy } from '../entropy.ts';
+import type { ProgramHost } from '../program-host.ts';
 
-export interface SignOptions {
+interface SignOptions {
   readonly key: KeyObject;
   readonly dsaEncoding?: string;
   readonly padding?: number;
@@ -27,7 +28,7 @@ const toBytes = (value: bigint, size: number): Buffer =>
   Buffer.from(value.toString(16).padStart(size * 2, '0'), 'hex');
 
 /** The key argument of `crypto.sign`, in any of its forms. */
-export function signOptionsOf(given: unknown): SignOptions {
+function signOptionsOf(given: unknown): SignOptions {
   const hasOptions = Object(given).key !== undefined;
   const inner = hasOptions ? (given as { key: unknown }).key : given;
   const key =
@@ -40,12 +41,15 @@ export function signOptionsOf(given: unknown): SignOptions {
 }
 
 /** Whether `signDigest` must replace OpenSSL for this key. */
-export function isRandomized({ key, padding }: SignOptions): boolean {
-  if (key.asymmetricKeyType === 'ec') return key.asymmetricKeyDetails!.namedCurve! in ORDERS;
-  return key.asymmetricKeyType === 'rsa' && padding === RSA_PKCS1_PSS_PADDING;
+function isRandomized(host: ProgramHost, { key, padding }: SignOptions): boolean {
+  const type = key.asymmetricKeyType!;
+  const curve = key.asymmetricKeyDetails?.namedCurve;
+  if (type === 'rsa') return padding === RSA_PKCS1_PSS_PADDING;
+  if (type === 'ed25519' || type === 'ed448') return false;
+  return (curve !== undefined && curve in ORDERS) || host.unsupported(`signing with a ${curve ?? type} key`);
 }
 
-export function signDigest(entropy: Entropy, hash: string, digest: Buffer, options: SignOptions): Buffer {
+function signDigest(entropy: Entropy, hash: string, digest: Buffer, options: SignOptions): Buffer {
   return options.key.asymmetricKeyType === 'ec'
     ? ecdsa(entropy, digest, options)
     : rsaPss(entropy, hash, digest, options);
@@ -85,6 +89,32 @@ function inverse(value: bigint, modulus: bigint): bigint {
   return (x + modulus) % modulus;
 }
 
+/** MGF1 of RFC 8017, appendix B.2.1. */
+function applyMask(hash: string, seed: Buffer, block: Buffer): void {
+  for (let at = 0, counter = 0n; at < block.length; counter++)
+    for (const byte of crypto.createHash(hash).update(seed).update(toBytes(counter, 4)).digest())
+      if (at < block.length) block[at++]! ^= byte;
+}
+
+/** RSAES-OAEP of RFC 8017, section 7.1.1. The message fits. */
+export function seededOaep(
+  entropy: Entropy,
+  hash: string,
+  message: Uint8Array,
+  label: Uint8Array,
+  key: KeyObject,
+): Buffer {
+  const digest = crypto.createHash(hash).update(label).digest();
+  const encoded = Buffer.alloc(Math.ceil(key.asymmetricKeyDetails!.modulusLength! / 8));
+  const [seed, block] = [encoded.subarray(1, 1 + digest.length), encoded.subarray(1 + digest.length)];
+  block.set(digest);
+  block.set([1, ...message], block.length - message.length - 1);
+  entropy.fill(seed);
+  applyMask(hash, seed, block);
+  applyMask(hash, block, seed);
+  return crypto.publicEncrypt({ key, padding: RSA_NO_PADDING }, encoded);
+}
+
 /** EMSA-PSS of RFC 8017, section 9.1.1. */
 function rsaPss(entropy: Entropy, hash: string, digest: Buffer, { key, saltLength }: SignOptions): Buffer {
   const hashOf = (...parts: Buffer[]) => crypto.createHash(hash).update(Buffer.concat(parts)).digest();
@@ -97,10 +127,7 @@ function rsaPss(entropy: Entropy, hash: string, digest: Buffer, { key, saltLengt
   entropy.fill(salt);
   const seed = hashOf(Buffer.alloc(8), digest, salt);
   block[block.length - salt.length - 1] = 1;
-  for (let at = 0; at < block.length; at += seed.length) {
-    const mask = hashOf(seed, toBytes(BigInt(at / seed.length), 4));
-    for (let i = 0; i < mask.length && at + i < block.length; i++) block[at + i]! ^= mask[i]!;
-  }
+  applyMask(hash, seed, block);
   block[0]! &= 0xff >> (size * 8 - modulusLength + 1);
   const leading = Buffer.alloc(Math.ceil(modulusLength / 8) - size);
   return crypto.privateEncrypt(
@@ -111,20 +138,20 @@ function rsaPss(entropy: Entropy, hash: string, digest: Buffer, { key, saltLengt
 
 /** `crypto.sign` without a callback. The real function runs first, because it validates the arguments. */
 export function seededSign(
-  entropy: Entropy,
+  host: ProgramHost,
   hash: string | null | undefined,
   data: Buffer,
   key: unknown,
 ): Buffer {
   const signature = crypto.sign(hash, data, key as string);
   const options = signOptionsOf(key);
-  if (!isRandomized(options)) return signature;
+  if (!isRandomized(host, options)) return signature;
   const name = hash ?? 'sha256';
-  return signDigest(entropy, name, crypto.createHash(name).update(data).digest(), options);
+  return signDigest(host.entropy, name, crypto.createHash(name).update(data).digest(), options);
 }
 
 /** `crypto.createSign`. */
-export function seededSigner(entropy: Entropy, hash: string, streamOptions?: object): crypto.Sign {
+export function seededSigner(host: ProgramHost, hash: string, streamOptions?: object): crypto.Sign {
   const signer = crypto.createSign(hash, streamOptions);
   const digester = crypto.createHash(hash);
   const { update, sign } = signer;
@@ -137,7 +164,9 @@ export function seededSigner(entropy: Entropy, hash: string, streamOptions?: obj
     sign(key: unknown, encoding?: BufferEncoding | 'buffer'): Buffer | string {
       const real = Reflect.apply(sign, signer, [key]) as Buffer;
       const options = signOptionsOf(key);
-      const signature = isRandomized(options) ? signDigest(entropy, hash, digester.digest(), options) : real;
+      const signature = isRandomized(host, options)
+        ? signDigest(host.entropy, hash, digester.digest(), options)
+        : real;
       return encoding === undefined || encoding === 'buffer' ? signature : signature.toString(encoding);
     },
   });

@@ -1,30 +1,30 @@
-/** Digests, signatures and their keys in `crypto.subtle`. The real one runs on the thread pool. */
+/**
+ * `crypto.subtle`. Every call is first made on the real one, which checks the arguments. Where its result is
+ * random, it is replaced with one that is derived from the seed.
+ */
 import crypto from 'node:crypto';
 import type { ProgramHost } from '../program-host.ts';
-import { randomPoint, type SignOptions, seededSign } from './signatures.ts';
+import { randomPoint, seededOaep, seededSign } from './signatures.ts';
 import { afterJob } from './thread-pool.ts';
 import { completed } from './unsupported.ts';
+import { callSubtle } from './web-crypto-thread.ts';
 
 interface Parameters {
   readonly name: string;
   readonly hash?: Algorithm;
   readonly saltLength?: number;
-  readonly namedCurve?: string;
-  readonly length?: number;
+  readonly label?: Bytes;
 }
 
 type Algorithm = string | Parameters;
 type Key = crypto.webcrypto.CryptoKey;
-type Usage = crypto.webcrypto.KeyUsage;
+type KeyPair = crypto.webcrypto.CryptoKeyPair;
 export type Bytes = ArrayBuffer | ArrayBufferView;
 
-const CURVES: Readonly<Record<string, string>> = {
-  'P-256': 'prime256v1',
-  'P-384': 'secp384r1',
-  'P-521': 'secp521r1',
-};
-/** PKCS #8 up to the 32 bytes of an Ed25519 key. */
-const ED25519_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
+const DETERMINISTIC = [
+  ...['digest', 'verify', 'decrypt', 'deriveBits', 'deriveKey', 'exportKey', 'unwrapKey'],
+  ...['decapsulateBits', 'decapsulateKey', 'getPublicKey'],
+];
 const { subtle } = crypto;
 
 export function viewOf(bytes: Bytes): Uint8Array {
@@ -38,100 +38,91 @@ const parametersOf = (algorithm: Algorithm): Parameters =>
 const hashName = (algorithm: Algorithm): string => parametersOf(algorithm).name.replace(/^SHA-/i, 'SHA');
 const bufferOf = (bytes: Uint8Array): ArrayBufferLike => new Uint8Array(bytes).buffer;
 
-/** The arguments of `crypto.sign` and `crypto.verify`. */
-function schemeOf(usage: Usage, algorithm: Algorithm, key: Key): [string | null, SignOptions] {
-  const { name, hash = (key.algorithm as Parameters).hash, saltLength = 0 } = parametersOf(algorithm);
-  if (name.toUpperCase() !== key.algorithm.name.toUpperCase() || !key.usages.includes(usage))
-    throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError');
-  const pss = key.algorithm.name === 'RSA-PSS' && {
-    padding: crypto.constants.RSA_PKCS1_PSS_PADDING,
-    saltLength,
-  };
-  const options = { key: crypto.KeyObject.from(key), dsaEncoding: 'ieee-p1363', ...pss };
-  return [hash === undefined || /^Ed/.test(key.algorithm.name) ? null : hashName(hash), options];
-}
-
-function exportKey(format: string, key: Key): unknown {
-  if (!key.extractable) throw new DOMException('key is not extractable', 'InvalidAccessException');
-  const object = crypto.KeyObject.from(key);
-  if (format !== 'raw') return bufferOf(object.export({ format: 'der', type: format as 'spki' }));
-  if (key.type === 'secret') return bufferOf(object.export());
-  const { x = '', y } = object.export({ format: 'jwk' });
-  const coordinates = [x, y ?? ''].map((each) => Buffer.from(each, 'base64url'));
-  return bufferOf(Buffer.concat(y === undefined ? coordinates : [Buffer.of(4), ...coordinates]));
-}
-
-async function generateKey(host: ProgramHost, algorithm: Algorithm, isExtractable: boolean, usages: Usage[]) {
-  const { name, hash, namedCurve = '', length } = parametersOf(algorithm);
-  const random = (size: number): Buffer => {
-    const bytes = Buffer.alloc(size);
-    host.entropy.fill(bytes);
+/** Each gets the real result, and then the arguments. */
+function seededResults(host: ProgramHost, real: typeof callSubtle) {
+  const { entropy } = host;
+  const randomLike = (bytes: Buffer): Buffer => {
+    entropy.fill(bytes);
     return bytes;
   };
-  if (/^HMAC$/i.test(name)) {
-    const bits = length ?? (/384|512/.test(hashName(hash!)) ? 1024 : 512);
-    return subtle.importKey('raw', random(bits / 8), algorithm, isExtractable, usages);
-  }
-  let jwk: crypto.JsonWebKey;
-  if (/^Ed25519$/i.test(name)) {
-    const key = Buffer.concat([ED25519_PREFIX, random(32)]);
-    jwk = crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' }).export({ format: 'jwk' });
-  } else if (/^ECDSA$/i.test(name) && namedCurve in CURVES) {
-    const point = Object.entries(randomPoint(host.entropy, CURVES[namedCurve]!));
-    jwk = {
-      kty: 'EC',
-      crv: namedCurve,
-      ...Object.fromEntries(point.map(([k, v]) => [k, v.toString('base64url')])),
-    };
-  } else return host.unsupported(`crypto.subtle.generateKey with ${name}`);
-  const { d: _, ...publicJwk } = jwk;
-  const [verifying, others] = [
-    usages.filter((each) => each === 'verify'),
-    usages.filter((each) => each !== 'verify'),
-  ];
+  const imported = (jwk: object, like: Key) =>
+    real('importKey', ['jwk', jwk, like.algorithm, like.extractable, like.usages]);
+  const oaep = (algorithm: Algorithm, key: Key, data: Bytes): ArrayBufferLike => {
+    const label = viewOf(parametersOf(algorithm).label ?? new ArrayBuffer(0));
+    const hash = hashName((key.algorithm as Parameters).hash!);
+    return bufferOf(seededOaep(entropy, hash, viewOf(data), label, crypto.KeyObject.from(key)));
+  };
   return {
-    publicKey: await subtle.importKey('jwk', publicJwk, algorithm, true, verifying),
-    privateKey: await subtle.importKey('jwk', jwk, algorithm, isExtractable, others),
+    sign(signature: unknown, algorithm: Algorithm, key: Key, data: Bytes): unknown {
+      const { name } = key.algorithm;
+      if (/^(HMAC|KMAC\d+|RSASSA-PKCS1-v1_5|Ed\d+)$/.test(name)) return signature;
+      if (name !== 'ECDSA' && name !== 'RSA-PSS') host.unsupported(`crypto.subtle.sign with ${name}`);
+      const { hash, saltLength } = { ...parametersOf(algorithm), ...key.algorithm };
+      const scheme =
+        name === 'ECDSA'
+          ? { dsaEncoding: 'ieee-p1363' }
+          : { padding: crypto.constants.RSA_PKCS1_PSS_PADDING, saltLength };
+      return bufferOf(seededSign(host, hashName(hash!), viewOf(data) as Buffer, { key, ...scheme }));
+    },
+    encrypt: (encrypted: unknown, algorithm: Algorithm, key: Key, data: Bytes): unknown =>
+      key.type === 'secret' ? encrypted : oaep(algorithm, key, data),
+    wrapKey(wrapped: unknown, format: string, key: Key, wrapping: Key, algorithm: Algorithm): unknown {
+      if (wrapping.type === 'secret') return wrapped;
+      const exported = real('exportKey', [format, key]);
+      return oaep(
+        algorithm,
+        wrapping,
+        format === 'jwk' ? Buffer.from(JSON.stringify(exported)) : (exported as Bytes),
+      );
+    },
+    generateKey(generated: Key | KeyPair): unknown {
+      if (!('privateKey' in generated)) {
+        const k = randomLike(crypto.KeyObject.from(generated).export()).toString('base64url');
+        return imported({ kty: 'oct', k }, generated);
+      }
+      const { publicKey, privateKey } = generated;
+      const object = crypto.KeyObject.from(privateKey);
+      let jwk: crypto.JsonWebKey;
+      if (object.asymmetricKeyType === 'ec') {
+        const point = Object.entries(randomPoint(entropy, object.asymmetricKeyDetails!.namedCurve!));
+        const texts = point.map(([name, bytes]) => [name, bytes.toString('base64url')]);
+        jwk = { ...object.export({ format: 'jwk' }), ...Object.fromEntries(texts) };
+      } else if (/^(ed|x)(25519|448)$/.test(object.asymmetricKeyType!)) {
+        // PKCS #8 ends with the key, which may be any bytes.
+        const key = object.export({ format: 'der', type: 'pkcs8' });
+        randomLike(key.subarray(16));
+        jwk = crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' }).export({ format: 'jwk' });
+      } else return host.unsupported(`crypto.subtle.generateKey with ${privateKey.algorithm.name}`);
+      const { d: _, ...publicJwk } = jwk;
+      return {
+        ...generated,
+        publicKey: imported(publicJwk, publicKey),
+        privateKey: imported(jwk, privateKey),
+      };
+    },
   };
 }
 
 export function subtleCrypto(host: ProgramHost): object {
-  const job = <T>(compute: () => T): Promise<T> =>
-    new Promise((resolve) => {
-      const result = compute();
-      // It may be a rejected promise, which is handled only later.
-      if (result instanceof Promise) result.catch(() => {});
-      afterJob(host, () => resolve(result));
-    });
-  const hmac = (hash: string, key: crypto.KeyObject, data: Bytes): Buffer =>
-    crypto.createHmac(hash, key).update(viewOf(data)).digest();
-  const simulated = {
-    // It only parses, as an export to JWK only formats.
-    importKey: subtle.importKey.bind(subtle),
-    exportKey: (format: string, key: Key) =>
-      format === 'jwk' ? subtle.exportKey(format, key) : job(() => exportKey(format, key)),
-    generateKey: (algorithm: Algorithm, isExtractable: boolean, usages: Usage[]) =>
-      job(() => generateKey(host, algorithm, isExtractable, usages)),
-    digest: (algorithm: Algorithm, data: Bytes) =>
-      job(() => bufferOf(crypto.createHash(hashName(algorithm)).update(viewOf(data)).digest())),
-    sign: (algorithm: Algorithm, key: Key, data: Bytes) =>
-      job(() => {
-        const [hash, options] = schemeOf('sign', algorithm, key);
-        if (key.type === 'secret') return bufferOf(hmac(hash!, options.key, data));
-        return bufferOf(seededSign(host.entropy, hash, viewOf(data) as Buffer, options));
-      }),
-    verify: (algorithm: Algorithm, key: Key, signature: Bytes, data: Bytes) =>
-      job(() => {
-        const [hash, options] = schemeOf('verify', algorithm, key);
-        if (key.type === 'secret') return hmac(hash!, options.key, data).equals(viewOf(signature));
+  const real: typeof callSubtle = (method, args) => host.outside(() => callSubtle(method, args));
+  const seeded = seededResults(host, real) as Record<string, (...args: unknown[]) => unknown>;
+  const job =
+    (method: string) =>
+    (...args: unknown[]): Promise<unknown> =>
+      new Promise((resolve, reject) => {
         try {
-          return crypto.verify(hash, viewOf(data), options as crypto.VerifyKeyObjectInput, viewOf(signature));
+          const given = real(method, args);
+          const result = seeded[method]?.(given, ...args) ?? given;
+          afterJob(host, () => resolve(result));
         } catch (error) {
-          // An ECDSA signature of the wrong length.
-          if (Object(error).code === 'ERR_CRYPTO_OPERATION_FAILED') return false;
-          throw error;
+          afterJob(host, () => reject(error));
         }
-      }),
+      });
+  const methods = [...DETERMINISTIC, ...Object.keys(seeded)].filter((name) => name in subtle);
+  const simulated = {
+    ...Object.fromEntries(methods.map((name) => [name, job(name)])),
+    // It only parses.
+    importKey: subtle.importKey.bind(subtle),
   };
   return completed(host, 'crypto.subtle', simulated, () => subtle);
 }

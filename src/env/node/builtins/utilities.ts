@@ -6,9 +6,15 @@ import path from 'node:path';
 import url from 'node:url';
 import util from 'node:util';
 import { hookOf } from '../launch/node-command.ts';
+import type { Hooks } from '../loader/hook-chain.ts';
 import type { ProgramHost } from '../program-host.ts';
 import { overriding, rejecting, unsupportedModule } from './unsupported.ts';
 import { compressionStreams } from './zlib.ts';
+
+interface RegisterOptions {
+  readonly parentURL?: string | URL;
+  readonly data?: unknown;
+}
 
 const HEAP_LIMIT_BYTES = 2 ** 32;
 
@@ -42,11 +48,21 @@ function simulatedModule(host: ProgramHost): object {
   );
   const module = Object.assign(loader.Module, Object.fromEntries(stubs), {
     globalPaths: [],
-    register(specifier: string | URL): void {
+    register(
+      specifier: string | URL,
+      second?: string | URL | RegisterOptions,
+      third?: RegisterOptions,
+    ): void {
+      const hasOptions = typeof second === 'object' && !(second instanceof URL);
+      const { parentURL, data } = hasOptions ? second : { ...third, parentURL: second };
+      const parent = String(parentURL).startsWith('file:') ? url.fileURLToPath(parentURL!) : '/';
       const hook = hookOf(String(specifier));
-      if (hook === undefined) host.unsupported('module.register');
-      loader.files.hooks.add(hook);
+      if (hook === undefined) loader.register(String(specifier), parent, data);
+      else loader.files.hooks.add(hook);
     },
+    ...('registerHooks' in Module && {
+      registerHooks: (hooks: Hooks) => ({ ...hooks, deregister: loader.files.loaderHooks.addSync(hooks) }),
+    }),
     builtinModules,
     isBuiltin,
     SourceMap,
@@ -138,6 +154,7 @@ export const UTILITY_MODULES: Readonly<Record<string, (host: ProgramHost) => obj
   tty: (host) => ({ ...unsupportedModule(host, 'tty'), isatty: () => false }),
   worker_threads: (host) => ({
     ...unsupportedModule(host, 'worker_threads'),
+    MessageChannel: host.builtin('message-channel'),
     isMainThread: true,
     threadId: 0,
     parentPort: null,

@@ -1,24 +1,10 @@
-/** Finds the Node programs behind a command line: `node` itself, or a package script that leads to it. */
-import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs';
+/** Follows a command line to the Node programs behind it, through package scripts and shell scripts. */
+import fs from 'node:fs';
 import path from 'node:path';
-import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './node-command.ts';
-import { ASSIGNMENT, type Environment, parseShell } from './shell.ts';
-
-export interface Launch {
-  readonly command: NodeCommand;
-  readonly environment: Environment;
-  readonly cwd: string;
-  /** Real directories in which to look for what a relative path or a package name does not find in `cwd`. */
-  readonly projects?: readonly string[];
-  /** A program that must first exit with code 0. */
-  readonly previous?: Launch | undefined;
-}
-
-export interface LaunchContext {
-  readonly environment: Environment;
-  readonly cwd: string;
-  readonly projects: readonly string[];
-}
+import type { Disk, Job, JobContext } from './job.ts';
+import { isRunner, LaunchError, parseNodeCommand } from './node-command.ts';
+import { runShell } from './shell.ts';
+import { ASSIGNMENT } from './shell-words.ts';
 
 /** The command names something that is in none of the context's directories. */
 export class NotInProjectError extends LaunchError {}
@@ -29,130 +15,151 @@ interface Manifest {
   readonly scripts?: Readonly<Record<string, string>>;
 }
 
-const DEPTH_MAX = 16;
-const PACKAGE_MANAGER = /^(npm|yarn|pnpm)$/;
+const DEPTH_MAX = 24;
+const PACKAGE_MANAGER = /^(npm(?=(-cli\.js)?$)|(yarn|pnpm)$)/;
+const SHELL = /^(ba|da|a)?sh$/;
 const DIRECTORY_OPTION = /^(--prefix|--cwd|--dir|-C)(?:=(.*))?$/;
 const QUIET_OPTION = /^(-s|--silent|-q|--quiet|--loglevel=\w+)$/;
-const NODE_SHEBANG = /^#!\S*\/(?:env +(?:-S +)?)?(node|tsx|ts-node)\b(.*)/;
+const SHEBANG = /^#! ?\S*\/(?:env +(?:-S +)?)?(node|tsx|ts-node|(?:ba|da|a)?sh)\b(.*)/;
+/** pnpm installs a shell script where npm installs a link. */
+const PNPM_SHIM = /^ *exec node +"\$basedir\/([^"$]+)" "\$@"$/m;
 /** They would compile at every start of every node. */
 const BUILD_TOOL = /^(tsc|babel|webpack|rollup|vite|tsup|esbuild|swc)$/;
+/** They keep running when the program has crashed, which hides that. */
+const SUPERVISOR = /^(nodemon|pm2|pm2-runtime|forever|node-dev|ts-node-dev)$/;
 
-/** Throws a `LaunchError` if the simulator cannot run the command. */
-export function launchOf(commandLine: readonly (string | number)[], context: LaunchContext): Launch {
-  const [first, ...rest] = launchesOf(commandLine.map(String), context, 0);
-  if (first === undefined) throw new LaunchError('its command runs no Node program');
-  return rest.reduce((previous, next) => ({ ...next, previous }), first);
-}
-
-function launchesOf(words: readonly string[], context: LaunchContext, depth: number): Launch[] {
-  if (depth > DEPTH_MAX) throw new LaunchError('its scripts call each other without end');
+/** The job throws a `LaunchError` when it reaches something that the simulator cannot run. */
+export function* jobOf(words: readonly string[], outer: JobContext): Job {
+  if (outer.depth > DEPTH_MAX) throw new LaunchError('its scripts call each other without end');
+  const context = { ...outer, depth: outer.depth + 1 };
   const [program = '', ...rest] = words;
   const name = path.basename(program);
-  if (isRunner(program)) return [{ ...context, command: parseNodeCommand(words) }];
-  if (PACKAGE_MANAGER.test(name)) return packageScript(name, rest, context, depth + 1);
-  if (/^(env|cross-env)$/.test(name)) return withAssignments(rest, context, depth + 1);
-  if (/^(ba|da)?sh$/.test(name) && rest[0] === '-c' && rest.length === 2)
-    return shellScript(rest[1]!, context, depth + 1);
-  if (name === 'npx') return installedProgram(rest, context, depth + 1);
-  const file = path.isAbsolute(program) ? program : undefined;
-  return launchesOf(interpreted(name, file, rest), context, depth + 1);
-}
-
-/** The command that a file's `#!` line gives. */
-function interpreted(name: string, file: string | undefined, args: readonly string[]): string[] {
-  if (BUILD_TOOL.test(name)) throw new LaunchError(`its command runs ${name}; build before the run`);
-  const [, runner, options = ''] = NODE_SHEBANG.exec(file === undefined ? '' : startOf(file)) ?? [];
-  if (runner === undefined) throw new LaunchError(`its command is "${name}", not "node SCRIPT"`);
-  return [runner, ...options.split(' ').filter(Boolean), realpathSync(file!), ...args];
-}
-
-function startOf(file: string): string {
-  const bytes = Buffer.alloc(256);
-  let fd: number | undefined;
-  try {
-    fd = openSync(file, 'r');
-    return bytes.toString('utf8', 0, readSync(fd, bytes));
-  } catch {
-    return '';
-  } finally {
-    if (fd !== undefined) closeSync(fd);
+  const manager = PACKAGE_MANAGER.exec(name)?.[1];
+  if (isRunner(program)) {
+    const { environment, cwd, projects, onStdout, onStderr } = context;
+    return yield { command: parseNodeCommand(words), environment, cwd, projects, onStdout, onStderr };
   }
-}
-
-/** As in a package script, the programs of installed packages are on the path. */
-function installedProgram(words: readonly string[], context: LaunchContext, depth: number): Launch[] {
-  const [program = '', ...rest] = words;
-  if (isRunner(program) || program === 'cross-env' || PACKAGE_MANAGER.test(program))
-    return launchesOf(words, context, depth);
-  const file = program.includes('/')
-    ? path.resolve(context.cwd, program)
-    : nearest(path.join('node_modules/.bin', program), [context.cwd, ...context.projects]);
-  if (file !== undefined) return launchesOf(interpreted(path.basename(program), file, rest), context, depth);
+  if (manager !== undefined) return yield* packageScript(manager, rest, context);
+  if (SHELL.test(name)) return yield* shell(rest, context);
+  if (name === 'env') {
+    const [, key, value] = ASSIGNMENT.exec(rest[0] ?? '') ?? [];
+    if (key === undefined) return yield* jobOf(rest, context);
+    const environment = { ...context.environment, [key]: value };
+    return yield* jobOf([name, ...rest.slice(1)], { ...outer, environment });
+  }
+  if (/^(tini|dumb-init)$/.test(name)) return yield* jobOf(rest.slice(Number(rest[0] === '--')), context);
+  if (BUILD_TOOL.test(name)) throw new LaunchError(`its command runs ${name}; build before the run`);
+  if (SUPERVISOR.test(name)) throw new LaunchError(`its command runs "${name}"; start the script with node`);
+  if (name !== 'npx') return yield* jobOf(interpreted(words, context), context);
   try {
-    return launchesOf(words, context, depth);
+    return yield* jobOf(rest.slice(Number(/^(-y|--yes|--no-install)$/.test(rest[0] ?? ''))), context);
   } catch (error) {
     throw error instanceof LaunchError ? new NotInProjectError(error.message) : error;
   }
 }
 
-function withAssignments(words: readonly string[], context: LaunchContext, depth: number): Launch[] {
-  const [, name, value] = ASSIGNMENT.exec(words[0] ?? '') ?? [];
-  if (name === undefined)
-    return installedProgram(words[0] === 'exec' ? words.slice(1) : words, context, depth);
-  const environment = { ...context.environment, [name]: value };
-  return withAssignments(words.slice(1), { ...context, environment }, depth);
-}
-
-function shellScript(
-  script: string,
-  outer: LaunchContext,
-  depth: number,
-  args: readonly string[] = [],
-): Launch[] {
-  let context = outer;
-  const commands = parseShell(script, context.environment);
-  commands.at(-1)!.push(...args);
-  return commands.flatMap((words) => {
-    if (words[0] === 'cd' && words.length === 2)
-      context = { ...context, cwd: path.resolve(context.cwd, words[1]!) };
-    else if (words[0] !== 'echo') return withAssignments(words, context, depth);
-    return [];
+/**
+ * Throws a `LaunchError` if the simulator cannot run the command, as far as can be seen without running it:
+ * every program succeeds, and nothing is written.
+ */
+export function checkCommand(
+  commandLine: readonly (string | number)[],
+  context: Pick<JobContext, 'environment' | 'cwd' | 'projects' | 'hostname'>,
+): void {
+  const ignore = (): undefined => {};
+  const disk = { ...fs, mkdirSync: ignore, rmSync: ignore, expose: ignore };
+  const job = jobOf(commandLine.map(String), {
+    ...context,
+    disk,
+    depth: 0,
+    onStdout: ignore,
+    onStderr: ignore,
   });
+  while (job.next(0).done !== true);
 }
 
-function packageScript(
-  manager: string,
-  words: readonly string[],
-  context: LaunchContext,
-  depth: number,
-): Launch[] {
+/** The command that a file's `#!` line gives. As in a package script, installed programs are on the path. */
+function interpreted([program = '', ...args]: readonly string[], context: JobContext): string[] {
+  const { disk, cwd, projects } = context;
+  const file = program.includes('/')
+    ? located(program, context)
+    : nearest(path.join('node_modules/.bin', program), [cwd, ...projects], disk);
+  const [, runner, options = ''] = SHEBANG.exec(file === undefined ? '' : startOf(file, disk)) ?? [];
+  if (runner === undefined) {
+    const Failure = file === undefined && /^[^/].*\.sh$/.test(program) ? NotInProjectError : LaunchError;
+    const name = path.basename(program);
+    throw new Failure(
+      context.depth === 1
+        ? `its command is "${name}", not "node SCRIPT"`
+        : `its command runs "${name}", which is not a Node program of the project`,
+    );
+  }
+  const interpreter = [runner, ...options.split(' ').filter(Boolean)];
+  if (!SHELL.test(runner)) return [...interpreter, disk.realpathSync(file!), ...args];
+  const [, target] = PNPM_SHIM.exec(disk.readFileSync(file!, 'utf8')) ?? [];
+  if (target === undefined) return [...interpreter, file!, ...args];
+  return ['node', path.resolve(path.dirname(file!), target), ...args];
+}
+
+function startOf(file: string, disk: Disk): string {
+  const bytes = Buffer.alloc(256);
+  let fd: number | undefined;
+  try {
+    fd = disk.openSync(file, 'r');
+    return bytes.toString('utf8', 0, disk.readSync(fd, bytes));
+  } catch {
+    return '';
+  } finally {
+    if (fd !== undefined) disk.closeSync(fd);
+  }
+}
+
+function shell(words: readonly string[], context: JobContext): Job {
+  const count = words.findIndex((word, i) => !word.startsWith('-') && !/^-\w*o$/.test(words[i - 1] ?? ''));
+  if (count === -1) throw new LaunchError('its command starts a shell without a script');
+  const [operand = '', ...args] = words.slice(count);
+  const given = words.slice(0, count);
+  const options = given.map((each) => each.replace(/^(-\w*)c/, '$1'));
+  if (options.join() !== given.join())
+    return runShell({ text: operand, source: JSON.stringify(operand), argv: args, options }, context, jobOf);
+  const file = located(operand, context);
+  if (file === undefined || context.disk.statSync(file).isDirectory())
+    throw new NotInProjectError(`there is no script ${operand}`);
+  const text = context.disk.readFileSync(file, 'utf8');
+  return runShell({ text, source: file, argv: [file, ...args], options }, context, jobOf);
+}
+
+function* packageScript(manager: string, words: readonly string[], context: JobContext): Job {
+  const { disk } = context;
   const { prefix, name, args } = parseRunArguments(manager, words);
-  const starts = [context.cwd, ...context.projects];
   const file =
     prefix === undefined
-      ? nearest('package.json', starts)
-      : starts.map((each) => path.resolve(each, prefix, 'package.json')).find(existsSync);
+      ? nearest('package.json', [context.cwd, ...context.projects], disk)
+      : located(path.join(prefix, 'package.json'), context);
   if (file === undefined) throw new NotInProjectError(`${manager} finds no package.json`);
   const cwd = path.dirname(file);
-  const manifest = readManifest(file);
-  const scripts = { ...(existsSync(`${cwd}/server.js`) && { start: 'node server.js' }), ...manifest.scripts };
-  const scriptOf = (event: string): string | undefined =>
-    Object.hasOwn(scripts, event) ? Reflect.get(scripts, event) : undefined;
-  if (scriptOf(name) === undefined) throw new NotInProjectError(`${file} has no script "${name}"`);
-  return [`pre${name}`, name, `post${name}`].flatMap((event) => {
-    const script = scriptOf(event);
-    if (script === undefined) return [];
+  const manifest = readManifest(file, disk);
+  const scripts = new Map(Object.entries(manifest.scripts ?? {}));
+  if (!scripts.has('start') && disk.existsSync(`${cwd}/server.js`)) scripts.set('start', 'node server.js');
+  if (!scripts.has(name)) throw new NotInProjectError(`${file} has no script "${name}"`);
+  for (const event of [`pre${name}`, name, `post${name}`]) {
+    const script = scripts.get(event);
+    if (script === undefined) continue;
     const environment = {
       ...context.environment,
       INIT_CWD: context.cwd,
-      PWD: cwd,
       npm_lifecycle_event: event,
       npm_package_json: file,
       npm_package_name: manifest.name,
       npm_package_version: manifest.version,
     };
-    return shellScript(script, { ...context, cwd, environment }, depth, event === name ? args : []);
-  });
+    const quoted = event === name ? args.map((each) => `'${each.replaceAll("'", `'\\''`)}'`) : [];
+    const text = [script, ...quoted].join(' ');
+    const source = JSON.stringify(script);
+    const status = yield* runShell({ text, source, argv: [] }, { ...context, cwd, environment }, jobOf);
+    if (status !== 0) return status;
+  }
+  return 0;
 }
 
 function parseRunArguments(
@@ -181,18 +188,25 @@ function parseRunArguments(
   return { prefix, name, args };
 }
 
-function readManifest(file: string): Manifest {
+function readManifest(file: string, disk: Disk): Manifest {
   try {
-    return Object(JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')));
+    return Object(JSON.parse(disk.readFileSync(file, 'utf8').replace(/^\uFEFF/, '')));
   } catch (error) {
     throw new LaunchError(`${file} cannot be read: ${(error as Error).message}`);
   }
 }
 
+/** The file in the working directory, or else in a project. */
+function located(name: string, { cwd, projects, disk }: JobContext): string | undefined {
+  const files = [cwd, ...projects].map((each) => path.resolve(each, name));
+  for (const file of files) disk.expose(file);
+  return files.find((file) => disk.existsSync(file));
+}
+
 /** The first file of this name in or above one of the directories. */
-function nearest(name: string, directories: readonly string[]): string | undefined {
+function nearest(name: string, directories: readonly string[], disk: Disk): string | undefined {
   for (let directory of directories)
     for (; directory !== path.dirname(directory); directory = path.dirname(directory))
-      if (existsSync(path.join(directory, name))) return path.join(directory, name);
+      if (disk.existsSync(path.join(directory, name))) return path.join(directory, name);
   return undefined;
 }

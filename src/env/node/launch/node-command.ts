@@ -6,6 +6,8 @@ export interface NodeOptions {
   readonly preload: readonly string[];
   /** Modules of `--import`. */
   readonly imports?: readonly string[];
+  /** Modules of `--loader`. */
+  readonly loaders?: readonly string[];
   readonly envFiles?: readonly { readonly file: string; readonly isOptional: boolean }[];
   /** Packages that would hook into module loading. The simulator does their work itself. */
   readonly hooks?: readonly string[];
@@ -63,6 +65,7 @@ export function parseNodeOptions(
   runner?: string,
 ): { readonly options: Required<NodeOptions>; readonly count: number } {
   const [preload, imports, hooks]: [string[], string[], string[]] = [[], [], runner ? [runner] : []];
+  const loaders: string[] = [];
   const envFiles: { file: string; isOptional: boolean }[] = [];
   let hasWebSocket = false;
   let at = 0;
@@ -82,11 +85,10 @@ export function parseNodeOptions(
     const hook = hookOf(value);
     if (option.startsWith('--env-file')) envFiles.push({ file: value, isOptional: option !== '--env-file' });
     else if (hook !== undefined) hooks.push(hook);
-    else if (option.endsWith('loader'))
-      throw new LaunchError(`the option ${option} of node is not simulated`);
+    else if (option.endsWith('loader')) loaders.push(value);
     else (option === '--import' ? imports : preload).push(value);
   }
-  return { options: { preload, imports, envFiles, hooks, hasWebSocket }, count: at };
+  return { options: { preload, imports, loaders, envFiles, hooks, hasWebSocket }, count: at };
 }
 
 /** Only double quotes group words in `NODE_OPTIONS`. */

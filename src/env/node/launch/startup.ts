@@ -1,6 +1,7 @@
 /** What Node does before it runs the script: environment files, `NODE_OPTIONS` and preloaded modules. */
 import type fs from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { FileTree } from '../fs/file-tree.ts';
 import { type ImportKind, STARTUP } from '../loader/sources.ts';
@@ -52,6 +53,8 @@ export function startUp(host: ProgramHost): string[] {
     if (id === undefined) throw new LaunchError(`there is no module ${specifier} to preload`);
     return id;
   };
+  for (const id of [...inherited.loaders, ...(command.loaders ?? [])].map(preloaded('import')))
+    loader.register(pathToFileURL(id).href, main);
   return [
     ...[...inherited.preload, ...command.preload].map(preloaded('require')),
     ...[...inherited.imports, ...(command.imports ?? [])].map(preloaded('import')),

@@ -8,6 +8,7 @@ import { Script } from 'node:vm';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
 import { withDecoratorMetadata } from './decorators.ts';
 import { rewritten } from './rewrite.ts';
+import { type Assignment, assignmentsIn, globalsIn } from './scan.ts';
 import { GENERATED, type Transformed, transform } from './transform.ts';
 import { nearestFile } from './tsconfig.ts';
 
@@ -19,7 +20,7 @@ export const WRAPPER = '__sim_module';
 
 export interface Instance {
   readonly body: (this: unknown, ...args: unknown[]) => unknown;
-  /** Reads the simulated globals again, after the program has replaced one. */
+  /** Reads the globals again, after the program has replaced one. */
   readonly rebind: (globals: object) => void;
 }
 
@@ -31,6 +32,7 @@ export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'import
   readonly hasInterop: boolean;
   /** Sloppy code can, and so can code that finds the real global object. */
   readonly mayCreateGlobals: boolean;
+  readonly assignments: readonly Assignment[];
   /** Null for a JSON file, which has `text`. */
   readonly instantiate: ((globals: object) => Instance) | null;
   readonly text?: string;
@@ -85,6 +87,7 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
     isTransformed: false,
     isEsModule: false,
     hasInterop: false,
+    assignments: [],
     mayCreateGlobals: !file.endsWith('.json') && (evaluatesText || !STRICT_FILE.test(text.slice(0, 4096))),
   };
   if (file.endsWith('.json')) return { compiled: { ...plain, instantiate: null, text }, sourceMap: null };
@@ -93,7 +96,7 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
   if (!isModule && !needsCompiler && !/(?<![.\w$])import\s*\(/.test(text)) {
     try {
       return {
-        compiled: { ...plain, instantiate: wrap(rewritten(text, file, null), file, 'function') },
+        compiled: { ...plain, ...wrap(rewritten(text, file, null), file, 'function') },
         sourceMap: null,
       };
     } catch {
@@ -105,7 +108,7 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
     emitsMetadata && tsconfig !== undefined ? withDecoratorMetadata(text, file, tsconfig) : undefined;
   const { code, sourceMap, hasTopLevelAwait, imports } = transform(decorated ?? text, file, tsconfig);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
-  const instantiate = wrap(
+  const wrapped = wrap(
     rewritten(code, file, sourceMap),
     file,
     hasTopLevelAwait ? 'async function' : 'function',
@@ -113,19 +116,25 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
   );
   const kind = { isTransformed: true, isEsModule, hasInterop: needsCompiler && !isModule };
   const mayCreateGlobals = isEsModule ? evaluatesText : plain.mayCreateGlobals;
-  return { compiled: { ...kind, mayCreateGlobals, hasTopLevelAwait, imports, instantiate }, sourceMap };
+  return { compiled: { ...kind, mayCreateGlobals, hasTopLevelAwait, imports, ...wrapped }, sourceMap };
 }
 
 /** Nested functions, so that the code may declare its own `process` or `__dirname`. */
-function wrap(code: string, filename: string, keyword: string, isStrict = false): Compiled['instantiate'] {
-  const globals = `{${SIMULATED_GLOBALS.join(',')}}`;
+function wrap(
+  code: string,
+  filename: string,
+  keyword: string,
+  isStrict = false,
+): Pick<Compiled, 'instantiate' | 'assignments'> {
+  const globals = `{${[...SIMULATED_GLOBALS, ...globalsIn(code)].join(',')}}`;
   const head =
     `(function (${globals}) { return { rebind(g) { (${globals} = g); }, body: function ${WRAPPER}(${PARAMETERS}) { ` +
     `return (${keyword} () {${isStrict ? '"use strict";' : ''}\n`;
-  return new Script(`${head}${code}\n}).call(this); } }; })`, {
+  const instantiate = new Script(`${head}${code}\n}).call(this); } }; })`, {
     filename,
     lineOffset: -1,
   }).runInThisContext();
+  return { instantiate, assignments: assignmentsIn(code) };
 }
 
 function isDeclaredModule(file: string): boolean {

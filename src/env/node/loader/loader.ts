@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { hookOf, INSTRUMENTED_IMPORTS } from '../launch/node-command.ts';
 import { AddonRefusals } from './addons.ts';
 import type { Compiled, Instance } from './compile.ts';
+import type { Hooks } from './hook-chain.ts';
 import { type Module, type ModuleClass, moduleClass } from './module-class.ts';
 import { type LoaderHost, ModuleFiles } from './module-files.ts';
 import { isOwnEntryPoint, type Sources } from './sources.ts';
@@ -35,6 +36,7 @@ export class Loader {
   readonly #evaluations = new Map<string, Promise<unknown>>();
   readonly #awaiting = new WeakSet<Module>();
   readonly #namespaces = new WeakMap<object, Exports>();
+  #hookLoader: Loader | undefined;
   #mainFile: string | undefined;
   #main: Module | undefined;
 
@@ -65,6 +67,35 @@ export class Loader {
 
   /** Evaluates a module. Returns a promise only if top-level await makes that asynchronous. */
   evaluate(id: string): Promise<unknown> | undefined {
+    if (!this.files.loaderHooks.isAsync) return this.#evaluate(id);
+    return this.#link(id, new Set()).then(() => this.#evaluate(id));
+  }
+
+  /** `module.register`. Node runs these hooks in a thread, where they have modules of their own. */
+  register(specifier: string, parent: string, data?: unknown): void {
+    this.#hookLoader ??= new Loader(this.#options);
+    const id = this.#hookLoader.files.resolve(specifier, parent, 'import');
+    const initialized = async (hooks: Hooks & { initialize?(data: unknown): unknown }): Promise<Hooks> => {
+      await hooks.initialize?.(data);
+      return hooks;
+    };
+    this.files.loaderHooks.addAsync(
+      this.#hookLoader.import(pathToFileURL(id).href, parent).then(initialized),
+    );
+  }
+
+  /** Runs the asynchronous hooks on a module and on what it imports. */
+  async #link(id: string, seen: Set<string>): Promise<void> {
+    if (!path.isAbsolute(id) || id.endsWith('.node') || id in this.Module._cache || seen.has(id)) return;
+    seen.add(id);
+    const { loaderHooks } = this.files;
+    await loaderHooks.loadAsync(id);
+    if (this.#compilesToRequire(id)) return;
+    for (const specifier of this.files.compiled(id).imports)
+      await this.#link(this.#asHook(specifier) ?? (await loaderHooks.resolveAsync(specifier, id)), seen);
+  }
+
+  #evaluate(id: string): Promise<unknown> | undefined {
     if (this.#isAsync(id, new Set())) return this.#evaluateAsync(id, new Set());
     this.#exportsOf(id, null);
     return undefined;
@@ -73,6 +104,8 @@ export class Loader {
   async import(specifier: string, parent: string): Promise<Exports> {
     // The importing module must finish first, as in Node.
     await undefined;
+    if (this.files.loaderHooks.isAsync && !this.#compilesToRequire(parent) && !this.#asHook(specifier))
+      await this.files.loaderHooks.resolveAsync(specifier, parent);
     const id = this.#resolveImport(specifier, parent);
     await this.evaluate(id);
     return this.#namespaceOf(id, this.#imported(specifier, id, this.Module._cache[parent] ?? null), null);
@@ -96,7 +129,7 @@ export class Loader {
     }) as unknown as NodeJS.Require;
   }
 
-  /** Call when the program has replaced a simulated global. */
+  /** Call when the program has replaced a global. */
   rebindGlobals(): void {
     for (const { rebind } of this.#instances) rebind(this.#options.host.globals);
   }
@@ -211,6 +244,8 @@ export class Loader {
       dirname: path.dirname(file),
       main: file === this.#mainFile,
       resolve: (specifier: string) => {
+        if (this.files.loaderHooks.isAsync)
+          this.#options.host.unsupported('import.meta.resolve after module.register');
         const id = this.files.resolve(specifier, file, 'import');
         return path.isAbsolute(id) ? pathToFileURL(id).href : id;
       },

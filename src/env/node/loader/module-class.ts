@@ -119,7 +119,6 @@ export function moduleClass(backend: ModuleBackend): ModuleClass {
       return backend.exportsOf(isFile || id.startsWith('node:') ? id : `node:${id}`, parent ?? null);
     },
     _resolveFilename(specifier, parent, _isMain, options) {
-      if (isBuiltin(specifier)) return specifier;
       const inDirectory = (directory: string) => path.resolve(backend.cwd(), directory, 'index.js');
       const origins = options?.paths?.map(inDirectory) ?? [
         parent?.filename && path.isAbsolute(parent.filename) ? parent.filename : inDirectory('.'),
@@ -135,6 +134,7 @@ export function moduleClass(backend: ModuleBackend): ModuleClass {
         return undefined;
       };
       let id = attempt(specifier);
+      if (isBuiltin(specifier) && id?.endsWith(specifier) && !path.isAbsolute(id)) return specifier;
       if (id === undefined) for (const each of alternatives(specifier, parent?.paths)) id ??= attempt(each);
       if (id !== undefined) return id;
       throw (

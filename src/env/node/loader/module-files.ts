@@ -8,8 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../../../core/errors.ts';
 import { dataDirectory } from '../fs/modules.ts';
 import type { NodeHost } from '../host.ts';
-import type { Launch } from '../launch/launch.ts';
+import type { Launch } from '../launch/job.ts';
 import type { Compiled } from './compile.ts';
+import { ModuleHooks } from './module-hooks.ts';
 import type { ImportKind, Sources } from './sources.ts';
 
 /** What loading modules needs from a program. */
@@ -26,6 +27,12 @@ const SUFFIXES = { import: [''], require: ['', '.js', '.json', '/index.js', '/in
 export class ModuleFiles {
   /** See `NodeOptions.hooks`. */
   readonly hooks = new Set<string>();
+  readonly loaderHooks = new ModuleHooks({
+    resolve: (specifier, parent, kind) => this.#resolve(specifier, parent, kind),
+    text: (file) => this.#text(file),
+    isEsModule: (file) => this.#compiled(file, undefined).isEsModule,
+    unsupported: (api) => this.#host.unsupported(api),
+  });
   readonly #host: LoaderHost;
   readonly #sources: Sources;
   readonly #simulated = new Set<string>();
@@ -39,6 +46,10 @@ export class ModuleFiles {
 
   /** As `Sources.resolve`. */
   resolve(specifier: string, parent: string, kind: ImportKind): string {
+    return this.loaderHooks.resolve(specifier, parent, kind);
+  }
+
+  #resolve(specifier: string, parent: string, kind: ImportKind): string {
     const mapsPaths = this.hooks.has('tsconfig-paths') || this.hooks.has('tsx');
     const found = this.#sources.resolve(specifier, parent, kind, mapsPaths);
     if ('id' in found) return found.id;
@@ -72,12 +83,21 @@ export class ModuleFiles {
   }
 
   text(file: string): string {
+    return this.loaderHooks.textOf(file) ?? this.#text(file);
+  }
+
+  #text(file: string): string {
     if (!this.#simulated.has(file)) return this.#sources.text(file);
     return this.#host.builtin<typeof fs>('fs').readFileSync(file, 'utf8');
   }
 
   /** `text` replaces the content of the file. */
-  compiled(file: string, text = this.#simulated.has(file) ? this.text(file) : undefined): Compiled {
+  compiled(file: string, text = this.loaderHooks.textOf(file)): Compiled {
+    return this.#compiled(file, text);
+  }
+
+  #compiled(file: string, replacement: string | undefined): Compiled {
+    const text = replacement ?? (this.#simulated.has(file) ? this.#text(file) : undefined);
     // These two compile with esbuild, and so emit none.
     const emitsMetadata = !this.hooks.has('tsx') && !this.hooks.has('esbuild-register');
     try {

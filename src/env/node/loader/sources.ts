@@ -24,6 +24,7 @@ export class Sources {
   readonly #resolutions = new Map<string, Resolution>();
   /** Without decorator metadata, and with it. */
   readonly #compiled = [new Map<string, Compiled>(), new Map<string, Compiled>()];
+  readonly #texts = new Map<string, string>();
   readonly #tsconfigs = new Map<string, Tsconfig>();
   readonly #outside: <T>(fn: () => T) => T;
 
@@ -62,18 +63,25 @@ export class Sources {
   }
 
   compiled(file: string, options: CompileOptions): Compiled {
-    if (options.text !== undefined) return this.#outside(() => compileFile(file, options));
+    // A hook passes most files on unchanged.
+    if (options.text !== undefined && options.text !== this.#texts.get(file))
+      return this.#outside(() => compileFile(file, options));
     const byFile = this.#compiled[Number(options.emitsMetadata)]!;
     let compiled = byFile.get(file);
     if (compiled === undefined) {
-      compiled = this.#outside(() => compileFile(file, options));
+      compiled = this.#outside(() => compileFile(file, { ...options, text: undefined }));
       byFile.set(file, compiled);
     }
     return compiled;
   }
 
   text(file: string): string {
-    return this.#outside(() => readFileSync(file, 'utf8'));
+    if (!this.#texts.has(file))
+      this.#texts.set(
+        file,
+        this.#outside(() => readFileSync(file, 'utf8')),
+      );
+    return this.#texts.get(file)!;
   }
 
   ownEntryPoint(specifier: string): object {

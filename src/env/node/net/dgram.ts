@@ -94,6 +94,7 @@ class UdpSocket extends EventEmitter {
     const { kernel, host, sockets } = this.#network;
     const bound = kernel.udp.bind(at, () => ({ receive: (data, from) => this.#receive(data, from) }));
     if (typeof bound === 'string') return systemError('bind', bound, at);
+    if (at.port !== 0) host.onListen?.();
     this.#local = bound;
     this.#handle = host.handle();
     if (!this.#isReferenced) this.#handle.unref();

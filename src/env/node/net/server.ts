@@ -180,6 +180,7 @@ function bind(server: Server, at: SocketAddress, unixName?: SocketAddress): void
   const state = server[STATE];
   const { network } = state;
   if (!network.host.live()) return;
+  network.host.onListen?.();
   const fileError = isFile(at) ? network.socketFiles.create(at.address) : undefined;
   const bound =
     fileError ??
