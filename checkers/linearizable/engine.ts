@@ -54,6 +54,8 @@ class Search {
   readonly used: Int32Array;
   readonly usedGroups: number[] = [];
   readonly #inSlot: Int32Array;
+  /** A bit for each slot whose call in `#inSlot` is pending. */
+  readonly #occupied: Int32Array;
   readonly #started: Int32Array;
   /** Calls in linearization order; `~call` marks one that was hidden earlier. */
   readonly #applied: number[] = [];
@@ -87,7 +89,8 @@ class Search {
     this.words = new Int32Array(slotWords + freeWords);
     this.used = new Int32Array(problem.groups.length);
     this.#started = new Int32Array(problem.groups.length);
-    this.#inSlot = new Int32Array(32 * slotWords).fill(-1);
+    this.#inSlot = new Int32Array(32 * slotWords);
+    this.#occupied = new Int32Array(slotWords);
     this.#stride = WORDS + this.words.length;
     this.#frames = new Int32Array(64 * this.#stride);
     this.#top = -this.#stride;
@@ -162,11 +165,12 @@ class Search {
         this.#started[group[call]!]!++;
       } else if (event >= 0) {
         this.#inSlot[bit] = call;
+        this.#occupied[bit >> 5]! ^= 1 << bit;
         if (bit >= this.#mutatorBits) this.#absorb(bit);
       } else {
         if (!this.#isSet(bit)) return false;
         this.#clear(bit);
-        this.#inSlot[bit] = -1;
+        this.#occupied[bit >> 5]! ^= 1 << bit;
       }
     }
     return true;
@@ -196,7 +200,7 @@ class Search {
   #absorb(bit: number): void {
     const { quotient, cls } = this.#problem;
     const call = this.#inSlot[bit]!;
-    if (call < 0 || this.#isSet(bit) || quotient.step(this.state, cls[call]!) === ILLEGAL) return;
+    if (quotient.step(this.state, cls[call]!) === ILLEGAL) return;
     this.words[bit >> 5]! |= 1 << bit;
     this.#applied.push(call);
     this.#unseen = false;
@@ -272,8 +276,12 @@ class Search {
     while (this.at > to) {
       const event = events[--this.at]!;
       const call = event < 0 ? ~event : event;
-      if (slot[call] === NO_SLOT) this.#started[group[call]!]!--;
-      else this.#inSlot[slot[call]!] = event < 0 ? call : -1;
+      const bit = slot[call]!;
+      if (bit === NO_SLOT) this.#started[group[call]!]!--;
+      else {
+        this.#inSlot[bit] = call;
+        this.#occupied[bit >> 5]! ^= 1 << bit;
+      }
     }
   }
 
@@ -333,12 +341,23 @@ class Search {
 
   /** Pending mutators that are not yet linearized, by deadline. */
   #pending(): number[] {
+    const { returns } = this.#problem;
     const pending: number[] = [];
-    for (let bit = 0; bit < this.#mutatorBits; bit++) {
-      if (this.#inSlot[bit]! >= 0 && !this.#isSet(bit)) pending.push(this.#inSlot[bit]!);
+    for (let word = 0; 32 * word < this.#mutatorBits; word++) {
+      for (let rest = this.#waiting(word); rest !== 0; rest &= rest - 1) {
+        const call = this.#inSlot[32 * word + lowestBit(rest)]!;
+        // The list is short, so insertion is much faster than a sort with a comparator.
+        let at = pending.length;
+        for (; at > 0 && returns[pending[at - 1]!]! > returns[call]!; at--) pending[at] = pending[at - 1]!;
+        pending[at] = call;
+      }
     }
-    const { calls } = this.#problem;
-    return pending.sort((a, b) => calls[a]!.ret - calls[b]!.ret);
+    return pending;
+  }
+
+  /** The bits of the pending calls that are not yet linearized. */
+  #waiting(word: number): number {
+    return this.#occupied[word]! & ~this.words[word]!;
   }
 
   #apply(candidate: number): void {
@@ -359,7 +378,9 @@ class Search {
     this.#unseen = candidate < 0;
     if (next === this.state) return;
     this.state = next;
-    for (let pure = this.#mutatorBits; pure < this.#inSlot.length; pure++) this.#absorb(pure);
+    for (let word = this.#mutatorBits >> 5; word < this.#occupied.length; word++)
+      for (let rest = this.#waiting(word); rest !== 0; rest &= rest - 1)
+        this.#absorb(32 * word + lowestBit(rest));
   }
 
   #pass(): void {
@@ -372,11 +393,8 @@ class Search {
 
   /** Pending blind calls may have taken effect, unobserved, just before this one. */
   #hideOthers(): void {
-    for (let bit = this.#strictBits; bit < this.#mutatorBits; bit++) {
-      if (this.#inSlot[bit]! < 0 || this.#isSet(bit)) continue;
-      const free = bit + this.#toFree;
-      this.words[free >> 5]! |= 1 << free;
-    }
+    for (let word = this.#strictBits >> 5; 32 * word < this.#mutatorBits; word++)
+      this.words[word + (this.#toFree >> 5)]! |= this.#waiting(word);
   }
 
   /** Takes the first unused call of a group. */
@@ -385,4 +403,8 @@ class Search {
     if (this.used[group]!++ === 0) this.usedGroups.push(group);
     return call;
   }
+}
+
+function lowestBit(word: number): number {
+  return 31 - Math.clz32(word & -word);
 }

@@ -89,11 +89,16 @@ function lastMentions({ semantics, calls, returns }: QuotientInput): Map<number,
 
 class ByMention implements Quotient {
   readonly #semantics: Semantics;
-  readonly #last: Map<number, number>;
+  /** By state. */
+  readonly #last: Int32Array;
 
   constructor(input: QuotientInput) {
     this.#semantics = input.semantics;
-    this.#last = lastMentions(input);
+    const mentions = lastMentions(input);
+    let size = 0;
+    for (const state of mentions.keys()) size = Math.max(size, state + 1);
+    this.#last = new Int32Array(size).fill(NOWHERE);
+    for (const [state, at] of mentions) this.#last[state] = at;
   }
 
   step(state: number, cls: number): number {
@@ -102,11 +107,11 @@ class ByMention implements Quotient {
   }
 
   canon(state: number, at: number): number {
-    return (this.#last.get(state) ?? -1) < at ? DEAD : state;
+    return state < 0 || state >= this.#last.length || this.#last[state]! < at ? DEAD : state;
   }
 
   mentions(state: number): boolean {
-    return this.#last.has(state);
+    return this.canon(state, 0) !== DEAD;
   }
 
   failsAt(): number {
