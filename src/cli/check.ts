@@ -10,7 +10,7 @@ import { checkReadings } from '../engine/check/readings.ts';
 import { notesOf, writeCheckReport } from '../engine/check/report.ts';
 import type { Context } from '../engine/context.ts';
 import { type LoadedHistory, loadReadings } from '../engine/history-source.ts';
-import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
+import { tuneForSmallTasks } from '../engine/pool/v8-flags.ts';
 import { areDistinct, type Clients } from '../formats/processes.ts';
 import { reproduceCommand } from '../reproduce.ts';
 import { checkOutput } from '../store/output-file.ts';
@@ -74,7 +74,7 @@ async function checkAll(
   const outcomes: CommandOutcome[] = [];
   const clients: Clients[] = [];
   const stems = reportStems(names);
-  if (names.every(isSmallFile)) tuneForSingleRun();
+  if (names.every(isSmallFile)) tuneForSmallTasks();
   for (const [i, name] of names.entries()) {
     try {
       const readings = load([name], options, session);
@@ -119,7 +119,6 @@ function reportStems(names: readonly string[]): string[] {
   return stems.map((stem, i) => (totals.get(stem) === 1 ? stem : `${stem}-${ordinals[i]}`));
 }
 
-/** Checking such files warms up many functions and keeps none busy, so inlining costs more than it gains. */
 function isSmallFile(name: string): boolean {
   try {
     const stats = statSync(name);

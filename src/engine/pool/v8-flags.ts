@@ -30,3 +30,12 @@ export function workerExecArgv(own: readonly string[] = process.execArgv): strin
 export function tuneForSingleRun(): void {
   for (const flag of SINGLE_RUN_FLAGS) setFlagsFromString(flag);
 }
+
+/**
+ * For many small tasks, which warm up many functions and keep few busy: only the busy ones are worth
+ * optimizing. The V8 of later Node versions has no such flag, so there it inlines less instead.
+ */
+export function tuneForSmallTasks(): void {
+  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000');
+  else tuneForSingleRun();
+}
