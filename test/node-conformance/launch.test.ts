@@ -7,6 +7,8 @@ import { projectOf } from './project.ts';
 const SHOW = 'console.log(JSON.stringify([process.env.A, process.env.B, ...process.argv.slice(2)]));';
 const FILES = {
   'show.js': SHOW,
+  'json.mjs': "import manifest from './package.json'; console.log(manifest.name);",
+  'debug.js': "console.log(['shop', 'app'].map((each) => require('util').debuglog(each).enabled));",
   'fail.js': 'process.exitCode = 3;',
   'sub/index.js': "console.log(require('path').basename(process.cwd()), process.env.npm_package_name);",
   'one.cjs': "process.env.A = (process.env.A ?? '') + 'one';",
@@ -55,6 +57,8 @@ describe('as on Node:', () => {
     ['npm run -s wrapped', {}],
     ['npm run -s signalled', {}],
     ['node show x', {}],
+    ['node json.mjs', {}],
+    ['node debug.js', { NODE_DEBUG: 'other,sh*' }],
     ['node --env-file=.env show.js', { A: 'environment' }],
     ['node --env-file .env --env-file=more.env show.js', {}],
     ['node --import ./late.mjs -r ./one.cjs show.js', { NODE_OPTIONS: '--no-warnings -r "./two words.cjs"' }],
@@ -126,6 +130,23 @@ describe('TypeScript', () => {
   ])('leaves decorator metadata to the compiler of %s', async (command, compiler, output) => {
     const { stdout } = await simulate(command.split(' '), projectOf({ ...DECORATED, ...compiler }));
     expect(stdout.trim()).toBe(output);
+  });
+
+  it('leaves CommonJS to the compiler of ts-node, which does not hoist imports', async () => {
+    const typescript = TYPESCRIPT.replace(
+      'o.compilerOptions.emitDecoratorMetadata',
+      'JSON.stringify(o.compilerOptions.module)',
+    );
+    const project = projectOf({ 'main.ts': '', 'node_modules/typescript/index.js': typescript });
+    expect((await simulate(['ts-node', 'main.ts'], project)).stdout).toBe('typescript commonjs\n');
+  });
+
+  it.each([
+    ['ts-node', 'TS_NODE_PROJECT'],
+    ['tsx', 'TSX_TSCONFIG_PATH'],
+  ])('names a variable that configures %s', async (runner, name) => {
+    const run = simulate([runner, 'main.ts'], projectOf({ 'main.ts': '' }), { [name]: 'other.json' });
+    await expect(run).rejects.toThrow(`${name} is not simulated`);
   });
 
   it('names decorator metadata if no compiler emits it', async () => {

@@ -34,6 +34,8 @@ describe('the run names', () => {
     ['setTimeout(() => { const p = Map.prototype; p.has = p.get; })', /change of Map\.prototype\.has/],
     ["const q = require('querystring'); setTimeout(() => delete q.encode)", /of querystring\.encode/],
     ["new (require('perf_hooks').PerformanceObserver)(() => {}).observe({ type: 'http' })", /"http" entries/],
+    ["import('./main.cjs?again').catch(() => {})", /importing "\.\/main\.cjs\?again"/],
+    ["import('data:text/javascript,').catch(() => {})", /importing a data: URL/],
     ['process.seteuid(0)', /process\.seteuid/],
     [
       // Node waits for the rest of an escape sequence with a timer of its own.

@@ -15,9 +15,21 @@ const REAL = globalThis as unknown as Fields;
 const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.1');
 const SIMULATED: ReadonlySet<PropertyKey> = new Set(SIMULATED_GLOBALS);
 
+/** Sloppy code creates a global on the real global object, where it stays until the end of the turn. */
+const UNADOPTED = new Proxy(
+  {},
+  {
+    get(target, name, receiver) {
+      const isPlain = typeof name === 'string' && !name.startsWith('__') && !SIMULATED.has(name);
+      const own = isPlain ? Object.getOwnPropertyDescriptor(globalThis, name) : undefined;
+      return own?.enumerable === true ? own.value : Reflect.get(target, name, receiver);
+    },
+  },
+);
+
 /** The standard globals. Symbols stay hidden: one of them holds the dispatcher of the real `fetch`. */
 const STANDARD: object = Object.defineProperties(
-  {},
+  Object.create(UNADOPTED),
   Object.fromEntries(
     STANDARD_GLOBALS.map((name): [string, PropertyDescriptor] => [
       name,

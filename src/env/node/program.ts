@@ -3,6 +3,7 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import { BadInputError } from '../../core/errors.ts';
@@ -316,9 +317,16 @@ export class NodeProgram implements ProgramHost, Tenant {
     });
   }
 
+  onRejectionHandled(promise: unknown): void {
+    this.guarded(() => this.#emitter.emit('rejectionHandled', promise));
+  }
+
   onWarning(warning: Error): void {
-    // Not emitted on the program's `process`: Node warns of a deprecation only once per real process.
-    if (this.isAlive) this.spec.onStderr(`(node:${this.pid}) ${warning.name}: ${warning.message}\n`);
+    if (!this.isAlive) return;
+    this.spec.onStderr(`(node:${this.pid}) ${warning.name}: ${warning.message}\n`);
+    // Node gives most other warnings only once per real process, so they would not replay.
+    if (warning.name === 'MaxListenersExceededWarning')
+      this.guarded(() => this.#emitter.emit('warning', warning));
   }
 
   #onUncaught(thrown: unknown, origin: string): void {
@@ -372,7 +380,7 @@ export class NodeProgram implements ProgramHost, Tenant {
     const handle = receiver.handle();
     receiver.later(0, () => {
       handle.close();
-      if (isCaught) receiver.#emitter.emit(signal, signal);
+      if (isCaught) receiver.#emitter.emit(signal, signal, constants.signals[signal as NodeJS.Signals]);
       else receiver.#endByItself({ code: null, signal });
     });
     return true;

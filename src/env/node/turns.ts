@@ -25,6 +25,7 @@ export interface Tenant {
   /** Called when the ticks and microtasks of a turn have run. */
   afterTurn(): void;
   onRejection(reason: unknown, promise: unknown): void;
+  onRejectionHandled(promise: unknown): void;
   onWarning(warning: Error): void;
 }
 
@@ -194,6 +195,7 @@ export class Turns {
       const tenant = this.current;
       if (tenant === null) return real.call(process, event, ...args);
       if (event === 'unhandledRejection') tenant.onRejection(args[0], args[1]);
+      else if (event === 'rejectionHandled') tenant.onRejectionHandled(args[0]);
       else if (event === 'warning') tenant.onWarning(args[0] as Error);
       return true;
     };

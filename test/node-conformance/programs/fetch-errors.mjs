@@ -64,6 +64,9 @@ await attempt('bad scheme', fetch('ftp://127.0.0.1/'));
 await attempt('GET with a body', fetch(base, { body: 'x' }));
 await attempt('bad method', fetch(base, { method: 'a b' }));
 await attempt('bad header', fetch(base, { headers: { a: 'x\r\ny' } }));
+for (const name of ['Keep-Alive', 'transfer-encoding', 'upgrade', 'expect', 'content-length'])
+  await attempt(name, fetch(`${base}/chunked`, { headers: { [name]: 'x' } }));
+await attempt('connection', fetch(`${base}/chunked`, { headers: { connection: 'a b' } }));
 
 for (const socket of sockets) socket.destroy();
 await once(server.close(), 'close');

@@ -36,3 +36,8 @@ port1.on('message', (text) => {
   port1.close();
 });
 port2.on('close', () => console.log('closed'));
+
+// Classes of the program's own that have the names of shared objects.
+export function assign(Node, Hash) {
+  Node.count = Hash.prototype.count = 1;
+}

@@ -17,7 +17,7 @@ export function simulatedDate(host: ProgramHost): DateConstructor {
     if (new.target === undefined) return new Date(now()).toString();
     return Reflect.construct(Date, [timeOf(args)], new.target === SimulatedDate ? Date : new.target);
   }
-  Object.defineProperty(SimulatedDate, 'name', { value: 'Date' });
+  Object.defineProperties(SimulatedDate, { name: { value: 'Date' }, length: { value: Date.length } });
   return Object.assign(SimulatedDate, { prototype: Date.prototype, now, parse, UTC: Date.UTC }) as never;
 }
 

@@ -26,6 +26,7 @@ const REJECTED = [
   ...['binding', '_linkedBinding', 'dlopen', 'execve', 'setUncaughtExceptionCaptureCallback'],
   ...['setuid', 'setgid', 'seteuid', 'setegid', 'setgroups', 'initgroups'],
 ];
+const PARENT_PID = 1;
 const MEMORY = { rss: 50e6, heapTotal: 20e6, heapUsed: 10e6, external: 1e6, arrayBuffers: 1e5 };
 
 function simulatedProcess(host: ProgramHost): object {
@@ -42,7 +43,7 @@ function simulatedProcess(host: ProgramHost): object {
     ...rejectingEach(host, 'process.', REJECTED),
     title: 'node',
     pid: host.pid,
-    ppid: 1,
+    ppid: PARENT_PID,
     argv0: 'node',
     argv: [process.execPath, path.resolve(cwd, command.script), ...command.args],
     execArgv: [...command.execArgv],
@@ -124,7 +125,7 @@ function kill(host: ProgramHost, pid: number, signal: string | number): true {
   const named = Object.entries(constants.signals).find((entry) => entry.includes(signal));
   if (signal !== 0 && named === undefined)
     throw Object.assign(new TypeError(`Unknown signal: ${signal}`), { code: 'ERR_UNKNOWN_SIGNAL' });
-  if (host.signal(Number(pid), named?.[0] ?? 0)) return true;
+  if ((signal === 0 && Number(pid) === PARENT_PID) || host.signal(Number(pid), named?.[0] ?? 0)) return true;
   throw Object.assign(new Error('kill ESRCH'), {
     errno: -constants.errno.ESRCH,
     code: 'ESRCH',

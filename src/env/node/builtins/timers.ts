@@ -52,6 +52,10 @@ class Timeout {
     this.#fire = fire;
     this.#delayMs = delayMs >= 1 && delayMs <= DELAY_MS_MAX ? Math.trunc(delayMs) : 1;
     this.#repeats = repeats;
+    if (delayMs > DELAY_MS_MAX) {
+      const message = `${delayMs} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`;
+      state.host.builtin<NodeJS.Process>('process').emitWarning(message, 'TimeoutOverflowWarning');
+    }
     this.refresh();
   }
 

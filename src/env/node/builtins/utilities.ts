@@ -33,10 +33,37 @@ function simulatedUrl(host: ProgramHost): object {
 }
 
 function simulatedUtil(host: ProgramHost): object {
+  const own = () => host.builtin<NodeJS.Process>('process');
+  const warned = new Set<unknown>();
   return overriding(util, {
     parseArgs: (config: object = {}) =>
       util.parseArgs({ args: host.builtin<NodeJS.Process>('process').argv.slice(2), ...config }),
-    debuglog: () => Object.assign(() => {}, { enabled: false }),
+    debuglog(section: string) {
+      const { stderr } = own();
+      const patterns = (host.spec.environment.NODE_DEBUG ?? '')
+        .replace(/[^\w,*]/g, '\\$&')
+        .replaceAll('*', '.*');
+      const enabled = new RegExp(`^(${patterns.replaceAll(',', '|')})$`, 'i').test(section);
+      const log = (...args: unknown[]): void => {
+        if (enabled) stderr.write(`${section.toUpperCase()} ${host.pid}: ${util.format(...args)}\n`);
+      };
+      return Object.assign(log, { enabled });
+    },
+    // The real one warns the real process.
+    deprecate(fn: (...args: unknown[]) => unknown, message: string, code?: string) {
+      const warn = (): void => {
+        if (!warned.has(code ?? warn)) own().emitWarning(message, { type: 'DeprecationWarning', code });
+        warned.add(code ?? warn);
+      };
+      function deprecated(this: unknown, ...args: unknown[]): unknown {
+        warn();
+        return new.target === undefined ? fn.apply(this, args) : Reflect.construct(fn, args, new.target);
+      }
+      return Object.assign(
+        Object.setPrototypeOf(deprecated, fn),
+        fn.prototype && { prototype: fn.prototype },
+      );
+    },
   });
 }
 

@@ -6,7 +6,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { Script } from 'node:vm';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
-import { withDecoratorMetadata } from './decorators.ts';
+import { withProjectCompiler } from './project-compiler.ts';
 import { rewritten } from './rewrite.ts';
 import { type Assignment, assignmentsIn, globalsIn } from './scan.ts';
 import { GENERATED, type Transformed, transform } from './transform.ts';
@@ -32,6 +32,8 @@ export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'import
   readonly hasInterop: boolean;
   /** Sloppy code can, and so can code that finds the real global object. */
   readonly mayCreateGlobals: boolean;
+  /** Whether any of its imports has the attribute `type: 'json'`. */
+  readonly declaresJson: boolean;
   readonly assignments: readonly Assignment[];
   /** Null for a JSON file, which has `text`. */
   readonly instantiate: ((globals: object) => Instance) | null;
@@ -41,11 +43,12 @@ export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'import
 export interface CompileOptions {
   /** Replaces the content of the file, which then need not exist. */
   readonly text: string | undefined;
-  /** Whether `emitDecoratorMetadata` applies. */
-  readonly emitsMetadata: boolean;
+  /** What the command compiles TypeScript with. esbuild emits no decorator metadata. */
+  readonly compiler: 'esbuild' | 'ts-node' | 'other';
 }
 
 const STRICT_FILE = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*['"]use strict['"]/;
+const JSON_ATTRIBUTE = /\btype['"]?\s*:\s*['"`]json['"`]/;
 const EVALUATES_TEXT = /\b(Function|eval)\b\)?\(/;
 
 interface Entry {
@@ -57,11 +60,11 @@ interface Entry {
 const cache = new Map<string, Entry>();
 
 /** Compiles the file, unless it is unchanged since the last time. */
-export function compileFile(file: string, { text, emitsMetadata }: CompileOptions): Compiled {
+export function compileFile(file: string, { text, compiler }: CompileOptions): Compiled {
   const stats = text === undefined ? statSync(file) : undefined;
-  const version = `${emitsMetadata || !/\.[cm]?tsx?$/.test(file)} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
+  const version = `${/\.[cm]?tsx?$/.test(file) && compiler} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
   if (cache.get(file)?.version !== version)
-    cache.set(file, { version, ...compile(file, text ?? readFileSync(file, 'utf8'), emitsMetadata) });
+    cache.set(file, { version, ...compile(file, text ?? readFileSync(file, 'utf8'), compiler) });
   return cache.get(file)!.compiled;
 }
 
@@ -78,7 +81,11 @@ export function sourcePosition(file: string, line: number, column: number): read
   return 'originalLine' in found ? [found.originalLine + 1, found.originalColumn + 1] : [line, column];
 }
 
-function compile(file: string, content: string, emitsMetadata: boolean): Omit<Entry, 'version'> {
+function compile(
+  file: string,
+  content: string,
+  compiler: CompileOptions['compiler'],
+): Omit<Entry, 'version'> {
   const text = content.replace(/^\uFEFF/, '').replace(/^#!/, '//');
   const evaluatesText = EVALUATES_TEXT.test(text);
   const plain = {
@@ -88,6 +95,7 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
     isEsModule: false,
     hasInterop: false,
     assignments: [],
+    declaresJson: JSON_ATTRIBUTE.test(text),
     mayCreateGlobals: !file.endsWith('.json') && (evaluatesText || !STRICT_FILE.test(text.slice(0, 4096))),
   };
   if (file.endsWith('.json')) return { compiled: { ...plain, instantiate: null, text }, sourceMap: null };
@@ -104,9 +112,11 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
     }
   }
   const tsconfig = needsCompiler ? nearestFile('tsconfig.json', file) : undefined;
-  const decorated =
-    emitsMetadata && tsconfig !== undefined ? withDecoratorMetadata(text, file, tsconfig) : undefined;
-  const { code, sourceMap, hasTopLevelAwait, imports } = transform(decorated ?? text, file, tsconfig);
+  const precompiled =
+    compiler !== 'esbuild' && /\.[cm]?tsx?$/.test(file)
+      ? withProjectCompiler(text, file, tsconfig, compiler === 'ts-node' && !isModule)
+      : undefined;
+  const { code, sourceMap, hasTopLevelAwait, imports } = transform(precompiled ?? text, file, tsconfig);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
   const wrapped = wrap(
     rewritten(code, file, sourceMap),
@@ -114,8 +124,14 @@ function compile(file: string, content: string, emitsMetadata: boolean): Omit<En
     hasTopLevelAwait ? 'async function' : 'function',
     isEsModule,
   );
-  const kind = { isTransformed: true, isEsModule, hasInterop: needsCompiler && !isModule };
-  const mayCreateGlobals = isEsModule ? evaluatesText : plain.mayCreateGlobals;
+  const kind = {
+    declaresJson: plain.declaresJson,
+    isTransformed: true,
+    isEsModule,
+    hasInterop: needsCompiler && !isModule,
+  };
+  const mayCreateGlobals =
+    isEsModule || STRICT_FILE.test(precompiled?.slice(0, 64) ?? '') ? evaluatesText : plain.mayCreateGlobals;
   return { compiled: { ...kind, mayCreateGlobals, hasTopLevelAwait, imports, ...wrapped }, sourceMap };
 }
 

@@ -22,6 +22,10 @@ export interface LoaderOptions {
 /** Modules that are loaded only to install a hook. */
 const REGISTERS_HOOK =
   /^(tsx(\/(cjs|esm))?|esbuild-register|[^/]+\/register(\/transpile-only)?|@swc(-node)?\/register)$/;
+const MISSING_ATTRIBUTE =
+  Number.parseInt(process.versions.node, 10) >= 22
+    ? 'ERR_IMPORT_ATTRIBUTE_MISSING'
+    : 'ERR_IMPORT_ASSERTION_TYPE_MISSING';
 const NOTHING = 'node:constants';
 
 export class Loader {
@@ -151,7 +155,19 @@ export class Loader {
       } catch {
         // The package may have only an ES module.
       }
-    return this.#asHook(specifier) ?? this.files.resolve(specifier, parent, 'import');
+    const id = this.#asHook(specifier) ?? this.files.resolve(specifier, parent, 'import');
+    if (id.endsWith('.json') && this.#needsJsonAttribute(parent)) {
+      const message = `Module "${pathToFileURL(id)}" needs an import attribute of type "json"`;
+      throw Object.assign(new TypeError(message), { code: MISSING_ATTRIBUTE });
+    }
+    return id;
+  }
+
+  /** Compilers and hooks add the attribute, or make the import a call of `require`. */
+  #needsJsonAttribute(file: string): boolean {
+    const { hooks, loaderHooks } = this.files;
+    if (hooks.has('tsx') || !loaderHooks.isEmpty || !/\.[cm]?js$/.test(file)) return false;
+    return !this.files.compiled(file).declaresJson;
   }
 
   /** Whether the command's compiler would turn the imports of this file into calls of `require`. */

@@ -22,6 +22,12 @@ export interface LoaderHost extends NodeHost {
 }
 
 const IS_PATH = /^(\.{0,2}\/|\.{1,2}$|file:)/;
+/** They would select other options than those of the nearest tsconfig.json. */
+const COMPILER_VARIABLES = {
+  esbuild: ['TSX_TSCONFIG_PATH'],
+  'ts-node': ['TS_NODE_PROJECT', 'TS_NODE_COMPILER_OPTIONS', 'TS_NODE_BASEURL'],
+  other: ['TS_NODE_PROJECT', 'SWC_NODE_PROJECT'],
+} as const;
 const SUFFIXES = { import: [''], require: ['', '.js', '.json', '/index.js', '/index.json'] } as const;
 
 export class ModuleFiles {
@@ -50,6 +56,11 @@ export class ModuleFiles {
   }
 
   #resolve(specifier: string, parent: string, kind: ImportKind): string {
+    // Each such URL is a module of its own, whereas modules are kept by file here.
+    if (kind === 'import' && /^data:|^(\.{0,2}\/|file:).*[?#]/.test(specifier))
+      this.#host.unsupported(
+        specifier.startsWith('data:') ? 'importing a data: URL' : `importing "${specifier}"`,
+      );
     const mapsPaths = this.hooks.has('tsconfig-paths') || this.hooks.has('tsx');
     const found = this.#sources.resolve(specifier, parent, kind, mapsPaths);
     if ('id' in found) return found.id;
@@ -98,10 +109,19 @@ export class ModuleFiles {
 
   #compiled(file: string, replacement: string | undefined): Compiled {
     const text = replacement ?? (this.#simulated.has(file) ? this.#text(file) : undefined);
-    // These two compile with esbuild, and so emit none.
-    const emitsMetadata = !this.hooks.has('tsx') && !this.hooks.has('esbuild-register');
+    const { hooks } = this;
+    const usesEsbuild = hooks.has('tsx') || hooks.has('esbuild-register');
+    const compiler = usesEsbuild ? 'esbuild' : hooks.has('ts-node') ? 'ts-node' : 'other';
+    if (hooks.size > 0 && /\.[cm]?tsx?$/.test(file)) {
+      const { env } = this.#host.builtin<NodeJS.Process>('process');
+      const variable = COMPILER_VARIABLES[compiler].find((name) => env[name]);
+      if (variable !== undefined)
+        throw this.#host.reject(
+          `${variable} is not simulated; run the compiled JavaScript, or use --on local`,
+        );
+    }
     try {
-      return this.#sources.compiled(file, { text, emitsMetadata });
+      return this.#sources.compiled(file, { text, compiler });
     } catch (error) {
       throw error instanceof BadInputError ? this.#host.reject(error.message) : error;
     }

@@ -37,6 +37,10 @@ export class ModuleHooks {
     return this.#registered !== undefined;
   }
 
+  get isEmpty(): boolean {
+    return this.#sync.isEmpty && !this.isAsync;
+  }
+
   addSync(hooks: Hooks): () => void {
     if (this.isAsync) this.#unhooked.unsupported('module.registerHooks together with module.register');
     return this.#sync.add(hooks);

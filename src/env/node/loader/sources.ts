@@ -22,8 +22,7 @@ export type Resolution = { readonly id: string } | { readonly error: NodeJS.Errn
 
 export class Sources {
   readonly #resolutions = new Map<string, Resolution>();
-  /** Without decorator metadata, and with it. */
-  readonly #compiled = [new Map<string, Compiled>(), new Map<string, Compiled>()];
+  readonly #compiled = { esbuild: new Map(), 'ts-node': new Map(), other: new Map<string, Compiled>() };
   readonly #texts = new Map<string, string>();
   readonly #tsconfigs = new Map<string, Tsconfig>();
   readonly #outside: <T>(fn: () => T) => T;
@@ -66,7 +65,7 @@ export class Sources {
     // A hook passes most files on unchanged.
     if (options.text !== undefined && options.text !== this.#texts.get(file))
       return this.#outside(() => compileFile(file, options));
-    const byFile = this.#compiled[Number(options.emitsMetadata)]!;
+    const byFile: Map<string, Compiled> = this.#compiled[options.compiler];
     let compiled = byFile.get(file);
     if (compiled === undefined) {
       compiled = this.#outside(() => compileFile(file, { ...options, text: undefined }));

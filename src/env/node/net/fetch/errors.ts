@@ -5,6 +5,8 @@ const MESSAGES = {
   ConnectTimeoutError: ['UND_ERR_CONNECT_TIMEOUT', 'Connect Timeout Error'],
   HeadersTimeoutError: ['UND_ERR_HEADERS_TIMEOUT', 'Headers Timeout Error'],
   BodyTimeoutError: ['UND_ERR_BODY_TIMEOUT', 'Body Timeout Error'],
+  InvalidArgumentError: ['UND_ERR_INVALID_ARG', 'Invalid Argument Error'],
+  NotSupportedError: ['UND_ERR_NOT_SUPPORTED', 'Not supported error'],
   HeadersOverflowError: ['UND_ERR_HEADERS_OVERFLOW', 'Headers Overflow Error'],
   RequestContentLengthMismatchError: [
     'UND_ERR_REQ_CONTENT_LENGTH_MISMATCH',
@@ -18,8 +20,8 @@ const MESSAGES = {
 
 export type UndiciErrorName = keyof typeof MESSAGES;
 
-export function undiciError(name: UndiciErrorName): Error {
-  const [code, message] = MESSAGES[name];
+export function undiciError(name: UndiciErrorName, message: string = MESSAGES[name][1]): Error {
+  const [code] = MESSAGES[name];
   return Object.assign(new Error(message), { name, code });
 }
 

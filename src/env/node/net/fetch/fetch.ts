@@ -11,7 +11,7 @@ import { IncomingBody } from './body.ts';
 import { type Dispatcher, dispatchThrough } from './dispatcher.ts';
 import { fetchFailed } from './errors.ts';
 import { type Exchange, Pool, type Transport } from './pool.ts';
-import { lengthOf, type OutgoingRequest, requestOf } from './request.ts';
+import { checkHeaders, lengthOf, type OutgoingRequest, requestOf } from './request.ts';
 import { FetchResponse, inheritFromResponse } from './response.ts';
 import { headerOf, type ResponseHead } from './response-parser.ts';
 
@@ -146,6 +146,7 @@ export function createFetchGlobals(host: NodeHost): FetchGlobals {
       const { url, signal, redirect, method } = request;
       signal?.throwIfAborted();
       checkUrl(host, url);
+      checkHeaders(request);
       const { head, body } = await new Promise<Received>((resolve, reject) => {
         new FetchExchange(via, request, resolve, reject);
       });

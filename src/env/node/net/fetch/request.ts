@@ -1,5 +1,6 @@
 /** Validates the arguments of `fetch` and turns them into an HTTP/1.1 request. */
 import type { Random } from '../../../../core/random.ts';
+import { fetchFailed, undiciError } from './errors.ts';
 
 /** Bytes, a source that can be read again after a redirect, or a stream. */
 export type RequestBody =
@@ -21,6 +22,7 @@ export interface OutgoingRequest {
 }
 
 const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
+const CONDITIONAL_HEADER = /^if-((un)?modified-since|(none-)?match|range)$/;
 const NORMALIZED_METHOD = /^(DELETE|GET|HEAD|OPTIONS|POST|PUT)$/i;
 export const DEFAULT_HEADERS = [
   ['accept', '*/*'],
@@ -45,8 +47,30 @@ export function requestOf(input: unknown, init: RequestInit, random: Random): Ou
   if (body !== null && (method === 'GET' || method === 'HEAD'))
     throw new TypeError('Request with GET/HEAD method cannot have body.');
   if (type && !headers.has('content-type')) headers.set('content-type', ['content-type', type]);
+  addImpliedHeaders(headers, (init as { cache?: string }).cache ?? base?.cache ?? 'default');
   const signal = init.signal === undefined ? (base?.signal ?? null) : init.signal;
   return { url, method, headers, body, signal, redirect: init.redirect ?? base?.redirect ?? 'follow' };
+}
+
+function addImpliedHeaders(headers: OutgoingRequest['headers'], cache: string): void {
+  const add = (name: string, value: string) => headers.has(name) || headers.set(name, [name, value]);
+  const isConditional = [...headers.keys()].some((name) => CONDITIONAL_HEADER.test(name));
+  if (cache === 'no-cache') add('cache-control', 'max-age=0');
+  if (cache === 'no-store' || cache === 'reload' || (cache === 'default' && isConditional))
+    for (const name of ['pragma', 'cache-control']) add(name, 'no-cache');
+  if (headers.has('range')) add('accept-encoding', 'identity');
+}
+
+/** Throws for the headers that undici keeps to itself. A gateway that forwards all headers sends them. */
+export function checkHeaders({ headers }: OutgoingRequest): void {
+  for (const [key, [, value]] of headers) {
+    const isInvalid =
+      /^(transfer-encoding|keep-alive|upgrade)$/.test(key) ||
+      (key === 'connection' && !/^(close|keep-alive)$/i.test(value)) ||
+      (key === 'content-length' && Number.isNaN(Number.parseInt(value, 10)));
+    if (isInvalid) throw fetchFailed(undiciError('InvalidArgumentError', `invalid ${key} header`));
+    if (key === 'expect') throw fetchFailed(undiciError('NotSupportedError', 'expect header not supported'));
+  }
 }
 
 function parseUrl(text: string): URL {

@@ -5,6 +5,14 @@ import type { ResponseHead } from './response-parser.ts';
 
 const UTF8 = new TextDecoder();
 
+function refuseChange(): never {
+  throw new TypeError('immutable');
+}
+
+const IMMUTABLE = Object.fromEntries(
+  ['append', 'delete', 'set'].map((name) => [name, { value: refuseChange }]),
+);
+
 export class FetchResponse {
   readonly #head: ResponseHead;
   readonly #url: string;
@@ -48,7 +56,7 @@ export class FetchResponse {
   }
 
   get headers(): Headers {
-    this.#headers ??= new Headers(this.#head.headers);
+    this.#headers ??= Object.defineProperties(new Headers(this.#head.headers), IMMUTABLE);
     return this.#headers;
   }
 

@@ -1,4 +1,7 @@
-/** esbuild ignores `emitDecoratorMetadata`, so the project's own compiler handles files that need it. */
+/**
+ * esbuild ignores `emitDecoratorMetadata`, and gives imports the semantics of ES modules, which ts-node does
+ * not. The project's own compiler handles the files for which that matters.
+ */
 import { createRequire } from 'node:module';
 import { BadInputError } from '../../../core/errors.ts';
 import { readTsconfig } from './tsconfig.ts';
@@ -13,22 +16,35 @@ interface Swc {
 }
 
 const DECORATOR = /(?:^|[{(,;)]|\bexport)[ \t]*@(?!link\b)[\w$]/m;
-/** The options that change what a class compiles to. */
+const TS_NODE_DEFAULTS: Readonly<Record<string, unknown>> = { esModuleInterop: true };
+/** The options that change what a file compiles to. */
 const KEPT = [
   'useDefineForClassFields',
   'strict',
   'strictNullChecks',
+  'esModuleInterop',
+  'experimentalDecorators',
+  'emitDecoratorMetadata',
   'jsx',
   'jsxFactory',
   'jsxImportSource',
 ];
 
-/** An ES module in JavaScript, with an inline source map. Undefined if the file has no metadata to emit. */
-export function withDecoratorMetadata(source: string, file: string, tsconfig: string): string | undefined {
-  if (!DECORATOR.test(source)) return undefined;
-  const { compilerOptions } = readTsconfig(tsconfig);
-  if (compilerOptions.emitDecoratorMetadata !== true || compilerOptions.experimentalDecorators !== true)
-    return undefined;
+/** JavaScript with an inline source map. Undefined if esbuild does the same. */
+export function withProjectCompiler(
+  source: string,
+  file: string,
+  tsconfig: string | undefined,
+  asCommonJs: boolean,
+): string | undefined {
+  const isDecorated = DECORATOR.test(source);
+  if (!isDecorated && !asCommonJs) return undefined;
+  const compilerOptions = tsconfig === undefined ? TS_NODE_DEFAULTS : readTsconfig(tsconfig).compilerOptions;
+  const hasMetadata =
+    isDecorated &&
+    compilerOptions.emitDecoratorMetadata === true &&
+    compilerOptions.experimentalDecorators === true;
+  if (!hasMetadata && !asCommonJs) return undefined;
   const hasClassFields =
     compilerOptions.useDefineForClassFields ??
     /^es(next|202[2-9]|20[3-9]\d)$/i.test(`${compilerOptions.target}`);
@@ -38,16 +54,15 @@ export function withDecoratorMetadata(source: string, file: string, tsconfig: st
     const json = {
       ...Object.fromEntries(KEPT.map((name) => [name, compilerOptions[name]])),
       useDefineForClassFields: hasClassFields,
-      experimentalDecorators: true,
-      emitDecoratorMetadata: true,
       inlineSourceMap: true,
-      module: 'esnext',
+      module: asCommonJs ? (/^node.*/i.exec(`${compilerOptions.module}`)?.[0] ?? 'commonjs') : 'esnext',
       target: 'es2022',
     };
     const { options } = typescript.convertCompilerOptionsFromJson(json, '.');
     return typescript.transpileModule(source, { fileName: file, compilerOptions: options }).outputText;
   }
 
+  if (!hasMetadata) return undefined;
   const swc = installed<Swc>('@swc/core', file);
   if (swc === undefined)
     throw new BadInputError(
