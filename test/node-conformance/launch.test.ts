@@ -149,6 +149,12 @@ describe('TypeScript', () => {
     await expect(run).rejects.toThrow(`${name} is not simulated`);
   });
 
+  it('names a module that the tsconfig.json makes ts-node preload', async () => {
+    const tsconfig = '{ "ts-node": { "require": ["tsconfig-paths/register", "dotenv/config"] } }';
+    const run = simulate(['ts-node', 'main.ts'], projectOf({ 'main.ts': '', 'tsconfig.json': tsconfig }));
+    await expect(run).rejects.toThrow(/give dotenv\/config to the command/);
+  });
+
   it('names decorator metadata if no compiler emits it', async () => {
     await expect(simulate(['ts-node', 'main.ts'], projectOf(DECORATED))).rejects.toThrow(
       /emitDecoratorMetadata/,

@@ -36,6 +36,7 @@ describe('the run names', () => {
     ["new (require('perf_hooks').PerformanceObserver)(() => {}).observe({ type: 'http' })", /"http" entries/],
     ["import('./main.cjs?again').catch(() => {})", /importing "\.\/main\.cjs\?again"/],
     ["import('data:text/javascript,').catch(() => {})", /importing a data: URL/],
+    ['setTimeout(function () { Object.getPrototypeOf(this).own = 1; })', /of Timeout\.prototype\.own/],
     ['process.seteuid(0)', /process\.seteuid/],
     [
       // Node waits for the rest of an escape sequence with a timer of its own.

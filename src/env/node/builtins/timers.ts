@@ -3,6 +3,7 @@ import type * as Timers from 'node:timers';
 import { promisify } from 'node:util';
 import type { SimEvent } from '../../sim/event-queue.ts';
 import type { Handle, NodeHost } from '../host.ts';
+import { share } from '../shared-objects.ts';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -197,6 +198,7 @@ export function checkCallback(callback: unknown): void {
 }
 
 function timers(host: NodeHost): object {
+  for (const each of [Timeout, Immediate]) share(each.name, each);
   const state: TimerState = {
     host,
     byId: new Map(),

@@ -8,8 +8,10 @@ import { Inode } from '../../sim/inode.ts';
 import type { Machine } from '../../sim/process.ts';
 import { rejectingEach } from '../builtins/unsupported.ts';
 import type { BuiltinFactory, NodeHost } from '../host.ts';
+import { share } from '../shared-objects.ts';
 import { callbackApi } from './callback-api.ts';
 import { Dir } from './dir.ts';
+import { FileHandle } from './file-handle.ts';
 import { Kernel } from './kernel.ts';
 import { createOperations } from './operations.ts';
 import { promiseApi } from './promise-api.ts';
@@ -24,6 +26,7 @@ export const FS_MODULES: Record<string, BuiltinFactory> = {
 };
 
 function createFs(host: NodeHost): object {
+  for (const each of [Dir, FileHandle]) share(each.name, each);
   const kernel = new Kernel(host);
   const operations = createOperations(kernel);
   const { constants, Stats, Dirent } = fs;

@@ -41,7 +41,8 @@ export class HookChain {
       isComplete ||= Object(result).shortCircuit === true;
       if (isComplete) return result as HookResult;
       const message = `The "${name}" hook did not call the next hook in its chain and did not short-circuit`;
-      throw Object.assign(new Error(message), { code: 'ERR_LOADER_CHAIN_INCOMPLETE' });
+      const code = this.#isAsync ? 'ERR_LOADER_CHAIN_INCOMPLETE' : 'ERR_INVALID_RETURN_PROPERTY_VALUE';
+      throw Object.assign(new Error(message), { code });
     };
     const step = (at: number, given: string, changes?: Context) => {
       Object.assign(merged, changes);

@@ -4,6 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import { BadInputError } from '../../../core/errors.ts';
+import { hookOf } from '../launch/node-command.ts';
 import { readTsconfig } from './tsconfig.ts';
 
 interface TypeScript {
@@ -39,7 +40,7 @@ export function withProjectCompiler(
 ): string | undefined {
   const isDecorated = DECORATOR.test(source);
   if (!isDecorated && !asCommonJs) return undefined;
-  const compilerOptions = tsconfig === undefined ? TS_NODE_DEFAULTS : readTsconfig(tsconfig).compilerOptions;
+  const compilerOptions = tsconfig === undefined ? TS_NODE_DEFAULTS : optionsOf(tsconfig, asCommonJs);
   const hasMetadata =
     isDecorated &&
     compilerOptions.emitDecoratorMetadata === true &&
@@ -80,6 +81,19 @@ export function withProjectCompiler(
       transform: { legacyDecorator: true, decoratorMetadata: true, useDefineForClassFields: hasClassFields },
     },
   }).code;
+}
+
+function optionsOf(tsconfig: string, isTsNode: boolean): Readonly<Record<string, unknown>> {
+  const { compilerOptions, tsNode } = readTsconfig(tsconfig);
+  if (!isTsNode) return compilerOptions;
+  const preloaded = tsNode.require?.find((each) => hookOf(each) === undefined);
+  if (preloaded !== undefined)
+    throw new BadInputError(
+      'not-simulated',
+      `"require" in the ts-node section of ${tsconfig} is not simulated; ` +
+        `give ${preloaded} to the command with -r instead`,
+    );
+  return { ...compilerOptions, ...tsNode.compilerOptions };
 }
 
 function installed<T>(name: string, from: string): T | undefined {

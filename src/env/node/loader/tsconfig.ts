@@ -5,6 +5,8 @@ import path from 'node:path';
 
 export interface Tsconfig {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
+  /** The section `ts-node`. */
+  readonly tsNode: { readonly require?: readonly string[]; readonly compilerOptions?: object };
   /** Absolute. */
   readonly baseUrl: string | undefined;
   /** The directory of the file that sets `paths`. */
@@ -25,7 +27,7 @@ export function nearestFile(name: string, from: string): string | undefined {
 
 export function readTsconfig(file: string, ancestors: readonly string[] = []): Tsconfig {
   const text = readFileSync(file, 'utf8').replace(COMMENT, '$1').replace(TRAILING_COMMA, '$1').trim();
-  const { extends: bases = [], compilerOptions: own = {} } = JSON.parse(text || '{}');
+  const { extends: bases = [], compilerOptions: own = {}, 'ts-node': tsNode } = JSON.parse(text || '{}');
   const directory = path.dirname(file);
   const inherited = [bases as string | string[]]
     .flat()
@@ -35,6 +37,7 @@ export function readTsconfig(file: string, ancestors: readonly string[] = []): T
   const last = (key: 'baseUrl' | 'pathsBase') => inherited.findLast((each) => each[key] !== undefined)?.[key];
   return {
     compilerOptions: Object.assign({}, ...inherited.map((each) => each.compilerOptions), own),
+    tsNode: Object.assign({}, ...inherited.map((each) => each.tsNode), tsNode),
     baseUrl: own.baseUrl === undefined ? last('baseUrl') : path.resolve(directory, own.baseUrl),
     pathsBase: own.paths === undefined ? last('pathsBase') : directory,
   };
