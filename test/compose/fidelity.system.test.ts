@@ -64,6 +64,38 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     await expectValid(user, 'target.mjs --schedule kill.yaml -t 2');
   });
 
+  it.each([
+    ['a heal', 0.2, 'until restarted; do sleep 0.1; done'],
+    ['a quiet period', 6, 'while reach; do sleep 0.1; done; "$ANTITHESIS_STOP_FAULTS" 60'],
+  ])('is restarted in order and with its hooks after %s', async (_, seconds, driver) => {
+    const reach = 'bash -c ": </dev/tcp/db/7000"';
+    const listen = 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)';
+    const volumes = ['./state:/state'];
+    const services = {
+      db: {
+        ...IDLE,
+        command: ['node', '-e', `setTimeout(() => ${listen}, 1500)`],
+        healthcheck: { test: reach, interval: '0.5s', retries: 200 },
+      },
+      api: {
+        ...IDLE,
+        command: ['sh', '-c', `${reach} && exec sleep infinity`],
+        depends_on: { db: { condition: 'service_healthy' } },
+        post_start: [{ command: ['sh', '-c', 'id -u >> hooks'], user: '0:7', working_dir: '/state' }],
+        user: '1000',
+        volumes,
+      },
+      tester: { ...IDLE, volumes: [TEST, ...volumes] },
+    };
+    const user = new User({
+      'compose.yaml': JSON.stringify({ services }),
+      'kill.yaml': `- { at: 1, fault: kill, on: [db, api], for: ${seconds} }`,
+    });
+    const helpers = `reach() { ${reach}; }; restarted() { [ "$(xargs < /state/hooks)" = "0 0" ]; }`;
+    writeCommand(user, 'singleton_driver_wait', `${helpers}\n${driver}; restarted`);
+    await expectValid(user, `compose.yaml --schedule kill.yaml -t ${seconds + 2}`);
+  });
+
   it('may consist of several files, of which the later ones prevail', async () => {
     const file = (tester: object) => JSON.stringify({ services: { tester } });
     const user = new User({

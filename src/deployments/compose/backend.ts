@@ -8,6 +8,8 @@ import type { ServerNode } from '../../env/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
+import { poll } from '../server/readiness.ts';
+import { REAL_CLOCK } from '../server/timeout.ts';
 import { CommandRunner, selectTemplate } from './command-runner.ts';
 import { type FoundCommand, findCommands } from './find-commands.ts';
 import { HealthCheck } from './health-check.ts';
@@ -150,9 +152,12 @@ export class ComposeBackend implements NodeBackend {
     const service = this.#stack.model.services![replica.service]!;
     const isServer =
       hasCommands || service.ports !== undefined || HealthCheck.of(container, info) !== undefined;
+    const awaited = this.#stack.replicas
+      .filter((other) => !other.isJob && service.depends_on?.[other.service]?.condition === 'service_healthy')
+      .map((other) => other.id);
     const isJob = this.#jobs.includes(replica.service);
     const node = new ServiceNode({
-      ...{ replica, service, container, info, agent, events, isSpared },
+      ...{ replica, service, container, info, agent, events, awaited, isSpared },
       mayFinish: isJob || !isServer,
       isOneShot: isJob || service.restart === 'no' || service.deploy?.restart_policy?.condition === 'none',
       project: { start: () => this.#start(), halt: () => this.#halt() },
@@ -191,14 +196,26 @@ export class ComposeBackend implements NodeBackend {
     await this.#quiet.request(seconds, async () => {
       if (!this.#quiet.hasInjected) return;
       await this.#net?.lift();
-      const revive = async (node: ServiceNode) => {
-        await node.resume();
-        if (node.view.state === 'down') await node.start();
-      };
       // A service that does not start is reported by its nemesis, which tries again.
-      await Promise.allSettled([...this.nodes.values()].map(revive));
+      await Promise.allSettled([...this.nodes.values()].map((node) => this.#revive(node)));
     });
     await this.#agents.get(id)?.call('reply', reply);
+  }
+
+  async #revive(node: ServiceNode): Promise<void> {
+    await node.resume();
+    if (node.view.state !== 'down') return;
+    const problem = await poll({
+      check: async () => {
+        const all = await Promise.all(node.after.map((id) => this.nodes.get(id)!.probe()));
+        return all.find((each) => each.problem !== undefined)?.problem;
+      },
+      silence: 'did not respond',
+      timeoutS: Number(this.#spec.settings.startTimeoutS),
+      clock: REAL_CLOCK,
+      isAbandoned: () => this.#project.signal.aborted,
+    });
+    if (problem === undefined) await node.start();
   }
 
   #start(): Promise<void> {

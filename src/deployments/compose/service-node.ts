@@ -15,6 +15,8 @@ import type { QuietPeriods } from './quiet-periods.ts';
 
 /** The engine's response if a container is not running, or is restarting. */
 const CONFLICT = 409;
+/** The exit code after SIGKILL. */
+const KILLED = 137;
 /** How long a restart waits for a `post_start` hook. */
 const HOOK_MS_MAX = 30_000;
 
@@ -25,6 +27,8 @@ export interface ServiceNodeOptions {
   readonly info: ContainerInspectInfo;
   readonly agent: SidecarAgent;
   readonly events: BackendEvents;
+  /** The nodes on which it depends with the condition `service_healthy`. */
+  readonly awaited: readonly NodeId[];
   /** Nemeses must not select it. */
   readonly isSpared: boolean;
   /** An exit with code 0 is not a crash, because it may be a one-shot service. */
@@ -84,6 +88,11 @@ export class ServiceNode implements ManagedNode {
     const { id } = this;
     const isSpared = this.#options.isSpared || this.hasFinished;
     return { id, state: this.#state, role: 'unknown', ...(isSpared && { isSpared: true }) };
+  }
+
+  /** Compose would restart it in order, but the engine applies a restart policy regardless of dependencies. */
+  get after(): readonly NodeId[] {
+    return this.#restartsAfter(KILLED) ? [] : this.#options.awaited;
   }
 
   get mayFinish(): boolean {

@@ -28,6 +28,8 @@ export interface ManagedNode {
   pause(): Promise<number | null>;
   /** Resolves to the pid once it runs again, or to null if it was not paused. */
   resume(): Promise<number | null>;
+  /** The nodes that must be healthy before it is restarted, if the backend has an order of its own. */
+  readonly after?: readonly NodeId[];
   /** Checks its health once, if the backend has a check of its own. */
   probe?(): Promise<NodeHealth>;
   /** Kills it and prevents further starts. */

@@ -27,7 +27,7 @@ export function realSupervisor(
       if (!isComposeTarget(target)) return lifeCycle;
       // The Compose file has the order and the restart policies, and one setting limits the whole start.
       const readyTimeoutS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
-      return { ...lifeCycle, readyTimeoutS, after: [], restart: 'no' };
+      return { ...lifeCycle, readyTimeoutS, after: backend.nodes.get(node.id)!.after ?? [], restart: 'no' };
     },
     driverOf(server) {
       const node = backend.nodes.get(server.id)!;
