@@ -231,8 +231,11 @@ export interface NodeExit {
 /** The state of a node after recovery. */
 export interface NodeHealth {
   readonly node: NodeId;
-  /** The strongest check that the node has: its process runs, its port is open, or its own check passes. */
-  readonly probe: 'process' | 'port' | 'ready' | 'healthcheck';
+  /**
+   * The strongest check that the node has: its process runs, its port is open, or its own check passes.
+   * `exit` is for a one-shot service that has ended.
+   */
+  readonly probe: 'exit' | 'process' | 'port' | 'ready' | 'healthcheck';
   /** Why the node is not healthy, as a predicate: `is not running`. Omitted if it is healthy. */
   readonly problem?: string;
   /** Why it cannot be decided whether the node is healthy, as a predicate. */

@@ -9,7 +9,8 @@ export const NODE_HEALTH = 'node-health';
 
 /** What a passed probe shows, from the weakest to the strongest. */
 const PROBES: Readonly<Record<NodeHealth['probe'], string>> = {
-  process: 'running (no port or health check to probe)',
+  exit: 'exited with code 0',
+  process: 'running (no port or health check was probed)',
   port: 'accepting connections',
   ready: 'passing ready()',
   healthcheck: 'passing the health check',

@@ -33,10 +33,10 @@ const CASES = [
     /node late exited with code 0 after a fault.*--set\s+jobs=late/s,
   ],
   [
-    'a declared one-shot service that ends after a fault',
-    endsWithKill({ deploy: { restart_policy: { condition: 'none' } } }),
-    0,
-    /VALID/,
+    'a worker with restart: "no" that gives up after a fault',
+    endsWithKill({ restart: 'no' }),
+    2,
+    /node late exited with code 0 after a fault/,
   ],
   [
     'a server that exits with code 0 after a fault',
@@ -48,7 +48,7 @@ const CASES = [
     'services that recover, beside a one-shot service',
     { db: running('true', healthcheck('true')), api: IDLE, init: { ...IDLE, command: 'true' } },
     0,
-    /covers only exits, health checks and assertions.*no health check in api; init ran to completion/,
+    /covers only exits, health checks and assertions.*no health check in api; init ran to completion.*; init exited with code 0/s,
   ],
   [
     'a violation that a later process, of another user, would overwrite',

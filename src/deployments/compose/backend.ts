@@ -159,7 +159,8 @@ export class ComposeBackend implements NodeBackend {
     const node = new ServiceNode({
       ...{ replica, service, container, info, agent, events, awaited, isSpared },
       mayFinish: isJob || !isServer,
-      isOneShot: isJob || service.restart === 'no' || service.deploy?.restart_policy?.condition === 'none',
+      // `restart: "no"` proves nothing: it is the default, and workers have it too.
+      isOneShot: isJob,
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
     });

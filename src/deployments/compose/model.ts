@@ -19,7 +19,6 @@ export interface ComposeService extends Fields {
   readonly scale?: number;
   readonly deploy?: Fields & {
     readonly replicas?: number;
-    readonly restart_policy?: { readonly condition?: string };
     readonly resources?: { readonly reservations?: Fields };
   };
   readonly depends_on?: Readonly<Record<string, Fields & { readonly condition?: string }>>;

@@ -120,12 +120,11 @@ export class ServiceNode implements ManagedNode {
     await this.#exiting;
     if (this.#mayHaveGivenUp) {
       const inconclusive =
-        'exited with code 0 after a fault, so it has either finished or given up: ' +
-        `if it is meant to exit, give it restart: "no" or pass --set jobs=${this.replica.service}; ` +
-        `if not, give it a health check or a restart policy; ${this.log.lastLines}`;
-      return { ...health, inconclusive };
+        `exited with code 0 after a fault, so it has either finished or given up${jobHint(this.replica)}; ` +
+        `if it is not, give it a health check or a restart policy; ${this.log.lastLines}`;
+      return { ...health, probe: 'exit', inconclusive };
     }
-    if (this.hasFinished) return health;
+    if (this.hasFinished) return { ...health, probe: 'exit' };
     const { Running, Paused, Restarting, ExitCode, Health } = await this.state();
     if (Restarting || !Running) {
       const what = Restarting ? 'keeps exiting and being restarted' : 'is not running';
