@@ -22,6 +22,34 @@ it('a restart waits for a partition from its dependency to heal', async () => {
   expect(valid, reasons.join()).toBe(true);
 });
 
+describe('an exit during a start that a fault disturbs', () => {
+  const restarted = fault('kill', ['front'], 0.5, 0.2);
+  // It keeps the heal from waiting for the end of the start.
+  const unrelated = fault('clock', ['back'], 0.3, 5);
+
+  it.each(['kill', 'partition'])('is retried if a %s takes its dependency away', async (name) => {
+    const faults = [unrelated, restarted, fault(name, ['back'], 3, 2)];
+    const { valid, reasons, exits } = await runLifeCycle({ mode: 'asks-late', faults, timeLimitS: 6 });
+    expect(exits).toMatchObject([{ node: 'front-1', isRestarted: true }]);
+    expect(valid, reasons.join()).toBe(true);
+  });
+
+  it('is invalid if the node declares no dependency', async () => {
+    const faults = [unrelated, restarted, fault('kill', ['back'], 3, 2)];
+    const { causes } = await runLifeCycle({ mode: 'asks-late', front: { after: [] }, faults, timeLimitS: 6 });
+    expect(causes[0]).toMatchObject({ code: 'anomaly', subject: 'node-exits' });
+  });
+
+  it('is invalid if it recurs without faults', async () => {
+    const { causes } = await runLifeCycle({
+      mode: 'no-restart',
+      faults: [unrelated, restarted],
+      timeLimitS: 6,
+    });
+    expect(causes[0]).toMatchObject({ subject: 'node-exits', message: expect.stringContaining('JSON') });
+  });
+});
+
 it('a node that never gets ready again is not healthy', async () => {
   const faults = [fault('kill', ['front'], 0.5, 0.2)];
   const { problems } = await runLifeCycle({ mode: 'never-ready', front: { readyTimeoutS: 2 }, faults });

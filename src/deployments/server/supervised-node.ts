@@ -121,12 +121,14 @@ export class SupervisedNode {
     }
   }
 
-  /** It has exited by itself. Returns whether its policy restarts it. */
+  /** It has exited by itself. Returns whether it is restarted. */
   onExit(reason: string, isFailure: boolean): boolean {
     this.exitReason = reason;
-    const { restart } = this.lifeCycle;
+    const { restart, after } = this.lifeCycle;
     const { clock, defer, onChange } = this.#supervision;
-    if (restart === 'no' || (restart === 'on-failure' && !isFailure)) {
+    // `after` declares that its start needs other nodes, which a fault may have taken away in the middle.
+    const isRetried = this.phase === 'starting' && this.wasDisturbed && after.length > 0;
+    if (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure))) {
       this.enter('exited');
       this.error = new FaultlineError('node-died', `node ${this.id} exited: ${reason}`);
       return false;
