@@ -58,7 +58,10 @@ function reasons({ stored, result, signal }: Replay, difference: string | undefi
   if (difference !== undefined) return [`two replays do not even agree with each other: ${difference}`];
   const then = stored.result!.provenance;
   const changes = versionChanges(then, result.provenance);
-  const what = changes.length === 0 ? '' : ` (${changes.join(', ')})`;
+  const what =
+    changes.length === 0
+      ? ', or depends on its directory or locale, as stack traces and Intl do'
+      : ` (${changes.join(', ')})`;
   return [`replays agree with each other, so the code under test has changed since${what}`];
 }
 

@@ -1,7 +1,8 @@
 /** Ctrl-C, disk errors and closed pipes during a run lose no results. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { COMMAND, User } from './user.ts';
@@ -135,5 +136,22 @@ describe.concurrent('a closed pipe', () => {
     const { exitCode, stderr } = await execa('bash', ['-c', script], { cwd: user.dir, reject: false });
     expect(stderr).toMatch(/the outcome could not be written to standard output/);
     expect(exitCode).toBe(255);
+  });
+});
+
+describe.skipIf(process.platform !== 'linux')('a gzip file that does not fit in memory is rejected', () => {
+  const MEMBERS = 24;
+  it.each([
+    ['its true size', MEMBERS * 2 ** 26],
+    ['the size of its last member', 2 ** 26],
+  ])('if its trailer states %s', async (_, stated) => {
+    const user = new User();
+    const bytes = Buffer.concat(new Array(MEMBERS).fill(gzipSync(Buffer.alloc(2 ** 26), { level: 1 })));
+    bytes.writeUInt32LE(stated, bytes.length - 4);
+    writeFileSync(path.join(user.dir, 'h.jsonl.gz'), bytes);
+    const script = `ulimit -d 800000; exec "${process.execPath}" "${COMMAND}" check h.jsonl.gz`;
+    const { exitCode, stderr } = await execa('bash', ['-c', script], { cwd: user.dir, reject: false });
+    expect(stderr).toContain('h.jsonl.gz does not fit in memory when unpacked');
+    expect(exitCode).toBe(254);
   });
 });
