@@ -5,7 +5,7 @@
  *
  * In a soak or suite, chance sometimes gives a seed only faults that hit nothing. Such a seed does not count.
  * If the nemeses are sampled too, the user requested no particular one, and a nemesis is held against the set
- * only if it misses again and again.
+ * only if it misses again and again, and not because the nodes never talk to each other.
  *
  * Chance may also let the system reject every request of a rare function, such as a compare-and-set. In a
  * campaign, such a seed does not count either, as long as most seeds of its workload are valid.
@@ -16,7 +16,7 @@
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
 import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/reason.ts';
 import { plural } from '../text/format.ts';
-import type { SeedResult, SeedsVerdict } from '../views/seed.ts';
+import { alwaysSilent, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
 
 /** A sampled nemesis that had no effect in this many seeds does not work on the target. */
 export const SAMPLED_ATTEMPTS_MAX = 10;
@@ -49,8 +49,11 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
   const invalid = results.find(({ valid }) => valid === false);
   if (invalid !== undefined) return { ...reasoned(causesOf(invalid)), gaps: [], skippedSeeds };
   const counted = results.filter((result) => !skipped.has(result));
+  const silent = alwaysSilent(results);
   const idle = neverEffective(results)
-    .filter((name) => !isSampled || attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX)
+    .filter(
+      (name) => !isSampled || (attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX && !silent.includes(name)),
+    )
     .map((name) => `the nemesis "${name}" had no proven effect in any seed`);
   const hasNoEffect = ({ scenario, idleNemeses }: CheckedSeed) =>
     idleNemeses.length === scenario.nemeses.length;

@@ -1,7 +1,13 @@
 /** The console text and the JSON of a soak. */
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import type { Verdict } from '../core/verdict.ts';
-import type { SeedResult, SeedTotals, SoakResult, SoakSubject } from '../views/seed.ts';
+import {
+  alwaysSilent,
+  type SeedResult,
+  type SeedTotals,
+  type SoakResult,
+  type SoakSubject,
+} from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
@@ -23,6 +29,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { counts, faults, ownMs } = totals;
   const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
+  const silent = alwaysSilent(results);
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${on === 'sim' ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
@@ -33,6 +40,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
+    ...(silent.length === 0 ? [] : [`  there was no traffic between nodes for ${silent.join(', ')} to hit`]),
     ...gaps.map((gap) => `  ${gap}`),
     ...(bug !== null && totals.invalid === 0 ? [missed] : []),
     ...(subject.otherWorkloads > 0 && totals.invalid === 0 ? [untested] : []),

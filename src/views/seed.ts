@@ -26,6 +26,8 @@ export interface SeedResult {
   readonly valid: Verdict;
   /** Nemeses without a proven effect. */
   readonly idleNemeses: readonly string[];
+  /** Those of them that worked, but on links without traffic. */
+  readonly silentNemeses?: readonly string[];
   /** Named triggers that injected no fault; omitted if there are none. Decided over all seeds too. */
   readonly idleTriggers?: readonly string[];
   /** It is unknown only because some function was served but never succeeded. Decided over all seeds too. */
@@ -128,4 +130,15 @@ export interface SoakResult extends SeedsVerdict {
   readonly failure: RecordedRun | null;
   readonly totals: SeedTotals;
   readonly wallMs: number;
+}
+
+/** The nemeses that took effect in no seed, because their links had no traffic. */
+export function alwaysSilent(results: readonly Omit<SeedResult, 'anomalies'>[]): string[] {
+  const hadEffect = (name: string): boolean =>
+    results.some(
+      ({ scenario, idleNemeses }) => scenario.nemeses.includes(name) && !idleNemeses.includes(name),
+    );
+  return [...new Set(results.flatMap(({ silentNemeses = [] }) => silentNemeses))].filter(
+    (name) => !hadEffect(name),
+  );
 }

@@ -75,6 +75,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const { causes, reasons } = afterReplay(outcome, replayed);
   const idleNemeses = subjectsOf(causes, 'idle-nemesis');
   const idleTriggers = subjectsOf(causes, 'idle-trigger');
+  const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const assertions = results.flatMap((each) => each.assertions ?? []);
@@ -84,6 +85,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     reasons,
     causes,
     idleNemeses,
+    ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),
     scenario,
@@ -97,4 +99,11 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     verified: replayed?.same === true,
     reproduce: reproduceCommand(scenario),
   };
+}
+
+/** A simulated network fault always works, so if it stopped nothing on its links, nothing was sent there. */
+function metSilence(nemesis: string, { faults, trace }: RunOutcome): boolean {
+  const own = faults.filter((fault) => fault.nemesis === nemesis);
+  const hasLinks = own.some(({ evidence }) => Number(evidence.links) > 0);
+  return trace !== undefined && hasLinks && own.every(({ effectCount }) => effectCount === 0);
 }
