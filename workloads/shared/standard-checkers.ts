@@ -6,6 +6,7 @@ import type { Checker, WorkloadOptions } from '../../src/index.ts';
 export function standardCheckers({ recoveryS }: WorkloadOptions, more: AvailabilityOptions = {}): Checker[] {
   return [
     stats({ allowsUnsupported: true }),
-    availability(recoveryS === undefined ? more : { ...more, boundMs: 1000 * recoveryS }),
+    // No recovery period does not mean that responses take no time.
+    availability(recoveryS === undefined || recoveryS === 0 ? more : { ...more, boundMs: 1000 * recoveryS }),
   ];
 }
