@@ -34,6 +34,7 @@ import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { clientErrorResults } from './run/client-errors.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
+import { partialOutageResults } from './run/partial-outages.ts';
 import { scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
@@ -130,6 +131,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     const checkers = [...parts.checkers, ...(cluster.checkers ?? [])];
     results.push(...runCheckers(checkers, { ...input, logs: readsLogs ? logs : undefined }));
     results.push(...(await clientErrorResults(scenario, input, catalog)));
+    results.push(...(await partialOutageResults({ scenario, evidence, results }, input, catalog)));
   }
   // A server that exits before it is ready may only be misconfigured.
   if (end.notReady === undefined && !end.isAborted) {

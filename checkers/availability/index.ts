@@ -12,9 +12,9 @@ import type {
 } from '../../src/index.ts';
 import { configurable } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { type Finding, invalid, seconds, unknown } from './evidence.ts';
+import { type Finding, invalid, seconds, unknown } from '../shared/outage-evidence.ts';
+import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../shared/requests.ts';
 import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
-import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './requests.ts';
 import { stallAtEnd, stallsIn } from './stalls.ts';
 
 const NAME = 'availability';

@@ -3,7 +3,6 @@
  * before. A system whose reads succeed while its writes hang has not recovered.
  */
 import type { Anomaly, FaultRecord } from '../../src/index.ts';
-import { counted, msOf } from '../shared/wording.ts';
 import {
   EARLY_RATIO,
   type Finding,
@@ -14,8 +13,9 @@ import {
   spansBound,
   unknown,
   witnessOf,
-} from './evidence.ts';
-import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from './requests.ts';
+} from '../shared/outage-evidence.ts';
+import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from '../shared/requests.ts';
+import { counted, msOf } from '../shared/wording.ts';
 
 /** For each function, when it was first served. */
 export type FirstServed = ReadonlyMap<string, number>;

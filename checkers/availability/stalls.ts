@@ -1,11 +1,15 @@
 /** Stalls: a system that has been responding stops doing so while no fault is active. */
 import type { Anomaly } from '../../src/index.ts';
+import {
+  EARLY_RATIO,
+  FAILING_NS_MAX,
+  REQUESTS_MIN,
+  seconds,
+  spansBound,
+  witnessOf,
+} from '../shared/outage-evidence.ts';
+import { firstInvokedFrom, type QuietPeriod, type Request } from '../shared/requests.ts';
 import { counted, msOf } from '../shared/wording.ts';
-import { EARLY_RATIO, REQUESTS_MIN, seconds, spansBound, witnessOf } from './evidence.ts';
-import { firstInvokedFrom, type QuietPeriod, type Request } from './requests.ts';
-
-/** A run that ends with this long a series of failures has not shown that the system is live. */
-const FAILING_NS_MAX = 3e9;
 
 /** A queue that reports `empty` has not stalled, though that does not prove that it has recovered. */
 function hasResponse({ isServed, error }: Request): boolean {

@@ -43,6 +43,7 @@ export { migration } from '../../checkers/migration.ts';
 export type { Model, ModelOp } from '../../checkers/models/model.ts';
 export { type MonotonicOptions, monotonic } from '../../checkers/monotonic/index.ts';
 export { type MutualExclusionOptions, mutualExclusion } from '../../checkers/mutual-exclusion/index.ts';
+export { type PartialOutagesOptions, partialOutages } from '../../checkers/partial-outages.ts';
 export { type PredicateOptions, predicate } from '../../checkers/predicate/index.ts';
 export { type QueueOptions, queue } from '../../checkers/queue/index.ts';
 export { type RateBoundOptions, rateBound } from '../../checkers/rate-bound/index.ts';

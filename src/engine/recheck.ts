@@ -18,6 +18,7 @@ import { countOutcomes, isCheckable, runCheckers } from '../run/analysis.ts';
 import { assertionResults } from '../run/assertions.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { clientErrorResults } from '../run/client-errors.ts';
+import { partialOutageResults } from '../run/partial-outages.ts';
 import { type RunRecord, verdictOfRun } from '../run/verdict.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
@@ -35,6 +36,7 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const fresh = isCheckable(evidence, countOutcomes(history))
     ? [...runCheckers(checkers, input), ...(await clientErrorResults(scenario, input, catalog))]
     : [];
+  fresh.push(...(await partialOutageResults({ scenario, evidence, results: fresh }, input, catalog)));
   fresh.push(...(await assertionResults(fresh, input, catalog)));
   const recorded = result?.results ?? [];
   const recordedOf = ({ checker }: CheckResult) => recorded.find((each) => each.checker === checker);

@@ -8,9 +8,12 @@ import { type CheckInput, runCheckers } from './analysis.ts';
 const CHECKER = 'client-errors';
 
 /** Clients of bundled programs classify every error, and Maelstrom nodes are held to Maelstrom's rules. */
-function applies({ target, extraCheckers = [] }: Scenario, catalog: Catalog): boolean {
-  const isExempt = catalog.names('target').includes(target) || maelstromCommandOf(target) !== undefined;
-  return !isExempt && !extraCheckers.includes(CHECKER);
+export function isUsersSystem({ target }: Scenario, catalog: Catalog): boolean {
+  return !catalog.names('target').includes(target) && maelstromCommandOf(target) === undefined;
+}
+
+function applies(scenario: Scenario, catalog: Catalog): boolean {
+  return isUsersSystem(scenario, catalog) && !scenario.extraCheckers?.includes(CHECKER);
 }
 
 /** No result if there was no such error. */

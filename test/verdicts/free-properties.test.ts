@@ -1,4 +1,5 @@
 /** What every system is held to, whatever its workload: no crash, no unexplained errors, recovery. */
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { codesOf, SERVICE, serviceUser } from './service.ts';
 
@@ -45,6 +46,30 @@ describe('errors outside faults', () => {
     const { reproduce } = JSON.parse(user.read('runs/latest/result.json'));
     expect((await user.run(`${reproduce.replace('npx faultline ', '')} --no-report`)).exitCode).toBe(1);
   });
+});
+
+it('writes that fail for good soon after a restart are not valid, also when checked again', async () => {
+  const user = serviceUser();
+  const faults = '--nemesis kill --nemesis-interval 0.5 --recovery 6';
+  const found = await user.runJson(
+    `test ${SERVICE.replace('--recovery 2', faults)} --set defect=writes-die -s 1`,
+  );
+  expect(found.valid).toBe('unknown');
+  expect(found.reasons.join()).toMatch(/partial-outages: .* the last error: .*HTTP 500: pool exhausted/);
+  expect((await user.runJson('check latest')).reasons).toEqual(found.reasons);
+});
+
+it('a run without a recovery period is valid', async () => {
+  const found = await serviceUser().runJson(`test ${SERVICE.replace('--recovery 2', '--recovery 0')} -s 1`);
+  expect([found.valid, found.reasons]).toEqual([true, []]);
+});
+
+it('nodes that never talk to each other need not feel a sampled network fault', async () => {
+  const target = fileURLToPath(new URL('../fixtures/node-mistakes/id-blocks.ts', import.meta.url));
+  const soak = `soak ${target} --on sim --set bug=false -t 3 -r 5 --recovery 1 -j 1`;
+  const { stdout, exitCode } = await serviceUser().run(`${soak} --seeds 36`);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/no traffic between nodes for .*partition/)]);
+  expect((await serviceUser().run(`${soak} --seeds 2 --nemesis partition`)).exitCode).toBe(2);
 });
 
 describe('a client that leaves out a function', () => {

@@ -8,6 +8,8 @@ export const REQUESTS_MIN = 3;
 export const OBSERVED_RATIO = 0.8;
 /** The part of the bound in which the requests must start. */
 export const EARLY_RATIO = 0.5;
+/** A run that ends with this long a series of failures has not shown that the system is live. */
+export const FAILING_NS_MAX = 3e9;
 const WITNESS_OPS_MAX = 8;
 
 export type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies'>;

@@ -1,0 +1,139 @@
+/**
+ * Outages of a part of a system: one node, or one function, that worked before and fails until the end of the
+ * run, while the rest responds. `availability` is satisfied by any node, and by a first response.
+ */
+import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import { unknownResult } from './shared/findings.ts';
+import { onlyOptions, positiveOption } from './shared/options.ts';
+import { FAILING_NS_MAX, REQUESTS_MIN, seconds, spansBound, witnessOf } from './shared/outage-evidence.ts';
+import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './shared/requests.ts';
+import { counted, msOf } from './shared/wording.ts';
+
+const NAME = 'partial-outages';
+const DEFAULT_BOUND_MS = 10_000;
+/** The system answered on purpose. */
+const ANSWERS: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
+
+export interface PartialOutagesOptions {
+  /** How long a node or a function may fail while no fault is active. Default: 10,000. */
+  readonly boundMs?: number;
+}
+
+export function partialOutages({ boundMs = DEFAULT_BOUND_MS }: PartialOutagesOptions = {}): Checker {
+  return {
+    name: NAME,
+    check(history, { faults }) {
+      const requests = requestsOf(history).filter(({ error }) => error !== 'run-ended');
+      if (!requests.some(({ outcome }) => outcome === 'ok'))
+        return unknownResult(NAME, 'no operation succeeded');
+      if (faults.some(({ untilMs }) => untilMs === null))
+        return unknownResult(NAME, 'a fault was never healed');
+      const periods = quietPeriods(history, requests, faults);
+      return resultOf(outagesIn({ history, requests, periods, boundNs: boundMs * NS_PER_MS }));
+    },
+  };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'no node or function that worked before fails until the end, while the rest responds',
+  anomalies: {
+    'partial-outage': 'A node or a function failed for the whole bound and until the end, without any fault.',
+  },
+  measuresDurations: () => true,
+  create(options) {
+    onlyOptions(NAME, options, ['boundMs']);
+    return partialOutages({
+      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: DEFAULT_BOUND_MS }),
+    });
+  },
+};
+export default plugin;
+
+interface Input {
+  readonly history: History;
+  readonly requests: readonly Request[];
+  readonly periods: readonly QuietPeriod[];
+  readonly boundNs: number;
+}
+
+/** A node or a function. */
+interface Part {
+  readonly name: string;
+  has(request: Request): boolean;
+  /** It may turn requests away by design, as a backup does. */
+  readonly mayRefuse: boolean;
+}
+
+interface Outage {
+  readonly anomaly: Anomaly;
+  /** It has lasted for the whole bound. */
+  readonly isProven: boolean;
+}
+
+function outagesIn(input: Input): Outage[] {
+  const { history, requests, periods } = input;
+  const served = requests.filter(({ isServed }) => isServed);
+  const peers = nodesServingSideBySide(history, periods);
+  const nodes = [...new Set(served.flatMap(({ index }) => history.nodeOf(index) ?? []))].map(
+    (node): Part => ({
+      name: `node ${node}`,
+      has: ({ index }) => history.nodeOf(index) === node,
+      mayRefuse: !peers.has(node),
+    }),
+  );
+  const functions = [...new Set(served.map(({ f }) => f))].map(
+    (name): Part => ({ name, has: ({ f }) => f === name, mayRefuse: false }),
+  );
+  return [...nodes, ...functions].flatMap((part) => outageOf(part, input) ?? []);
+}
+
+/** Those that served before and after another did, with no fault between: they are not leaders in turn. */
+function nodesServingSideBySide(history: History, periods: readonly QuietPeriod[]): Set<string> {
+  const peers = new Set<string>();
+  for (const { requests, endNs } of periods) {
+    const seen = new Set<string>();
+    let previous: string | undefined;
+    for (const { index, isServed, completedNs } of requests) {
+      const node = history.nodeOf(index);
+      if (!isServed || completedNs > endNs || node === undefined || node === previous) continue;
+      if (seen.has(node)) peers.add(node).add(previous!);
+      seen.add(node);
+      previous = node;
+    }
+  }
+  return peers;
+}
+
+function outageOf(part: Part, { history, periods, boundNs }: Input): Outage | undefined {
+  const { beginNs, endNs, requests } = periods.at(-1)!;
+  const isAnswered = ({ isServed, error }: Request): boolean =>
+    isServed || ANSWERS.includes(error) || (part.mayRefuse && error === 'unavailable');
+  const own = requests.filter(part.has);
+  const failed = own.slice(own.findLastIndex(isAnswered) + 1);
+  if (failed.length < REQUESTS_MIN) return undefined;
+  const [first, last] = [failed[0]!, failed.at(-1)!];
+  const sinceNs = failed.length === own.length ? beginNs : first.invokedNs;
+  // If nothing else responds either, the whole system is down.
+  if (!requests.some(({ isServed, invokedNs }) => isServed && invokedNs > first.invokedNs)) return undefined;
+  const untilNs = Math.min(last.completedNs, endNs);
+  const isProven =
+    spansBound(failed, sinceNs, boundNs) && (sinceNs === beginNs || untilNs - sinceNs >= boundNs);
+  if (!isProven && last.invokedNs - first.invokedNs < FAILING_NS_MAX) return undefined;
+  const error = history.messageAt(history.pairOf(last.index)) ?? last.error ?? 'no response';
+  const message =
+    `${part.name} worked before, but failed from ${seconds(sinceNs)} to the end, with no fault active ` +
+    `(${counted(failed.length, 'operation')}); the last error: ${error}`;
+  const detail = { part: part.name, sinceMs: msOf(sinceNs), boundMs: msOf(boundNs), asked: failed.length };
+  return { isProven, anomaly: { type: 'partial-outage', message, ops: witnessOf(failed), detail } };
+}
+
+function resultOf(outages: readonly Outage[]): CheckResult {
+  const anomalies = outages.filter(({ isProven }) => isProven).map(({ anomaly }) => anomaly);
+  const result = { checker: NAME, anomalies, stats: { outages: outages.length } };
+  if (anomalies.length > 0) return { ...result, valid: false, summary: anomalies[0]!.message };
+  if (outages.length === 0)
+    return { ...result, valid: true, summary: 'no part of the system fails at the end' };
+  const summary = `${outages[0]!.anomaly.message}; the run ended too soon to prove an outage`;
+  return { ...result, valid: 'unknown', summary };
+}
