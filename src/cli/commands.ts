@@ -29,7 +29,7 @@ const READING_OPTIONS = {
   outcomes: {
     list: true,
     takes: 'WORD=OUTCOME',
-    doc: "What the file's statuses and errors mean: ok, fail, info or absent",
+    doc: "What the file's statuses and errors mean: ok, fail, info, absent or value",
   },
   'key-tuples': {
     takes: 'auto|yes|no',

@@ -16,7 +16,7 @@ const DELIMITERS = [',', ';', '\t', '|'] as const;
 const KNOWN_COLUMNS_MIN = 2;
 const TITLE_LINES_MAX = 10;
 const WORDS: ReadonlyMap<string, unknown> = new Map([
-  ...['nil', 'null', 'NULL', 'None', '<nil>', '(nil)'].map((word) => [word, null] as const),
+  ...['nil', 'null', 'NULL', 'None', '<nil>', '(nil)', 'undefined'].map((word) => [word, null] as const),
   ...['true', 'True', 'TRUE'].map((word) => [word, true] as const),
   ...['false', 'False', 'FALSE'].map((word) => [word, false] as const),
 ] as [string, unknown][]);

@@ -15,7 +15,7 @@ const SYNONYMS = {
   process: ['client', 'clientid', 'processid', 'proc', 'pid', 'thread', 'threadid', 'worker', 'workerid'],
   f: ['op', 'operation', 'optype', 'fn', 'func', 'function', 'method', 'command', 'cmd', 'action'],
   value: ['val', 'v', 'input', 'arg', 'args', 'argument'],
-  output: ['result', 'response', 'ret', 'retval', 'returnvalue'],
+  output: ['result', 'response', 'ret', 'retval', 'returnvalue', 'actual'],
   key: ['k', 'register'],
   time: ['timestamp', 'ts', 't'],
   index: [],
@@ -216,7 +216,9 @@ export class FieldNames {
   }
 
   isTaken(path: string): boolean {
-    return this.isMapped && (this.#excluded.includes(path) || this.#given.some(([, name]) => name === path));
+    if (!this.isMapped) return false;
+    const isGiven = this.#given.some(([, name]) => name === path || name.split('+').includes(path));
+    return isGiven || this.#excluded.includes(path);
   }
 
   #meaningOf(name: string): Meaning | undefined {
@@ -292,6 +294,10 @@ function listOf(names: readonly string[], max = NAMES_SHOWN_MAX): string {
 
 function valueAt(record: OpFields, path: string): unknown {
   if (Object.hasOwn(record, path)) return record[path];
+  if (path.includes('+')) {
+    const parts = path.split('+').map((each) => valueAt(record, each));
+    return parts.includes(undefined) ? undefined : JSON.stringify(parts);
+  }
   let value: unknown = record;
   for (const name of path.split('.'))
     value = isRecord(value) && Object.hasOwn(value, name) ? value[name] : undefined;

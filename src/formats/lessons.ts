@@ -9,6 +9,8 @@ type Lesson =
   | 'quotes-are-text'
   | 'outcome-field'
   | 'cas-flag'
+  | 'text-results'
+  | 'sometimes-null'
   | 'written-word';
 
 export class Lessons {

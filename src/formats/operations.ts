@@ -7,8 +7,9 @@ import type { CompletionType } from '../core/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { type Cell, type FieldNames, fieldNamed, missingField, type ResolvedRecord } from './field-names.ts';
+import { KeyCandidates } from './key-candidates.ts';
 import type { Lessons } from './lessons.ts';
-import { roleOfName } from './outcome-words.ts';
+import { isStrongWord, meaningOfWord, roleOfName, wordOf } from './outcome-words.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
 
@@ -38,8 +39,11 @@ const KEY_VALUE_SYNONYMS: ReadonlyMap<unknown, string> = new Map([
 ]);
 /** These complete with their argument; what else they return, such as the previous value, is not checked. */
 const WRITES: readonly unknown[] = ['write', 'put', 'append', 'delete', 'cas'];
+/** A store may refuse these by returning 0 or null, as Redis does. */
+const CONDITIONAL: readonly unknown[] = ['cas', 'acquire', 'release'];
 
 export class Operations {
+  readonly keyCandidates = new KeyCandidates();
   /** A field of a read's output that may be its result under an unknown name. */
   resultCandidate: string | undefined;
   readonly #names: FieldNames;
@@ -48,6 +52,12 @@ export class Operations {
   /** Outcome words that occur as arguments, and as results. One that is both is data. */
   readonly #written = new Set<unknown>();
   readonly #returned = new Set<unknown>();
+  #hasTextResults = false;
+  /** Conditional updates that have returned null, and something else. */
+  readonly #withNull = new Set<unknown>();
+  readonly #withResult = new Set<unknown>();
+  /** Updates with a result that no checker looks at. */
+  readonly #unchecked = new Set<unknown>();
 
   constructor(names: FieldNames, outcomes: Outcomes, lessons: Lessons) {
     this.#names = names;
@@ -82,6 +92,7 @@ export class Operations {
       rest = [...rest, ...cells];
     }
     f = functionOf(f);
+    if (!Array.isArray(value) && !this.#names.isGiven('key')) this.keyCandidates.see(f, key, fields);
     const [expected, replacement] = [EXPECTED, REPLACEMENT].map((pattern) =>
       rest.find(({ path }) => pattern.test(path.slice(path.lastIndexOf('.') + 1))),
     );
@@ -116,11 +127,36 @@ export class Operations {
       const value = `cas returned ${JSON.stringify(returned)}`;
       outcome = this.#outcomes.of(f, [{ path: names.output!, value, role: 'error' }]);
     }
+    const isPlain = outcome.isAssumed || !isRecord(fields.output);
+    if (outcome.type === 'ok' && isPlain) outcome = { ...outcome, type: this.typeOfSuccess(fields, f) };
+    if (outcome.type === 'ok') this.#inspectResult(request, returned);
     if (outcome.type !== 'ok' || WRITES.includes(f)) return { ...outcome, result: argument };
     if (outcome.isAbsent) return { ...outcome, result: null };
     if (!isRead(f)) return { ...outcome, result: returned ?? argument };
     // A flat record has one value column, for what is written and for what is read.
     return { ...outcome, result: returned === undefined && !request.isStructure ? fields.value : returned };
+  }
+
+  /** The type of an operation that nothing but its output may show to have been refused. */
+  typeOfSuccess({ output, names }: ResolvedRecord, f: unknown): CompletionType {
+    if (!CONDITIONAL.includes(f) || output === undefined) return 'ok';
+    (output === null ? this.#withNull : this.#withResult).add(f);
+    if (output !== 0 && (output !== null || !this.#lessons.has('sometimes-null', String(f)))) return 'ok';
+    const cell = { path: names.output!, value: output };
+    this.#names.use(cell.path);
+    const meaning = this.#outcomes.choose(`result${output}`, cell, ['fail', 'ok']);
+    return meaning === 'fail' || meaning === 'info' ? meaning : 'ok';
+  }
+
+  #inspectResult({ f, argument }: Request, returned: unknown): void {
+    const isData = Boolean(returned) && returned !== true && f !== 'cas';
+    if (isData && (f === 'add' || (WRITES.includes(f) && returned !== argument))) this.#unchecked.add(f);
+  }
+
+  notes(): string[] {
+    return this.#unchecked.size === 0
+      ? []
+      : [`results that are not checked: of ${[...this.#unchecked].join(', ')}`];
   }
 
   /** The value of an event of type `ok`. Throws `LineError` if another field contradicts that type. */
@@ -130,6 +166,7 @@ export class Operations {
     if (typeof f === 'string' && output !== undefined) checkSuccess(f, request.argument, output);
     const { returned, cells } = this.#outputOf(fields, request);
     if (this.#outcomes.confirm(f, [...request.rest, ...cells]) && isRead(f)) return null;
+    this.#inspectResult(request, returned);
     if (request.isStructure) return WRITES.includes(f) ? request.argument : (returned ?? request.argument);
     if (returned === undefined) return value;
     if (this.#names.isGiven('output') || isRead(f))
@@ -157,12 +194,24 @@ export class Operations {
       (isRead(f) ? hasValue : request.argument !== output)
     )
       return { returned: isRead(f) || !output ? undefined : output, cells: [{ ...cell, role: 'success' }] };
-    if (!this.#looksLikeOutcome(output)) return { returned: output, cells: [] };
     const mayBeData = !(isRead(f) && hasValue) && !WRITES.includes(f);
-    if (mayBeData && this.#lessons.has('written-word', output as string))
+    if (!this.#looksLikeOutcome(output) || (mayBeData && this.#isData(f, cell))) {
+      this.#hasTextResults ||= isRead(f) && typeof output === 'string' && output !== '';
       return { returned: output, cells: [] };
+    }
     if (mayBeData) this.#returned.add(output);
     return { returned: undefined, cells: [{ ...cell, role: 'status' }] };
+  }
+
+  /** Among reads that return text, a word such as `pending` may be a value that was never written. */
+  #isData(f: unknown, cell: Cell): boolean {
+    const word = wordOf(cell.value);
+    if (this.#lessons.has('written-word', cell.value as string) || this.#outcomes.isValue(word)) return true;
+    const meaning = meaningOfWord(word);
+    const isEveryday = meaning !== undefined && (meaning === 'failed' || !isStrongWord(word));
+    if (isEveryday && isRead(f) && this.#lessons.has('text-results'))
+      this.#outcomes.choose(word, cell, [meaning === 'absent' ? meaning : 'info', 'value']);
+    return false;
   }
 
   #partsOf(output: OpFields, path: string, f: unknown): { returned: unknown; cells: Cell[] } {
@@ -194,13 +243,18 @@ export class Operations {
   learn(): void {
     for (const word of this.#returned)
       if (this.#written.has(word)) this.#lessons.learn('written-word', word as string);
+    if (this.#hasTextResults && this.#returned.size > 0) this.#lessons.learn('text-results');
+    for (const f of this.#withNull)
+      if (this.#withResult.has(f)) this.#lessons.learn('sometimes-null', String(f));
   }
 }
 
-/** A cas may return the value that it found, which shows a mismatch, or something else, such as a version. */
+/** A cas may return the value that it found, or something else, such as a version. 0 and 1 may be a flag. */
 function isThirdValue(returned: unknown, argument: unknown): boolean {
   const isValue = typeof returned === 'number' || (typeof returned === 'string' && returned !== '');
-  return isValue && Array.isArray(argument) && !argument.includes(returned);
+  return (
+    isValue && returned !== 0 && returned !== 1 && Array.isArray(argument) && !argument.includes(returned)
+  );
 }
 
 function partOf(name: string): 'f' | 'key' | 'value' | undefined {

@@ -2,9 +2,9 @@
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 
-const OUTCOMES = ['ok', 'fail', 'info', 'absent'] as const;
+const OUTCOMES = ['ok', 'fail', 'info', 'absent', 'value'] as const;
 
-/** `absent`: the key does not exist. */
+/** `absent`: the key does not exist. `value`: the word is what a read returned, and not an outcome. */
 export type OutcomeName = (typeof OUTCOMES)[number];
 
 /** The user's meaning of words, such as `{ busy: 'fail' }`. */
@@ -14,7 +14,7 @@ export type OutcomeMapping = Readonly<Record<string, OutcomeName>>;
  * An `error` is indefinite, so it is `info`. `refused` is a false flag such as `swapped`: `fail`, unless
  * there is also an error. `failed` is used for definite and indefinite errors alike.
  */
-export type Meaning = OutcomeName | 'error' | 'refused' | 'failed';
+export type Meaning = Exclude<OutcomeName, 'value'> | 'error' | 'refused' | 'failed';
 
 const WORDS: { readonly [meaning in Meaning]?: string } = {
   ok: 'ok okay success successful succeeded found commit committed applied done completed ack acked swapped',
@@ -35,9 +35,11 @@ const MEANINGS: ReadonlyMap<string, Meaning> = new Map(
  * These also occur as log levels, phases and placeholders, so they do not identify a field as the outcome.
  */
 const WEAK = /^(info|unknown|pending|done|completed|commit|ack|missing|absent|false)$/;
-const NO_KEY = /key(not(found|exist)|doesnotexist)|nosuchkey/;
+const NO_KEY =
+  /key(not(found|exist)|doesnotexist)|nosuchkey|^key(?!space).*(notfound|doesnotexist)$|^redisnil$/;
 const ERROR_TEXT =
   /\b(err|error|exception|timeout|timed out|failed|refused|reset by|unavailable)\b|^Err[A-Z]/i;
+const INTERRUPTED = /timed?[ _-]?out|deadline|AbortError|conn\w* ?reset|broken pipe|hang up|\bEOF\b|cancel/i;
 const WORD_CHARS_MAX = 200;
 
 /** Lower case, without punctuation: `NOT_FOUND` and `NotFound` are one word. */
@@ -59,8 +61,9 @@ export function saysNoKey(word: string): boolean {
   return meaningOfWord(word) === 'absent' || NO_KEY.test(word);
 }
 
-export function saysTimeout(error: unknown): boolean {
-  return typeof error === 'string' && /timeout|timedout|deadline/.test(wordOf(error));
+/** Whether the client gave up or lost its connection, so that it cannot know the outcome. */
+export function saysInterrupted(error: unknown): boolean {
+  return typeof error === 'string' && INTERRUPTED.test(error.slice(0, WORD_CHARS_MAX));
 }
 
 export function looksLikeError(text: string): boolean {

@@ -18,8 +18,8 @@ import {
   type OutcomeName,
   type Role,
   roleOfName,
+  saysInterrupted,
   saysNoKey,
-  saysTimeout,
   wordOf,
 } from './outcome-words.ts';
 import { isError, isRead, notApplied } from './vocabulary.ts';
@@ -37,6 +37,8 @@ export interface Outcome {
 export interface UnclearWord {
   readonly word: string;
   readonly message: string;
+  /** The options that decide, if they are not those of a failure. */
+  readonly choice?: string;
   readonly line: number;
   readonly meanings: Set<OutcomeName>;
 }
@@ -125,10 +127,11 @@ export class Outcomes {
     // `found` is also false if the operation did not get as far as looking.
     const others = signals.filter(({ cell }) => this.#roleOf(cell) !== 'found');
     const signal = strongest(others.some(({ meaning }) => meaning !== 'ok') ? others : signals);
-    if (signal?.meaning !== 'fail' || signal.cell.path === 'type' || !saysTimeout(error)) return signal;
+    if (signal?.meaning !== 'fail' || signal.cell.path === 'type' || !saysInterrupted(error)) return signal;
     // Some programs write `fail` for every error, and an operation that timed out may have taken effect.
     const word = wordOf(signal.cell.value);
-    return word === 'fail' && !this.#options.words.has(word) ? { ...signal, meaning: 'failed' } : signal;
+    const isVague = /^(fail|abort|aborted)$/.test(word) && !this.#options.words.has(word);
+    return isVague ? { ...signal, meaning: 'failed' } : signal;
   }
 
   /**
@@ -156,6 +159,35 @@ export class Outcomes {
   /** Whether the field holds neither the outcome nor a label. */
   isData(cell: Cell): boolean {
     return this.#roleOf(cell) === undefined;
+  }
+
+  /**
+   * The user's meaning of a word that has several. Without one it is the first, and the word is reported as
+   * unclear.
+   */
+  choose(word: string, cell: Cell, meanings: readonly [OutcomeName, OutcomeName]): OutcomeName {
+    const given = this.#options.words.get(word);
+    if (given !== undefined) return given;
+    const choice = `--outcomes ${meanings.map((meaning) => `${word}=${meaning}`).join(' or ')}`;
+    const message = `${described(cell)}, which is ambiguous`;
+    if (!this.#unclear.has(word))
+      this.#unclear.set(word, {
+        word,
+        message,
+        choice,
+        line: this.#options.line(),
+        meanings: new Set(meanings),
+      });
+    return meanings[0];
+  }
+
+  isValue(word: string): boolean {
+    return this.#options.words.get(word) === 'value';
+  }
+
+  #given(word: string): Meaning | undefined {
+    const given = this.#options.words.get(word);
+    return given === 'value' ? undefined : given;
   }
 
   #column({ path }: Cell): Column {
@@ -194,7 +226,7 @@ export class Outcomes {
     const { value } = cell;
     if (role === 'label' || value === null || value === '') return undefined;
     const word = wordOf(typeof value === 'object' ? JSON.stringify(value) : value);
-    const given = this.#options.words.get(word);
+    const given = this.#given(word);
     if (role === 'error')
       return isError(value) ? (given ?? (saysNoKey(word) ? 'absent' : 'error')) : undefined;
     if (role === 'code' || role === 'status') {
@@ -217,7 +249,7 @@ export class Outcomes {
     if (flag) return 'ok';
     const isRefusal = role === 'swapped' || role === 'committed' || (f === 'cas' && cell.isOutput);
     if (isRefusal) return 'refused';
-    return this.#options.words.get('false') ?? 'failed';
+    return this.#given('false') ?? 'failed';
   }
 
   /** Looks at the fields of an operation that passes as `ok` for signs that it is not. */

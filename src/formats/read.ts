@@ -121,7 +121,15 @@ export function readingsOf(path: string | readonly string[], options: ReadOption
     const branch = (more: ReadOptions, choice: string) =>
       expanded({ ...given, ...more }, [...choices, choice]);
     try {
-      const { mayHaveTuples, ...reading } = files.read(given);
+      const { mayHaveTuples, keyCandidate, ...reading } = files.read(given);
+      if (keyCandidate !== undefined && !mayHaveTuples) {
+        const { name, mapping } = keyCandidate;
+        const keyed = orNone(() =>
+          branch({ fields: { ...given.fields, key: mapping } }, `--fields key=${mapping}`),
+        );
+        const whole = { ...reading, choice: [...choices, `--ignore-fields ${name}`].join(' ') };
+        return [whole, ...keyed.filter(({ keylessAt }) => keylessAt === undefined)];
+      }
       if (!mayHaveTuples) return [{ ...reading, choice: choices.join(' ') }];
       const whole = { ...reading, choice: [...choices, '--key-tuples no'].join(' ') };
       return [whole, ...branch({ keyTuples: 'yes' }, '--key-tuples yes')];
@@ -137,6 +145,16 @@ export function readingsOf(path: string | readonly string[], options: ReadOption
   };
   const readings = expanded(options, []) as [Reading, ...Reading[]];
   return { readings, ...(ambiguity && { ambiguity }) };
+}
+
+/** A reading under which the file is rejected is not plausible. */
+function orNone(readings: () => Reading[]): Reading[] {
+  try {
+    return readings();
+  } catch (thrown) {
+    if (thrown instanceof BadInputError) return [];
+    throw thrown;
+  }
 }
 
 /** Each open choice multiplies the readings. */
@@ -176,7 +194,9 @@ class Files {
     });
   }
 
-  read(options: ReadOptions): Omit<Reading, 'choice'> & Pick<RecordedHistory, 'mayHaveTuples'> {
+  read(
+    options: ReadOptions,
+  ): Omit<Reading, 'choice'> & Pick<RecordedHistory, 'mayHaveTuples' | 'keyCandidate'> {
     const lessons = new Lessons();
     let pass = this.#pass(options, lessons);
     while (pass === undefined) pass = this.#pass(options, lessons);
@@ -188,7 +208,7 @@ class Files {
       const absent = meanings.has('absent') ? `, ${word}=absent if the key did not exist` : '';
       const choice = `--outcomes ${word}=fail if it had no effect${absent}, or ${word}=info if that is unknown`;
       throw new AmbiguityError(
-        `${this.#position(line)}: ${message}; pass ${choice}`,
+        `${this.#position(line)}: ${message}; pass ${unclear.choice ?? choice}`,
         [...meanings].map((each) => [
           { outcomes: { ...options.outcomes, [word]: each } },
           `--outcomes ${word}=${each}`,
@@ -211,7 +231,7 @@ class Files {
       format,
       ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }),
     };
-    return { read, clients, keylessAt, mayHaveTuples };
+    return { read, clients, keylessAt, mayHaveTuples, keyCandidate: pass.keyCandidate };
   }
 
   /** Undefined if the pass has learned something that changes how the files are read. */

@@ -17,6 +17,7 @@ import {
 } from './field-names.ts';
 import type { PlainTxn, RecordSink } from './format.ts';
 import { Intake } from './intake.ts';
+import type { KeyCandidate } from './key-candidates.ts';
 import type { KeyTuplesOption } from './key-tuples.ts';
 import type { Lessons } from './lessons.ts';
 import { EarlierLineError, LineOrder, type LineRule } from './line-order.ts';
@@ -55,6 +56,7 @@ export interface RecordedHistory {
   readonly unclear: readonly UnclearWord[];
   /** The values were not split, but may be [key value] tuples. */
   readonly mayHaveTuples: boolean;
+  readonly keyCandidate: KeyCandidate | undefined;
   /** The first operation without a key, if others have one. */
   readonly keylessLine: number | undefined;
 }
@@ -129,6 +131,7 @@ export class Records implements RecordSink {
   /** The records that follow are those of another file. */
   nextFile(): void {
     this.#file++;
+    this.#times.endFile();
     this.#isFinalPhase = false;
     this.#requests.clear();
   }
@@ -208,8 +211,10 @@ export class Records implements RecordSink {
       ? [asOutput(fields), { ...request, argument: invoked.argument, isStructure: true }]
       : [fields, request];
     let [type, value, error] = [named as OpType, own.argument, fields.error];
-    if (named === 'ok') value = this.#operations.resultOf(returned, asked);
-    else if (named === 'return' || named === undefined)
+    if (named === 'ok') {
+      value = this.#operations.resultOf(returned, asked);
+      type = this.#operations.typeOfSuccess(returned, f);
+    } else if (named === 'return' || named === undefined)
       ({ type, result: value, error } = this.#operations.responseOf(returned, asked));
     else this.#outcomes.skip(own.rest);
     // Jepsen's Kafka workload keeps this argument beside the value.
@@ -388,6 +393,7 @@ export class Records implements RecordSink {
   finish(): RecordedHistory {
     const clients = this.#processes.clients();
     this.#checkFields();
+    if (this.#options.isMerged) this.#times.endFile();
     const outcomeNotes = this.#outcomes.finish();
     this.#addSorted();
     const { order, timeUnit } = this.#options;
@@ -402,6 +408,7 @@ export class Records implements RecordSink {
       ...this.#notes,
       ...this.#names.notes(),
       ...outcomeNotes,
+      ...this.#operations.notes(),
       ...this.#processes.notes(),
       ...this.#shapeNotes(),
     ];
@@ -419,6 +426,7 @@ export class Records implements RecordSink {
       clients,
       unclear: this.#outcomes.unclear,
       mayHaveTuples,
+      keyCandidate: this.#operations.keyCandidates.first,
       keylessLine: hasKeyFields ? this.#keylessLine : undefined,
     };
   }

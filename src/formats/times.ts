@@ -45,6 +45,10 @@ export class Times {
   #min = Number.POSITIVE_INFINITY;
   #max = 0;
   #count = 0;
+  #hasZones: boolean | undefined;
+  #lastTime = 0;
+  /** The unit of the earlier files, if their times look like Unix time. */
+  #epochUnit: TimeUnit | undefined;
 
   /** The time as a number in the unit of the file; undefined if there is none. Throws `LineError`. */
   parse(time: unknown, field = 'time'): number | undefined {
@@ -57,9 +61,28 @@ export class Times {
       throw badTime(field, time, 'a number from 0 or an ISO 8601 time');
     this.#kind ??= kind;
     if (kind !== this.#kind) throw badTime(field, time, `a ${this.#kind}, like the times above it`);
+    if (!isNumber) this.#checkZone(field, time as string);
+    this.#lastTime = number;
     if (!Number.isInteger(number)) this.#hasFractions = true;
     this.include(number);
     return number;
+  }
+
+  /** A time without a zone is local, and nothing relates it to one with a zone. */
+  #checkZone(field: string, time: string): void {
+    const hasZone = /(?:Z|UTC|[-+]\d\d:?\d\d)$/.test(time);
+    this.#hasZones ??= hasZone;
+    if (hasZone !== this.#hasZones)
+      throw badTime(field, time, `a time ${hasZone ? 'without' : 'with'} a zone, like the times above it`);
+  }
+
+  /** Throws `LineError` if this file has Unix times in another unit than the earlier ones. */
+  endFile(): void {
+    const [own, earlier] = [epochUnitOf(this.#lastTime), this.#epochUnit];
+    this.#epochUnit ??= own;
+    if (own === undefined || earlier === undefined || own === earlier) return;
+    const units = `Unix times in ${UNITS[earlier].name} and in ${UNITS[own].name}`;
+    throw new LineError(`the files seem to have ${units}; convert them to one unit`);
   }
 
   get areNumbers(): boolean {
@@ -77,10 +100,7 @@ export class Times {
   scale(given: TimeUnit | undefined): TimeScale {
     if (this.#count === 0) return { unit: 'ns', durations: 'absent', isEpoch: false };
     if (this.#kind === 'date') return { unit: 'ns', durations: 'known', isEpoch: true };
-    const epochUnit = TIME_UNITS.find((unit) => {
-      const seconds = (this.#min * UNITS[unit].ns) / 1e9;
-      return seconds >= EPOCH_S.min && seconds <= EPOCH_S.max;
-    });
+    const epochUnit = epochUnitOf(this.#min);
     if (given !== undefined) return { unit: given, durations: 'known', isEpoch: given === epochUnit };
     const span = this.#max - this.#min;
     const isDense = span / Math.max(1, this.#count - 1) < DOUBTFUL.gapNs;
@@ -94,6 +114,13 @@ export class Times {
     if (isDoubtful && this.#hasFractions) return { unit: 's', durations: 'unit-unknown', isEpoch: false };
     return { unit: 'ns', durations: isDoubtful ? 'unit-unknown' : 'known', isEpoch: false };
   }
+}
+
+function epochUnitOf(time: number): TimeUnit | undefined {
+  return TIME_UNITS.find((unit) => {
+    const seconds = (time * UNITS[unit].ns) / 1e9;
+    return seconds >= EPOCH_S.min && seconds <= EPOCH_S.max;
+  });
 }
 
 function badTime(field: string, time: unknown, expected: string): LineError {

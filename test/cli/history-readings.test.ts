@@ -25,6 +25,8 @@ describe('the outcome of a call', () => {
     [put('a', { err: '<nil>' }), '0 ok put "a" key "x"'],
     [get('', { exists: false }), '0 ok get null key "x"'],
     [get('', { error: 'etcd: key not found' }), '0 ok get null key "x"'],
+    [get('', { error: 'key x does not exist' }), '0 ok get null key "x"'],
+    [get('', { error: 'redis: nil' }), '0 ok get null key "x"'],
     [get('a', { result: 'success' }), '0 ok get "a" key "x"'],
     [get('', { found: false, err: 'EOF' }), '0 info get null key "x" error EOF'],
     [get('', { output: { found: false, status: 'aborted' } }), '0 fail get null key "x"'],
@@ -103,6 +105,76 @@ describe('an ambiguous file', () => {
     expect((await check(history('i/o timeout'))).reasons[0]).toContain('VALID with --outcomes fail=info');
     expect(await check(history('i/o timeout'), '--outcomes fail=fail')).toMatchObject({ valid: false });
     expect(await check(history('read only'))).toMatchObject({ valid: false });
+  });
+});
+
+describe('the option that decides', () => {
+  const lock = (op, result) => ({ op, result });
+  const got = (result) => ({ op: 'get', result });
+  const unkeyed = { key: undefined };
+
+  it.each([
+    ['--outcomes pending=info', '--outcomes pending=value', [put('done'), got('done'), got('pending')]],
+    ['--outcomes failed=info', '--outcomes failed=value', [put('a'), got('a'), got('failed')]],
+    ['--outcomes result0=fail', '--outcomes result0=ok', [lock('acquire', 1), lock('acquire', 0)]],
+    [
+      '--outcomes resultnull=fail',
+      '--outcomes resultnull=ok',
+      [lock('acquire', 'OK'), lock('acquire', null)],
+    ],
+    [
+      '--outcomes aborted=info',
+      '--outcomes aborted=fail',
+      [put('a', { status: 'aborted', error: 'AbortError' }), get('a')],
+    ],
+    [
+      '--fields key=path',
+      '--ignore-fields path',
+      [
+        put('a', { ...unkeyed, path: '/x' }),
+        put('b', { ...unkeyed, path: '/y' }),
+        get('a', { ...unkeyed, path: '/x' }),
+      ],
+    ],
+    [
+      '--ignore-fields table',
+      '--fields key=table+key',
+      [put('a', { table: 's' }), put('b', { table: 't' }), get('b', { table: 's' })],
+    ],
+  ])('is named: valid with %s, invalid with %s', async (valid, invalid, records) => {
+    const text = calls(...records);
+    const { reasons } = await check(text);
+    expect(reasons[0]).toMatch(/^the verdict depends/);
+    expect(reasons[0]).toContain(` VALID with ${valid}`);
+    expect(reasons[0]).toContain(`INVALID with ${invalid}`);
+    expect(await check(text, valid)).toMatchObject({ valid: true });
+    expect(await check(text, invalid)).toMatchObject({ valid: false });
+  });
+
+  it('is not needed for an id of operations, or a timeout among results', async () => {
+    const records = [put('a'), got('a'), got('timeout')].map((each, id) => ({ ...each, ...unkeyed, id }));
+    expect(await check(calls(...records))).toMatchObject({ valid: true });
+  });
+});
+
+describe('a file', () => {
+  it('has a note on results that are not checked', () => {
+    const { notes } = texts.read(calls(put(1, { result: 7 }), { op: 'add', value: 1, result: 1 }));
+    expect(notes).toContain('results that are not checked: of put, add');
+  });
+
+  it('is rejected if only some times have a zone', () => {
+    const text = calls(put('a', { start: '2024-01-01T10:00:00Z', end: '2024-01-01 10:00:01' }));
+    expect(texts.errorMessageOf(text)).toMatch(/must be a time with a zone/);
+  });
+
+  it('is not merged with one in another unit', async () => {
+    const user = new InProcessUser({
+      'a.jsonl': calls(put('a', { start: 1700000001000, end: 1700000002000 })),
+      'b.jsonl': calls(get(null, { start: 1700000003.5, end: 1700000004.5 })),
+    });
+    const { stderr } = await user.run('check a.jsonl b.jsonl --merge');
+    expect(stderr).toContain('Unix times in milliseconds and in seconds');
   });
 });
 
