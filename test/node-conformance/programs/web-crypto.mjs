@@ -61,3 +61,7 @@ console.log(
   await subtle.digest('MD5', data).catch(failure),
   await subtle.digest('SHA-1', 'text').catch(failure),
 );
+
+const hmac = await subtle.importKey('raw', iv, { name: 'HMAC', hash: 'SHA-384' }, false, ['sign']);
+console.log(hex(await subtle.sign('HMAC', hmac, data)), hex(await subtle.digest('SHA-512', data)));
+console.log(await subtle.verify('HMAC', hmac, data, data).catch(failure));

@@ -1,8 +1,9 @@
 /**
- * `crypto.subtle`. Every call is first made on the real one, which checks the arguments. Where its result is
+ * `crypto.subtle`. A call is first made on the real one, which checks the arguments. Where its result is
  * random, it is replaced with one that is derived from the seed.
  */
 import crypto from 'node:crypto';
+import { types } from 'node:util';
 import type { ProgramHost } from '../program-host.ts';
 import { randomPoint, seededOaep, seededSign } from './signatures.ts';
 import { afterJob } from './thread-pool.ts';
@@ -37,6 +38,25 @@ const parametersOf = (algorithm: Algorithm): Parameters =>
   typeof algorithm === 'string' ? { name: algorithm } : algorithm;
 const hashName = (algorithm: Algorithm): string => parametersOf(algorithm).name.replace(/^SHA-/i, 'SHA');
 const bufferOf = (bytes: Uint8Array): ArrayBufferLike => new Uint8Array(bytes).buffer;
+
+/**
+ * Services compute digests and HMACs for every request, and the call to the thread costs more than they do.
+ * Undefined for any other call, and unless the arguments are plainly valid.
+ */
+function computedHere(method: string, [algorithm, ...rest]: readonly unknown[]): unknown {
+  const name = typeof algorithm === 'string' ? algorithm : Object(algorithm).name;
+  const [key, ...inputs] = method === 'digest' ? [undefined, ...rest] : rest;
+  const isPlain = (each: unknown) => each instanceof Uint8Array && each.buffer instanceof ArrayBuffer;
+  if (inputs.length !== (method === 'verify' ? 2 : 1) || !inputs.every(isPlain)) return undefined;
+  const [first, data = first] = inputs as [Uint8Array, Uint8Array?];
+  if (method === 'digest' && /^SHA-(1|256|384|512)$/.test(name))
+    return bufferOf(crypto.createHash(hashName(name)).update(data).digest());
+  if (name !== 'HMAC' || !types.isCryptoKey(key) || key.algorithm.name !== name) return undefined;
+  const hash = hashName((key.algorithm as Parameters).hash!);
+  if (!key.usages.includes(method as 'sign') || !/^SHA\d+$/.test(hash)) return undefined;
+  const mac = crypto.createHmac(hash, crypto.KeyObject.from(key)).update(data).digest();
+  return method === 'sign' ? bufferOf(mac) : mac.equals(first);
+}
 
 /** Each gets the real result, and then the arguments. */
 function seededResults(host: ProgramHost, real: typeof callSubtle) {
@@ -104,7 +124,8 @@ function seededResults(host: ProgramHost, real: typeof callSubtle) {
 }
 
 export function subtleCrypto(host: ProgramHost): object {
-  const real: typeof callSubtle = (method, args) => host.outside(() => callSubtle(method, args));
+  const real: typeof callSubtle = (method, args) =>
+    computedHere(method, args) ?? host.outside(() => callSubtle(method, args));
   const seeded = seededResults(host, real) as Record<string, (...args: unknown[]) => unknown>;
   const job =
     (method: string) =>
