@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isLiveness } from '../src/core/anomalies.ts';
 import { History } from '../src/index.ts';
 import { partialOutages } from './partial-outages.ts';
 import { contextOf, faultOf } from './testing/history.ts';
@@ -31,6 +32,8 @@ it.each([
     { type: 'partial-outage', detail: { part: 'node n2', sinceMs: 10_000, asked: 50 } },
   ]);
   expect(anomalies[0].message).toContain(text);
+  // Shrinking must keep the recovery period, without which any system would fail.
+  expect(isLiveness(anomalies[0].type)).toBe(true);
 });
 
 it('a replica that recovers late within the bound is valid', () => {

@@ -7,8 +7,10 @@ const CRASH = /^node-exit$/;
 const LOSS = /^lost(-|$)|-lost$|^(unseen|wrong-total|missing-account|skipped-run)$/;
 const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$/;
 const INTERNAL = /^(always-violated|unreachable-reached|hang|log-pattern|unexpected-error)$/;
-const LIVENESS =
-  /^((partly-)?unavailable|unanswered|unhealthy|interrupted|livelock|stalled-watch|unfinished-job|late-run)$/;
+const LIVENESS = new RegExp(
+  '^((partly-)?unavailable|partial-outage|unanswered|unhealthy|interrupted|livelock|' +
+    'stalled-watch|unfinished-job|late-run)$',
+);
 const RANKS: readonly (RegExp | null)[] = [CRASH, LOSS, null, DUPLICATION, INTERNAL, LIVENESS];
 
 /** Operations of one witness whose nodes are recorded in the result. */
