@@ -48,7 +48,7 @@ const CASES = [
     'services that recover, beside a one-shot service',
     { db: running('true', healthcheck('true')), api: IDLE, init: { ...IDLE, command: 'true' } },
     0,
-    /covers only exits, health checks and assertions.*no health check in api; init ran to completion.*; init exited with code 0/s,
+    /covers only exits.*no health check in api; init ran to completion.*; init exited with code 0/s,
   ],
   [
     'a violation that a later process, of another user, would overwrite',

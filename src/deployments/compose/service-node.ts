@@ -90,7 +90,7 @@ export class ServiceNode implements ManagedNode {
     return { id, state: this.#state, role: 'unknown', ...(isSpared && { isSpared: true }) };
   }
 
-  /** Compose would restart it in order, but the engine applies a restart policy regardless of dependencies. */
+  /** Compose restarts it in order, but the engine applies a restart policy regardless of dependencies. */
   get after(): readonly NodeId[] {
     return this.#restartsAfter(KILLED) ? [] : this.#options.awaited;
   }
