@@ -9,6 +9,7 @@ type Lesson =
   | 'quotes-are-text'
   | 'outcome-field'
   | 'cas-flag'
+  | 'cas-returns-values'
   | 'text-results'
   | 'sometimes-null'
   | 'written-word';

@@ -56,6 +56,7 @@ export class Operations {
   /** Conditional updates that have returned null, and something else. */
   readonly #withNull = new Set<unknown>();
   readonly #withResult = new Set<unknown>();
+  readonly #casNumbers = new Set<'flag' | 'other'>();
   /** Updates with a result that no checker looks at. */
   readonly #unchecked = new Set<unknown>();
 
@@ -123,7 +124,7 @@ export class Operations {
       cells.push({ path: names.type!, value: type, role: 'status', isType: true });
     if (error !== undefined) cells.push({ path: names.error!, value: error, role: 'error' });
     let outcome = this.#outcomes.of(f, [...request.rest, ...cells]);
-    if (f === 'cas' && outcome.isAssumed && isThirdValue(returned, argument)) {
+    if (f === 'cas' && outcome.isAssumed && this.#isThirdValue(returned, argument)) {
       const value = `cas returned ${JSON.stringify(returned)}`;
       outcome = this.#outcomes.of(f, [{ path: names.output!, value, role: 'error' }]);
     }
@@ -135,6 +136,18 @@ export class Operations {
     if (!isRead(f)) return { ...outcome, result: returned ?? argument };
     // A flat record has one value column, for what is written and for what is read.
     return { ...outcome, result: returned === undefined && !request.isStructure ? fields.value : returned };
+  }
+
+  /**
+   * A cas may return the value that it found, or something else, such as a version. 0 and 1 are a flag,
+   * unless another cas returns a larger number.
+   */
+  #isThirdValue(returned: unknown, argument: unknown): boolean {
+    const isFlag = returned === 0 || returned === 1;
+    if (typeof returned === 'number') this.#casNumbers.add(isFlag ? 'flag' : 'other');
+    if (isFlag && !this.#lessons.has('cas-returns-values')) return false;
+    const isValue = typeof returned === 'number' || (typeof returned === 'string' && returned !== '');
+    return isValue && Array.isArray(argument) && !argument.includes(returned);
   }
 
   /** The type of an operation that nothing but its output may show to have been refused. */
@@ -244,17 +257,10 @@ export class Operations {
     for (const word of this.#returned)
       if (this.#written.has(word)) this.#lessons.learn('written-word', word as string);
     if (this.#hasTextResults && this.#returned.size > 0) this.#lessons.learn('text-results');
+    if (this.#casNumbers.size === 2) this.#lessons.learn('cas-returns-values');
     for (const f of this.#withNull)
       if (this.#withResult.has(f)) this.#lessons.learn('sometimes-null', String(f));
   }
-}
-
-/** A cas may return the value that it found, or something else, such as a version. 0 and 1 may be a flag. */
-function isThirdValue(returned: unknown, argument: unknown): boolean {
-  const isValue = typeof returned === 'number' || (typeof returned === 'string' && returned !== '');
-  return (
-    isValue && returned !== 0 && returned !== 1 && Array.isArray(argument) && !argument.includes(returned)
-  );
 }
 
 function partOf(name: string): 'f' | 'key' | 'value' | undefined {

@@ -45,6 +45,15 @@ describe('the outcome of a call', () => {
     expect(eventLines(history)[3]).toBe('1 ok get "timeout" key "x"');
   });
 
+  it.each([0, 1])(
+    'is open for a cas that returns %i, if a later cas shows that they return values',
+    (output) => {
+      const cas = (old, found) => ({ op: 'cas', old, new: 9, output: found });
+      const { history } = texts.read(calls(cas(2, output), cas(4, 4)));
+      expect([history.typeAt(1), history.typeAt(3)]).toEqual(['info', 'ok']);
+    },
+  );
+
   it('is never guessed from an unknown word', () => {
     const text = calls(put('a', { status: 'ok' }), put('b', { status: 'busy' }));
     expect(texts.errorMessageOf(text)).toMatch(/line 2: "status" is "busy".*--outcomes busy=/);
