@@ -39,6 +39,8 @@ const FILES = {
   'late.mjs': `import './register.mjs'; import { target } from './target.mjs';
     console.log(target, (await import('./other.mjs')).default);`,
   'required.cjs': "console.log(require('./common.cjs'), require('path').sep);",
+  'query.mjs': `const [a, b] = [await import('./target.mjs?a'), await import('./target.mjs?b')];
+    console.log(a.target, b.target, a === b);`,
   'virtual.mjs': "import 'virtual';",
 };
 
@@ -53,6 +55,7 @@ it.each([
   '--import ./register.mjs main.mjs',
   '--import ./register.mjs required.cjs',
   '--loader ./async.mjs main.mjs',
+  '--loader ./async.mjs query.mjs',
   'late.mjs',
 ])('node %s', expectSame);
 

@@ -8,6 +8,19 @@ const SHOW = 'console.log(JSON.stringify([process.env.A, process.env.B, ...proce
 const FILES = {
   'show.js': SHOW,
   'json.mjs': "import manifest from './package.json'; console.log(manifest.name);",
+  'counted.mjs': "export default ++globalThis.count + import.meta.url.split('/').pop();",
+  'awaiting.mjs': "import counted from './counted.mjs'; export default counted + (await ++globalThis.count);",
+  'counted.cjs': 'module.exports = ++globalThis.count;',
+  'zero.cjs': 'globalThis.count = 0;',
+  'query.mjs': `import './zero.cjs'; import first from './counted.mjs?a'; console.log(first);
+    for (const name of ['counted.mjs', 'awaiting.mjs', 'counted.cjs'])
+      for (const suffix of ['?a', '', '?b=/%20', '#c', '?a', '?'])
+        console.log((await import('./' + name + suffix)).default);
+    console.log(import.meta.resolve('./counted.mjs?a#b').split('/').pop());
+    console.log(await import('./absent.mjs?a').catch((error) => error.code));`,
+  'polyfill.mjs': `await new Promise((resolve) => setTimeout(resolve, 1));
+    BigInt.prototype.toJSON = function () { return String(this); };
+    setTimeout(() => { Error.stackTraceLimit += 1; console.log(JSON.stringify(1n)); });`,
   'debug.js': "console.log(['shop', 'app'].map((each) => require('util').debuglog(each).enabled));",
   'fail.js': 'process.exitCode = 3;',
   'sub/index.js': "console.log(require('path').basename(process.cwd()), process.env.npm_package_name);",
@@ -58,6 +71,8 @@ describe('as on Node:', () => {
     ['npm run -s signalled', {}],
     ['node show x', {}],
     ['node json.mjs', {}],
+    ['node query.mjs', {}],
+    ['node polyfill.mjs', {}],
     ['node debug.js', { NODE_DEBUG: 'other,sh*' }],
     ['node --env-file=.env show.js', { A: 'environment' }],
     ['node --env-file .env --env-file=more.env show.js', {}],
@@ -141,18 +156,67 @@ describe('TypeScript', () => {
     expect((await simulate(['ts-node', 'main.ts'], project)).stdout).toBe('typescript commonjs\n');
   });
 
+  const CONFIGURED = {
+    'tsconfig.json': '{ "compilerOptions": { "target": "es2020", "paths": { "@/*": ["./main/*"] } } }',
+    'other/tsconfig.json': '{ "compilerOptions": { "target": "es2022", "paths": { "@/*": ["./*"] } } }',
+    'main/name.js': "exports.name = 'main';",
+    'other/name.js': "exports.name = 'other';",
+    'dist/main/name.js': "exports.name = 'built';",
+    'main.ts':
+      "import { name } from '@/name'; class A { field: number } console.log(name, 'field' in new A());",
+    'plain.js': "console.log(require('@/name').name);",
+  };
+
   it.each([
-    ['ts-node', 'TS_NODE_PROJECT'],
-    ['tsx', 'TSX_TSCONFIG_PATH'],
-  ])('names a variable that configures %s', async (runner, name) => {
-    const run = simulate([runner, 'main.ts'], projectOf({ 'main.ts': '' }), { [name]: 'other.json' });
-    await expect(run).rejects.toThrow(`${name} is not simulated`);
+    ['tsx --tsconfig other/tsconfig.json main.ts', {}, 'other true'],
+    ['tsx --tsconfig=tsconfig.json main.ts', { TSX_TSCONFIG_PATH: 'other/tsconfig.json' }, 'main false'],
+    ['node --import tsx main.ts', { TSX_TSCONFIG_PATH: 'other/tsconfig.json' }, 'other true'],
+    ['tsx main.ts', { TS_NODE_PROJECT: 'other' }, 'main false'],
+    ['ts-node -r tsconfig-paths/register -P other main.ts', {}, 'other true'],
+    [
+      'node -r ts-node/register -r tsconfig-paths/register main.ts',
+      { TS_NODE_PROJECT: 'other' },
+      'other true',
+    ],
+    ['node -r tsconfig-paths/register plain.js', { TS_NODE_PROJECT: 'other/tsconfig.json' }, 'other'],
+    ['node -r tsconfig-paths/register plain.js', { TS_NODE_BASEURL: 'dist' }, 'built'],
+  ])('selects the configuration of %s %o', async (command, environment, output) => {
+    const { stdout, stderr } = await simulate(command.split(' '), projectOf(CONFIGURED), environment);
+    expect(stdout.trim(), stderr).toBe(output);
   });
 
-  it('names a module that the tsconfig.json makes ts-node preload', async () => {
-    const tsconfig = '{ "ts-node": { "require": ["tsconfig-paths/register", "dotenv/config"] } }';
-    const run = simulate(['ts-node', 'main.ts'], projectOf({ 'main.ts': '', 'tsconfig.json': tsconfig }));
-    await expect(run).rejects.toThrow(/give dotenv\/config to the command/);
+  it('passes TS_NODE_COMPILER_OPTIONS to the compiler', async () => {
+    const project = projectOf({ ...DECORATED, 'node_modules/typescript/index.js': TYPESCRIPT });
+    const environment = { TS_NODE_COMPILER_OPTIONS: '{ "emitDecoratorMetadata": false }' };
+    expect((await simulate(['ts-node', 'main.ts'], project, environment)).stdout).toBe('typescript false\n');
+  });
+
+  it.each([
+    [{ TS_NODE_PROJECT: 'absent.json' }, /no TypeScript configuration absent\.json/],
+    [{ TS_NODE_COMPILER_OPTIONS: '{' }, /TS_NODE_COMPILER_OPTIONS is not JSON/],
+  ])('names the mistake in %o', async (environment, message) => {
+    await expect(simulate(['ts-node', 'main.ts'], projectOf(CONFIGURED), environment)).rejects.toThrow(
+      message,
+    );
+  });
+
+  it.each([
+    ['ts-node -r ./option.js main.ts', 'section option main'],
+    ['node -r ./option.js -r ts-node/register main.ts', 'option section main'],
+    ['node register.js', 'section main'],
+  ])('preloads the modules of the section ts-node for %s', async (command, output) => {
+    const project = projectOf({
+      ...CONFIGURED,
+      'tsconfig.json':
+        '{ "extends": "./config/base", "compilerOptions": { "paths": { "@/*": ["./main/*"] } } }',
+      'config/base.json': '{ "ts-node": { "require": ["tsconfig-paths/register", "./section"] } }',
+      'config/section.js': "console.log('section');",
+      'option.js': "console.log('option');",
+      'main.ts': "require('./plain.js');",
+      'register.js': "require('ts-node/register'); require('./main.ts');",
+    });
+    const { stdout, stderr } = await simulate(command.split(' '), project);
+    expect(stdout.trim().replaceAll('\n', ' '), stderr).toBe(output);
   });
 
   it('names decorator metadata if no compiler emits it', async () => {

@@ -1,7 +1,8 @@
 /** Shell entry points do the same in the simulator as in a real shell, or are rejected by name. */
+import { readdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { checkCommand } from '../../src/env/node/launch/launch.ts';
+import { checkCommand } from '../../src/env/node/launch/check.ts';
 import { launched } from './harness.ts';
 import { projectOf } from './project.ts';
 
@@ -74,6 +75,23 @@ it.each([
   const context = { environment: {}, cwd: '/data/n1', projects: [], hostname: 'n1' };
   expect(() => checkCommand(words, context)).toThrow(message);
   await expect(launched(words, {})).rejects.toThrow(message);
+});
+
+it.each(['[ ! -e /proc/self ] || psql', 'cat /proc/version && psql'])(
+  'sees nothing of this machine in %j, also before the run',
+  async (script) => {
+    const words = ['sh', '-c', `${script}; true`];
+    checkCommand(words, { environment: {}, cwd: '/data/n1', projects: [], hostname: 'n1' });
+    expect(await launched(words, {})).toMatchObject({ stdout: '', status: 0 });
+  },
+);
+
+it('never writes to the real disk', async () => {
+  const project = projectOf({ kept: '' });
+  const words = ['sh', '-c', `cd ${project} && rm kept && mkdir made && [ -d made ]`];
+  checkCommand(words, { environment: {}, cwd: '/data/n1', projects: [], hostname: 'n1' });
+  expect((await launched(words, { projects: [project] })).status).toBe(0);
+  expect(readdirSync(project)).toEqual(['kept']);
 });
 
 it('works on the data directory, in virtual time', async () => {

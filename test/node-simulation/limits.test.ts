@@ -34,7 +34,6 @@ describe('the run names', () => {
     ['setTimeout(() => { const p = Map.prototype; p.has = p.get; })', /change of Map\.prototype\.has/],
     ["const q = require('querystring'); setTimeout(() => delete q.encode)", /of querystring\.encode/],
     ["new (require('perf_hooks').PerformanceObserver)(() => {}).observe({ type: 'http' })", /"http" entries/],
-    ["import('./main.cjs?again').catch(() => {})", /importing "\.\/main\.cjs\?again"/],
     ["import('data:text/javascript,').catch(() => {})", /importing a data: URL/],
     ['setTimeout(function () { Object.getPrototypeOf(this).own = 1; })', /of Timeout\.prototype\.own/],
     ['process.seteuid(0)', /process\.seteuid/],

@@ -2,7 +2,8 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
-import { checkCommand, NotInProjectError } from '../../env/node/launch/launch.ts';
+import { checkCommand } from '../../env/node/launch/check.ts';
+import { NotInProjectError } from '../../env/node/launch/launch.ts';
 import { LaunchError } from '../../env/node/launch/node-command.ts';
 import { addressOf } from '../../env/node/net/addresses.ts';
 import { layoutOf, type ServerTarget } from '../../env/server-target.ts';

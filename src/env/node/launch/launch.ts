@@ -1,5 +1,4 @@
 /** Follows a command line to the Node programs behind it, through package scripts and shell scripts. */
-import fs from 'node:fs';
 import path from 'node:path';
 import type { Disk, Job, JobContext } from './job.ts';
 import { isRunner, LaunchError, parseNodeCommand } from './node-command.ts';
@@ -56,26 +55,6 @@ export function* jobOf(words: readonly string[], outer: JobContext): Job {
   } catch (error) {
     throw error instanceof LaunchError ? new NotInProjectError(error.message) : error;
   }
-}
-
-/**
- * Throws a `LaunchError` if the simulator cannot run the command, as far as can be seen without running it:
- * every program succeeds, and nothing is written.
- */
-export function checkCommand(
-  commandLine: readonly (string | number)[],
-  context: Pick<JobContext, 'environment' | 'cwd' | 'projects' | 'hostname'>,
-): void {
-  const ignore = (): undefined => {};
-  const disk = { ...fs, mkdirSync: ignore, rmSync: ignore, expose: ignore };
-  const job = jobOf(commandLine.map(String), {
-    ...context,
-    disk,
-    depth: 0,
-    onStdout: ignore,
-    onStderr: ignore,
-  });
-  while (job.next(0).done !== true);
 }
 
 /** The command that a file's `#!` line gives. As in a package script, installed programs are on the path. */

@@ -2,7 +2,7 @@
 import path from 'node:path';
 
 export interface NodeOptions {
-  /** Modules of `--require`. */
+  /** Modules of `--require`, and `TS_NODE` at the point where ts-node starts. */
   readonly preload: readonly string[];
   /** Modules of `--import`. */
   readonly imports?: readonly string[];
@@ -12,6 +12,8 @@ export interface NodeOptions {
   /** Packages that would hook into module loading. The simulator does their work itself. */
   readonly hooks?: readonly string[];
   readonly hasWebSocket?: boolean;
+  /** Of `tsx --tsconfig` or `ts-node --project`. */
+  readonly tsconfig?: string | undefined;
 }
 
 export interface NodeCommand extends NodeOptions {
@@ -29,6 +31,11 @@ const HOOK =
 const IMPORT_HOOK = /(@opentelemetry\/instrumentation|import-in-the-middle)\/hook\.mjs$/;
 /** The name in `hooks` for instrumentation of `import`. */
 export const INSTRUMENTED_IMPORTS = 'import-in-the-middle';
+export const TS_NODE = 'ts-node/register';
+const TSCONFIG_OPTION: Readonly<Record<string, RegExp>> = {
+  tsx: /^(--tsconfig)(?:=(.*))?$/,
+  'ts-node': /^(-P|--project)(?:=(.*))?$/,
+};
 const WITH_VALUE = /^(-r|--require|--import|--(?:experimental-)?loader|--env-file(?:-if-exists)?)(?:=(.*))?$/;
 /** Options that do not change what a program observes. */
 const IGNORED = [
@@ -67,11 +74,14 @@ export function parseNodeOptions(
   const [preload, imports, hooks]: [string[], string[], string[]] = [[], [], runner ? [runner] : []];
   const loaders: string[] = [];
   const envFiles: { file: string; isOptional: boolean }[] = [];
+  if (runner === 'ts-node') preload.push(TS_NODE);
   let hasWebSocket = false;
+  let tsconfig: string | undefined;
   let at = 0;
   for (; words[at]?.startsWith('-'); at++) {
     const word = words[at]!;
-    const [, option, inline] = WITH_VALUE.exec(word) ?? [];
+    const selection = TSCONFIG_OPTION[runner ?? '']?.exec(word);
+    const [, option, inline] = selection ?? WITH_VALUE.exec(word) ?? [];
     if (option === undefined) {
       const isIgnored =
         IGNORED.some((each) => each.test(word)) || (runner === 'ts-node' && IGNORED_OF_TS_NODE.test(word));
@@ -83,12 +93,16 @@ export function parseNodeOptions(
     const value = inline ?? words[++at];
     if (value === undefined) throw new LaunchError(`the option ${option} needs a value`);
     const hook = hookOf(value);
-    if (option.startsWith('--env-file')) envFiles.push({ file: value, isOptional: option !== '--env-file' });
-    else if (hook !== undefined) hooks.push(hook);
-    else if (option.endsWith('loader')) loaders.push(value);
+    if (selection) tsconfig = value;
+    else if (option.startsWith('--env-file'))
+      envFiles.push({ file: value, isOptional: option !== '--env-file' });
+    else if (hook !== undefined) {
+      hooks.push(hook);
+      if (hook === 'ts-node') preload.push(TS_NODE);
+    } else if (option.endsWith('loader')) loaders.push(value);
     else (option === '--import' ? imports : preload).push(value);
   }
-  return { options: { preload, imports, loaders, envFiles, hooks, hasWebSocket }, count: at };
+  return { options: { preload, imports, loaders, envFiles, hooks, hasWebSocket, tsconfig }, count: at };
 }
 
 /** Only double quotes group words in `NODE_OPTIONS`. */

@@ -1,12 +1,12 @@
 /** What Node does before it runs the script: environment files, `NODE_OPTIONS` and preloaded modules. */
 import type fs from 'node:fs';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { FileTree } from '../fs/file-tree.ts';
+import { urlOf } from '../loader/module-id.ts';
 import { type ImportKind, STARTUP } from '../loader/sources.ts';
 import type { ProgramHost } from '../program-host.ts';
-import { LaunchError, parseNodeOptionsVariable } from './node-command.ts';
+import { LaunchError, parseNodeOptionsVariable, TS_NODE } from './node-command.ts';
 
 /** Returns the modules to evaluate, of which the script is the last. Throws a `LaunchError`. */
 export function startUp(host: ProgramHost): string[] {
@@ -54,9 +54,11 @@ export function startUp(host: ProgramHost): string[] {
     return id;
   };
   for (const id of [...inherited.loaders, ...(command.loaders ?? [])].map(preloaded('import')))
-    loader.register(pathToFileURL(id).href, main);
+    loader.register(urlOf(id), main);
   return [
-    ...[...inherited.preload, ...command.preload].map(preloaded('require')),
+    ...[...inherited.preload, ...command.preload].flatMap((each) =>
+      each === TS_NODE ? loader.files.tsNodePreloads(main) : preloaded('require')(each),
+    ),
     ...[...inherited.imports, ...(command.imports ?? [])].map(preloaded('import')),
     main,
   ];

@@ -6,6 +6,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { Script } from 'node:vm';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
+import { type CompilerSettings, tsconfigOf } from './compiler-settings.ts';
 import { withProjectCompiler } from './project-compiler.ts';
 import { rewritten } from './rewrite.ts';
 import { type Assignment, assignmentsIn, globalsIn } from './scan.ts';
@@ -43,10 +44,10 @@ export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'import
 export interface CompileOptions {
   /** Replaces the content of the file, which then need not exist. */
   readonly text: string | undefined;
-  /** What the command compiles TypeScript with. esbuild emits no decorator metadata. */
-  readonly compiler: 'esbuild' | 'ts-node' | 'other';
+  readonly settings: CompilerSettings;
 }
 
+const NEEDS_COMPILER = /\.([cm]?tsx?|jsx)$/;
 const STRICT_FILE = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*['"]use strict['"]/;
 const JSON_ATTRIBUTE = /\btype['"]?\s*:\s*['"`]json['"`]/;
 const EVALUATES_TEXT = /\b(Function|eval)\b\)?\(/;
@@ -60,11 +61,12 @@ interface Entry {
 const cache = new Map<string, Entry>();
 
 /** Compiles the file, unless it is unchanged since the last time. */
-export function compileFile(file: string, { text, compiler }: CompileOptions): Compiled {
+export function compileFile(file: string, { text, settings }: CompileOptions): Compiled {
   const stats = text === undefined ? statSync(file) : undefined;
-  const version = `${/\.[cm]?tsx?$/.test(file) && compiler} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
+  const variant = NEEDS_COMPILER.test(file) && JSON.stringify(settings);
+  const version = `${variant} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
   if (cache.get(file)?.version !== version)
-    cache.set(file, { version, ...compile(file, text ?? readFileSync(file, 'utf8'), compiler) });
+    cache.set(file, { version, ...compile(file, text ?? readFileSync(file, 'utf8'), settings) });
   return cache.get(file)!.compiled;
 }
 
@@ -81,11 +83,7 @@ export function sourcePosition(file: string, line: number, column: number): read
   return 'originalLine' in found ? [found.originalLine + 1, found.originalColumn + 1] : [line, column];
 }
 
-function compile(
-  file: string,
-  content: string,
-  compiler: CompileOptions['compiler'],
-): Omit<Entry, 'version'> {
+function compile(file: string, content: string, settings: CompilerSettings): Omit<Entry, 'version'> {
   const text = content.replace(/^\uFEFF/, '').replace(/^#!/, '//');
   const evaluatesText = EVALUATES_TEXT.test(text);
   const plain = {
@@ -100,7 +98,7 @@ function compile(
   };
   if (file.endsWith('.json')) return { compiled: { ...plain, instantiate: null, text }, sourceMap: null };
   const isModule = isDeclaredModule(file);
-  const needsCompiler = /\.([cm]?tsx?|jsx)$/.test(file);
+  const needsCompiler = NEEDS_COMPILER.test(file);
   if (!isModule && !needsCompiler && !/(?<![.\w$])import\s*\(/.test(text)) {
     try {
       return {
@@ -111,10 +109,11 @@ function compile(
       // As in Node, a file of no declared type may be an ES module. Otherwise the error is raised again.
     }
   }
-  const tsconfig = needsCompiler ? nearestFile('tsconfig.json', file) : undefined;
+  const { compiler, compilerOptions } = settings;
+  const tsconfig = needsCompiler ? tsconfigOf(file, settings) : undefined;
   const precompiled =
     compiler !== 'esbuild' && /\.[cm]?tsx?$/.test(file)
-      ? withProjectCompiler(text, file, tsconfig, compiler === 'ts-node' && !isModule)
+      ? withProjectCompiler(text, file, tsconfig, compiler === 'ts-node' && !isModule, compilerOptions)
       : undefined;
   const { code, sourceMap, hasTopLevelAwait, imports } = transform(precompiled ?? text, file, tsconfig);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
@@ -150,7 +149,7 @@ function wrap(
     filename,
     lineOffset: -1,
   }).runInThisContext();
-  return { instantiate, assignments: assignmentsIn(code) };
+  return { instantiate, assignments: assignmentsIn(code, keyword !== 'function') };
 }
 
 function isDeclaredModule(file: string): boolean {

@@ -1,13 +1,13 @@
 /** The modules of one program: `require`, `import` and their cache, over sources that all programs share. */
 import { isBuiltin } from 'node:module';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { hookOf, INSTRUMENTED_IMPORTS } from '../launch/node-command.ts';
 import { AddonRefusals } from './addons.ts';
 import type { Compiled, Instance } from './compile.ts';
 import type { Hooks } from './hook-chain.ts';
 import { type Module, type ModuleClass, moduleClass } from './module-class.ts';
 import { type LoaderHost, ModuleFiles } from './module-files.ts';
+import { fileOf, urlOf } from './module-id.ts';
 import { isOwnEntryPoint, type Sources } from './sources.ts';
 
 type Exports = Record<string, unknown>;
@@ -50,7 +50,7 @@ export class Loader {
     this.files = new ModuleFiles(host, sources);
     this.Module = moduleClass({
       resolve: (specifier, parent) =>
-        this.#asHook(specifier) ?? this.files.resolve(specifier, parent, 'require'),
+        this.#asHook(specifier, parent) ?? this.files.resolve(specifier, parent, 'require'),
       exportsOf: (id, parent) => this.#exportsOf(id, parent),
       text: (file) => this.files.text(file),
       run: (module, file, text) => this.#run(module, file, text),
@@ -83,9 +83,7 @@ export class Loader {
       await hooks.initialize?.(data);
       return hooks;
     };
-    this.files.loaderHooks.addAsync(
-      this.#hookLoader.import(pathToFileURL(id).href, parent).then(initialized),
-    );
+    this.files.loaderHooks.addAsync(this.#hookLoader.import(urlOf(id), parent).then(initialized));
   }
 
   /** Runs the asynchronous hooks on a module and on what it imports. */
@@ -96,7 +94,7 @@ export class Loader {
     await loaderHooks.loadAsync(id);
     if (this.#compilesToRequire(id)) return;
     for (const specifier of this.files.compiled(id).imports)
-      await this.#link(this.#asHook(specifier) ?? (await loaderHooks.resolveAsync(specifier, id)), seen);
+      await this.#link(this.#asHook(specifier, id) ?? (await loaderHooks.resolveAsync(specifier, id)), seen);
   }
 
   #evaluate(id: string): Promise<unknown> | undefined {
@@ -108,7 +106,11 @@ export class Loader {
   async import(specifier: string, parent: string): Promise<Exports> {
     // The importing module must finish first, as in Node.
     await undefined;
-    if (this.files.loaderHooks.isAsync && !this.#compilesToRequire(parent) && !this.#asHook(specifier))
+    if (
+      this.files.loaderHooks.isAsync &&
+      !this.#compilesToRequire(parent) &&
+      !this.#asHook(specifier, parent)
+    )
       await this.files.loaderHooks.resolveAsync(specifier, parent);
     const id = this.#resolveImport(specifier, parent);
     await this.evaluate(id);
@@ -139,10 +141,13 @@ export class Loader {
   }
 
   /** A program may also install a compiler from its code. */
-  #asHook(specifier: string): string | undefined {
+  #asHook(specifier: string, parent: string): string | undefined {
     const hook = REGISTERS_HOOK.test(specifier) ? hookOf(specifier) : undefined;
     if (hook === undefined) return undefined;
+    const isNew = !this.files.hooks.has(hook);
     this.files.hooks.add(hook);
+    if (isNew && hook === 'ts-node')
+      for (const id of this.files.tsNodePreloads(parent)) this.#exportsOf(id, null);
     return NOTHING;
   }
 
@@ -155,9 +160,9 @@ export class Loader {
       } catch {
         // The package may have only an ES module.
       }
-    const id = this.#asHook(specifier) ?? this.files.resolve(specifier, parent, 'import');
+    const id = this.#asHook(specifier, parent) ?? this.files.resolve(specifier, parent, 'import');
     if (id.endsWith('.json') && this.#needsJsonAttribute(parent)) {
-      const message = `Module "${pathToFileURL(id)}" needs an import attribute of type "json"`;
+      const message = `Module "${urlOf(id)}" needs an import attribute of type "json"`;
       throw Object.assign(new TypeError(message), { code: MISSING_ATTRIBUTE });
     }
     return id;
@@ -185,7 +190,8 @@ export class Loader {
     if (!this.#compilesToRequire(parent.filename) && !files.hooks.has(INSTRUMENTED_IMPORTS))
       return this.#exportsOf(id, parent);
     if (!path.isAbsolute(id)) return parent.require(specifier);
-    if (id.endsWith('.node') || files.compiled(id).isEsModule) return this.#exportsOf(id, parent);
+    if (id.endsWith('.node') || id !== fileOf(id) || files.compiled(id).isEsModule)
+      return this.#exportsOf(id, parent);
     let required: string | undefined;
     try {
       required = Module._resolveFilename(specifier, parent);
@@ -203,6 +209,9 @@ export class Loader {
     if (cached !== undefined) return cached.exports;
     // Catchable, so that a package falls back to JavaScript if its addon is optional.
     if (id.endsWith('.node')) throw this.addons.refuse(id, parent?.filename);
+    // Node keeps CommonJS modules by file, whatever their URL.
+    if (id !== fileOf(id) && !id.endsWith('.json') && !this.files.compiled(id).isEsModule)
+      return this.#exportsOf(fileOf(id), parent);
     const module = this.#register(id, parent);
     const ordinal = this.addons.onLoading();
     try {
@@ -250,20 +259,27 @@ export class Loader {
     const importDynamic = (specifier: unknown) => this.import(String(specifier), file);
     const generated = isTransformed ? [require, importDynamic, this.#metaOf(file)] : [];
     const first = isTransformed ? importStatic : require;
-    return instance.body.call(exports, exports, first, module, file, path.dirname(file), ...generated);
+    return instance.body.call(
+      exports,
+      exports,
+      first,
+      module,
+      fileOf(file),
+      path.dirname(file),
+      ...generated,
+    );
   }
 
   #metaOf(file: string): object {
     return {
-      url: pathToFileURL(file).href,
-      filename: file,
+      url: urlOf(file),
+      filename: fileOf(file),
       dirname: path.dirname(file),
       main: file === this.#mainFile,
       resolve: (specifier: string) => {
         if (this.files.loaderHooks.isAsync)
           this.#options.host.unsupported('import.meta.resolve after module.register');
-        const id = this.files.resolve(specifier, file, 'import');
-        return path.isAbsolute(id) ? pathToFileURL(id).href : id;
+        return urlOf(this.files.resolve(specifier, file, 'import'));
       },
     };
   }

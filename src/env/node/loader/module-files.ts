@@ -9,9 +9,13 @@ import { BadInputError } from '../../../core/errors.ts';
 import { dataDirectory } from '../fs/modules.ts';
 import type { NodeHost } from '../host.ts';
 import type { Launch } from '../launch/job.ts';
+import { hookOf } from '../launch/node-command.ts';
 import type { Compiled } from './compile.ts';
+import { type CompilerSettings, compilerSettings, tsconfigOf } from './compiler-settings.ts';
 import { ModuleHooks } from './module-hooks.ts';
+import { fileOf, withSuffixOf } from './module-id.ts';
 import type { ImportKind, Sources } from './sources.ts';
+import { readTsconfig } from './tsconfig.ts';
 
 /** What loading modules needs from a program. */
 export interface LoaderHost extends NodeHost {
@@ -22,19 +26,15 @@ export interface LoaderHost extends NodeHost {
 }
 
 const IS_PATH = /^(\.{0,2}\/|\.{1,2}$|file:)/;
-/** They would select other options than those of the nearest tsconfig.json. */
-const COMPILER_VARIABLES = {
-  esbuild: ['TSX_TSCONFIG_PATH'],
-  'ts-node': ['TS_NODE_PROJECT', 'TS_NODE_COMPILER_OPTIONS', 'TS_NODE_BASEURL'],
-  other: ['TS_NODE_PROJECT', 'SWC_NODE_PROJECT'],
-} as const;
+/** A name that starts with `#` is one of a package's `imports`. */
+const QUERY_OR_FRAGMENT = /(?<=.)[?#].*/s;
 const SUFFIXES = { import: [''], require: ['', '.js', '.json', '/index.js', '/index.json'] } as const;
 
 export class ModuleFiles {
   /** See `NodeOptions.hooks`. */
   readonly hooks = new Set<string>();
   readonly loaderHooks = new ModuleHooks({
-    resolve: (specifier, parent, kind) => this.#resolve(specifier, parent, kind),
+    resolve: (specifier, parent, kind) => this.#resolve(specifier, fileOf(parent), kind),
     text: (file) => this.#text(file),
     isEsModule: (file) => this.#compiled(file, undefined).isEsModule,
     unsupported: (api) => this.#host.unsupported(api),
@@ -43,6 +43,8 @@ export class ModuleFiles {
   readonly #sources: Sources;
   readonly #simulated = new Set<string>();
   readonly #dataPrefix: string;
+  /** A compiler reads its settings once, before it compiles the first file. */
+  #fixed: { readonly settings: CompilerSettings; readonly hookCount: number } | undefined;
 
   constructor(host: LoaderHost, sources: Sources) {
     this.#host = host;
@@ -56,13 +58,16 @@ export class ModuleFiles {
   }
 
   #resolve(specifier: string, parent: string, kind: ImportKind): string {
-    // Each such URL is a module of its own, whereas modules are kept by file here.
-    if (kind === 'import' && /^data:|^(\.{0,2}\/|file:).*[?#]/.test(specifier))
-      this.#host.unsupported(
-        specifier.startsWith('data:') ? 'importing a data: URL' : `importing "${specifier}"`,
-      );
+    if (kind === 'require') return this.#find(specifier, parent, kind);
+    if (specifier.startsWith('data:')) this.#host.unsupported('importing a data: URL');
+    const suffix = QUERY_OR_FRAGMENT.exec(specifier)?.[0];
+    if (suffix === undefined) return this.#find(specifier, parent, kind);
+    return withSuffixOf(suffix, this.#find(specifier.slice(0, -suffix.length), parent, kind));
+  }
+
+  #find(specifier: string, parent: string, kind: ImportKind): string {
     const mapsPaths = this.hooks.has('tsconfig-paths') || this.hooks.has('tsx');
-    const found = this.#sources.resolve(specifier, parent, kind, mapsPaths);
+    const found = this.#sources.resolve(specifier, parent, kind, mapsPaths, this.#settings());
     if ('id' in found) return found.id;
     const id = IS_PATH.test(specifier)
       ? this.#simulatedFile(specifier, parent, kind)
@@ -87,14 +92,46 @@ export class ModuleFiles {
   #projectPackage(specifier: string, parent: string, kind: ImportKind): string | undefined {
     if (!parent.startsWith(this.#dataPrefix)) return undefined;
     for (const project of this.#host.spec.projects ?? []) {
-      const found = this.#sources.resolve(specifier, path.join(project, '[project]'), kind, false);
+      const found = this.#sources.resolve(
+        specifier,
+        path.join(project, '[project]'),
+        kind,
+        false,
+        this.#settings(),
+      );
       if ('id' in found) return found.id;
     }
     return undefined;
   }
 
-  text(file: string): string {
-    return this.loaderHooks.textOf(file) ?? this.#text(file);
+  /**
+   * The modules that the section `ts-node` of a file's tsconfig.json preloads. Those that only install a hook
+   * are added to `hooks` instead.
+   */
+  tsNodePreloads(file: string): string[] {
+    const tsconfig = tsconfigOf(file, this.#settings());
+    if (tsconfig === undefined) return [];
+    const { tsNode, requireBase } = readTsconfig(tsconfig);
+    return (tsNode.require ?? []).flatMap((specifier) => {
+      const hook = hookOf(specifier);
+      if (hook === undefined) return this.resolve(specifier, requireBase!, 'require');
+      this.hooks.add(hook);
+      return [];
+    });
+  }
+
+  #settings(): CompilerSettings {
+    if (this.#fixed?.hookCount === this.hooks.size) return this.#fixed.settings;
+    if (this.hooks.size === 0) return { compiler: 'other' };
+    const { command, projects = [] } = this.#host.spec;
+    const { env } = this.#host.builtin<NodeJS.Process>('process');
+    return this.#orRejected(() =>
+      compilerSettings(this.hooks, env, command.tsconfig, [this.#host.cwd(), ...projects]),
+    );
+  }
+
+  text(id: string): string {
+    return this.loaderHooks.textOf(id) ?? this.#text(fileOf(id));
   }
 
   #text(file: string): string {
@@ -103,25 +140,20 @@ export class ModuleFiles {
   }
 
   /** `text` replaces the content of the file. */
-  compiled(file: string, text = this.loaderHooks.textOf(file)): Compiled {
-    return this.#compiled(file, text);
+  compiled(id: string, text = this.loaderHooks.textOf(id)): Compiled {
+    return this.#compiled(fileOf(id), text);
   }
 
   #compiled(file: string, replacement: string | undefined): Compiled {
     const text = replacement ?? (this.#simulated.has(file) ? this.#text(file) : undefined);
-    const { hooks } = this;
-    const usesEsbuild = hooks.has('tsx') || hooks.has('esbuild-register');
-    const compiler = usesEsbuild ? 'esbuild' : hooks.has('ts-node') ? 'ts-node' : 'other';
-    if (hooks.size > 0 && /\.[cm]?tsx?$/.test(file)) {
-      const { env } = this.#host.builtin<NodeJS.Process>('process');
-      const variable = COMPILER_VARIABLES[compiler].find((name) => env[name]);
-      if (variable !== undefined)
-        throw this.#host.reject(
-          `${variable} is not simulated; run the compiled JavaScript, or use --on local`,
-        );
-    }
+    const settings = this.#settings();
+    if (/\.[cm]?tsx?$/.test(file)) this.#fixed = { settings, hookCount: this.hooks.size };
+    return this.#orRejected(() => this.#sources.compiled(file, { text, settings }));
+  }
+
+  #orRejected<T>(fn: () => T): T {
     try {
-      return this.#sources.compiled(file, { text, compiler });
+      return fn();
     } catch (error) {
       throw error instanceof BadInputError ? this.#host.reject(error.message) : error;
     }

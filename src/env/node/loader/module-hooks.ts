@@ -3,9 +3,9 @@
  * hooks run before it, over the whole graph of imports, and their results are kept.
  */
 import { isBuiltin } from 'node:module';
-import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { HookChain, type HookResult, type Hooks } from './hook-chain.ts';
+import { idOfUrl, urlOf } from './module-id.ts';
 import { type ImportKind, isOwnEntryPoint } from './sources.ts';
 
 /** What happens without hooks. */
@@ -15,8 +15,6 @@ export interface Unhooked {
   isEsModule(file: string): boolean;
   unsupported(api: string): never;
 }
-
-const isFile = (id: string): boolean => path.isAbsolute(id);
 
 export class ModuleHooks {
   readonly #unhooked: Unhooked;
@@ -92,37 +90,33 @@ export class ModuleHooks {
   }
 
   #runResolve(chain: HookChain, specifier: string, parent: string, kind: ImportKind) {
-    const context = { ...contextOf(kind), parentURL: pathToFileURL(parent).href };
+    const context = { ...contextOf(kind), parentURL: urlOf(parent) };
     return chain.run('resolve', specifier, context, (given, { parentURL, conditions } = {}) => {
       if (`${conditions}` !== `${context.conditions}`)
         this.#unhooked.unsupported('a hook that changes conditions');
       const name = kind === 'require' && given.startsWith('file:') ? fileURLToPath(given) : given;
       const id = this.#unhooked.resolve(name, fileURLToPath(String(parentURL ?? context.parentURL)), kind);
-      return { url: isFile(id) ? pathToFileURL(id).href : id };
+      return { url: urlOf(id) };
     });
   }
 
   #idOf({ url = '', format }: HookResult, kind: ImportKind): string {
     if (isBuiltin(url) && url.startsWith('node:')) return url;
-    if (!/^file:[^?#]*$/.test(url)) this.#unhooked.unsupported(`a hook that resolves to ${url}`);
-    this.#hints.set(fileURLToPath(url), { kind, format });
-    return fileURLToPath(url);
+    if (!url.startsWith('file:')) this.#unhooked.unsupported(`a hook that resolves to ${url}`);
+    const id = idOfUrl(url);
+    this.#hints.set(id, { kind, format });
+    return id;
   }
 
   #runLoad(chain: HookChain, file: string) {
     const { kind = 'import', format: hint } = this.#hints.get(file) ?? {};
-    return chain.run(
-      'load',
-      pathToFileURL(file).href,
-      { ...contextOf(kind), format: hint },
-      (url, context) => {
-        const wanted = fileURLToPath(url);
-        const format = context?.format ?? this.#formatOf(wanted);
-        if (format === 'commonjs' && chain === this.#async) return { format, source: null };
-        const text = this.#unhooked.text(wanted);
-        return { format, source: kind === 'import' ? Buffer.from(text) : text };
-      },
-    );
+    return chain.run('load', urlOf(file), { ...contextOf(kind), format: hint }, (url, context) => {
+      const wanted = fileURLToPath(url);
+      const format = context?.format ?? this.#formatOf(wanted);
+      if (format === 'commonjs' && chain === this.#async) return { format, source: null };
+      const text = this.#unhooked.text(wanted);
+      return { format, source: kind === 'import' ? Buffer.from(text) : text };
+    });
   }
 
   #formatOf(file: string): string {

@@ -4,7 +4,6 @@
  */
 import { createRequire } from 'node:module';
 import { BadInputError } from '../../../core/errors.ts';
-import { hookOf } from '../launch/node-command.ts';
 import { readTsconfig } from './tsconfig.ts';
 
 interface TypeScript {
@@ -37,10 +36,11 @@ export function withProjectCompiler(
   file: string,
   tsconfig: string | undefined,
   asCommonJs: boolean,
+  overrides: object | undefined,
 ): string | undefined {
   const isDecorated = DECORATOR.test(source);
   if (!isDecorated && !asCommonJs) return undefined;
-  const compilerOptions = tsconfig === undefined ? TS_NODE_DEFAULTS : optionsOf(tsconfig, asCommonJs);
+  const compilerOptions = optionsOf(tsconfig, asCommonJs, overrides);
   const hasMetadata =
     isDecorated &&
     compilerOptions.emitDecoratorMetadata === true &&
@@ -83,17 +83,14 @@ export function withProjectCompiler(
   }).code;
 }
 
-function optionsOf(tsconfig: string, isTsNode: boolean): Readonly<Record<string, unknown>> {
+function optionsOf(
+  tsconfig: string | undefined,
+  isTsNode: boolean,
+  overrides: object | undefined,
+): Readonly<Record<string, unknown>> {
+  if (tsconfig === undefined) return { ...TS_NODE_DEFAULTS, ...overrides };
   const { compilerOptions, tsNode } = readTsconfig(tsconfig);
-  if (!isTsNode) return compilerOptions;
-  const preloaded = tsNode.require?.find((each) => hookOf(each) === undefined);
-  if (preloaded !== undefined)
-    throw new BadInputError(
-      'not-simulated',
-      `"require" in the ts-node section of ${tsconfig} is not simulated; ` +
-        `give ${preloaded} to the command with -r instead`,
-    );
-  return { ...compilerOptions, ...tsNode.compilerOptions };
+  return { ...compilerOptions, ...overrides, ...(isTsNode && tsNode.compilerOptions) };
 }
 
 function installed<T>(name: string, from: string): T | undefined {

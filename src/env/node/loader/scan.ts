@@ -15,13 +15,15 @@ const GLOBAL = new RegExp(
 );
 const HOLDER = String.raw`([A-Z]\w*(?:\.prototype)?|defaultOptions)`;
 const KEY = String.raw`(?:\.([\w$]+)|\[['"]([\w$]+)['"]\])`;
-/** Not at the start of a line, where it runs while the module loads. */
-const ASSIGNMENT = new RegExp(String.raw`\b(?<!^)${HOLDER}${KEY}\s*(?:\?\?|\|\|)?=(?!=)`, 'gm');
+const ASSIGNMENT = new RegExp(String.raw`\b${HOLDER}${KEY}\s*(?:\?\?|\|\||[-+*])?=(?!=)`, 'g');
 
 export function globalsIn(code: string): string[] {
   return [...new Set(code.match(GLOBAL))];
 }
 
-export function assignmentsIn(code: string): Assignment[] {
-  return [...code.matchAll(ASSIGNMENT)].map(([, holder, name, quoted]) => [holder!, name ?? quoted!]);
+/** One at the start of a line is left out if it runs in the turn that loads the module, which is watched. */
+export function assignmentsIn(code: string, hasTopLevelAwait: boolean): Assignment[] {
+  return [...code.matchAll(ASSIGNMENT)]
+    .filter(({ index }) => hasTopLevelAwait || (index > 0 && code[index - 1] !== '\n'))
+    .map(([, holder, name, quoted]) => [holder!, name ?? quoted!]);
 }

@@ -5,7 +5,8 @@ import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
 import { type Compiled, type CompileOptions, compileFile } from './compile.ts';
-import { mappedPaths, nearestFile, readTsconfig, type Tsconfig } from './tsconfig.ts';
+import { type CompilerSettings, tsconfigOf } from './compiler-settings.ts';
+import { mappedPaths, readTsconfig, type Tsconfig } from './tsconfig.ts';
 
 export type ImportKind = 'import' | 'require';
 
@@ -22,7 +23,7 @@ export type Resolution = { readonly id: string } | { readonly error: NodeJS.Errn
 
 export class Sources {
   readonly #resolutions = new Map<string, Resolution>();
-  readonly #compiled = { esbuild: new Map(), 'ts-node': new Map(), other: new Map<string, Compiled>() };
+  readonly #compiled = new Map<string, Compiled>();
   readonly #texts = new Map<string, string>();
   readonly #tsconfigs = new Map<string, Tsconfig>();
   readonly #outside: <T>(fn: () => T) => T;
@@ -36,12 +37,19 @@ export class Sources {
    * An absolute path, `node:NAME` or `faultline[/NAME]`, or Node's error if there is no such module. The
    * `paths` of a tsconfig.json apply in TypeScript files, and with `mapsPaths` in the project's other files.
    */
-  resolve(specifier: string, parent: string, kind: ImportKind, mapsPaths: boolean): Resolution {
-    const key = `${kind}${mapsPaths}\0${parent}\0${specifier}`;
+  resolve(
+    specifier: string,
+    parent: string,
+    kind: ImportKind,
+    mapsPaths: boolean,
+    settings: CompilerSettings,
+  ): Resolution {
+    const key = `${kind}${mapsPaths}\0${settings.tsconfig}\0${settings.baseUrl}\0${parent}\0${specifier}`;
     let resolution = this.#resolutions.get(key);
     if (resolution === undefined) {
       resolution = this.#outside(() => {
-        const id = mapsPaths || TYPESCRIPT.test(parent) ? this.#mapped(specifier, parent) : undefined;
+        const id =
+          mapsPaths || TYPESCRIPT.test(parent) ? this.#mapped(specifier, parent, settings) : undefined;
         return id === undefined ? tryResolve(specifier, parent, kind) : { id };
       });
       this.#resolutions.set(key, resolution);
@@ -49,12 +57,15 @@ export class Sources {
     return resolution;
   }
 
-  #mapped(specifier: string, parent: string): string | undefined {
+  #mapped(specifier: string, parent: string, settings: CompilerSettings): string | undefined {
     if (/^[./]/.test(specifier) || isBuiltin(specifier) || isOwnEntryPoint(specifier)) return undefined;
-    const file = /[\\/]node_modules[\\/]/.test(parent) ? undefined : nearestFile('tsconfig.json', parent);
+    const file = /[\\/]node_modules[\\/]/.test(parent) ? undefined : tsconfigOf(parent, settings);
     if (file === undefined) return undefined;
     if (!this.#tsconfigs.has(file)) this.#tsconfigs.set(file, readTsconfig(file));
-    for (const stem of mappedPaths(this.#tsconfigs.get(file)!, specifier)) {
+    const tsconfig = this.#tsconfigs.get(file)!;
+    const baseUrl =
+      settings.baseUrl === undefined ? tsconfig.baseUrl : path.resolve(path.dirname(file), settings.baseUrl);
+    for (const stem of mappedPaths({ ...tsconfig, baseUrl }, specifier)) {
       const id = asTypeScript(stem, parent);
       if (id !== undefined) return id;
     }
@@ -65,11 +76,12 @@ export class Sources {
     // A hook passes most files on unchanged.
     if (options.text !== undefined && options.text !== this.#texts.get(file))
       return this.#outside(() => compileFile(file, options));
-    const byFile: Map<string, Compiled> = this.#compiled[options.compiler];
-    let compiled = byFile.get(file);
+    const { compiler, tsconfig, compilerOptions } = options.settings;
+    const key = `${compiler}\0${tsconfig}\0${JSON.stringify(compilerOptions)}\0${file}`;
+    let compiled = this.#compiled.get(key);
     if (compiled === undefined) {
       compiled = this.#outside(() => compileFile(file, { ...options, text: undefined }));
-      byFile.set(file, compiled);
+      this.#compiled.set(key, compiled);
     }
     return compiled;
   }

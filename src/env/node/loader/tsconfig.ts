@@ -7,6 +7,8 @@ export interface Tsconfig {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
   /** The section `ts-node`. */
   readonly tsNode: { readonly require?: readonly string[]; readonly compilerOptions?: object };
+  /** The file that sets `require` in that section. */
+  readonly requireBase: string | undefined;
   /** Absolute. */
   readonly baseUrl: string | undefined;
   /** The directory of the file that sets `paths`. */
@@ -34,10 +36,12 @@ export function readTsconfig(file: string, ancestors: readonly string[] = []): T
     .flatMap((base) => findBase(base, file) ?? [])
     .filter((base) => !ancestors.includes(base))
     .map((base) => readTsconfig(base, [...ancestors, file]));
-  const last = (key: 'baseUrl' | 'pathsBase') => inherited.findLast((each) => each[key] !== undefined)?.[key];
+  const last = (key: 'requireBase' | 'baseUrl' | 'pathsBase') =>
+    inherited.findLast((each) => each[key] !== undefined)?.[key];
   return {
     compilerOptions: Object.assign({}, ...inherited.map((each) => each.compilerOptions), own),
     tsNode: Object.assign({}, ...inherited.map((each) => each.tsNode), tsNode),
+    requireBase: tsNode?.require === undefined ? last('requireBase') : file,
     baseUrl: own.baseUrl === undefined ? last('baseUrl') : path.resolve(directory, own.baseUrl),
     pathsBase: own.paths === undefined ? last('pathsBase') : directory,
   };
