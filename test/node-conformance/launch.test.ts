@@ -185,6 +185,13 @@ describe('TypeScript', () => {
     expect(stdout.trim(), stderr).toBe(output);
   });
 
+  it('keeps the class fields that the compiler of ts-node emits, whatever the target', async () => {
+    const typescript = `exports.convertCompilerOptionsFromJson = (options) => ({ options });
+      exports.transpileModule = () => ({ outputText: 'console.log("field" in new (class { field })())' });`;
+    const project = projectOf({ ...CONFIGURED, 'node_modules/typescript/index.js': typescript });
+    expect((await simulate(['ts-node', 'main.ts'], project)).stdout).toBe('true\n');
+  });
+
   it('passes TS_NODE_COMPILER_OPTIONS to the compiler', async () => {
     const project = projectOf({ ...DECORATED, 'node_modules/typescript/index.js': TYPESCRIPT });
     const environment = { TS_NODE_COMPILER_OPTIONS: '{ "emitDecoratorMetadata": false }' };

@@ -115,7 +115,9 @@ function compile(file: string, content: string, settings: CompilerSettings): Omi
     compiler !== 'esbuild' && /\.[cm]?tsx?$/.test(file)
       ? withProjectCompiler(text, file, tsconfig, compiler === 'ts-node' && !isModule, compilerOptions)
       : undefined;
-  const { code, sourceMap, hasTopLevelAwait, imports } = transform(precompiled ?? text, file, tsconfig);
+  // Applied a second time, the tsconfig.json would undo what ts-node's own options have overridden.
+  const { code, sourceMap, hasTopLevelAwait, imports } =
+    precompiled === undefined ? transform(text, file, tsconfig) : transform(precompiled, file);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
   const wrapped = wrap(
     rewritten(code, file, sourceMap),
