@@ -88,6 +88,11 @@ const LIVENESS: Claims = {
   },
   Unavailable: (subject) => isSilent(subject),
   'Partly unavailable': (subject) => isSilent(subject, subject.says<[string]>(/^(\S+) got no/)[0]),
+  'Partial outage'({ says, ops }) {
+    const [f, sinceS] = says<[string, number]>(/^(\S+) worked before, but failed from (\S+) s/);
+    const served = withF(ops.all, f).filter(isOk);
+    return served.length > 0 && served.every(({ fromS }) => fromS <= sinceS + 0.001);
+  },
   'An operation did not succeed under tolerated faults': ({ last, faults, anomaly }) =>
     !isOk(last) &&
     faults.every(

@@ -67,6 +67,16 @@ export const LIVENESS: Sources = {
     return { history: scheduled(random, drafts), faults: [] };
   },
 
+  'partial-outages'(random) {
+    const from = 10 + random.int(20);
+    const drafts = times(60, (i): Draft => {
+      const f = random.pick(['read', 'write']);
+      return { f, ...(i >= from && f === 'write' && TIMEOUT) };
+    });
+    const faults = random.chance(0.5) ? [faultOf(15, 20 + random.int(100))] : [];
+    return { history: scheduled(random, drafts), faults, options: { boundMs: 150 } };
+  },
+
   'shared-loads'(random) {
     const isConcurrent = random.chance(0.5);
     const specs = times(isConcurrent ? 4 + random.int(4) : 32 + random.int(5), (i) => ({
