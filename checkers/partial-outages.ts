@@ -2,7 +2,14 @@
  * Outages of a part of a system: one node, or one function, that worked before and fails until the end of the
  * run, while the rest responds. `availability` is satisfied by any node, and by a first response.
  */
-import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import {
+  type Anomaly,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  configurable,
+  type History,
+} from '../src/index.ts';
 import { unknownResult } from './shared/findings.ts';
 import { onlyOptions, positiveOption } from './shared/options.ts';
 import { FAILING_NS_MAX, REQUESTS_MIN, seconds, spansBound, witnessOf } from './shared/outage-evidence.ts';
@@ -19,9 +26,11 @@ export interface PartialOutagesOptions {
   readonly boundMs?: number;
 }
 
-export function partialOutages({ boundMs = DEFAULT_BOUND_MS }: PartialOutagesOptions = {}): Checker {
+export function partialOutages(options: PartialOutagesOptions = {}): Checker {
+  const { boundMs = DEFAULT_BOUND_MS } = options;
   return {
     name: NAME,
+    ...configurable(partialOutages, options),
     check(history, { faults }) {
       const requests = requestsOf(history).filter(({ error }) => error !== 'run-ended');
       if (!requests.some(({ outcome }) => outcome === 'ok'))
