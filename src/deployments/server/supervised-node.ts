@@ -52,6 +52,8 @@ export class SupervisedNode {
   isLaunching = false;
   /** A fault was active during its latest start, so a failure of that start proves nothing. */
   wasDisturbed = false;
+  /** A fault began during its latest start, and may have taken away a node that it needs. */
+  wasInterrupted = false;
   /** When it first exited without having been ready since. */
   failingSinceMs: number | undefined;
   readonly #supervision: NodeSupervision;
@@ -86,6 +88,7 @@ export class SupervisedNode {
   /** Starts it and waits until it is ready. Rejects only if the deployment itself fails. */
   async launch(): Promise<void> {
     this.enter('starting');
+    this.wasInterrupted = false;
     const epoch = this.#epoch;
     const isAbandoned = (): boolean => this.#epoch !== epoch;
     try {
@@ -127,7 +130,7 @@ export class SupervisedNode {
     const { restart, after } = this.lifeCycle;
     const { clock, defer, onChange } = this.#supervision;
     // `after` declares that its start needs other nodes, which a fault may have taken away in the middle.
-    const isRetried = this.phase === 'starting' && this.wasDisturbed && after.length > 0;
+    const isRetried = this.phase === 'starting' && this.wasInterrupted && after.length > 0;
     if (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure))) {
       this.enter('exited');
       this.error = new FaultlineError('node-died', `node ${this.id} exited: ${reason}`);

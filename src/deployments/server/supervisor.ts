@@ -122,8 +122,10 @@ export class Supervisor {
   onFault(): void {
     this.#isQuiet = false;
     this.#faultCount++;
-    for (const node of this.#nodes.values())
+    for (const node of this.#nodes.values()) {
       if (node.phase === 'starting' || this.#isOverdue(node)) node.wasDisturbed = true;
+      if (node.phase === 'starting') node.wasInterrupted = true;
+    }
   }
 
   /** `isLast`: no other fault is active. */
