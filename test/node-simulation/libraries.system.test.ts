@@ -33,7 +33,8 @@ it.each(SUBJECTS.flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed })
     const warm = await run({ scenario, catalog });
     expect([...warm.history].some((op) => op.type === 'ok')).toBe(true);
     const words = reproduceCommand(scenario).split(' ').slice(2);
-    const { stdout, stderr } = await faultline([...words, '--no-report', '--json']);
+    const { stdout, stderr, exitCode } = await faultline([...words, '--no-report', '--json']);
+    expect(stdout, `exit code ${exitCode}: ${stderr}`).not.toBe('');
     expect(JSON.parse(stdout).traceHash, stderr).toBe(warm.trace!.hash);
   },
 );
