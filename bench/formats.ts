@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { History, type NewOp } from '../src/core/history.ts';
+import { History, type NewOp } from '../src/core/history/history.ts';
 import { FORMAT_NAMES, type FormatName, readHistory } from '../src/formats/read.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 

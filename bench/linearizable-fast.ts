@@ -2,14 +2,15 @@
  * The cost per operation of the polynomial algorithms of `linearizable` from 10 K to 1 M operations, beside
  * the general search. Ten clients use one correct object.
  */
+
+import { modelByName } from '../checkers/lib/models/by-name.ts';
 import { search } from '../checkers/linearizable/engine.ts';
 import { checkFast } from '../checkers/linearizable/fast/index.ts';
 import { linearizable } from '../checkers/linearizable/index.ts';
 import { callsByKey, type KeyCalls } from '../checkers/linearizable/parts.ts';
 import { problemOf } from '../checkers/linearizable/problem.ts';
 import { Semantics } from '../checkers/linearizable/semantics.ts';
-import { modelByName } from '../checkers/models/by-name.ts';
-import { History } from '../src/core/history.ts';
+import { History } from '../src/core/history/history.ts';
 import { KeyedRandom, type Random } from '../src/core/random.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 

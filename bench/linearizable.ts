@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { modelByName } from '../checkers/lib/models/by-name.ts';
 import { decide } from '../checkers/linearizable/decide.ts';
 import { type LinearizableOptions, linearizable } from '../checkers/linearizable/index.ts';
 import { callsByKey, type Part, partsOf } from '../checkers/linearizable/parts.ts';
@@ -12,9 +13,8 @@ import { problemOf } from '../checkers/linearizable/problem.ts';
 import type { Outcome } from '../checkers/linearizable/search-result.ts';
 import { Semantics } from '../checkers/linearizable/semantics.ts';
 import { wingGong } from '../checkers/linearizable/testing/wing-gong.ts';
-import { modelByName } from '../checkers/models/by-name.ts';
-import type { History } from '../src/core/history.ts';
-import type { Verdict } from '../src/core/verdict.ts';
+import type { History } from '../src/core/history/history.ts';
+import type { Verdict } from '../src/core/verdict/verdict.ts';
 import { readHistory } from '../src/formats/read.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { type RegisterLoad, registerHistory } from './shared/register-history.ts';

@@ -3,6 +3,10 @@
  * process, to measure its memory. Building the history is not counted. A last row breaks the check down by
  * phase.
  */
+
+import { findCycles } from '../checkers/lib/transactions/cycles.ts';
+import { Findings } from '../checkers/lib/transactions/findings.ts';
+import { readTxns } from '../checkers/lib/transactions/txn-table.ts';
 import { findBadElements } from '../checkers/list-append/bad-elements.ts';
 import { findDirtyUpdates } from '../checkers/list-append/dirty-updates.ts';
 import { graphOf } from '../checkers/list-append/graph.ts';
@@ -12,9 +16,6 @@ import { findLostUpdates } from '../checkers/list-append/lost-updates.ts';
 import { findOwnReadAnomalies } from '../checkers/list-append/own-reads.ts';
 import { findIncompatible, findIntermediate } from '../checkers/list-append/read-anomalies.ts';
 import { shapeProblem } from '../checkers/list-append/shape.ts';
-import { findCycles } from '../checkers/transactions/cycles.ts';
-import { Findings } from '../checkers/transactions/findings.ts';
-import { readTxns } from '../checkers/transactions/txn-table.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { checkedTxns } from './shared/checked-txns.ts';
 import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';

@@ -5,11 +5,11 @@ import { runInNewContext } from 'node:vm';
 import { Catalog } from '../src/catalog.ts';
 import { ROOT } from '../src/deployments/linux/paths.ts';
 import { SimTime } from '../src/deployments/sim/time.ts';
-import { isListening } from '../src/env/node/net/modules.ts';
-import { NodeRuntime } from '../src/env/node/runtime.ts';
-import { SimWorld } from '../src/env/sim/world.ts';
 import { resolveScenario, type ScenarioInput } from '../src/run/resolve.ts';
 import { run } from '../src/run.ts';
+import { isListening } from '../src/runtimes/node/net/modules.ts';
+import { NodeRuntime } from '../src/runtimes/node/runtime.ts';
+import { SimWorld } from '../src/sim/world.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 
 const TARGET = path.join(ROOT, 'test/fixtures/node-frameworks/target.ts');

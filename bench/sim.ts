@@ -1,7 +1,7 @@
 /** The speed of the simulator: five Raft nodes on one core, without storage or checkers. */
 import { bundleWhole } from '../src/catalog/module.ts';
 import { Catalog } from '../src/catalog.ts';
-import { History } from '../src/core/history.ts';
+import { History } from '../src/core/history/history.ts';
 import { Interpreter } from '../src/core/interpreter.ts';
 import { nodeIds } from '../src/core/scenario.ts';
 import { settingsInForce } from '../src/core/setting.ts';

@@ -13,9 +13,9 @@ import {
   isRejection,
   NONE,
 } from '../src/index.ts';
-import { eachClientOp } from './shared/client-ops.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { booleanOption, onlyOptions } from './shared/options.ts';
+import { eachClientOp } from './lib/client-ops.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { booleanOption, onlyOptions } from './lib/options.ts';
 
 const NAME = 'answered';
 /** The first operations may wait for an election, and a few may block on each other. */

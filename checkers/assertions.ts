@@ -15,9 +15,9 @@ import {
   mergeAssertions,
   parseAssertionLine,
 } from '../src/index.ts';
-import { formatValue, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { formatValue, unknownResult } from './lib/findings.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'assertions';
 /** Violations beyond this number are listed, but get no witness. */

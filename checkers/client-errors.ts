@@ -18,10 +18,10 @@ import {
   OPERATION_ERRORS,
   TYPE,
 } from '../src/index.ts';
-import { eachClientOp } from './shared/client-ops.ts';
-import { unknownResult } from './shared/findings.ts';
-import { booleanOption, onlyOptions, positiveOption } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { eachClientOp } from './lib/client-ops.ts';
+import { unknownResult } from './lib/findings.ts';
+import { booleanOption, onlyOptions, positiveOption } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'client-errors';
 const DEFAULT_RECOVERY_MS = 10_000;

@@ -17,9 +17,9 @@ import {
   NONE,
   TYPE,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { onlyOptions, positiveOption } from './shared/options.ts';
-import { counted, msOf } from './shared/wording.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { onlyOptions, positiveOption } from './lib/options.ts';
+import { counted, msOf } from './lib/wording.ts';
 
 const NAME = 'clock-plot';
 const TOLERANCE_MS = 500;

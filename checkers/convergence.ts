@@ -7,11 +7,11 @@
  * calls an element lost only if the very last read lacks it.
  */
 import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
-import { eachClientOp } from './shared/client-ops.ts';
-import { describeOp, timesOf } from './shared/describe-op.ts';
-import { Findings, formatValue, malformed, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { eachClientOp } from './lib/client-ops.ts';
+import { describeOp, timesOf } from './lib/describe-op.ts';
+import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'convergence';
 /** The value with which a final read is invoked. */

@@ -3,11 +3,11 @@
  * other than a partition explains it: clients can reach every node.
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
-import { clientFs, eachClientOp } from './shared/client-ops.ts';
-import { describeOp } from './shared/describe-op.ts';
-import { Findings, formatValue, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { clientFs, eachClientOp } from './lib/client-ops.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { Findings, formatValue, unknownResult } from './lib/findings.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'echo';
 

@@ -17,10 +17,10 @@ import {
   NONE,
   TYPE,
 } from '../src/index.ts';
-import { describeOp } from './shared/describe-op.ts';
-import { Findings, formatValue, malformed, unknownResult } from './shared/findings.ts';
-import { onlyOptions, positiveOption } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { onlyOptions, positiveOption } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'estimates';
 /** e / 2048: the error bound of a count-min sketch of width 2048. */

@@ -21,13 +21,13 @@ import {
   NONE,
   type Plot,
 } from '../src/index.ts';
-import { clientFs, eachClientOp } from './shared/client-ops.ts';
-import { describeOp } from './shared/describe-op.ts';
-import { meetsOnset, overlapsFault, spanOf } from './shared/fault-overlap.ts';
-import { formatValue, malformed, unknownResult } from './shared/findings.ts';
-import { onlyOptions, positiveOption } from './shared/options.ts';
-import { PerSecond } from './shared/per-second.ts';
-import { counted } from './shared/wording.ts';
+import { clientFs, eachClientOp } from './lib/client-ops.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { meetsOnset, overlapsFault, spanOf } from './lib/fault-overlap.ts';
+import { formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { onlyOptions, positiveOption } from './lib/options.ts';
+import { PerSecond } from './lib/per-second.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'goodput';
 const QUERY = 'query';

@@ -14,9 +14,9 @@ import {
   type History,
   type LogLine,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { onlyOptions, textOption } from './shared/options.ts';
-import { counted, msOf } from './shared/wording.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { onlyOptions, textOption } from './lib/options.ts';
+import { counted, msOf } from './lib/wording.ts';
 
 const NAME = 'log-file-pattern';
 /** Words that systems log when they detect that they are broken. Whole words, case-insensitive. */

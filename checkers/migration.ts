@@ -5,11 +5,11 @@
  * increment shows up in the counts.
  */
 import type { Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import { clientFs } from './lib/client-ops.ts';
+import { Findings, malformed, unknownResult } from './lib/findings.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 import { observationOf } from './rollout/index.ts';
-import { clientFs } from './shared/client-ops.ts';
-import { Findings, malformed, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
 
 const NAME = 'migration';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isLiveness } from '../src/core/anomalies.ts';
+import { isLiveness } from '../src/core/verdict/anomalies.ts';
 import { History } from '../src/index.ts';
 import { partialOutages } from './partial-outages.ts';
 import { contextOf, faultOf } from './testing/history.ts';

@@ -10,11 +10,11 @@ import {
   configurable,
   type History,
 } from '../src/index.ts';
-import { unknownResult } from './shared/findings.ts';
-import { onlyOptions, positiveOption } from './shared/options.ts';
-import { FAILING_NS_MAX, REQUESTS_MIN, seconds, spansBound, witnessOf } from './shared/outage-evidence.ts';
-import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './shared/requests.ts';
-import { counted, msOf } from './shared/wording.ts';
+import { unknownResult } from './lib/findings.ts';
+import { onlyOptions, positiveOption } from './lib/options.ts';
+import { FAILING_NS_MAX, REQUESTS_MIN, seconds, spansBound, witnessOf } from './lib/outage-evidence.ts';
+import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './lib/requests.ts';
+import { counted, msOf } from './lib/wording.ts';
 
 const NAME = 'partial-outages';
 const DEFAULT_BOUND_MS = 10_000;

@@ -12,8 +12,8 @@ import {
   NONE,
   TYPE,
 } from '../src/index.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted, listed, msOf } from './shared/wording.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted, listed, msOf } from './lib/wording.ts';
 
 const NAME = 'stats';
 

@@ -13,9 +13,9 @@ import {
   parseAssertionLine,
   type TestCommand,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { onlyOptions } from './shared/options.ts';
-import { counted, listed as inWords } from './shared/wording.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { onlyOptions } from './lib/options.ts';
+import { counted, listed as inWords } from './lib/wording.ts';
 
 const NAME = 'test-commands';
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;

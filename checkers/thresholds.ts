@@ -10,12 +10,12 @@ import {
   configurable,
   type History,
 } from '../src/index.ts';
+import { eachClientOp } from './lib/client-ops.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { onlyOptions, optionalPositiveOption } from './lib/options.ts';
+import type { QuantilesMs } from './lib/quantiles.ts';
 import { setFull } from './set-full/index.ts';
-import { eachClientOp } from './shared/client-ops.ts';
-import { describeOp } from './shared/describe-op.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { onlyOptions, optionalPositiveOption } from './shared/options.ts';
-import type { QuantilesMs } from './shared/quantiles.ts';
 
 const NAME = 'thresholds';
 

@@ -12,12 +12,12 @@ import {
   type History,
   NONE,
 } from '../src/index.ts';
-import { type ClientOp, eachClientOp } from './shared/client-ops.ts';
-import { describeOp } from './shared/describe-op.ts';
-import { overlapsFault, spanOf } from './shared/fault-overlap.ts';
-import { Findings, unknownResult } from './shared/findings.ts';
-import { namesOption, onlyOptions, positiveOption } from './shared/options.ts';
-import { counted, listed } from './shared/wording.ts';
+import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { namesOption, onlyOptions, positiveOption } from './lib/options.ts';
+import { counted, listed } from './lib/wording.ts';
 
 const NAME = 'unbroken';
 const GRACE_MS = 3000;

@@ -17,10 +17,10 @@ import {
   OPERATION_ERRORS,
   TYPE,
 } from '../src/index.ts';
-import { eachClientOp } from './shared/client-ops.ts';
-import { unknownResult } from './shared/findings.ts';
-import { booleanOption, onlyOptions } from './shared/options.ts';
-import { counted } from './shared/wording.ts';
+import { eachClientOp } from './lib/client-ops.ts';
+import { unknownResult } from './lib/findings.ts';
+import { booleanOption, onlyOptions } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
 
 const NAME = 'unhandled-exceptions';
 /** The error that the harness records when a client throws. */

@@ -3,7 +3,6 @@
  * Users get it through src/api/sdk.ts; nothing else inside `src` imports it.
  */
 
-export * from './core/anomalies.ts';
 export {
   type AssertionEvent,
   type AssertionKind,
@@ -14,16 +13,21 @@ export {
   mergeAssertions,
   parseAssertionLine,
 } from './core/assertion.ts';
-export * from './core/checker.ts';
 export * from './core/client.ts';
 export * from './core/cluster.ts';
 export * from './core/context.ts';
 export * from './core/errors.ts';
+export { quoted } from './core/escaping/shell-word.ts';
+export { visibleText } from './core/escaping/visible-text.ts';
+export { knownToXml } from './core/escaping/xml-text.ts';
 export * from './core/eventual.ts';
-export * from './core/evidence.ts';
-export { failpointNemesis } from './core/failpoint-nemesis.ts';
-export * from './core/fault-schedule.ts';
-export * from './core/faults.ts';
+export * from './core/faults/evidence.ts';
+export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
+export * from './core/faults/fault-schedule.ts';
+export * from './core/faults/faults.ts';
+export * from './core/faults/inject-and-heal.ts';
+export * from './core/faults/nemesis.ts';
+export * from './core/faults/victims.ts';
 export * from './core/generator.ts';
 export * from './core/generators/after-first-success.ts';
 export * from './core/generators/any.ts';
@@ -56,37 +60,32 @@ export * from './core/generators/stagger.ts';
 export * from './core/generators/synchronize.ts';
 export * from './core/generators/time-limit.ts';
 export * from './core/generators/until-ok.ts';
-export * from './core/history.ts';
+export * from './core/history/history.ts';
+export * from './core/history/interner.ts';
+export * from './core/history/op.ts';
+export * from './core/history/packed-txns.ts';
 export * from './core/hosts.ts';
-export * from './core/inject-and-heal.ts';
-export * from './core/interner.ts';
 export * from './core/interpreter.ts';
-export * from './core/invariant.ts';
 export * from './core/maybe-promise.ts';
 export { unknownName } from './core/nearest.ts';
-export * from './core/nemesis.ts';
 export * from './core/node.ts';
 export * from './core/node-exits.ts';
-export * from './core/op.ts';
-export * from './core/packed-txns.ts';
 export * from './core/plan.ts';
 export * from './core/random.ts';
-export * from './core/run-result.ts';
 export * from './core/scenario.ts';
 export * from './core/setting.ts';
-export { quoted } from './core/shell-word.ts';
 export * from './core/simplifier.ts';
 export * from './core/state-invariant.ts';
 export * from './core/test-command.ts';
 export * from './core/time.ts';
-export * from './core/verdict.ts';
-export * from './core/victims.ts';
-export { visibleText } from './core/visible-text.ts';
+export * from './core/verdict/anomalies.ts';
+export * from './core/verdict/checker.ts';
+export * from './core/verdict/invariant.ts';
+export * from './core/verdict/run-result.ts';
+export * from './core/verdict/verdict.ts';
 export * from './core/workload.ts';
-export { knownToXml } from './core/xml-text.ts';
 export { always, declareAssertion, reachable, sometimes, unreachable } from './env/assertions/ambient.ts';
 export type { Assertions } from './env/assertions/reporter.ts';
-export type { ComposeTarget } from './env/compose-target.ts';
 export * from './env/disk.ts';
 export * from './env/durable/capture.ts';
 export * from './env/durable/checkpoints/checkpoint.ts';
@@ -107,8 +106,6 @@ export { replaceFile, writeEnd } from './env/durable/replace-file.ts';
 export * from './env/env.ts';
 export * from './env/http.ts';
 export * from './env/scoped-env.ts';
-export * from './env/server-target.ts';
-export * from './env/target.ts';
 export * from './env/wire/codec.ts';
 /** Codecs put together from parts: `wire.record({ key: wire.text, size: wire.uint })`. */
 export * as wire from './env/wire/fields.ts';
@@ -116,6 +113,9 @@ export * from './env/wire/reader.ts';
 export * from './env/wire/utf8.ts';
 export * from './env/wire/value-codec.ts';
 export * from './env/wire/writer.ts';
+export type { ComposeTarget } from './target/compose-target.ts';
+export * from './target/server-target.ts';
+export * from './target/target.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
 export * from './views/report.ts';
 export * from './views/run-summary.ts';

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import type { Scenario } from '../src/index.ts';
-import { reproduceCommand } from '../src/reproduce.ts';
+import { reproduceCommand } from '../src/run/reproduce.ts';
 import type { RunOutcome, RunRequest } from '../src/run.ts';
 import { Catalog, planOfRun, resolveScenario, run, verify } from './contract/compiled.ts';
 import { faultline } from './contract/faultline.ts';

@@ -1,10 +1,10 @@
 /** The simulated `Env` passes the suite in `env-conformance.ts`. */
 import type { Link } from '../src/core/cluster.ts';
 import type { NodeId } from '../src/core/node.ts';
-import type { Link as SimLink } from '../src/env/sim/network.ts';
-import { SimEnv } from '../src/env/sim/sim-env.ts';
-import { SimWorld } from '../src/env/sim/world.ts';
 import { valueCodec } from '../src/env/wire/value-codec.ts';
+import type { Link as SimLink } from '../src/sim/network.ts';
+import { SimEnv } from '../src/sim/sim-env.ts';
+import { SimWorld } from '../src/sim/world.ts';
 import { type ConformanceWorld, conformance, type TestFactory } from './env-conformance.ts';
 
 const TIMEOUT_NS = 20e9;

@@ -7,8 +7,8 @@ import type { LogLine } from '../src/index.ts';
 import { assemble } from '../src/run/assemble.ts';
 import { planOfRun } from '../src/run/plan-of-run.ts';
 import { resolveScenario, type ScenarioInput } from '../src/run/resolve.ts';
+import { verify } from '../src/run/verify.ts';
 import { type RunOutcome, run } from '../src/run.ts';
-import { verify } from '../src/verify.ts';
 import { sample, scaled } from './tiers.ts';
 
 const ROSTER = fileURLToPath(new URL('fixtures/roster.ts', import.meta.url));

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { RunResult } from '../src/core/run-result.ts';
+import type { RunResult } from '../src/core/verdict/run-result.ts';
 import { stateOf } from '../src/deployments/linux/proc.ts';
 import netns from '../src/deployments/netns.ts';
 import { User } from './cli/user.ts';

@@ -52,7 +52,7 @@ it('a sweep from a cache without backups violates backup-retention', async () =>
 });
 
 it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
-  patch(`../src/env/sim/sim-disk SimDisk ${method}`, (sync, ...args) =>
+  patch(`../src/sim/sim-disk SimDisk ${method}`, (sync, ...args) =>
     new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
   );
   expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
@@ -67,7 +67,7 @@ it('a command that gets a new session after a timeout violates session-renewal',
     nemesisTargets: ['leader'],
   };
   expect(await violations(options)).toEqual([]);
-  patch('../src/env/sim/sim-env SimEnv send', (send, to, message) =>
+  patch('../src/sim/sim-env SimEnv send', (send, to, message) =>
     send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
   );
   expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
@@ -125,7 +125,7 @@ it('a kv item that waits for an fsync keeps its ring epoch, or it would violate 
     epochs.set(queued.item, queued.epoch);
     add(to, queued, position);
   });
-  patch('../src/env/sim/sim-env SimEnv send', (send, to, message) => {
+  patch('../src/sim/sim-env SimEnv send', (send, to, message) => {
     if (message.kind === 'eventual')
       restamped.push(...message.items.filter((item) => epochs.get(item) !== message.epoch));
     send(to, message);

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import docker from '../src/deployments/docker.ts';
 import { installHere } from '../src/deployments/linux/server/install.ts';
-import type { Installation } from '../src/env/server-target.ts';
+import type { Installation } from '../src/target/server-target.ts';
 import etcd from '../targets/external/etcd/index.ts';
 import { faultline } from './contract/faultline.ts';
 import { SshHosts, whyNoHosts } from './deployments/ssh-hosts.ts';

@@ -1,7 +1,7 @@
 /** Each operation records the node that served it, which may not be its client's first node. */
 import { expect, it } from 'vitest';
 import type { LogLine } from '../src/core/cluster.ts';
-import { History } from '../src/core/history.ts';
+import { History } from '../src/core/history/history.ts';
 import { OpEncoder } from '../src/store/op-line.ts';
 import { parseOpLine } from '../src/store/op-parser.ts';
 import { Catalog, resolveScenario, run } from './contract/compiled.ts';

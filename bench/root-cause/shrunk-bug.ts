@@ -1,7 +1,7 @@
 /** Finds and shrinks one bug in this process. */
 import { Catalog } from '../../src/catalog.ts';
-import { firstViolation } from '../../src/core/first-violation.ts';
 import { isSameFailure, type Reproduction, type Trial } from '../../src/core/reproduction.ts';
+import { firstViolation } from '../../src/core/verdict/first-violation.ts';
 import { pluginsOf, worstFailure } from '../../src/engine/shrink.ts';
 import { type ShrinkInput, shrink } from '../../src/rca/shrink.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';

@@ -1,6 +1,7 @@
 /** The cost of checking a valid transactional history, without building it. */
-import type { Checker } from '../../src/core/checker.ts';
-import type { History } from '../../src/core/history.ts';
+
+import type { History } from '../../src/core/history/history.ts';
+import type { Checker } from '../../src/core/verdict/checker.ts';
 import { cpuMs, median } from '../main.ts';
 import { type Figures, peakMb } from './subprocess.ts';
 

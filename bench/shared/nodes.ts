@@ -9,7 +9,6 @@ import path from 'node:path';
 import { NodeRunner } from '../../src/deployments/linux/node-runner.ts';
 import type { HostSpec } from '../../src/env/real/host-protocol.ts';
 import { RealEnv, type Receiver } from '../../src/env/real/real-env.ts';
-import type { Target } from '../../src/env/target.ts';
 import {
   type ChosenSettings,
   type Env,
@@ -18,6 +17,7 @@ import {
   type Settings,
   settingsInForce,
 } from '../../src/index.ts';
+import type { Target } from '../../src/target/target.ts';
 import { cpuMs } from '../main.ts';
 import { freePorts } from './free-ports.ts';
 import { cpuMsOf } from './process-cpu.ts';

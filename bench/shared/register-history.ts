@@ -3,7 +3,7 @@
  * while it is in flight. Some are indeterminate, and some of those take effect much later. Optionally one
  * read returns a wrong value.
  */
-import { History } from '../../src/core/history.ts';
+import { History } from '../../src/core/history/history.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
 
 export interface RegisterLoad {

@@ -3,7 +3,7 @@
  * writes in log order, with a delay. Either the latest in that order wins (causal convergence), or the last
  * to arrive (causal memory). Keys follow Zipf's law, and every value is unique.
  */
-import { History } from '../../src/core/history.ts';
+import { History } from '../../src/core/history/history.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
 
 export interface TxnLoad {

@@ -2,7 +2,7 @@
  * Transactional histories of a serial store with many processes. Each transaction executes at one instant
  * while it is in flight. Some fail, and some are indeterminate.
  */
-import { History } from '../../src/core/history.ts';
+import { History } from '../../src/core/history/history.ts';
 import type { KeyedRandom } from '../../src/core/random.ts';
 
 const FAIL_RATIO = 0.01;

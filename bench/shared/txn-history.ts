@@ -1,5 +1,5 @@
 /** Serial histories of transactions over lists. Keys are appended to until they are full, as Elle's are. */
-import type { History } from '../../src/core/history.ts';
+import type { History } from '../../src/core/history/history.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
 import { type SerialStore, serialTxns } from './serial-txns.ts';
 

@@ -11,9 +11,9 @@ import type {
   History,
 } from '../../src/index.ts';
 import { configurable } from '../../src/index.ts';
-import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { type Finding, invalid, seconds, unknown } from '../shared/outage-evidence.ts';
-import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../shared/requests.ts';
+import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
+import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../lib/requests.ts';
 import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
 import { stallAtEnd, stallsIn } from './stalls.ts';
 

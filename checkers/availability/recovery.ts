@@ -13,9 +13,9 @@ import {
   spansBound,
   unknown,
   witnessOf,
-} from '../shared/outage-evidence.ts';
-import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from '../shared/requests.ts';
-import { counted, msOf } from '../shared/wording.ts';
+} from '../lib/outage-evidence.ts';
+import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from '../lib/requests.ts';
+import { counted, msOf } from '../lib/wording.ts';
 
 /** For each function, when it was first served. */
 export type FirstServed = ReadonlyMap<string, number>;

@@ -7,9 +7,9 @@ import {
   seconds,
   spansBound,
   witnessOf,
-} from '../shared/outage-evidence.ts';
-import { firstInvokedFrom, type QuietPeriod, type Request } from '../shared/requests.ts';
-import { counted, msOf } from '../shared/wording.ts';
+} from '../lib/outage-evidence.ts';
+import { firstInvokedFrom, type QuietPeriod, type Request } from '../lib/requests.ts';
+import { counted, msOf } from '../lib/wording.ts';
 
 /** A queue that reports `empty` has not stalled, though that does not prove that it has recovered. */
 function hasResponse({ isServed, error }: Request): boolean {

@@ -2,19 +2,19 @@
  * Checks online backups. Each must hold one consistent state that includes every update acknowledged before
  * the backup started and none invoked after it finished. A restored system must have exactly that state.
  *
- * `checkers/revisions/operations.ts` defines `write`, `delete` and `backup`, which returns the backed-up
+ * `checkers/lib/revisions/operations.ts` defines `write`, `delete` and `backup`, which returns the backed-up
  * state. `restore` returns the system's state after restoring the same process's last backup. Everything
  * after the first restore is invoked belongs to a separate history and is checked only against the backups.
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { KnownChanges } from '../revisions/known-changes.ts';
-import { operationsOf } from '../revisions/operations.ts';
-import { checkRealTime } from '../revisions/real-time.ts';
-import { checkState } from '../revisions/states.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { KnownChanges } from '../lib/revisions/known-changes.ts';
+import { operationsOf } from '../lib/revisions/operations.ts';
+import { checkRealTime } from '../lib/revisions/real-time.ts';
+import { checkState } from '../lib/revisions/states.ts';
+import { counted } from '../lib/wording.ts';
 import { checkRestores } from './restores.ts';
 
 const NAME = 'backup';

@@ -4,9 +4,9 @@
  * the restore of a backup that had not completed when the first restore was invoked.
  */
 import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
-import type { KnownChanges } from '../revisions/known-changes.ts';
-import type { Change, Operations, State } from '../revisions/operations.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import type { KnownChanges } from '../lib/revisions/known-changes.ts';
+import type { Change, Operations, State } from '../lib/revisions/operations.ts';
 
 /** Finds `wrong-restore`. */
 export function checkRestores(history: History, operations: Operations, changes: KnownChanges): void {

@@ -1,6 +1,6 @@
 /** Parses the balances that reads return: an object from account to balance, or a list indexed by account. */
 import type { Key } from '../../src/index.ts';
-import { formatValue } from '../shared/findings.ts';
+import { formatValue } from '../lib/findings.ts';
 
 /** Null if the read names the account but has no balance for it. */
 export type Balances = ReadonlyMap<string, number | null>;

@@ -13,9 +13,9 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs, eachClientOp } from '../shared/client-ops.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../shared/options.ts';
+import { clientFs, eachClientOp } from '../lib/client-ops.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../lib/options.ts';
 import { type BankOptions, ReadChecker } from './read-checker.ts';
 
 const NAME = 'bank';

@@ -3,10 +3,10 @@
  * total is configured, the first read sets it, and a violation is a conflict between two reads.
  */
 import { type History, type Key, NONE } from '../../src/index.ts';
-import type { ClientOp } from '../shared/client-ops.ts';
-import { Findings, formatValue, malformed } from '../shared/findings.ts';
-import { TimeBuckets } from '../shared/time-buckets.ts';
-import { counted, listed } from '../shared/wording.ts';
+import type { ClientOp } from '../lib/client-ops.ts';
+import { Findings, formatValue, malformed } from '../lib/findings.ts';
+import { TimeBuckets } from '../lib/time-buckets.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { type Bank, balancesOf, type Read, sumOf, transferOf } from './balances.ts';
 import { readText, wrongTotal } from './wrong-total.ts';
 

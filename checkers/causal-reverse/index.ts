@@ -8,10 +8,10 @@
  * of the reads; see `KeyWrites.reversalOf`.
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { clientFs, eachClientOp } from '../shared/client-ops.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs, eachClientOp } from '../lib/client-ops.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { ReadChecker } from './read-checker.ts';
 
 const NAME = 'causal-reverse';

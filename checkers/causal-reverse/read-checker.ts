@@ -1,8 +1,8 @@
 /** Collects a history's writes, then checks its reads against them, key by key. */
 import { type Anomaly, type History, type Key, NONE } from '../../src/index.ts';
-import type { ClientOp } from '../shared/client-ops.ts';
-import { Findings, formatValue, malformed } from '../shared/findings.ts';
-import { clockFor } from '../shared/wording.ts';
+import type { ClientOp } from '../lib/client-ops.ts';
+import { Findings, formatValue, malformed } from '../lib/findings.ts';
+import { clockFor } from '../lib/wording.ts';
 import { KeyWrites, type Reversal, type Write } from './writes.ts';
 
 export class ReadChecker {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { type TxnLine, txnHistory } from '../lib/transactions/testing/script.ts';
+import { faultsFoundBy } from '../lib/weak-isolation/testing/fault-examples.ts';
+import { disagreementOn } from '../lib/weak-isolation/testing/level-fuzzer.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf } from '../testing/history.ts';
-import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
-import { faultsFoundBy } from '../weak-isolation/testing/fault-examples.ts';
-import { disagreementOn } from '../weak-isolation/testing/level-fuzzer.ts';
 import plugin, { type CausalLevel, causal } from './index.ts';
 import convergence from './testing/causal.fuzz.ts';
 import weak from './testing/causal-cc.fuzz.ts';

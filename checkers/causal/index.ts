@@ -22,13 +22,13 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { choiceOption, onlyOptions } from '../shared/options.ts';
-import { type Analysis, analyze, CAUSALITY_CYCLE_DOC } from '../weak-isolation/analysis.ts';
-import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { looksLikeSessions } from '../weak-isolation/suggestion.ts';
-import { byCausality } from '../weak-isolation/visibility.ts';
+import { choiceOption, onlyOptions } from '../lib/options.ts';
+import { type Analysis, analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
+import { causalCommitOrder } from '../lib/weak-isolation/causal-convergence.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import { looksLikeSessions } from '../lib/weak-isolation/suggestion.ts';
+import { byCausality } from '../lib/weak-isolation/visibility.ts';
 import { checkMemory } from './memory.ts';
 import { checkWeak } from './weak.ts';
 

@@ -6,16 +6,16 @@
  * no violation.
  */
 
-import type { Analysis } from '../weak-isolation/analysis.ts';
-import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import type { CommitEdge, CommitOrder } from '../weak-isolation/commit-order.ts';
-import type { Step } from '../weak-isolation/cycle-evidence.ts';
-import type { ExplanationBuilder } from '../weak-isolation/explanation-builder.ts';
-import { Ints } from '../weak-isolation/ints.ts';
-import { okByProcess } from '../weak-isolation/read-atomic.ts';
-import { byCausality, shortestWay, visibilityAlong } from '../weak-isolation/visibility.ts';
-import { writersByKey } from '../weak-isolation/writers-by-key.ts';
+import type { Analysis } from '../lib/weak-isolation/analysis.ts';
+import { causalCommitOrder } from '../lib/weak-isolation/causal-convergence.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import type { CommitEdge, CommitOrder } from '../lib/weak-isolation/commit-order.ts';
+import type { Step } from '../lib/weak-isolation/cycle-evidence.ts';
+import type { ExplanationBuilder } from '../lib/weak-isolation/explanation-builder.ts';
+import { Ints } from '../lib/weak-isolation/ints.ts';
+import { okByProcess } from '../lib/weak-isolation/read-atomic.ts';
+import { byCausality, shortestWay, visibilityAlong } from '../lib/weak-isolation/visibility.ts';
+import { writersByKey } from '../lib/weak-isolation/writers-by-key.ts';
 import { type Saturated, Saturation } from './saturation.ts';
 
 /** The search stops after this many violating sessions. */

@@ -9,10 +9,10 @@
  * end. The rounds in between touch only the transactions whose labels fall.
  */
 import { NONE } from '../../src/index.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { type CommitEdge, CommitOrder } from '../weak-isolation/commit-order.ts';
-import type { Recorded } from '../weak-isolation/recorded.ts';
-import type { WritersByKey } from '../weak-isolation/writers-by-key.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { type CommitEdge, CommitOrder } from '../lib/weak-isolation/commit-order.ts';
+import type { Recorded } from '../lib/weak-isolation/recorded.ts';
+import type { WritersByKey } from '../lib/weak-isolation/writers-by-key.ts';
 
 /** A session whose reads no order can explain. */
 export interface Saturated {

@@ -6,16 +6,16 @@
  * clocks answer directly, and a cycle of such edges is a violation.
  */
 
-import { ANY_EDGE, componentOf, components } from '../transactions/components.ts';
-import { EdgeList } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { Analysis } from '../weak-isolation/analysis.ts';
-import { causalCommitOrder } from '../weak-isolation/causal-convergence.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { Pasts } from '../weak-isolation/causal-pasts.ts';
-import type { CommitOrder } from '../weak-isolation/commit-order.ts';
-import { dependenciesOf } from '../weak-isolation/dependencies.ts';
-import { byCausality } from '../weak-isolation/visibility.ts';
+import { ANY_EDGE, componentOf, components } from '../lib/transactions/components.ts';
+import { EdgeList } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { Analysis } from '../lib/weak-isolation/analysis.ts';
+import { causalCommitOrder } from '../lib/weak-isolation/causal-convergence.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { Pasts } from '../lib/weak-isolation/causal-pasts.ts';
+import type { CommitOrder } from '../lib/weak-isolation/commit-order.ts';
+import { dependenciesOf } from '../lib/weak-isolation/dependencies.ts';
+import { byCausality } from '../lib/weak-isolation/visibility.ts';
 
 const TYPE = 'causal-violation';
 

@@ -1,7 +1,7 @@
 /** Parses counter updates and diagnoses values that cannot be interpreted. */
 import type { History } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);

@@ -4,9 +4,9 @@
  * decrements needed.
  */
 import type { Anomaly, History } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { counted, listed } from '../shared/wording.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { changeOf } from './changes.ts';
 import type { Bounds } from './sums.ts';
 

@@ -20,10 +20,10 @@ import {
   type History,
   TYPE,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { choiceOption, integerOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { changeOf, inputErrorIn } from './changes.ts';
 import { ReadChecker, type ReadScope } from './read-checker.ts';
 

@@ -1,7 +1,7 @@
 /** Follows a history in event order and checks each read against its bounds when it completes. */
 import type { History, Key } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { Findings } from '../lib/findings.ts';
 import { changeOf } from './changes.ts';
 import { explainRead } from './explain.ts';
 import { type Bounds, type Certain, Sums } from './sums.ts';

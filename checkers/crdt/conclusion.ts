@@ -1,8 +1,8 @@
 /** Computes the verdict from bound violations and from whether the replicas converged. */
 import type { CheckResult } from '../../src/index.ts';
-import { keyPrefix } from '../shared/describe-op.ts';
-import { type Findings, unknownResult } from '../shared/findings.ts';
-import { counted } from '../shared/wording.ts';
+import { keyPrefix } from '../lib/describe-op.ts';
+import { type Findings, unknownResult } from '../lib/findings.ts';
+import { counted } from '../lib/wording.ts';
 import { type Agreement, describeClasses } from './convergence.ts';
 import type { Sweep } from './sweep.ts';
 

@@ -6,9 +6,9 @@
  * decide that.
  */
 import { type Key, NONE } from '../../src/index.ts';
-import { keyPrefix } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { listed, msOf } from '../shared/wording.ts';
+import { keyPrefix } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { listed, msOf } from '../lib/wording.ts';
 import type { Read } from './operations.ts';
 
 export interface AgreementContext {

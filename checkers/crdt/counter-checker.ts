@@ -5,9 +5,9 @@
  * decrease, and other counters decrease by no more than the decrements that may have arrived since.
  */
 import { NONE } from '../../src/index.ts';
-import { Facts } from '../shared/facts.ts';
-import { formatValue } from '../shared/findings.ts';
-import type { ReplicaName } from '../shared/replica-read.ts';
+import { Facts } from '../lib/facts.ts';
+import { formatValue } from '../lib/findings.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 import {
   type BestProofs,
   contradictionOf,

@@ -1,6 +1,6 @@
 /** Tracks what is known about each element of a set, and which reads must contain it. */
-import { ElementCodes } from '../shared/element-codes.ts';
-import type { ReplicaName } from '../shared/replica-read.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 import type { FailedUpdate, Read, Update } from './operations.ts';
 
 /** A remove that observed every add of its element so far. */

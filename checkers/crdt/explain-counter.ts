@@ -3,8 +3,8 @@
  * must have seen, and all decrements that it may have seen. For a read that is too high: the converse.
  */
 
-import { isSettled } from '../shared/facts.ts';
-import { counted, listed } from '../shared/wording.ts';
+import { isSettled } from '../lib/facts.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { capital } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';
 import type { Read, Update } from './operations.ts';

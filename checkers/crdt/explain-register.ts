@@ -1,8 +1,8 @@
 /** Builds witnesses for register anomalies. */
 import type { Anomaly } from '../../src/index.ts';
-import { inOrder } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { listed } from '../shared/wording.ts';
+import { inOrder } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { listed } from '../lib/wording.ts';
 import { capital } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';
 import { isUpdate, type Read, type Update } from './operations.ts';

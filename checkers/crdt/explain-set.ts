@@ -1,5 +1,5 @@
 /** Builds witnesses for set anomalies. */
-import { formatValue } from '../shared/findings.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { Cover, Element } from './elements.ts';
 import { capital } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';

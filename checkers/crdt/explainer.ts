@@ -1,8 +1,8 @@
 /** Formats operations for the checker's explanations, and builds its witnesses. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { msOf } from '../shared/wording.ts';
+import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { msOf } from '../lib/wording.ts';
 import type { Read, Update } from './operations.ts';
 
 export interface Argument {

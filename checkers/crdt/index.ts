@@ -31,8 +31,8 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { choiceOption, onlyOptions, positiveOption } from '../shared/options.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { choiceOption, onlyOptions, positiveOption } from '../lib/options.ts';
 import { conclusion } from './conclusion.ts';
 import { isOfReplicas } from './suggestion.ts';
 import { Sweep } from './sweep.ts';

@@ -1,7 +1,7 @@
 /** The interface shared by all types: an object is notified of its operations in event order. */
 
-import type { Settling } from '../shared/facts.ts';
-import type { Findings } from '../shared/findings.ts';
+import type { Settling } from '../lib/facts.ts';
+import type { Findings } from '../lib/findings.ts';
 import type { Explainer } from './explainer.ts';
 import type { FailedUpdate, Read, Update } from './operations.ts';
 

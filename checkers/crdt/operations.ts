@@ -1,5 +1,5 @@
 /** Operations on one object, as seen during the sweep over a history. */
-import type { ReplicaName } from '../shared/replica-read.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 
 interface Operation {
   /** Indices of the invocation and completion; the latter is infinity if the outcome is indeterminate. */

@@ -2,7 +2,7 @@
  * Compares register reads invoked after convergence: two reads that observed each other's writes must return
  * the same result. Among reads with equal results, the one with the most settled facts represents the rest.
  */
-import { canonicalText } from '../shared/canonical.ts';
+import { canonicalText } from '../lib/canonical.ts';
 import type { Read } from './operations.ts';
 import type { RegisterValue } from './register-values.ts';
 

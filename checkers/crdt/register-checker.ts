@@ -9,8 +9,8 @@
  * twice prove nothing, because the source write of a read is ambiguous.
  */
 import { NONE } from '../../src/index.ts';
-import { canonicalText } from '../shared/canonical.ts';
-import { formatValue } from '../shared/findings.ts';
+import { canonicalText } from '../lib/canonical.ts';
+import { formatValue } from '../lib/findings.ts';
 import {
   explainBack,
   explainContradiction,

@@ -4,8 +4,8 @@
  * settle.
  */
 import { NONE } from '../../src/index.ts';
-import { Facts, type Settling } from '../shared/facts.ts';
-import type { ReplicaName } from '../shared/replica-read.ts';
+import { Facts, type Settling } from '../lib/facts.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 import { isUpdate, type Read, type Update } from './operations.ts';
 import { type Known, RegisterReplica, type RegisterValue, type Replacement } from './register-values.ts';
 

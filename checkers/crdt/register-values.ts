@@ -1,6 +1,6 @@
 /** Tracks a register's values: the write of each, and where it is known to have been replaced. */
-import { ElementCodes } from '../shared/element-codes.ts';
-import type { ReplicaName } from '../shared/replica-read.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 import type { FailedUpdate, Read, Update } from './operations.ts';
 
 /** A write that certainly took effect: it was acknowledged, or a read returned its value. */

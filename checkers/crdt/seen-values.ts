@@ -2,8 +2,8 @@
  * Strong convergence: replicas that have seen the same updates have the same state. If reads report `seen`,
  * two reads of an object with equal `seen` must return equal values.
  */
-import { canonicalText } from '../shared/canonical.ts';
-import { formatValue } from '../shared/findings.ts';
+import { canonicalText } from '../lib/canonical.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { ObjectContext } from './object-checker.ts';
 import type { Read } from './operations.ts';
 

@@ -10,9 +10,9 @@
  * - If one read contained it after all its updates had settled, every other such read must contain it.
  */
 import { NONE } from '../../src/index.ts';
-import { canonicalText } from '../shared/canonical.ts';
-import { Facts } from '../shared/facts.ts';
-import { formatValue } from '../shared/findings.ts';
+import { canonicalText } from '../lib/canonical.ts';
+import { Facts } from '../lib/facts.ts';
+import { formatValue } from '../lib/findings.ts';
 import { type Cover, type Element, Elements, type Reason, reasonFor } from './elements.ts';
 import { explainAbsent, explainDisagreement, explainResurrected, explainUnwritten } from './explain-set.ts';
 import type { ObjectChecker, ObjectContext } from './object-checker.ts';

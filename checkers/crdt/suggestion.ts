@@ -3,8 +3,8 @@
  * this one is suggested only if reads name their replica, which shows that replicas may diverge temporarily.
  */
 import { type History, TYPE } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { parseReplicaRead } from '../shared/replica-read.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { parseReplicaRead } from '../lib/replica-read.ts';
 import { UPDATE_FS } from './types.ts';
 
 const LOOKED_AT_MAX = 1000;

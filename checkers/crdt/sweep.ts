@@ -1,9 +1,9 @@
 /** Makes one pass over a history, notifying each object of its operations in event order. */
 import { type CheckContext, type History, type Key, TYPE } from '../../src/index.ts';
-import type { Settling } from '../shared/facts.ts';
-import { type Findings, malformed } from '../shared/findings.ts';
-import { type Healing, healingOf } from '../shared/healing.ts';
-import { parseReplica, parseReplicaRead, type ReplicaName } from '../shared/replica-read.ts';
+import type { Settling } from '../lib/facts.ts';
+import { type Findings, malformed } from '../lib/findings.ts';
+import { type Healing, healingOf } from '../lib/healing.ts';
+import { parseReplica, parseReplicaRead, type ReplicaName } from '../lib/replica-read.ts';
 import { Convergence } from './convergence.ts';
 import { CounterChecker } from './counter-checker.ts';
 import { Explainer } from './explainer.ts';

@@ -1,8 +1,8 @@
 /** The supported CRDTs, and inference of a key's type from its operations. */
 import { type History, type Key, NONE } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { keyPrefix } from '../shared/describe-op.ts';
-import { parseReplicaRead } from '../shared/replica-read.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { keyPrefix } from '../lib/describe-op.ts';
+import { parseReplicaRead } from '../lib/replica-read.ts';
 
 export const CRDT_TYPES = [
   'g-counter',

@@ -1,5 +1,5 @@
 /** Parses the ledger entries that an operation returned. */
-import { formatValue, malformed } from '../shared/findings.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import { type EffectId, isEffectId } from './ledgers.ts';
 
 /** One effect, or several identical ones. */

@@ -1,7 +1,7 @@
 /** Builds witnesses: a submission, and the ledger that contradicts it. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { Entry } from './entries.ts';
 import type { EffectId, Ledger } from './ledgers.ts';
 

@@ -14,11 +14,11 @@
  * must contain everything acknowledged before it.
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { keyPrefix } from '../shared/describe-op.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { keyPrefix } from '../lib/describe-op.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { LedgerChecker } from './ledger-checker.ts';
 import { type Ledger, ledgersOf } from './ledgers.ts';
 

@@ -1,6 +1,6 @@
 /** Checks each ledger read against the submissions, reporting each finding once per id. */
 import { type History, NONE } from '../../src/index.ts';
-import type { Findings } from '../shared/findings.ts';
+import type { Findings } from '../lib/findings.ts';
 import { type Entry, eachEntry } from './entries.ts';
 import { Explainer } from './explain.ts';
 import type { EffectId, Ledger } from './ledgers.ts';

@@ -1,8 +1,8 @@
 /** Columnar table of each ledger's submissions by id, and the operations that read its effects. */
 import { type History, type Key, NONE } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 export type EffectId = string | number;
 

@@ -18,10 +18,10 @@ import {
   type History,
   type Plot,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { type Sample, type Share, samplesOf } from './samples.ts';
 
 const NAME = 'fair-share';

@@ -1,7 +1,7 @@
 /** Periodic samples of each tenant's share of a cluster. */
 import type { History } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 /** A tenant at one moment. */
 export interface Share {

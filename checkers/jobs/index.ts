@@ -16,11 +16,11 @@ import {
   type History,
   NONE,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { healingOf } from '../shared/healing.ts';
-import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { healingOf } from '../lib/healing.ts';
+import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { checkLeases } from './leases.ts';
 import { OutcomeChecker } from './outcomes.ts';
 import { type Requests, requestsOf } from './requests.ts';

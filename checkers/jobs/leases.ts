@@ -3,7 +3,7 @@
  * succeeded; a tenant's highest-priority job starts first; no tenant ever exceeds its quota; and all usage is
  * charged to a tenant. Lease starts and ends share one sequence, so no clocks are involved.
  */
-import type { Findings } from '../shared/findings.ts';
+import type { Findings } from '../lib/findings.ts';
 import type { LeaseRow, Ledger } from './ledger.ts';
 import type { Quota, Requests } from './requests.ts';
 

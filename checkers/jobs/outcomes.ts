@@ -1,8 +1,8 @@
 /** Checks each job's outcome against the requests: every required effect, and no others. */
 import { type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder } from '../shared/describe-op.ts';
-import type { Findings } from '../shared/findings.ts';
-import { counted } from '../shared/wording.ts';
+import { describeOp, inOrder } from '../lib/describe-op.ts';
+import type { Findings } from '../lib/findings.ts';
+import { counted } from '../lib/wording.ts';
 import { ENDS, type JobRow, type LeaseRow, type Ledger } from './ledger.ts';
 import type { Attempts, Requests, Submission } from './requests.ts';
 

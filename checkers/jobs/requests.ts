@@ -1,7 +1,7 @@
 /** Client requests to a scheduler, by job, tenant and worker. */
 import { type History, NONE } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import { areNumbers, areTexts, hasFields, type Ledger, latestOf, ledgerOf } from './ledger.ts';
 
 /** A job as it was submitted. */

@@ -4,8 +4,8 @@
  * partitioned.
  */
 import type { Anomaly, LogLine } from '../../src/index.ts';
-import type { Findings } from '../shared/findings.ts';
-import { msOf } from '../shared/wording.ts';
+import type { Findings } from '../lib/findings.ts';
+import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts, hasFields } from './ledger.ts';
 
 interface Act {

@@ -3,7 +3,7 @@
  * needs nothing else from a history.
  */
 import { type History, NONE, TYPE } from '../../src/index.ts';
-import type { Model, ModelOp } from '../models/model.ts';
+import type { Model, ModelOp } from '../lib/models/model.ts';
 import type { Semantics } from './semantics.ts';
 
 /**

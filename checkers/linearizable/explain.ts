@@ -3,8 +3,8 @@
  * step-by-step argument that a reader can verify against the history.
  */
 import type { Anomaly, History } from '../../src/index.ts';
-import type { Model, ModelOp, Wording } from '../models/model.ts';
-import { clockFor, counted, listed } from '../shared/wording.ts';
+import type { Model, ModelOp, Wording } from '../lib/models/model.ts';
+import { clockFor, counted, listed } from '../lib/wording.ts';
 import { type Call, NEVER } from './calls.ts';
 import type { Part } from './parts.ts';
 import { DEAD } from './quotient.ts';

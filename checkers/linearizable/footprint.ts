@@ -4,7 +4,7 @@
  * This is sound because linearizability is local (Herlihy and Wing, 1990, theorem 1): components share no
  * state, so each is a separate object.
  */
-import type { Footprint } from '../models/model.ts';
+import type { Footprint } from '../lib/models/model.ts';
 
 export interface Components {
   /** Component of each footprint, numbered from 0 in order of appearance. */

@@ -13,10 +13,10 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { modelByName } from '../models/by-name.ts';
-import type { Model } from '../models/model.ts';
-import { booleanOption, choiceOption, onlyOptions, textOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { modelByName } from '../lib/models/by-name.ts';
+import type { Model } from '../lib/models/model.ts';
+import { booleanOption, choiceOption, onlyOptions, textOption } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { checkAll, type PartState, SEARCH, statesOf } from './check-parts.ts';
 import { explain } from './explain.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, CheckResult } from '../../src/index.ts';
-import type { Model } from '../models/model.ts';
+import type { Model } from '../lib/models/model.ts';
 import { contextOf, historyOf, type Line, lines, type OpSpec } from '../testing/history.ts';
 import plugin, { linearizable } from './index.ts';
 

@@ -3,7 +3,7 @@
  * consists of independent parts, by the operations' footprints.
  */
 import { type History, type Key, NEMESIS_PROCESS, TYPE } from '../../src/index.ts';
-import type { Model } from '../models/model.ts';
+import type { Model } from '../lib/models/model.ts';
 import { type Call, OpReader } from './calls.ts';
 import { componentsOf } from './footprint.ts';
 import { Semantics } from './semantics.ts';

@@ -4,7 +4,7 @@
  * blind and pure calls have separate slots. Indeterminate calls have no slot: equivalent ones are
  * interchangeable, so only the number used per group matters.
  */
-import type { OpKind } from '../models/model.ts';
+import type { OpKind } from '../lib/models/model.ts';
 import { type Call, isMandatory, NEVER } from './calls.ts';
 import { type Events, eventsOf } from './events.ts';
 import { type Quotient, type QuotientInput, quotientOf } from './quotient.ts';

@@ -1,7 +1,7 @@
 /** Variants of the register models: with any initial value, and with numbers that equal their text. */
 import { BadInputError } from '../../src/index.ts';
-import { type Effect, type Model, type ModelOp, stepByEffect } from '../models/model.ts';
-import { canonicalText } from '../shared/canonical.ts';
+import { canonicalText } from '../lib/canonical.ts';
+import { type Effect, type Model, type ModelOp, stepByEffect } from '../lib/models/model.ts';
 
 interface Variant {
   readonly init?: unknown;

@@ -3,7 +3,7 @@
  * of a class with a declared effect takes a few comparisons; other steps call the model once per (state,
  * class) and are memoized.
  */
-import type { Model, ModelOp, OpKind, Role } from '../models/model.ts';
+import type { Model, ModelOp, OpKind, Role } from '../lib/models/model.ts';
 import { PairCodes, ValueCodes } from './value-codes.ts';
 
 /** Result of `step` for an illegal operation; also "no state" in `needsOf` and similar methods. */

@@ -4,8 +4,8 @@
  * suggestion.
  */
 import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
+import { clientFs } from '../lib/client-ops.ts';
 import { writesOf } from '../rw-register/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
 
 interface Kind {
   readonly model: string;

@@ -2,7 +2,7 @@
  * Interns values by deep equality. Numbers, strings and pairs of them, which make up nearly all history
  * values, are interned without serializing them.
  */
-import { canonicalText } from '../shared/canonical.ts';
+import { canonicalText } from '../lib/canonical.ts';
 
 /** Interns pairs of small integers in order of appearance: a hash table in three typed arrays. */
 export class PairCodes {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cases } from '../../test/tiers.ts';
-import { MODELS } from '../models/by-name.ts';
+import { MODELS } from '../lib/models/by-name.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf, lines } from '../testing/history.ts';
 import { randomHistory } from '../testing/random-history.ts';

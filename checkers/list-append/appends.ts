@@ -6,8 +6,8 @@
  * failed ones are ignored; if two remain, the key is *ambiguous* and is not checked.
  */
 import { LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { ValueSlots } from '../transactions/value-slots.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { ValueSlots } from '../lib/transactions/value-slots.ts';
 import type { Codes } from './shape.ts';
 
 /** An element that two transactions appended. */

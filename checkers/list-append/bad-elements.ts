@@ -4,9 +4,9 @@
  * scan.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 

@@ -3,10 +3,10 @@
  * order, a read that shows the order.
  */
 import { assert, NONE } from '../../src/index.ts';
-import type { CycleStep } from '../transactions/cycle-kinds.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { Clause, DataClause, Names } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
+import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { Clause, DataClause, Names } from '../lib/transactions/evidence.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import { elementText, Observations } from './observations.ts';
 

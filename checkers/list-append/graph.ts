@@ -5,10 +5,10 @@
  * are emitted in order and need no sorting.
  */
 import { type CheckContext, NONE, TYPE } from '../../src/index.ts';
-import { type DependencyGraph, GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { momentCount, OrderEdges, ordersOf } from '../transactions/orders.ts';
-import { rowOf } from '../transactions/txn-table.ts';
+import { type DependencyGraph, GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { momentCount, OrderEdges, ordersOf } from '../lib/transactions/orders.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
 import { LateAppends } from './late-appends.ts';
 import type { Lists } from './lists.ts';
 

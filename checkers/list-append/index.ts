@@ -18,15 +18,15 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
-import { findCycles } from '../transactions/cycles.ts';
-import { dataEdgeCount } from '../transactions/dependency-graph.ts';
-import { cycleAnomaly } from '../transactions/evidence.ts';
-import { conclude, Findings } from '../transactions/findings.ts';
-import { modelsOption } from '../transactions/model-option.ts';
-import { readTxns } from '../transactions/txn-table.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import { dataEdgeCount } from '../lib/transactions/dependency-graph.ts';
+import { cycleAnomaly } from '../lib/transactions/evidence.ts';
+import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { modelsOption } from '../lib/transactions/model-option.ts';
+import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findBadElements } from './bad-elements.ts';
 import { findDirtyUpdates } from './dirty-updates.ts';
 import { explainer } from './explain.ts';

@@ -7,9 +7,9 @@
  * is also a writer links to the two relays that exclude it, because no transaction depends on itself.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import type { GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import type { Appends } from './appends.ts';
 import type { Versions } from './versions.ts';
 

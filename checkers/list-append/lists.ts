@@ -1,5 +1,5 @@
 /** Everything inferred about a history's lists; the input to the anomaly searches and the graph. */
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { type Appends, appendsOf } from './appends.ts';
 import { codesOf } from './shape.ts';
 import { type Versions, versionsOf } from './versions.ts';

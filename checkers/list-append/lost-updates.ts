@@ -5,9 +5,9 @@
  * cycles are not.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { keyText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 

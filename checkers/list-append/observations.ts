@@ -1,8 +1,8 @@
 /** Finds a read that shows an element at its position, and excerpts the elements around it. */
 import { NONE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { microValueText, wordText } from '../transactions/txn-text.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 
 /** Longer lists are truncated. */

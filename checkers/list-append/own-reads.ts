@@ -5,8 +5,8 @@
  * `prefilter.ts` selects the transactions to examine.
  */
 import { NONE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, listText, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { keyText, listText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import { Prefilter } from './prefilter.ts';
 import type { Search } from './read-anomalies.ts';

@@ -3,11 +3,11 @@
  * are reported by `bad-elements.ts`.
  */
 import { type History, NONE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import type { Findings } from '../transactions/findings.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import type { Findings } from '../lib/transactions/findings.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Appends } from './appends.ts';
 import type { Lists } from './lists.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TxnLine } from '../transactions/testing/script.ts';
+import type { TxnLine } from '../lib/transactions/testing/script.ts';
 import { anomaly, types } from './testing/harness.ts';
 
 describe('list-append, invalid reads', () => {

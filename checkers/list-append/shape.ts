@@ -1,9 +1,9 @@
 /** Validates list-append histories: each micro-operation must append one element or read a list. */
 import { type History, LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
-import { READ } from '../transactions/txn-shape.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
+import { READ } from '../lib/transactions/txn-shape.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 
 export const APPEND = 'append';
 

@@ -1,7 +1,8 @@
 /** Reasons for an unknown verdict on a history with no anomalies. */
-import { counted } from '../shared/wording.ts';
-import type { Cycles } from '../transactions/cycles.ts';
-import { keyText, wordText } from '../transactions/txn-text.ts';
+
+import type { Cycles } from '../lib/transactions/cycles.ts';
+import { keyText, wordText } from '../lib/transactions/txn-text.ts';
+import { counted } from '../lib/wording.ts';
 import type { Lists } from './lists.ts';
 
 /** Statistics of the dependency graph. */

@@ -11,7 +11,7 @@
  * writer.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import type { Appends } from './appends.ts';
 import type { Codes } from './shape.ts';
 

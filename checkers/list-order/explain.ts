@@ -1,7 +1,7 @@
 /** Builds witnesses for list order anomalies. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
+import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { Before } from './precedence.ts';
 
 type Evidence = Omit<Anomaly, 'type'>;

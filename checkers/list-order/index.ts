@@ -8,11 +8,11 @@
  * has one position in the list, so no read may contain it twice.
  */
 import type { Checker, CheckerPlugin, CheckResult, History, Key } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { parseReplicaRead } from '../shared/replica-read.ts';
-import { counted } from '../shared/wording.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { parseReplicaRead } from '../lib/replica-read.ts';
+import { counted } from '../lib/wording.ts';
 import { explainCycle, explainTwice } from './explain.ts';
 import { Precedence } from './precedence.ts';
 

@@ -4,7 +4,7 @@
  * shows it, so the cost is linear in the size of the reads.
  */
 import { NONE } from '../../src/index.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
 
 /** A read shows one element before another. */
 export interface Before {

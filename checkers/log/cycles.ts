@@ -6,10 +6,10 @@
  * is shared with the transaction checkers.
  */
 import type { AnomalyEdge } from '../../src/index.ts';
-import { boundaryOf } from '../transactions/consistency-models.ts';
-import type { Cycle, CycleStep } from '../transactions/cycle-kinds.ts';
-import { findCycles } from '../transactions/cycles.ts';
-import { EDGE, edgeName } from '../transactions/edge-types.ts';
+import { boundaryOf } from '../lib/transactions/consistency-models.ts';
+import type { Cycle, CycleStep } from '../lib/transactions/cycle-kinds.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import { EDGE, edgeName } from '../lib/transactions/edge-types.ts';
 import { readGraph } from './read-graph.ts';
 import type { Subject } from './subject.ts';
 

@@ -1,7 +1,7 @@
 /** Formats operations and messages for the checker's explanations, and builds its anomalies. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { describeOp, inOrder } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
+import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { LogTable, MessageRows } from './log-table.ts';
 
 export type Evidence = Omit<Anomaly, 'type'>;

@@ -22,9 +22,9 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { formatValue, unknownResult } from '../shared/findings.ts';
-import { booleanOption, namesOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { formatValue, unknownResult } from '../lib/findings.ts';
+import { booleanOption, namesOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { checkCycles } from './cycles.ts';
 import { Explainer } from './explainer.ts';
 import { Finder } from './finder.ts';

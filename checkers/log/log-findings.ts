@@ -1,6 +1,6 @@
 /** Collects findings. Allowed types are counted but do not affect the verdict. */
 import type { CheckResult } from '../../src/index.ts';
-import { Findings } from '../shared/findings.ts';
+import { Findings } from '../lib/findings.ts';
 import type { Evidence } from './explainer.ts';
 
 export class LogFindings {

@@ -1,6 +1,6 @@
 /** Interns keys and messages. A message is a (key, value) pair, identified everywhere by its number. */
 import type { Key } from '../../src/index.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
 import { Ints } from './ints.ts';
 
 export class Messages {

@@ -7,7 +7,7 @@
  * An offset is an integer (see also `large-offsets.ts`), or null if unknown. A value is anything but a list.
  */
 import { type Key, NONE } from '../../src/index.ts';
-import { formatValue } from '../shared/findings.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { LargeOffsets } from './large-offsets.ts';
 
 /** Receives the micro-operations in order. */

@@ -5,8 +5,8 @@
  * the operations.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { type DependencyGraph, EdgeList } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
+import { type DependencyGraph, EdgeList } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Subject } from './subject.ts';
 
 export function readGraph(subject: Subject): DependencyGraph {

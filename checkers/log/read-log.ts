@@ -1,7 +1,7 @@
 /** Builds the table from a history, ignoring operations that are not log operations. */
 import { type History, NONE } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import { LargeOffsets } from './large-offsets.ts';
 import { LogTable, type Outcome } from './log-table.ts';
 import { eachMicroOp, isKeyList } from './micro-ops.ts';

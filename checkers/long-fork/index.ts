@@ -17,9 +17,9 @@ import {
   type Key,
   NONE,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { type Group, type GroupRead, type Parsed, parse, type Unwritten } from './reads.ts';
 import { isOfLongFork } from './suggestion.ts';
 

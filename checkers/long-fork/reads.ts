@@ -3,8 +3,8 @@
  * read saw. A group is the set of keys that a read requests.
  */
 import type { History, Key } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 type Micro = readonly [f: string, key: Key, value: unknown];
 

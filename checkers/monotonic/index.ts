@@ -20,10 +20,10 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { choiceOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { choiceOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { Observations, type OrderScope } from './observations.ts';
 import { scan } from './scan.ts';
 import { Tables } from './tables.ts';

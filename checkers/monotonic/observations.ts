@@ -1,7 +1,7 @@
 /** Counter observations: tracks the largest value per key, either per process or globally. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import type { Findings } from '../shared/findings.ts';
-import { clockFor } from '../shared/wording.ts';
+import type { Findings } from '../lib/findings.ts';
+import { clockFor } from '../lib/wording.ts';
 
 export type OrderScope = 'process' | 'realtime';
 

@@ -1,6 +1,6 @@
 /** Scans a history event by event and dispatches its observations: counter values and rows. */
 import { type History, TYPE } from '../../src/index.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import type { Observations } from './observations.ts';
 import type { Tables } from './tables.ts';
 

@@ -1,6 +1,6 @@
 /** Checks rows with values and timestamps: each read on its own, and the last read against all adds. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { type Findings, formatValue, malformed } from '../shared/findings.ts';
+import { type Findings, formatValue, malformed } from '../lib/findings.ts';
 
 interface Row {
   readonly value: number;

@@ -1,7 +1,7 @@
 /** Explains a mutual exclusion violation: which processes held the lock, and over what minimum intervals. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { listed } from '../shared/wording.ts';
+import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { listed } from '../lib/wording.ts';
 import type { Hold } from './holds.ts';
 
 /** Maximum processes named in the message. */

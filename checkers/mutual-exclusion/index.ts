@@ -20,10 +20,10 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
-import { counted, listed } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { explainOverlap } from './explain.ts';
 import { Holds, overlaps } from './holds.ts';
 import { givesTokens, scan } from './scan.ts';

@@ -1,7 +1,7 @@
 /** Scans a history event by event, updating the hold and token trackers. */
 import { type History, TYPE } from '../../src/index.ts';
-import { sameValue } from '../shared/canonical.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { sameValue } from '../lib/canonical.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import type { Holds } from './holds.ts';
 import type { Tokens } from './tokens.ts';
 

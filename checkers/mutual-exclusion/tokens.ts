@@ -1,7 +1,7 @@
 /** Checks that fencing tokens are unique, increase in real-time order, and are enforced by the resource. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import type { Findings } from '../shared/findings.ts';
+import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import type { Findings } from '../lib/findings.ts';
 import { Largest, type Stamped } from './largest.ts';
 
 export interface TokensInput {

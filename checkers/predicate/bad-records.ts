@@ -4,9 +4,9 @@
  * its record, so two successful deletes saw and changed the same state (lost update).
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { rowOf } from '../transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { rowOf } from '../lib/transactions/txn-table.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import { lifeOf, type Search } from './predicates.ts';
 
 type BadType = 'G1a' | 'G1b' | 'duplicate-elements' | 'garbage-read';

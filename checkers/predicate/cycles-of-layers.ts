@@ -14,11 +14,11 @@
  * transaction is not reported again if an earlier report implies the new one.
  */
 import type { CheckContext } from '../../src/index.ts';
-import { impliedBy } from '../transactions/anomaly-types.ts';
-import { CYCLE_SUFFIXES, type Cycle, type CycleKind } from '../transactions/cycle-kinds.ts';
-import { findCycles } from '../transactions/cycles.ts';
-import { type DependencyGraph, dataEdgeCount } from '../transactions/dependency-graph.ts';
-import { cycleAnomaly } from '../transactions/evidence.ts';
+import { impliedBy } from '../lib/transactions/anomaly-types.ts';
+import { CYCLE_SUFFIXES, type Cycle, type CycleKind } from '../lib/transactions/cycle-kinds.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import { type DependencyGraph, dataEdgeCount } from '../lib/transactions/dependency-graph.ts';
+import { cycleAnomaly } from '../lib/transactions/evidence.ts';
 import { Explainer } from './explain.ts';
 import { graphOf, LAYERS, type Layer } from './graph.ts';
 import { conclusionsOf, type Inferences, type REASONS } from './inferences.ts';

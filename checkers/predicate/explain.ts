@@ -3,10 +3,10 @@
  * it. Prefers the explanation with the fewest assumptions.
  */
 import { assert, NONE, TYPE } from '../../src/index.ts';
-import type { CycleStep } from '../transactions/cycle-kinds.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { Clause, Names } from '../transactions/evidence.ts';
-import { keyText, microValueText, wordText } from '../transactions/txn-text.ts';
+import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { Clause, Names } from '../lib/transactions/evidence.ts';
+import { keyText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import { LAYERS, type Layer } from './graph.ts';
 import { type Inference, type Inferences, observedBy, REASONS } from './inferences.ts';
 import { lifeOf, type Predicates } from './predicates.ts';

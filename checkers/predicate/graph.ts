@@ -10,9 +10,9 @@
  *   `lines.ts` for records that are never deleted, and `inferences.ts` for deletable ones.
  */
 import { type CheckContext, NONE, TYPE } from '../../src/index.ts';
-import { type DependencyGraph, GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { momentCount, OrderEdges, ordersOf } from '../transactions/orders.ts';
+import { type DependencyGraph, GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { momentCount, OrderEdges, ordersOf } from '../lib/transactions/orders.ts';
 import { type Inferences, REASONS } from './inferences.ts';
 import { Lines } from './lines.ts';
 import { lifeOf, type Predicates } from './predicates.ts';

@@ -28,12 +28,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
-import { conclude, Findings } from '../transactions/findings.ts';
-import { modelsOption } from '../transactions/model-option.ts';
-import { readTxns, type TxnTable } from '../transactions/txn-table.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
+import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { modelsOption } from '../lib/transactions/model-option.ts';
+import { readTxns, type TxnTable } from '../lib/transactions/txn-table.ts';
 import { findBadRecords } from './bad-records.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';

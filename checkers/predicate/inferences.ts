@@ -13,7 +13,7 @@
  * A cycle that uses it proves the weaker of the two anomalies; see `cycles-of-layers.ts`.
  */
 import { type CheckContext, NONE } from '../../src/index.ts';
-import { EDGE } from '../transactions/edge-types.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import { eachRead } from './observations.ts';
 import { lifeOf, type Predicates } from './predicates.ts';
 import { realtimeInferences } from './realtime-inferences.ts';

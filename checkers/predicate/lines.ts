@@ -13,8 +13,8 @@
  * because the line is ordered by transaction.
  */
 import { NONE } from '../../src/index.ts';
-import type { GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
+import type { GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import { lifeOf, type Predicates } from './predicates.ts';
 
 /** Longer arrays use the built-in sort. */

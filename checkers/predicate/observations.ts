@@ -3,7 +3,7 @@
  * and the few reads that contain invalid records.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import type { Records } from './records.ts';
 import type { Codes } from './shape.ts';
 

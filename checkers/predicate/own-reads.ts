@@ -5,8 +5,8 @@
  * of Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995).
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Predicates, Search } from './predicates.ts';
 
 type OwnType = 'internal' | 'future-read' | 'phantom';

@@ -7,10 +7,10 @@
  * An indeterminate transaction may or may not have inserted, so it proves nothing.
  */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { canonicalText } from '../shared/canonical.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { boundaryOf } from '../transactions/consistency-models.ts';
-import type { Findings } from '../transactions/findings.ts';
+import { canonicalText } from '../lib/canonical.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { boundaryOf } from '../lib/transactions/consistency-models.ts';
+import type { Findings } from '../lib/transactions/findings.ts';
 import { PAIR_INSERT, type PairInsert, pairOf } from './shape.ts';
 
 interface Attempt extends PairInsert {

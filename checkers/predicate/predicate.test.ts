@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, KeyedRandom } from '../../src/index.ts';
+import { dependencies } from '../lib/transactions/testing/dependencies.ts';
+import { type TxnLine, txnHistory } from '../lib/transactions/testing/script.ts';
+import { readTxns } from '../lib/transactions/txn-table.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
-import { dependencies } from '../transactions/testing/dependencies.ts';
-import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
-import { readTxns } from '../transactions/txn-table.ts';
 import { graphOf } from './graph.ts';
 import plugin, { predicate } from './index.ts';
 import { predicatesOf } from './predicates.ts';

@@ -1,7 +1,7 @@
 /** Everything inferred about a history's rows; the input to the anomaly searches and the graph. */
 import { type History, NONE, TYPE } from '../../src/index.ts';
-import type { Findings } from '../transactions/findings.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { Findings } from '../lib/transactions/findings.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { type Observations, observationsOf } from './observations.ts';
 import { type Records, recordsOf, type Unsupported } from './records.ts';
 import { type Codes, codesOf } from './shape.ts';

@@ -8,7 +8,7 @@
  * read: real-time order implies the same for them.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { EDGE } from '../transactions/edge-types.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Inference } from './inferences.ts';
 import { eachRead } from './observations.ts';
 import { lifeOf, type Predicates } from './predicates.ts';

@@ -8,9 +8,9 @@
  * an anomaly, and one implies that any indeterminate deletes had no effect.
  */
 import { LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, wordText } from '../transactions/txn-text.ts';
-import { ValueSlots } from '../transactions/value-slots.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { keyText, wordText } from '../lib/transactions/txn-text.ts';
+import { ValueSlots } from '../lib/transactions/value-slots.ts';
 import type { Codes } from './shape.ts';
 
 /** Sentinel deleter: any of several transactions may have deleted the record. */

@@ -3,9 +3,9 @@
  * rows.
  */
 import { type History, LENGTH_INT, TYPE } from '../../src/index.ts';
-import { PREDICATE_READ } from '../transactions/txn-shape.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
+import { PREDICATE_READ } from '../lib/transactions/txn-shape.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 
 export const INSERT = 'i';
 export const DELETE = 'd';

@@ -1,6 +1,7 @@
 /** Reasons for an unknown verdict on a history with no anomalies. */
-import { counted } from '../shared/wording.ts';
-import { keyText, wordText } from '../transactions/txn-text.ts';
+
+import { keyText, wordText } from '../lib/transactions/txn-text.ts';
+import { counted } from '../lib/wording.ts';
 import type { Pairs } from './pairs.ts';
 import type { Predicates } from './predicates.ts';
 

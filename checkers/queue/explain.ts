@@ -1,7 +1,7 @@
 /** Explains a FIFO violation: which value was enqueued first, and which was dequeued first. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { Overtaking } from './reorderings.ts';
 
 export function explainOvertaking(history: History, overtaking: Overtaking): Omit<Anomaly, 'type'> {

@@ -15,12 +15,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { findWrongTakes } from '../queues/invalid-dequeues.ts';
-import { hasWorked, queuesOf } from '../queues/queue-part.ts';
-import { isOfQueues } from '../queues/suggestion.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { booleanOption, choiceOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
+import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
+import { hasWorked, queuesOf } from '../lib/queues/queue-part.ts';
+import { isOfQueues } from '../lib/queues/suggestion.ts';
+import { counted } from '../lib/wording.ts';
 import { explainOvertaking } from './explain.ts';
 import { overtakings } from './reorderings.ts';
 

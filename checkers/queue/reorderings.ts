@@ -10,7 +10,7 @@
  * since process order still applies.
  */
 import { type History, NONE } from '../../src/index.ts';
-import { countsOf, endOf, type QueuePart } from '../queues/queue-part.ts';
+import { countsOf, endOf, type QueuePart } from '../lib/queues/queue-part.ts';
 
 export interface Overtaking {
   readonly part: QueuePart;

@@ -1,7 +1,7 @@
 /** Explains rate limiter violations. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { describeOp, keyPrefix } from '../shared/describe-op.ts';
-import { counted, msOf } from '../shared/wording.ts';
+import { describeOp, keyPrefix } from '../lib/describe-op.ts';
+import { counted, msOf } from '../lib/wording.ts';
 import { boundText, type Limiter } from './bound.ts';
 import type { OverGrant } from './over-grants.ts';
 import type { WrongDenial } from './wrong-denials.ts';

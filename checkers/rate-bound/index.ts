@@ -20,10 +20,10 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { booleanOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { booleanOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { BOUND_FIELDS, type Bound, boundOf, type Limiter } from './bound.ts';
 import { explainDenial, explainExcessGrant, explainOverGrant } from './explain.ts';
 import { overGrants } from './over-grants.ts';

@@ -1,6 +1,6 @@
 /** Plots grants against the limit over time, for the most requested limiter. */
 import { type History, NONE, type Plot } from '../../src/index.ts';
-import { PerSecond } from '../shared/per-second.ts';
+import { PerSecond } from '../lib/per-second.ts';
 import type { Bound, Limiter } from './bound.ts';
 
 const MS_PER_S = 1000;

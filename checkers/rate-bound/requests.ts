@@ -3,8 +3,8 @@
  * zero for a failed request, and anywhere from zero to all for an indeterminate one.
  */
 import { type History, type Key, NONE } from '../../src/index.ts';
-import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { type ClientOp, eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 import { type Bound, boundOf, boundText, sameBound } from './bound.ts';
 
 /** The requests to one limiter, in order of invocation. */

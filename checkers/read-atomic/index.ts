@@ -9,12 +9,12 @@
  * O(n^1.5) for n micro-operations (AWDIT, PLDI 2025). Real-time order across processes is ignored.
  */
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { analyze, CAUSALITY_CYCLE_DOC } from '../weak-isolation/analysis.ts';
-import { readAtomicOrder } from '../weak-isolation/read-atomic.ts';
-import { nonRepeatableAnomaly, READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { looksLikeSessions } from '../weak-isolation/suggestion.ts';
-import { byReadOrSession } from '../weak-isolation/visibility.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
+import { readAtomicOrder } from '../lib/weak-isolation/read-atomic.ts';
+import { nonRepeatableAnomaly, READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import { looksLikeSessions } from '../lib/weak-isolation/suggestion.ts';
+import { byReadOrSession } from '../lib/weak-isolation/visibility.ts';
 
 const NAME = 'read-atomic';
 

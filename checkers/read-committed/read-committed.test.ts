@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { type TxnLine, txnHistory } from '../lib/transactions/testing/script.ts';
+import { faultsFoundBy } from '../lib/weak-isolation/testing/fault-examples.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf } from '../testing/history.ts';
-import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
-import { faultsFoundBy } from '../weak-isolation/testing/fault-examples.ts';
 import plugin, { readCommitted } from './index.ts';
 import fuzz from './testing/read-committed.fuzz.ts';
 

@@ -2,7 +2,7 @@
  * Checks the actions taken on members, step by step. Each step records the other members' state at that
  * moment, so the operator is blamed only for its own actions and not for crashed nodes.
  */
-import { listed } from '../shared/wording.ts';
+import { listed } from '../lib/wording.ts';
 
 /** One entry of the result of `trail`. */
 export interface Step {

@@ -13,12 +13,12 @@ import {
   type History,
   NONE,
 } from '../../src/index.ts';
-import { clientFs, eachClientOp } from '../shared/client-ops.ts';
-import { describeOp } from '../shared/describe-op.ts';
-import { Findings, malformed, unknownResult } from '../shared/findings.ts';
-import { healingOf } from '../shared/healing.ts';
-import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { counted, msOf } from '../shared/wording.ts';
+import { clientFs, eachClientOp } from '../lib/client-ops.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { Findings, malformed, unknownResult } from '../lib/findings.ts';
+import { healingOf } from '../lib/healing.ts';
+import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { counted, msOf } from '../lib/wording.ts';
 import { ActionChecker, isActionLog } from './actions.ts';
 import { BROKEN, claimsDone, falseClaimOf, gapOf, type Observation, observationOf } from './observation.ts';
 

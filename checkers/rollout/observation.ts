@@ -1,5 +1,5 @@
 /** A point-in-time snapshot of a cluster, as returned by `observe`. */
-import { counted } from '../shared/wording.ts';
+import { counted } from '../lib/wording.ts';
 
 /** A member's name, version and readiness. */
 export type SeenMember = readonly [member: string, version: string, isReady: boolean];

@@ -7,7 +7,7 @@
  * an initial version, which precedes all others and is numbered after the slots.
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { type Lists, listsOf } from './lists.ts';
 import type { Codes } from './shape.ts';
 import type { Writes } from './writes.ts';

@@ -4,11 +4,11 @@
  * only cycles that need more than the layers before it.
  */
 import type { CheckContext } from '../../src/index.ts';
-import { impliedBy } from '../transactions/anomaly-types.ts';
-import type { Cycle } from '../transactions/cycle-kinds.ts';
-import { findCycles } from '../transactions/cycles.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { cycleAnomaly } from '../transactions/evidence.ts';
+import { impliedBy } from '../lib/transactions/anomaly-types.ts';
+import type { Cycle } from '../lib/transactions/cycle-kinds.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { cycleAnomaly } from '../lib/transactions/evidence.ts';
 import { explainer, pairOf } from './explain.ts';
 import { graphOf } from './graph.ts';
 import { type Layer, weakened } from './layers.ts';

@@ -3,12 +3,12 @@
  * order. The assumption is then false for that key, regardless of transaction isolation.
  */
 
-import type { CycleStep } from '../transactions/cycle-kinds.ts';
-import { findCycles } from '../transactions/cycles.ts';
-import { EdgeList } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, labelsOf } from '../transactions/txn-text.ts';
+import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import { EdgeList } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { keyText, labelsOf } from '../lib/transactions/txn-text.ts';
 import { type Lists, listOf } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 import { Reasons, type Source } from './reasons.ts';

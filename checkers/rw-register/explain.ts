@@ -1,9 +1,9 @@
 /** Explains a dependency between two transactions: what each wrote and read, and which version came later. */
 import { assert, NONE } from '../../src/index.ts';
-import type { CycleStep } from '../transactions/cycle-kinds.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { Clause, DataClause, Names } from '../transactions/evidence.ts';
-import { keyText } from '../transactions/txn-text.ts';
+import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { Clause, DataClause, Names } from '../lib/transactions/evidence.ts';
+import { keyText } from '../lib/transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Pair, Reasons } from './reasons.ts';
 import type { Registers } from './registers.ts';

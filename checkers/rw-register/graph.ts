@@ -5,9 +5,9 @@
  * because a parallel wr edge exists.
  */
 import { type CheckContext, NONE, TYPE } from '../../src/index.ts';
-import { type DependencyGraph, GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { momentCount, OrderEdges, ordersOf } from '../transactions/orders.ts';
+import { type DependencyGraph, GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { momentCount, OrderEdges, ordersOf } from '../lib/transactions/orders.ts';
 import { ROLE } from './accesses.ts';
 import { type LaterVersions, laterVersions } from './later-versions.ts';
 import type { Registers } from './registers.ts';

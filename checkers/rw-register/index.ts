@@ -21,12 +21,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { booleanOption, onlyOptions } from '../shared/options.ts';
-import { CYCLE_DOCS } from '../transactions/anomaly-types.ts';
-import { conclude, Findings } from '../transactions/findings.ts';
-import { modelsOption } from '../transactions/model-option.ts';
-import { readTxns } from '../transactions/txn-table.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { booleanOption, onlyOptions } from '../lib/options.ts';
+import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
+import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { modelsOption } from '../lib/transactions/model-option.ts';
+import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
 import { reportVersionCycles } from './cyclic-versions.ts';
 import { layersOf } from './layers.ts';

@@ -7,7 +7,7 @@
  * from wr. If all writes follow reads, almost no edges remain.
  */
 import { NONE } from '../../src/index.ts';
-import type { GraphBuilder } from '../transactions/dependency-graph.ts';
+import type { GraphBuilder } from '../lib/transactions/dependency-graph.ts';
 import { type Lists, lengthOf } from './lists.ts';
 import type { RealTime } from './real-time.ts';
 import type { Registers } from './registers.ts';

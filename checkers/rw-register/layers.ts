@@ -10,7 +10,7 @@
  * does.
  */
 import type { CheckContext } from '../../src/index.ts';
-import type { CycleKind } from '../transactions/cycle-kinds.ts';
+import type { CycleKind } from '../lib/transactions/cycle-kinds.ts';
 import { findVersionCycles, type VersionCycle } from './cyclic-versions.ts';
 import { realTimeOf } from './real-time.ts';
 import type { Registers } from './registers.ts';

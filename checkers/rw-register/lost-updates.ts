@@ -5,8 +5,8 @@
  * cycles are not.
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Search } from './read-anomalies.ts';
 import type { Registers } from './registers.ts';

@@ -4,8 +4,8 @@
  * must not return a value that the transaction writes only later.
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 import type { Search } from './read-anomalies.ts';
 import { codesOf } from './shape.ts';
 

@@ -3,9 +3,9 @@
  * never written.
  */
 import { type History, LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../transactions/evidence.ts';
-import type { Findings } from '../transactions/findings.ts';
-import { keyText, labelsOf, microValueText } from '../transactions/txn-text.ts';
+import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import type { Findings } from '../lib/transactions/findings.ts';
+import { keyText, labelsOf, microValueText } from '../lib/transactions/txn-text.ts';
 import type { Registers } from './registers.ts';
 import { codesOf } from './shape.ts';
 

@@ -9,7 +9,7 @@
  * list. Omitting transitive successors leaves a span whose length is the number of concurrent transactions.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { type Accesses, ROLE } from './accesses.ts';
 import { type Lists, listsOf } from './lists.ts';
 import type { Registers } from './registers.ts';

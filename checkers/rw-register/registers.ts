@@ -1,6 +1,6 @@
 /** Everything inferred about a history's registers; the input to the anomaly searches and the graph. */
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { wordText } from '../transactions/txn-text.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { wordText } from '../lib/transactions/txn-text.ts';
 import { type Accesses, accessesOf, readersOf } from './accesses.ts';
 import type { Lists } from './lists.ts';
 import { codesOf } from './shape.ts';

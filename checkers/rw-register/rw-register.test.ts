@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, History } from '../../src/index.ts';
+import { type TxnLine, txnHistory } from '../lib/transactions/testing/script.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
-import { type TxnLine, txnHistory } from '../transactions/testing/script.ts';
 import plugin, { rwRegister } from './index.ts';
 import { anomaly, check } from './testing/harness.ts';
 import fuzz from './testing/rw-register.fuzz.ts';

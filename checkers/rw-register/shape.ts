@@ -1,9 +1,9 @@
 /** Validates register histories: each micro-operation must write or read one value. */
 import { type History, LENGTH_INT, LENGTH_NULL, TYPE } from '../../src/index.ts';
+import { READ } from '../lib/transactions/txn-shape.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 import { isOfLongFork } from '../long-fork/index.ts';
-import { READ } from '../transactions/txn-shape.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { keyText, microValueText } from '../transactions/txn-text.ts';
 
 export const WRITE = 'w';
 

@@ -5,8 +5,8 @@
  * edges per tree level.
  */
 import { NONE } from '../../src/index.ts';
-import type { GraphBuilder } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
+import type { GraphBuilder } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Lists } from './lists.ts';
 
 /** A range of item indices within one list, and the type of the edges that lead to it. */

@@ -1,8 +1,9 @@
 /** Reasons for an unknown verdict on a history with no anomalies. */
-import { counted } from '../shared/wording.ts';
-import type { DependencyGraph } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import { keyText, wordText } from '../transactions/txn-text.ts';
+
+import type { DependencyGraph } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import { keyText, wordText } from '../lib/transactions/txn-text.ts';
+import { counted } from '../lib/wording.ts';
 import type { Registers } from './registers.ts';
 
 /** Statistics of the graph that includes every version order. */

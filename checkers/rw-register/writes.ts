@@ -6,8 +6,8 @@
  * value to a key repeatedly; the value is final if its last write has it.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import type { TxnTable } from '../transactions/txn-table.ts';
-import { ValueSlots } from '../transactions/value-slots.ts';
+import type { TxnTable } from '../lib/transactions/txn-table.ts';
+import { ValueSlots } from '../lib/transactions/value-slots.ts';
 import type { Codes } from './shape.ts';
 
 /** A value that two transactions wrote. */

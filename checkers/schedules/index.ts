@@ -15,12 +15,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { inOrder } from '../shared/describe-op.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { healingOf } from '../shared/healing.ts';
-import { integerOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { inOrder } from '../lib/describe-op.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { healingOf } from '../lib/healing.ts';
+import { integerOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
 
 const NAME = 'schedules';

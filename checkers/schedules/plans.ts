@@ -1,7 +1,7 @@
 /** Parses the planned schedules and the runs that the scheduler reports. */
 import { type History, NONE } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 /** The argument of `plan`. With `everyS: null` the schedule runs only once. */
 export interface Plan {

@@ -1,7 +1,7 @@
 /** Formats operations, versions and keys for the evidence. Writes and reads are given by number. */
 import type { History, Key } from '../../src/index.ts';
-import { INITIAL } from '../weak-isolation/observations.ts';
-import type { Recorded } from '../weak-isolation/recorded.ts';
+import { INITIAL } from '../lib/weak-isolation/observations.ts';
+import type { Recorded } from '../lib/weak-isolation/recorded.ts';
 import type { OrderEdge } from './version-order.ts';
 
 export class Describer {

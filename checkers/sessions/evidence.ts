@@ -3,10 +3,10 @@
  * the sessions it read from, and the edges that show the version read to be older than one it had to see.
  */
 import type { Anomaly, AnomalyEdge, History } from '../../src/index.ts';
-import { inOrder } from '../shared/describe-op.ts';
-import { IN_ORDER } from '../weak-isolation/models.ts';
-import { INITIAL } from '../weak-isolation/observations.ts';
-import type { Recorded } from '../weak-isolation/recorded.ts';
+import { inOrder } from '../lib/describe-op.ts';
+import { IN_ORDER } from '../lib/weak-isolation/models.ts';
+import { INITIAL } from '../lib/weak-isolation/observations.ts';
+import type { Recorded } from '../lib/weak-isolation/recorded.ts';
 import { Describer } from './describer.ts';
 import type { ExplicitVersions } from './explicit-versions.ts';
 import { type Guarantee, type Guarantees, modelsPromising } from './guarantees.ts';

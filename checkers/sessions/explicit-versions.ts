@@ -2,8 +2,8 @@
  * Version numbers that the store returns with its values, as `{value, version}`. They give a key's version
  * order, so less has to be inferred. Within a key, values and numbers must correspond one to one.
  */
-import type { Unwrapping } from '../weak-isolation/matches-invocation.ts';
-import type { Versions } from '../weak-isolation/versions.ts';
+import type { Unwrapping } from '../lib/weak-isolation/matches-invocation.ts';
+import type { Versions } from '../lib/weak-isolation/versions.ts';
 
 interface Explicit {
   readonly value: unknown;

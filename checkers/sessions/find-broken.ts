@@ -1,9 +1,9 @@
 /** Collects the known version order and reports each cycle in it. */
-import { findCycles } from '../transactions/cycles.ts';
-import type { Analysis } from '../weak-isolation/analysis.ts';
-import { causalSuspects } from '../weak-isolation/causal-convergence.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { DOUBLE } from '../weak-isolation/observations.ts';
+import { findCycles } from '../lib/transactions/cycles.ts';
+import type { Analysis } from '../lib/weak-isolation/analysis.ts';
+import { causalSuspects } from '../lib/weak-isolation/causal-convergence.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { DOUBLE } from '../lib/weak-isolation/observations.ts';
 import { Evidence } from './evidence.ts';
 import type { ExplicitVersions } from './explicit-versions.ts';
 import type { Guarantees } from './guarantees.ts';

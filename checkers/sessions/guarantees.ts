@@ -1,6 +1,6 @@
 /** The four session guarantees, and the option that selects which must hold. */
 import { BadInputError, type CheckerOptions } from '../../src/index.ts';
-import { namesOption } from '../shared/options.ts';
+import { namesOption } from '../lib/options.ts';
 
 /** Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS 1994). */
 export const GUARANTEES = [

@@ -25,12 +25,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted, listed } from '../shared/wording.ts';
-import { Analysis, CAUSALITY_CYCLE_DOC, uncheckedReason } from '../weak-isolation/analysis.ts';
-import { READ_FAULT_DOCS } from '../weak-isolation/read-faults.ts';
-import { type Recorded, recordedOf } from '../weak-isolation/recorded.ts';
+import { unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { Analysis, CAUSALITY_CYCLE_DOC, uncheckedReason } from '../lib/weak-isolation/analysis.ts';
+import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import { type Recorded, recordedOf } from '../lib/weak-isolation/recorded.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { ExplicitVersions } from './explicit-versions.ts';
 import { findBroken } from './find-broken.ts';
 import { GUARANTEES, type Guarantee, guaranteesOption } from './guarantees.ts';

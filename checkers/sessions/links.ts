@@ -3,7 +3,7 @@
  * operations between them, found by breadth-first search backwards from the read.
  */
 import { TYPE } from '../../src/index.ts';
-import type { Recorded } from '../weak-isolation/recorded.ts';
+import type { Recorded } from '../lib/weak-isolation/recorded.ts';
 import type { Guarantees } from './guarantees.ts';
 import type { OrderEdge } from './version-order.ts';
 

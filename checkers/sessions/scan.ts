@@ -7,10 +7,10 @@
  * compared only within their session.
  */
 import { NONE } from '../../src/index.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { type Clock, emptyClock, join, known, setKnown } from '../weak-isolation/clock.ts';
-import type { Recorded } from '../weak-isolation/recorded.ts';
-import { LastWriters, type WritersByKey, writersByKey } from '../weak-isolation/writers-by-key.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { type Clock, emptyClock, join, known, setKnown } from '../lib/weak-isolation/clock.ts';
+import type { Recorded } from '../lib/weak-isolation/recorded.ts';
+import { LastWriters, type WritersByKey, writersByKey } from '../lib/weak-isolation/writers-by-key.ts';
 import type { Guarantees } from './guarantees.ts';
 import { SessionState } from './session-state.ts';
 import type { Reason, VersionOrder } from './version-order.ts';

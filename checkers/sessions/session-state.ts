@@ -2,7 +2,7 @@
  * A session's accesses so far, per key, and what it must see by now. A write is forgotten once a remembered
  * write is known to follow it in the version order.
  */
-import type { Clock } from '../weak-isolation/clock.ts';
+import type { Clock } from '../lib/weak-isolation/clock.ts';
 import type { Guarantees } from './guarantees.ts';
 
 const NOTHING: ReadonlySet<number> = new Set();

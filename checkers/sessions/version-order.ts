@@ -4,11 +4,11 @@
  */
 
 import { NONE } from '../../src/index.ts';
-import { type DependencyGraph, EdgeList } from '../transactions/dependency-graph.ts';
-import { EDGE } from '../transactions/edge-types.ts';
-import type { CausalOrder } from '../weak-isolation/causal-order.ts';
-import { Ints } from '../weak-isolation/ints.ts';
-import { INITIAL } from '../weak-isolation/observations.ts';
+import { type DependencyGraph, EdgeList } from '../lib/transactions/dependency-graph.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
+import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
+import { Ints } from '../lib/weak-isolation/ints.ts';
+import { INITIAL } from '../lib/weak-isolation/observations.ts';
 
 /**
  * Why one write precedes another:

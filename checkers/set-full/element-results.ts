@@ -1,8 +1,8 @@
 /** Computes each element's stable or lost latency, and explains its anomalies. */
 import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { msOf } from '../shared/wording.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { msOf } from '../lib/wording.ts';
 import type { ElementResult } from './timelines.ts';
 
 /** True if a read invoked after the element was known missed it, but later reads contain it. */

@@ -16,13 +16,13 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { setsOf } from '../sets/set-part.ts';
-import { isOfSets } from '../sets/suggestion.ts';
-import { duplicatedElement, unexpectedElement } from '../sets/wrong-elements.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { booleanOption, onlyOptions } from '../shared/options.ts';
-import { quantilesMs } from '../shared/quantiles.ts';
-import { counted } from '../shared/wording.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { booleanOption, onlyOptions } from '../lib/options.ts';
+import { quantilesMs } from '../lib/quantiles.ts';
+import { setsOf } from '../lib/sets/set-part.ts';
+import { isOfSets } from '../lib/sets/suggestion.ts';
+import { duplicatedElement, unexpectedElement } from '../lib/sets/wrong-elements.ts';
+import { counted } from '../lib/wording.ts';
 import { isStale, latencyNs, lostElement, staleElement } from './element-results.ts';
 import { type ElementResult, Timelines } from './timelines.ts';
 

@@ -4,8 +4,8 @@
  * contain it. The cost is therefore the total length of the reads, not elements × reads.
  */
 import { type History, NONE } from '../../src/index.ts';
-import type { SetPart } from '../sets/set-part.ts';
-import type { Observation } from '../sets/wrong-elements.ts';
+import type { SetPart } from '../lib/sets/set-part.ts';
+import type { Observation } from '../lib/sets/wrong-elements.ts';
 
 /** The outcome of an element that was definitely in the set. */
 export interface ElementResult {

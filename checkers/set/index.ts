@@ -14,13 +14,13 @@ import {
   type History,
   NONE,
 } from '../../src/index.ts';
-import { type SetPart, setsOf } from '../sets/set-part.ts';
-import { isOfSets } from '../sets/suggestion.ts';
-import { duplicatedElement, unexpectedElement } from '../sets/wrong-elements.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { Findings, formatValue, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { Findings, formatValue, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { type SetPart, setsOf } from '../lib/sets/set-part.ts';
+import { isOfSets } from '../lib/sets/suggestion.ts';
+import { duplicatedElement, unexpectedElement } from '../lib/sets/wrong-elements.ts';
+import { counted } from '../lib/wording.ts';
 
 const NAME = 'set';
 

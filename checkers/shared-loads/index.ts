@@ -15,10 +15,10 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
-import { integerOption, onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { integerOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 
 const NAME = 'shared-loads';
 /** One load whose response is in transit, one in progress, and one more for a just-evicted entry. */

@@ -3,9 +3,9 @@
  * supersedes. The relation is transitive.
  */
 import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
-import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { type ClientOp, eachClientOp } from '../lib/client-ops.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 /** A write or a remove. A failed one did not take effect and supersedes nothing. */
 export interface Change {

@@ -1,7 +1,7 @@
 /** Builds witnesses: a one-sentence explanation of each violation, with the operations involved. */
 import type { Anomaly, History } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
+import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
 import type { Change } from './changes.ts';
 import type { Read } from './read-checker.ts';
 

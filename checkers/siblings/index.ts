@@ -21,11 +21,11 @@ import {
   type History,
   type Key,
 } from '../../src/index.ts';
-import type { Settling } from '../shared/facts.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { healingOf } from '../shared/healing.ts';
-import { booleanOption, onlyOptions, positiveOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import type { Settling } from '../lib/facts.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { healingOf } from '../lib/healing.ts';
+import { booleanOption, onlyOptions, positiveOption } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { changesOf } from './changes.ts';
 import { Explainer } from './explain.ts';
 import { type Read, ReadChecker } from './read-checker.ts';

@@ -5,8 +5,8 @@
  * omit a live value only if another change, already invoked, superseded it.
  */
 
-import { Facts, type Settling } from '../shared/facts.ts';
-import type { Findings } from '../shared/findings.ts';
+import { Facts, type Settling } from '../lib/facts.ts';
+import type { Findings } from '../lib/findings.ts';
 import type { Change, KeyChanges } from './changes.ts';
 import type { Explainer } from './explain.ts';
 

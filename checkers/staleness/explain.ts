@@ -1,8 +1,8 @@
 /** Explains stale reads. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { counted, msOf } from '../shared/wording.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { counted, msOf } from '../lib/wording.ts';
 import type { Lag } from './lags.ts';
 import type { Register } from './versions.ts';
 import type { Conflict, Zone } from './zones.ts';

@@ -17,10 +17,10 @@ import {
   type History,
   NONE,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { integerOption, onlyOptions, optionalPositiveOption } from '../shared/options.ts';
-import { quantilesMs } from '../shared/quantiles.ts';
-import { counted } from '../shared/wording.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { quantilesMs } from '../lib/quantiles.ts';
+import { counted } from '../lib/wording.ts';
 import { Explainer } from './explain.ts';
 import { type Lag, lagsOf } from './lags.ts';
 import { type Register, registersOf } from './versions.ts';

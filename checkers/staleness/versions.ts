@@ -6,9 +6,9 @@
  * is definitely *older* than v' if v existed before the write of v' was invoked. No other order is assumed.
  */
 import { type History, type Key, NONE } from '../../src/index.ts';
-import { type ClientOp, eachClientOp } from '../shared/client-ops.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
-import { formatValue, malformed } from '../shared/findings.ts';
+import { type ClientOp, eachClientOp } from '../lib/client-ops.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
 
 /** One register. Version 0 is the initial state, which reads as null. */
 export interface Register {

@@ -1,6 +1,6 @@
 /** Compares the harness's record with the ground truth from the system under test. */
 import type { NewOp } from '../../src/index.ts';
-import { counted } from '../shared/wording.ts';
+import { counted } from '../lib/wording.ts';
 import { CUT, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 
 /** A discrepancy between the two records. */

@@ -4,10 +4,10 @@
  * must also remain available later.
  */
 import type { Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { eachClientOp } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
 import { contradictionsIn } from './compare.ts';
 import { type Experiment, isReport, type Report } from './report.ts';
 

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { History, type NewOp } from '../../src/index.ts';
-import type { Model } from '../models/model.ts';
+import type { Model } from '../lib/models/model.ts';
 import { type AtomicObject, OBJECTS } from './objects.ts';
 
 /** A generated operation. Times are ranks and not yet distinct. */

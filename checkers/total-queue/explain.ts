@@ -2,10 +2,10 @@
  * Explains losses: a single lost value, or more missing values than indeterminate dequeues can have taken.
  */
 import type { Anomaly, History } from '../../src/index.ts';
-import type { QueuePart } from '../queues/queue-part.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { counted, listed } from '../shared/wording.ts';
+import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import type { QueuePart } from '../lib/queues/queue-part.ts';
+import { counted, listed } from '../lib/wording.ts';
 import type { Losses } from './losses.ts';
 
 type Explained = Omit<Anomaly, 'type'>;

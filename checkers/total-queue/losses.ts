@@ -5,10 +5,10 @@
  * that many may be missing without a loss; after an indeterminate drain, any number may be.
  */
 import { type History, NONE } from '../../src/index.ts';
-import { countsOf, type QueuePart } from '../queues/queue-part.ts';
-import { keyPrefix } from '../shared/describe-op.ts';
-import { formatValue } from '../shared/findings.ts';
-import { counted } from '../shared/wording.ts';
+import { keyPrefix } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { countsOf, type QueuePart } from '../lib/queues/queue-part.ts';
+import { counted } from '../lib/wording.ts';
 
 export interface Losses {
   /** Enqueues acknowledged before the queue was observed empty, whose values were never dequeued. */

@@ -1,7 +1,7 @@
 /** Queue metrics: enqueue and dequeue counts, and each value's end-to-end latency. */
 import { type History, NONE } from '../../src/index.ts';
-import { countsOf, type QueuePart } from '../queues/queue-part.ts';
-import { type QuantilesMs, quantilesMs } from '../shared/quantiles.ts';
+import { type QuantilesMs, quantilesMs } from '../lib/quantiles.ts';
+import { countsOf, type QueuePart } from '../lib/queues/queue-part.ts';
 
 export interface Tally {
   readonly queues: number;

@@ -13,12 +13,12 @@ import {
   type Key,
   NONE,
 } from '../../src/index.ts';
-import { clientFs, eachClientOp } from '../shared/client-ops.ts';
-import { describeOp, keyPrefix, timesOf } from '../shared/describe-op.ts';
-import { ElementCodes } from '../shared/element-codes.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../shared/findings.ts';
-import { onlyOptions } from '../shared/options.ts';
-import { counted, listed } from '../shared/wording.ts';
+import { clientFs, eachClientOp } from '../lib/client-ops.ts';
+import { describeOp, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { ElementCodes } from '../lib/element-codes.ts';
+import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { onlyOptions } from '../lib/options.ts';
+import { counted, listed } from '../lib/wording.ts';
 
 const NAME = 'unique-ids';
 

@@ -4,7 +4,7 @@
  * reconnects. All watches, reads and write responses must fit one change history that respects real-time
  * order. Compacted changes may be unavailable, but a watch that requests them must be notified.
  *
- * `checkers/revisions/operations.ts` defines the operations. A watch may lag, but must make progress within
+ * `checkers/lib/revisions/operations.ts` defines the operations. A watch may lag, but must make progress within
  * `convergenceMs` after a change and the last fault. A read must not be stale.
  */
 import {
@@ -15,15 +15,15 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { KnownChanges } from '../revisions/known-changes.ts';
-import { type Operations, operationsOf } from '../revisions/operations.ts';
-import { checkRealTime } from '../revisions/real-time.ts';
-import { checkState } from '../revisions/states.ts';
-import { clientFs } from '../shared/client-ops.ts';
-import { Findings, unknownResult } from '../shared/findings.ts';
-import { healingOf } from '../shared/healing.ts';
-import { onlyOptions, positiveOption } from '../shared/options.ts';
-import { counted } from '../shared/wording.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { healingOf } from '../lib/healing.ts';
+import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { KnownChanges } from '../lib/revisions/known-changes.ts';
+import { type Operations, operationsOf } from '../lib/revisions/operations.ts';
+import { checkRealTime } from '../lib/revisions/real-time.ts';
+import { checkState } from '../lib/revisions/states.ts';
+import { counted } from '../lib/wording.ts';
 import { checkProgress, checkRejected, checkWatch } from './watches.ts';
 
 const NAME = 'watch';

@@ -2,9 +2,10 @@
  * Checks one watch: between its start revision and the revision it claims to have reached, it must deliver
  * every requested change exactly once, in revision order.
  */
-import type { Known, KnownChanges } from '../revisions/known-changes.ts';
-import type { RejectedWatch, Watch } from '../revisions/operations.ts';
-import { isSettled, type Settling } from '../shared/facts.ts';
+
+import { isSettled, type Settling } from '../lib/facts.ts';
+import type { Known, KnownChanges } from '../lib/revisions/known-changes.ts';
+import type { RejectedWatch, Watch } from '../lib/revisions/operations.ts';
 
 /** Finds `unasked-event`, `unordered-events`, `duplicate-event` and `lost-event`. */
 export function checkWatch(watch: Watch, changes: KnownChanges): void {

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual as isEqual } from 'node:util';
 import { expect } from 'vitest';
-import { MODELS } from '../../checkers/models/by-name.ts';
+import { MODELS } from '../../checkers/lib/models/by-name.ts';
 import type { Anomaly } from '../../src/index.ts';
 import type { Picture } from '../html/picture.ts';
 import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';

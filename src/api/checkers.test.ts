@@ -29,7 +29,7 @@ describe('exports', () => {
     const missing = new Catalog().names('checker').filter((name) => !(camelCase(name) in api));
     expect(missing, 'export these from src/api/checkers.ts').toEqual([]);
     expect(Object.values(models)).toEqual(
-      expect.arrayContaining(load('../../dist/checkers/models/by-name.js').MODELS),
+      expect.arrayContaining(load('../../dist/checkers/lib/models/by-name.js').MODELS),
     );
   });
 });

@@ -2,15 +2,16 @@
  * `faultline/checkers`: the checkers, models and history readers as a library. Synchronous, and independent
  * of targets, deployments and the command line. See docs/guides/checking-histories.md.
  */
+
+import { MODELS } from '../../checkers/lib/models/by-name.ts';
+import type { Model } from '../../checkers/lib/models/model.ts';
 import {
   type LinearizableOptions as BaseOptions,
   linearizable as baseLinearizable,
 } from '../../checkers/linearizable/index.ts';
-import { MODELS } from '../../checkers/models/by-name.ts';
-import type { Model } from '../../checkers/models/model.ts';
-import type { CheckContext, Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import type { ReadHistory } from '../formats/read.ts';
 import { STEPS_MAX } from '../run/analysis.ts';
 import { defineModel, type ModelDefinition } from './checkers/define-model.ts';
@@ -34,13 +35,13 @@ export { exactlyOnce } from '../../checkers/exactly-once/index.ts';
 export { type FairShareOptions, fairShare } from '../../checkers/fair-share/index.ts';
 export { type GoodputOptions, goodput } from '../../checkers/goodput.ts';
 export { type JobsOptions, jobs } from '../../checkers/jobs/index.ts';
+export type { Model, ModelOp } from '../../checkers/lib/models/model.ts';
 export { type ListAppendOptions, listAppend } from '../../checkers/list-append/index.ts';
 export { listOrder } from '../../checkers/list-order/index.ts';
 export { type LogOptions, log } from '../../checkers/log/index.ts';
 export { type LogFilePatternOptions, logFilePattern } from '../../checkers/log-file-pattern.ts';
 export { longFork } from '../../checkers/long-fork/index.ts';
 export { migration } from '../../checkers/migration.ts';
-export type { Model, ModelOp } from '../../checkers/models/model.ts';
 export { type MonotonicOptions, monotonic } from '../../checkers/monotonic/index.ts';
 export { type MutualExclusionOptions, mutualExclusion } from '../../checkers/mutual-exclusion/index.ts';
 export { type PartialOutagesOptions, partialOutages } from '../../checkers/partial-outages.ts';
@@ -67,11 +68,11 @@ export { type UnbrokenOptions, unbroken } from '../../checkers/unbroken.ts';
 export { type UnhandledExceptionsOptions, unhandledExceptions } from '../../checkers/unhandled-exceptions.ts';
 export { uniqueIds } from '../../checkers/unique-ids/index.ts';
 export { type WatchOptions, watch } from '../../checkers/watch/index.ts';
-export type { CheckContext, Checker } from '../core/checker.ts';
 export { BadInputError } from '../core/errors.ts';
-export { History } from '../core/history.ts';
-export type { Op } from '../core/op.ts';
-export type { Anomaly, CheckResult, Verdict } from '../core/verdict.ts';
+export { History } from '../core/history/history.ts';
+export type { Op } from '../core/history/op.ts';
+export type { CheckContext, Checker } from '../core/verdict/checker.ts';
+export type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 export { type FormatName, type ReadHistory, type ReadOptions, readHistory } from '../formats/read.ts';
 export { defineModel, type ModelDefinition } from './checkers/define-model.ts';
 /** The bundled models: `models.casRegister`, `models.kv`, `models.fifoQueue` and so on. */

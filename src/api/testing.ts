@@ -5,11 +5,11 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
-import type { Reason } from '../core/reason.ts';
-import type { Counts } from '../core/run-result.ts';
+import { terminalText } from '../core/escaping/terminal-text.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { terminalText } from '../core/terminal-text.ts';
-import type { Anomaly, Verdict } from '../core/verdict.ts';
+import type { Reason } from '../core/verdict/reason.ts';
+import type { Counts } from '../core/verdict/run-result.ts';
+import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
 import { quietContext } from '../engine/context.ts';
 import { type SoakRequest, soak as soakSeeds } from '../engine/soak.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';

@@ -11,8 +11,8 @@ import { findCompose, readModel } from '../deployments/compose/cli.ts';
 import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
 import { LIST_SEPARATOR } from '../deployments/compose/sharing.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
-import type { ComposeTarget } from '../env/compose-target.ts';
-import type { LoadedComposeTarget } from '../env/server-target.ts';
+import type { ComposeTarget } from '../target/compose-target.ts';
+import type { LoadedComposeTarget } from '../target/server-target.ts';
 import { COMMON_FIELDS } from './server.ts';
 
 const START_TIMEOUT_S = 120;

@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import type { MaelstromCommand } from '../core/maelstrom-command.ts';
 import type { Workload } from '../core/workload.ts';
-import { type MaelstromTarget, maelstromTarget } from '../env/maelstrom/target.ts';
+import { maelstromTarget } from '../runtimes/maelstrom/target.ts';
+import type { MaelstromTarget } from '../target/maelstrom-target.ts';
 import { importOwn } from './module.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));

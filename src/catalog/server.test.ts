@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { ServerNode, ServerTarget } from '../env/server-target.ts';
+import type { ServerNode, ServerTarget } from '../target/server-target.ts';
 import { checkedServer } from './server.ts';
 
 const command = () => ({ run: ['server'] });

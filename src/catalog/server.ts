@@ -13,8 +13,8 @@ import type {
   ServerNode,
   ServerRole,
   ServerTarget,
-} from '../env/server-target.ts';
-import { withRolesResolved } from '../env/server-target.ts';
+} from '../target/server-target.ts';
+import { withRolesResolved } from '../target/server-target.ts';
 import { pluginFields, withGuards } from './plugin-fields.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import { findProblem, listOf } from '../core/schema.ts';
-import type { Target } from '../env/target.ts';
+import type { Target } from '../target/target.ts';
 import { pluginFields } from './plugin-fields.ts';
 
 const string = v.string();

@@ -2,9 +2,9 @@
  * Guards a user's workload, so that a mistake in one of its checkers is reported as that and nothing else.
  */
 import * as v from 'valibot';
-import type { Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
 import { pluginFields, withGuards } from './plugin-fields.ts';
 import { describeUserError } from './user-stack.ts';

@@ -1,6 +1,6 @@
 /** `faultline bisect`: finds the commit that introduced the failure of a stored run. */
 import { BadInputError, FaultlineError } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { bisect as bisectRun } from '../engine/bisect.ts';
 import type { FinishedSuite } from '../engine/suite/finish.ts';
 import { containedPath } from '../store/contained-file.ts';

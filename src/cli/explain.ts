@@ -1,7 +1,7 @@
 /** `faultline explain`: shrinks a failing run and looks for its cause. */
 import path from 'node:path';
-import { quoted } from '../core/shell-word.ts';
-import { EXIT } from '../core/verdict.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { explainRealRun, timelineOfRun } from '../engine/explain/real-run.ts';
 import { canSimulate, type Search, searchSimulator } from '../engine/explain/simulator-search.ts';
 import { explain as explainRun } from '../engine/explain.ts';

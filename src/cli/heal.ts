@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { healLeftovers } from '../deployments/local.ts';
 import { healHosts } from '../deployments/ssh.ts';
 import { findRun, runNames } from '../store/run-list.ts';

@@ -2,7 +2,7 @@
  * `faultline init`: creates a working target, workload, vitest test and CI job, and prints what to run next.
  */
 import path from 'node:path';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { ROOT } from '../deployments/linux/paths.ts';
 import { DEFAULT_DIRECTORY, scaffold } from '../engine/scaffold.ts';
 import type { Command } from './command.ts';

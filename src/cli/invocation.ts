@@ -3,7 +3,7 @@
  * message on standard error and the right exit code here, and nowhere else.
  */
 import { messageOf } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { faultlineVersion } from '../engine/version.ts';
 import { diagnosticOf, stackOf } from '../text/error.ts';
 import type { Session } from './command.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { listRuns } from '../store/run-list.ts';
 import { labelled, plural, verdictWord } from '../text/format.ts';
 import type { Command } from './command.ts';

@@ -1,7 +1,7 @@
 /** The process around a command: streams, signals, uncaught errors and the exit code. */
 import { isTrapped } from '../catalog/error-trap.ts';
 import { FaultlineError } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { Interrupt } from './interrupt.ts';
 import { Invocation } from './invocation.ts';
 import { onTermination } from './signals.ts';

@@ -1,6 +1,6 @@
 /** `faultline replay`: repeats a stored run. */
 import path from 'node:path';
-import { exitCodeOf } from '../core/verdict.ts';
+import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { replay as replayRun } from '../engine/replay.ts';
 import { labelled } from '../text/format.ts';
 import { caseOfRun } from '../text/results/case.ts';

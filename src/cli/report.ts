@@ -2,8 +2,8 @@
 import { resolve } from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
-import { quoted } from '../core/shell-word.ts';
-import { EXIT } from '../core/verdict.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { currentResult, partialResult, recheck } from '../engine/recheck.ts';
 import { writeCharts, writeReport } from '../engine/report.ts';
 import { incompleteness } from '../engine/stored-evidence.ts';

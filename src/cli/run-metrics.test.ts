@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultRecord } from '../core/faults.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { RunMetrics } from './run-metrics.ts';
 

@@ -7,7 +7,7 @@
  *     - { at: 30, fault: bump-clock, on: n3, for: 10, offsetMs: 60000 }
  */
 import * as v from 'valibot';
-import type { FaultSchedule } from '../core/fault-schedule.ts';
+import type { FaultSchedule } from '../core/faults/fault-schedule.ts';
 import { finiteNumber, type Path } from '../core/schema.ts';
 import { readYaml } from './yaml-file.ts';
 

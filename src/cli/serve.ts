@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { exportSite } from '../serve/export-site.ts';
 import { Router } from '../serve/router.ts';
 import { RunIndex } from '../serve/run-index.ts';

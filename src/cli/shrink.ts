@@ -1,6 +1,6 @@
 /** `faultline shrink`: finds the smallest run that fails like a stored one. */
 import path from 'node:path';
-import { EXIT, exitCodeOf } from '../core/verdict.ts';
+import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Recording } from '../engine/recorded-run.ts';
 import { writeReport } from '../engine/report.ts';
 import { type RealShrinking, shrinkRealRun } from '../engine/shrink/real-run.ts';

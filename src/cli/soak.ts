@@ -1,6 +1,6 @@
 /** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
 import { JOBS_MAX } from '../core/limits.ts';
-import { exitCodeOf } from '../core/verdict.ts';
+import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { soak as runSoak } from '../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../text/soak.ts';

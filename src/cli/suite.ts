@@ -1,7 +1,7 @@
 /** `faultline suite` runs a matrix of tests; `faultline merge` joins its shards. */
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
-import { EXIT, exitCodeOf } from '../core/verdict.ts';
+import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
 import { merge as mergeShards } from '../engine/merge.ts';
 import type { SuiteDirectories } from '../engine/suite/directory.ts';
 import type { FinishedSuite } from '../engine/suite/finish.ts';

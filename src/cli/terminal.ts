@@ -5,7 +5,7 @@
  * error. All text is escaped here, because any of it may quote the system under test or a stored file.
  */
 import { FaultlineError } from '../core/errors.ts';
-import { terminalJson, terminalLine, terminalText } from '../core/terminal-text.ts';
+import { terminalJson, terminalLine, terminalText } from '../core/escaping/terminal-text.ts';
 import { Painter } from '../text/painter.ts';
 
 const CLEAR_LINE = '\r\u001b[2K';

@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { exitCodeOf } from '../core/verdict.ts';
+import { exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Observer } from '../engine/context.ts';
 import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
 import { test as runTest, type TestRequest } from '../engine/test.ts';

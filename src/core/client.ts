@@ -1,6 +1,7 @@
 /** Performs the operations of one process against the system under test. */
+
+import type { Completion, Invocation } from './history/op.ts';
 import type { NodeId } from './node.ts';
-import type { Completion, Invocation } from './op.ts';
 
 export interface Client {
   /**

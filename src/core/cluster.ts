@@ -3,16 +3,16 @@
  * a capability that the deployment lacks, and a scenario that needs it is rejected before it starts.
  */
 
-import type { Checker } from './checker.ts';
 import type { Client } from './client.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
-import type { NewOp } from './history.ts';
+import type { TriggerSource } from './faults/trigger.ts';
+import type { NewOp } from './history/history.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
-import type { TriggerSource } from './trigger.ts';
-import type { CheckResult } from './verdict.ts';
+import type { Checker } from './verdict/checker.ts';
+import type { CheckResult } from './verdict/verdict.ts';
 
 /**
  * What a nemesis needs. `membership`, `disk.loss` and failpoints come from the target, the others from the

@@ -7,7 +7,7 @@
  * `generators/` has one combinator per file.
  */
 import type { Context, ThreadId } from './context.ts';
-import type { Invocation, Op } from './op.ts';
+import type { Invocation, Op } from './history/op.ts';
 
 /** An operation that a generator emits, bound to a thread and a time. */
 export interface PlannedOp extends Invocation {

@@ -10,8 +10,8 @@ import { repeat } from './generators/repeat.ts';
 import { clients, nemesis } from './generators/routing.ts';
 import { stagger } from './generators/stagger.ts';
 import { ended, idleNemesis } from './generators/testing.ts';
+import type { CompletionType } from './history/op.ts';
 import { Stage } from './interpreter/testing/stage.ts';
-import type { CompletionType } from './op.ts';
 
 const read = { f: 'read' };
 const SECOND = 1_000_000_000;

@@ -7,10 +7,14 @@
 import type { Cluster } from './cluster.ts';
 import { NEMESIS_THREAD, type ThreadId } from './context.ts';
 import { FaultlineError, isDefinite, messageOf } from './errors.ts';
+import type { Nemesis } from './faults/nemesis.ts';
+import { triggerOf } from './faults/trigger.ts';
+import { restrictedView } from './faults/victims.ts';
 import type { GeneratorLike, PlannedOp } from './generator.ts';
 import { type Combinator, isStep, type NoStep, type Step } from './generators/combinator.ts';
 import { lift } from './generators/lift.ts';
-import type { NewOp } from './history.ts';
+import type { NewOp } from './history/history.ts';
+import type { Completion, Op, OpType } from './history/op.ts';
 import { ClientPool } from './interpreter/client-pool.ts';
 import { Deadlines } from './interpreter/deadlines.ts';
 import { NemesisRouter } from './interpreter/nemesis-router.ts';
@@ -19,12 +23,8 @@ import { Sleepers } from './interpreter/sleepers.ts';
 import { RunState, ThreadView } from './interpreter/thread-view.ts';
 import { checkCompletion, checkPlanned, checkTime, generatorThrew } from './interpreter/validation.ts';
 import { isPromise } from './maybe-promise.ts';
-import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node.ts';
-import type { Completion, Op, OpType } from './op.ts';
 import type { Fork } from './random.ts';
-import { triggerOf } from './trigger.ts';
-import { restrictedView } from './victims.ts';
 
 /** What to execute, on which cluster, and where to record it. */
 export interface InterpreterOptions {

@@ -1,5 +1,5 @@
 /** The target `maelstrom:PROGRAM [ARGUMENT…]`: a node that speaks Maelstrom's protocol. */
-import { quoted, wordsOf } from './shell-word.ts';
+import { quoted, wordsOf } from './escaping/shell-word.ts';
 
 const PREFIX = 'maelstrom:';
 

@@ -3,9 +3,9 @@
  * crashing is safer than continuing. The nemesis responsible restarts the node when it heals the disk.
  */
 import type { Cluster, Effect, NodeExit } from './cluster.ts';
-import type { FaultRecord } from './faults.ts';
+import type { FaultRecord } from './faults/faults.ts';
+import type { Nemesis } from './faults/nemesis.ts';
 import { type MaybePromise, whenDone } from './maybe-promise.ts';
-import type { Nemesis } from './nemesis.ts';
 import type { NodeId } from './node.ts';
 
 /** Restarts those of the nodes that are down because they exited, and adds the reasons to the evidence. */

@@ -10,9 +10,9 @@ import { repeat } from './generators/repeat.ts';
 import { clients } from './generators/routing.ts';
 import { stagger } from './generators/stagger.ts';
 import { ended, idleNemesis } from './generators/testing.ts';
-import { History } from './history.ts';
+import { History } from './history/history.ts';
+import type { Invocation } from './history/op.ts';
 import { Stage } from './interpreter/testing/stage.ts';
-import type { Invocation } from './op.ts';
 import { type Plan, type PlanOp, planGenerator, planOf } from './plan.ts';
 import { hash3, hashString } from './random.ts';
 

@@ -8,8 +8,8 @@ import { FaultlineError } from './errors.ts';
 import type { GeneratorLike } from './generator.ts';
 import { Combinator, type NoStep, type Step } from './generators/combinator.ts';
 import { plannedOp } from './generators/planned-op.ts';
-import type { History } from './history.ts';
-import type { Key } from './op.ts';
+import type { History } from './history/history.ts';
+import type { Key } from './history/op.ts';
 
 /** One operation of a plan. */
 export interface PlanOp {

@@ -1,5 +1,5 @@
 /** What to run: a target, a workload, faults and a deployment, with every option resolved. */
-import type { FaultSchedule } from './fault-schedule.ts';
+import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';

@@ -2,8 +2,9 @@
  * Invariants over the in-memory state of all nodes, checked while a simulated run is in progress. They catch
  * a bug when it happens, whether or not a client ever notices. See docs/reference/invariants.md.
  */
+
+import type { Completion, Invocation } from './history/op.ts';
 import type { NodeId } from './node.ts';
-import type { Completion, Invocation } from './op.ts';
 import type { Settings } from './setting.ts';
 
 /** The checker name under which violations are reported. The anomaly type is the invariant's name. */

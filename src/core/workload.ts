@@ -3,12 +3,12 @@
  * that every history must satisfy. A target implements a workload by providing a client for it.
  */
 
-import type { Checker } from './checker.ts';
 import type { GeneratorLike } from './generator.ts';
-import type { History } from './history.ts';
+import type { History } from './history/history.ts';
 import type { PlanOp } from './plan.ts';
 import type { Settings } from './setting.ts';
 import type { Simplifier } from './simplifier.ts';
+import type { Checker } from './verdict/checker.ts';
 
 export const KEY_DISTRIBUTIONS = ['uniform', 'exponential', 'zipf'] as const;
 export type KeyDistribution = (typeof KEY_DISTRIBUTIONS)[number];

@@ -1,6 +1,7 @@
 /** Where a cluster runs: it starts one, and declares the faults that it can inject. */
 
 import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
+import type { TriggerSpec } from '../core/faults/trigger.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
@@ -10,11 +11,10 @@ import type { Fork } from '../core/random.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
-import type { TriggerSpec } from '../core/trigger.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
-import type { AnyTarget, ServerTarget } from '../env/server-target.ts';
-import type { Bug } from '../env/target.ts';
+import type { AnyTarget, ServerTarget } from '../target/server-target.ts';
+import type { Bug } from '../target/target.ts';
 
 export interface ClusterSpec {
   readonly target: AnyTarget;

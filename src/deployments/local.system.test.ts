@@ -17,7 +17,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { bundleWhole } from '../catalog/module.ts';
 import type { Client } from '../core/client.ts';
 import type { LogLine } from '../core/cluster.ts';
-import type { Target } from '../env/target.ts';
+import type { Target } from '../target/target.ts';
 import type { ClusterSpec } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { WATCHDOG_PATH } from './linux/paths.ts';

@@ -3,7 +3,7 @@
  * Needs no privileges or setup.
  */
 
-import { isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
+import { isMaelstromTarget, isServerTarget } from '../target/server-target.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';

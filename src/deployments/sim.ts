@@ -4,8 +4,8 @@
  */
 
 import type { Capability } from '../core/cluster.ts';
-import type { MaelstromTarget } from '../env/maelstrom/target.ts';
-import { isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
+import type { MaelstromTarget } from '../target/maelstrom-target.ts';
+import { isMaelstromTarget, isServerTarget } from '../target/server-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import { whyNotSimulated } from './sim/server-support.ts';

@@ -6,7 +6,7 @@
 import { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
 

@@ -5,8 +5,8 @@
 import { isHung } from '../run/cluster-results.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { verdictOfRun } from '../run/verdict.ts';
+import { verify } from '../run/verify.ts';
 import { type RunOutcome, type RunRequest, run } from '../run.ts';
-import { verify } from '../verify.ts';
 import type { Replayed } from '../views/seed.ts';
 
 type Request = Pick<RunRequest, 'scenario' | 'catalog' | 'plan' | 'signal' | 'recordTrace'>;

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import type { OutcomeMapping } from '../formats/outcome-words.ts';

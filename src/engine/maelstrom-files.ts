@@ -1,7 +1,7 @@
 /** Adds the files that Maelstrom's users and their scripts look for to a run directory. */
-import type { History } from '../core/history.ts';
-import type { RunResult } from '../core/run-result.ts';
+import type { History } from '../core/history/history.ts';
 import { nodeIds } from '../core/scenario.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { ednLine } from '../formats/edn-writer.ts';
 import { maelstromResults } from '../formats/maelstrom-results.ts';
 import { AppendFile } from '../store/append-file.ts';

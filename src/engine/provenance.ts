@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { Provenance } from '../core/run-result.ts';
+import type { Provenance } from '../core/verdict/run-result.ts';
 import { faultlineVersion } from './version.ts';
 
 const GIT_TIMEOUT_MS = 2000;

@@ -1,8 +1,9 @@
 /** The message diagram of a stored run, for its report. */
-import { bySeverity, invalidBySeverity } from '../core/anomalies.ts';
-import type { History } from '../core/history.ts';
-import type { RunResult } from '../core/run-result.ts';
+
+import type { History } from '../core/history/history.ts';
 import { nodeIds } from '../core/scenario.ts';
+import { bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { messageDiagram } from '../rca/message-diagram.ts';
 import { readMessageEvents } from '../store/message-log.ts';
 import type { LamportDiagram } from '../views/report.ts';

@@ -4,8 +4,8 @@
  */
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { Plan } from '../core/plan.ts';
-import type { RunEvidence } from '../core/run-evidence.ts';
 import type { Scenario } from '../core/scenario.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';

@@ -4,11 +4,11 @@
  */
 import type { Catalog } from '../catalog.ts';
 import type { Plan } from '../core/plan.ts';
-import type { Provenance, RunResult } from '../core/run-result.ts';
+import type { Provenance, RunResult } from '../core/verdict/run-result.ts';
+import { verify } from '../run/verify.ts';
 import { run } from '../run.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { verdictWord } from '../text/format.ts';
-import { verify } from '../verify.ts';
 
 export interface Comparison {
   readonly storedTraceHash: string | null;

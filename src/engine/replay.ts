@@ -4,8 +4,8 @@
  * operations and faults again.
  */
 import { HANG } from '../core/hang-error.ts';
-import type { RunEvidence } from '../core/run-evidence.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { assemble } from '../run/assemble.ts';
 import { USER_CODE } from '../run/user-errors.ts';
 import { type RunRequest, run } from '../run.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { LogLine } from '../core/cluster.ts';
+import type { Op } from '../core/history/op.ts';
 import type { MessageEvent } from '../core/message-event.ts';
-import type { Op } from '../core/op.ts';
 import type { Recorder } from '../run.ts';
 import type { RunWriter } from '../store/run-writer.ts';
 

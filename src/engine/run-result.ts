@@ -1,7 +1,8 @@
 /** Builds the result of a run, as it is stored in `result.json`. */
-import { RESULT_VERSION, type RunResult } from '../core/run-result.ts';
+
 import type { Scenario } from '../core/scenario.ts';
-import { reproduceCommand } from '../reproduce.ts';
+import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
+import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunOutcome } from '../run.ts';
 import type { Replayed } from '../views/seed.ts';
 import { afterReplay } from './determinism-check.ts';

@@ -2,11 +2,11 @@
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
-import { firstViolation } from '../core/first-violation.ts';
-import type { Nemesis } from '../core/nemesis.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Failure, Reproduction } from '../core/reproduction.ts';
-import { quoted } from '../core/shell-word.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import { firstViolation } from '../core/verdict/first-violation.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { shrink } from '../rca/shrink.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';

@@ -1,6 +1,6 @@
 /** The evidence of a stored run: what was recorded with it, and whether its files are still whole. */
-import type { RunEvidence } from '../core/run-evidence.ts';
-import type { RunResult } from '../core/run-result.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { countOutcomes } from '../run/analysis.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { displayPath, moment, plural } from '../text/format.ts';

@@ -1,6 +1,6 @@
 /** A server target runs as real processes by default, which would silently skip its invariants. */
 import type { Scenario } from '../core/scenario.ts';
-import { isServerTarget } from '../env/server-target.ts';
+import { isServerTarget } from '../target/server-target.ts';
 import type { Context } from './context.ts';
 
 export async function noteUncheckedInvariants(

@@ -14,7 +14,7 @@
  * or suite. A single run is not held to that.
  */
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
-import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/reason.ts';
+import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/reason.ts';
 import { plural } from '../text/format.ts';
 import { alwaysSilent, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
 

@@ -3,8 +3,8 @@
  * keywords, plain strings, `nil` and vectors of these. It scans bytes and builds no intermediate map. On
  * anything else it gives up, and the operation takes the general path, which also produces the errors.
  */
-import { LENGTH_INT, LENGTH_NULL } from '../core/packed-txns.ts';
-import { TxnBuffer } from '../core/txn-buffer.ts';
+import { LENGTH_INT, LENGTH_NULL } from '../core/history/packed-txns.ts';
+import { TxnBuffer } from '../core/history/txn-buffer.ts';
 import { PROCESS_MAX } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import type { RecordSink } from './format.ts';

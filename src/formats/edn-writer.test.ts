@@ -1,7 +1,7 @@
 /** The export to Jepsen's EDN, and its round trip. */
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { History, type NewOp } from '../core/history.ts';
+import { History, type NewOp } from '../core/history/history.ts';
 import { exportedText } from './export.ts';
 import { Texts } from './testing/texts.ts';
 

@@ -3,7 +3,7 @@
  * keywords, keys are `[key value]` tuples, and both events of a fault are infos. Other strings stay quoted.
  * `edn.ts` reads it all back.
  */
-import type { Op } from '../core/op.ts';
+import type { Op } from '../core/history/op.ts';
 
 /** Names that every EDN reader accepts as keywords. */
 const KEYWORD = /^[a-zA-Z*!_?<>=][\w*!?<>=.+-]*(?:\/[a-zA-Z*!_?<>=][\w*!?<>=.+-]*)?$/;

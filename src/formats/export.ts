@@ -1,8 +1,8 @@
 /** Exports a history for other tools, as a stream of text chunks. */
 import { BadInputError } from '../core/errors.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
+import type { Op } from '../core/history/op.ts';
 import { unknownName } from '../core/nearest.ts';
-import type { Op } from '../core/op.ts';
 import { OpEncoder } from '../store/op-line.ts';
 import { ednLine } from './edn-writer.ts';
 

@@ -1,5 +1,5 @@
 /** The interface of a history format: detection and parsing. */
-import type { TxnBuffer } from '../core/txn-buffer.ts';
+import type { TxnBuffer } from '../core/history/txn-buffer.ts';
 import type { OpFields, ParsedOp } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import type { Lessons } from './lessons.ts';

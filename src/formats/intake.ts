@@ -3,8 +3,8 @@
  * Jepsen's conventions leave open, and records each assumption: missing times and function names, keys inside
  * values, and faults without a recorded end. The store's strict validation follows.
  */
-import type { History } from '../core/history.ts';
-import type { Op, ProcessId } from '../core/op.ts';
+import type { History } from '../core/history/history.ts';
+import type { Op, ProcessId } from '../core/history/op.ts';
 import { HistoryBuilder } from '../store/history-builder.ts';
 import {
   keyField,

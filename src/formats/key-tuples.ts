@@ -5,8 +5,8 @@
  * pair with a list, as in `[key [old new]]`. The user can override this. A cas may also be `[key old new]`,
  * and any value a record `{key, value}`.
  */
-import { History, NONE } from '../core/history.ts';
-import type { Key } from '../core/op.ts';
+import { History, NONE } from '../core/history/history.ts';
+import type { Key } from '../core/history/op.ts';
 import type { HistoryBuilder } from '../store/history-builder.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields, type ParsedOp } from '../store/op-parser.ts';

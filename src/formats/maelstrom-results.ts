@@ -1,6 +1,6 @@
 /** A result as Maelstrom's `results.edn`: the same keys for what both tools measure. */
-import type { RunResult } from '../core/run-result.ts';
-import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict/verdict.ts';
 import { ednText } from './edn-writer.ts';
 
 /** Keys are EDN as they stand. */

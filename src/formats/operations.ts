@@ -3,7 +3,7 @@
  * structures, as Porcupine's `Input` and `Output`. Porcupine leaves those to the user, so only their common
  * shapes are understood. Every field that is not data goes to `Outcomes`, which uses or reports it.
  */
-import type { CompletionType } from '../core/op.ts';
+import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { type Cell, type FieldNames, fieldNamed, missingField, type ResolvedRecord } from './field-names.ts';

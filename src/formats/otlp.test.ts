@@ -1,8 +1,8 @@
 /** The export follows the JSON encoding of OTLP, and has every operation and fault exactly once. */
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
-import { History } from '../core/history.ts';
-import type { RunResult } from '../core/run-result.ts';
+import { History } from '../core/history/history.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { otlpLines, type TracedRun } from './otlp.ts';
 
 /** The fields of opentelemetry/proto/trace/v1/trace.proto that are used, with the rules of OTLP/JSON. */

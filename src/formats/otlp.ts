@@ -6,11 +6,12 @@
  * Trace viewers cannot show a whole history as one trace. The trace of the run therefore holds only the
  * faults, the anomalies and their witnesses; every other operation is a trace of its own.
  */
-import { bySeverity } from '../core/anomalies.ts';
-import type { FaultRecord } from '../core/faults.ts';
-import { type History, NONE } from '../core/history.ts';
-import type { RunResult } from '../core/run-result.ts';
-import type { Anomaly } from '../core/verdict.ts';
+
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { type History, NONE } from '../core/history/history.ts';
+import { bySeverity } from '../core/verdict/anomalies.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import type { Anomaly } from '../core/verdict/verdict.ts';
 
 export interface TracedRun {
   /** The name of the run or file. */

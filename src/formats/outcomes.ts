@@ -3,7 +3,7 @@
  * (`status`, `found`) or by its values (`ok`, `timeout`). One that may hold the outcome but cannot be
  * interpreted makes the file rejected: dropping it would turn failures into successes.
  */
-import type { CompletionType } from '../core/op.ts';
+import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import type { Cell, FieldNames } from './field-names.ts';
 import type { Lessons } from './lessons.ts';

@@ -3,7 +3,7 @@
  * Transaction -1 marks aborted operations. Keys start at 0, so a read of an unwritten 0 is a read of the
  * initial state, which is null here.
  */
-import type { Key } from '../core/op.ts';
+import type { Key } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
 import type { HistoryFormat, RecordSink } from './format.ts';

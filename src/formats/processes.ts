@@ -1,5 +1,5 @@
 /** Gives every client a process number, whether the file has numbers, names or no processes at all. */
-import type { OpType, ProcessId } from '../core/op.ts';
+import type { OpType, ProcessId } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { PROCESS_MAX, processField } from '../store/op-parser.ts';
 

@@ -3,7 +3,7 @@
  * text is streamed in chunks, and every assumption is reported.
  */
 import { BadInputError } from '../core/errors.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { unknownName } from '../core/nearest.ts';
 import { inputError } from '../store/history-file.ts';
 import { LineError } from '../store/line-error.ts';

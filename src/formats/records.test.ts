@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { cases } from '../../test/tiers.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { type ReadOptions, readHistory } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
 import { eventLines, Texts } from './testing/texts.ts';

@@ -3,9 +3,9 @@
  * invocation or a completion), a completion without its invocation, or a whole call with its two times. Each
  * assumption is reported, and a record that could mean two things is rejected.
  */
-import type { History } from '../core/history.ts';
-import type { OpType, ProcessId } from '../core/op.ts';
-import { TxnBuffer } from '../core/txn-buffer.ts';
+import type { History } from '../core/history/history.ts';
+import type { OpType, ProcessId } from '../core/history/op.ts';
+import { TxnBuffer } from '../core/history/txn-buffer.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields, typeField } from '../store/op-parser.ts';
 import {

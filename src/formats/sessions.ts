@@ -3,9 +3,9 @@
  * process. The sessions are interleaved round-robin to give every event an index; that order is meaningless
  * across processes, so checkers must not use real time.
  */
-import { NONE } from '../core/history.ts';
-import type { Key } from '../core/op.ts';
-import { TxnPacker } from '../core/packed-txns.ts';
+import { NONE } from '../core/history/history.ts';
+import type { Key } from '../core/history/op.ts';
+import { TxnPacker } from '../core/history/packed-txns.ts';
 import type { RecordSink } from './format.ts';
 
 export type MicroOp = readonly [f: 'r' | 'w', key: Key, value: number | string | null];

@@ -1,5 +1,5 @@
 /** Orders events by their timestamps, without inventing an order between events that have the same time. */
-import type { OpType } from '../core/op.ts';
+import type { OpType } from '../core/history/op.ts';
 
 export interface TimedEvent {
   readonly type: OpType;

@@ -2,7 +2,7 @@
  * Timestamps as other tools write them, and their unit. Most checkers need only the order of times, so a unit
  * that cannot be inferred is not an error here; it is reported to the checkers that measure durations.
  */
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 
 const UNITS = {

@@ -1,5 +1,5 @@
 /** Other tools' spellings of operation types, function names and results. */
-import type { OpType } from '../core/op.ts';
+import type { OpType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord } from '../store/op-parser.ts';
 

@@ -7,8 +7,8 @@ import type { NodeId } from '../core/node.ts';
 import { type Settings, settingsInForce, settingValues, withSettingAliases } from '../core/setting.ts';
 import type { Address } from '../env/real/dialler.ts';
 import type { HostSpec } from '../env/real/host-protocol.ts';
-import { resolveSettings } from '../env/resolve-settings.ts';
-import type { Target } from '../env/target.ts';
+import { resolveSettings } from '../target/resolve-settings.ts';
+import type { Target } from '../target/target.ts';
 import { loadModule } from './node.ts';
 
 /** What the specs of the cluster's nodes have in common: see `HostSpec`. */

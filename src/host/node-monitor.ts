@@ -2,7 +2,7 @@
 import type { LogEvent, NodeProgram } from '../env/env.ts';
 import { type Health, type Metric, type Monitored, snakeCase } from '../env/real/metrics.ts';
 import type { EnvCounters } from '../env/real/real-env.ts';
-import type { Target } from '../env/target.ts';
+import type { Target } from '../target/target.ts';
 
 /** Bounds the number of time series. Further event names are counted as `other`. */
 const EVENT_NAMES_MAX = 100;

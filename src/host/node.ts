@@ -8,7 +8,7 @@ import type { LogEvent, NodeProgram } from '../env/env.ts';
 import type { HostSpec } from '../env/real/host-protocol.ts';
 import { serveMetrics } from '../env/real/metrics.ts';
 import { drawSeed, RealEnv } from '../env/real/real-env.ts';
-import type { Bug, Target } from '../env/target.ts';
+import type { Bug, Target } from '../target/target.ts';
 import { NodeMonitor } from './node-monitor.ts';
 
 /** The package root, against which module paths are resolved. */

@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { FaultlineError } from '../core/errors.ts';
-import type { Completion } from '../core/op.ts';
+import type { Completion } from '../core/history/op.ts';
 import { RealEnv } from '../env/real/real-env.ts';
 import { type ClusterFile, homeNode, loadCluster, monitorAddress } from './cluster-file.ts';
 import { exitWith } from './exit.ts';

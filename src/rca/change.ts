@@ -1,5 +1,5 @@
 /** A counterfactual: one change to a run, with everything else the same. */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';

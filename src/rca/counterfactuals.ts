@@ -2,7 +2,7 @@
  * Further counterfactuals: delayed or unblocked messages, shifted faults, disks that lose nothing, correct
  * clocks. A change that leaves the trace hash as it is has no effect, and is not reported.
  */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Plan, PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History } from '../core/history.ts';
+import { History } from '../core/history/history.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { findingsOf } from '../text/explain/explanation.ts';
 import { otherChanges } from './counterfactuals.ts';

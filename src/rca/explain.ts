@@ -4,7 +4,7 @@
  * at increasing times, and the probability of failure given the prefix shows when it became inevitable
  * (Antithesis calls this causality analysis).
  */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { SentMessage } from '../core/sent-message.ts';

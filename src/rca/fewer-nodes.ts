@@ -1,5 +1,5 @@
 /** Candidates with fewer nodes. Those that most faults hit are kept, and renamed to the first ids. */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { nodeIds, type Scenario } from '../core/scenario.ts';

@@ -2,7 +2,7 @@
  * Candidates that keep only the seconds around the operations of the witness. They are cheap to replay, and
  * one that fails saves dozens of replays of the whole run.
  */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { loadMsOf } from '../core/scenario.ts';
 import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';

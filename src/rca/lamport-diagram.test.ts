@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../core/faults.ts';
-import { History } from '../core/history.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { History } from '../core/history/history.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import { type DiagramInput, diagramOf } from './lamport-diagram.ts';
 

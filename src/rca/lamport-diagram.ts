@@ -4,10 +4,10 @@
  */
 import { isViolation, parseAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
-import type { FaultRecord } from '../core/faults.ts';
-import type { History } from '../core/history.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import type { History } from '../core/history/history.ts';
+import type { Key } from '../core/history/op.ts';
 import type { NodeEvent } from '../core/node-event.ts';
-import type { Key } from '../core/op.ts';
 import { messageKind, messageText, type SentMessage } from '../core/sent-message.ts';
 import type { Detail, DiagramRow, LamportDiagram } from '../views/report.ts';
 import type { PassingRun } from './nearest-passing-run.ts';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../core/faults.ts';
-import { History } from '../core/history.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { History } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
-import type { Anomaly } from '../core/verdict.ts';
+import type { Anomaly } from '../core/verdict/verdict.ts';
 import { messageDiagram } from './message-diagram.ts';
 
 const history = History.of([

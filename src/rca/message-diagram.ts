@@ -2,10 +2,10 @@
  * The messages around an anomaly of a recorded run, as a Lamport diagram. A run has far too many to draw, so
  * it shows those sent during each operation of the witness, and those that spread from its node.
  */
-import type { FaultRecord } from '../core/faults.ts';
-import { type History, NONE } from '../core/history.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { type History, NONE } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
-import type { Anomaly } from '../core/verdict.ts';
+import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
 import { invocationText } from './lamport-diagram.ts';
 

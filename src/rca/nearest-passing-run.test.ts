@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History, type NewOp } from '../core/history.ts';
+import { History, type NewOp } from '../core/history/history.ts';
 import type { Change } from './change.ts';
 import { nearestPassingRun } from './nearest-passing-run.ts';
 import type { RecordedReplay } from './recorded-replay.ts';

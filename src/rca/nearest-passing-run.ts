@@ -3,9 +3,9 @@
  * passes for lack of evidence, so one with different responses is preferred; then one that avoids a fault
  * over one that adds a fault; then the one that diverges last.
  */
-import type { History } from '../core/history.ts';
-import { NONE } from '../core/history.ts';
-import type { Key, OpType } from '../core/op.ts';
+import type { History } from '../core/history/history.ts';
+import { NONE } from '../core/history/history.ts';
+import type { Key, OpType } from '../core/history/op.ts';
 import type { Change } from './change.ts';
 import { divergenceNs, type RecordedReplay } from './recorded-replay.ts';
 

@@ -3,7 +3,7 @@
  * removed as a whole: a partition that is never healed is a different fault.
  */
 import { NEMESIS_THREAD } from '../core/context.ts';
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 
 export function isFault(op: PlanOp, pairs: readonly FaultPair[]): boolean {

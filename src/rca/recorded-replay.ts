@@ -1,10 +1,10 @@
 /** The recorded events of a replay. */
 import type { LogLine } from '../core/cluster.ts';
-import type { FaultRecord } from '../core/faults.ts';
-import type { History } from '../core/history.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import type { History } from '../core/history/history.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import type { SentMessage } from '../core/sent-message.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 
 export interface RecordedReplay {
   readonly history: History;

@@ -3,7 +3,7 @@
  * values. Each step proposes smaller candidates, the most aggressive first, and continues from the first that
  * still fails. Randomness is keyed by time and label, so a removal changes only what depended on it.
  */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import { type Failure, isSameFailure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import type { Simplifier } from '../core/simplifier.ts';

@@ -1,5 +1,5 @@
 /** Candidates in which one fault hits fewer nodes, cuts fewer links, or is weaker. */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { numbersAt } from '../core/simplifier.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { History } from '../core/history.ts';
+import { History } from '../core/history/history.ts';
 import { templatesOf } from './log-templates.ts';
 import { timelineOf } from './timeline.ts';
 

@@ -3,9 +3,9 @@
  * that set this run apart.
  */
 import type { LogLine } from '../core/cluster.ts';
-import type { FaultRecord } from '../core/faults.ts';
-import { type History, NONE } from '../core/history.ts';
-import type { Anomaly } from '../core/verdict.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { type History, NONE } from '../core/history/history.ts';
+import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { invocationText, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';

@@ -1,13 +1,14 @@
 /** Runs the checkers over the history of a run. `verdict.ts` turns their results into the verdict. */
-import { withServingNodes } from '../core/anomalies.ts';
-import type { Checker } from '../core/checker.ts';
+
 import type { LogLine } from '../core/cluster.ts';
 import { messageOf } from '../core/errors.ts';
-import type { FaultRecord } from '../core/faults.ts';
-import type { History } from '../core/history.ts';
-import type { RunEvidence } from '../core/run-evidence.ts';
-import type { Counts } from '../core/run-result.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import type { History } from '../core/history/history.ts';
+import { withServingNodes } from '../core/verdict/anomalies.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import type { Counts } from '../core/verdict/run-result.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 
 /** Search steps before a checker gives up with "unknown". */
 export const STEPS_MAX = 20_000_000;

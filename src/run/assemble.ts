@@ -4,18 +4,18 @@
  */
 
 import { type Catalog, type Found, isPath } from '../catalog.ts';
-import type { Checker } from '../core/checker.ts';
 import { BadInputError } from '../core/errors.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { settingValues } from '../core/setting.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { locateProgram } from '../deployments/maelstrom/program.ts';
-import { type AnyTarget, isMaelstromTarget, isServerTarget, layoutOf } from '../env/server-target.ts';
-import type { Bug } from '../env/target.ts';
+import { type AnyTarget, isMaelstromTarget, isServerTarget, layoutOf } from '../target/server-target.ts';
+import type { Bug } from '../target/target.ts';
 import { checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { eligibleNodesOf } from './node-targets.ts';

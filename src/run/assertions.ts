@@ -3,7 +3,7 @@ import type { Catalog } from '../catalog.ts';
 import { parseAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { Time } from '../core/time.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { withAssertionSink } from '../env/assertions/ambient.ts';
 import { loggingTo } from '../env/assertions/reporter.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';

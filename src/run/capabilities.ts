@@ -2,10 +2,15 @@
 
 import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { type AnyTarget, isComposeTarget, isMaelstromTarget, isServerTarget } from '../env/server-target.ts';
+import {
+  type AnyTarget,
+  isComposeTarget,
+  isMaelstromTarget,
+  isServerTarget,
+} from '../target/server-target.ts';
 
 export interface TargetDeployment {
   readonly target: AnyTarget;

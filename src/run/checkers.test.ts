@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../catalog.ts';
-import { History } from '../core/history.ts';
+import { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { checkersOf } from './checkers.ts';
 

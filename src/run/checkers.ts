@@ -1,16 +1,16 @@
 /** The checkers of a scenario: its workload's and those of `--also-check`, with their options applied. */
 
 import type { Catalog } from '../catalog.ts';
+import { BadInputError } from '../core/errors.ts';
+import { unknownName } from '../core/nearest.ts';
+import type { Scenario } from '../core/scenario.ts';
+import { settingValues } from '../core/setting.ts';
 import {
   type Checker,
   type CheckerOptions,
   parseCheckerOption,
   UnknownOptionError,
-} from '../core/checker.ts';
-import { BadInputError } from '../core/errors.ts';
-import { unknownName } from '../core/nearest.ts';
-import type { Scenario } from '../core/scenario.ts';
-import { settingValues } from '../core/setting.ts';
+} from '../core/verdict/checker.ts';
 import type { WorkloadOptions } from '../core/workload.ts';
 import { attributed } from './user-errors.ts';
 

@@ -2,7 +2,7 @@
 import type { Catalog } from '../catalog.ts';
 import { maelstromCommandOf } from '../core/maelstrom-command.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
 
 const CHECKER = 'client-errors';

@@ -3,7 +3,7 @@ import type { NodeExit, NodeHealth } from '../core/cluster.ts';
 import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
-import type { Anomaly, CheckResult } from '../core/verdict.ts';
+import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 
 export const NODE_HEALTH = 'node-health';
 

@@ -1,5 +1,5 @@
 /** Which faults a cluster is too small for. They could have no effect, so they are not drawn. */
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { nemesisFor } from './scheduled-faults.ts';
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { play } from '../core/generators/play.ts';
 import { repeat } from '../core/generators/repeat.ts';
 import { nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import { mainPhase } from './main-phase.ts';
 
 const kill: Nemesis = {

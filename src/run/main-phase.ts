@@ -10,14 +10,14 @@
 
 import type { Effect } from '../core/cluster.ts';
 import { type Context, NEMESIS_THREAD } from '../core/context.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { GeneratorEvent, GeneratorLike } from '../core/generator.ts';
 import { Combinator, isStep, type NoStep, type Step, sooner } from '../core/generators/combinator.ts';
 import { lift } from '../core/generators/lift.ts';
 import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { synchronize } from '../core/generators/synchronize.ts';
-import type { Nemesis } from '../core/nemesis.ts';
-import type { Op } from '../core/op.ts';
+import type { Op } from '../core/history/op.ts';
 import { UnprovenNemeses } from './unproven-nemeses.ts';
 
 /** Make-up faults per nemesis. If none takes effect either, the verdict is unknown. */

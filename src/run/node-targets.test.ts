@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../catalog.ts';
-import type { FaultValue } from '../core/nemesis.ts';
+import type { FaultValue } from '../core/faults/nemesis.ts';
 import { run } from '../run.ts';
 import { nodesNamed } from './node-targets.ts';
 import { resolveScenario } from './resolve.ts';

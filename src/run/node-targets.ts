@@ -1,9 +1,9 @@
 /** Resolves the node names and roles in `--nemesis-targets` and in fault schedules. */
 import { BadInputError } from '../core/errors.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node.ts';
-import type { NodeLayout } from '../env/server-target.ts';
+import type { NodeLayout } from '../target/server-target.ts';
 
 /** Every name that stands for nodes: roles first, then node names. */
 export function nodeSelectors(layout: readonly NodeLayout[]): string[] {

@@ -1,8 +1,8 @@
 /** A user's server that must be available must be so on each node, and for each function. */
 import type { Catalog } from '../catalog.ts';
-import type { RunEvidence } from '../core/run-evidence.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
 import { isUsersSystem } from './client-errors.ts';
 

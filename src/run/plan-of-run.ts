@@ -1,5 +1,5 @@
 /** The plan of a finished run: its operations and its length. */
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { type Plan, planOf } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 

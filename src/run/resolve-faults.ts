@@ -2,13 +2,13 @@
 
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
-import type { FaultSchedule, ScheduledFault } from '../core/fault-schedule.ts';
+import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
 import type { Settings } from '../core/setting.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { type AnyTarget, layoutOf } from '../env/server-target.ts';
+import { type AnyTarget, layoutOf } from '../target/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { tooFewNodes } from './cluster-size.ts';
 import { nodeSelectors, nodesNamed } from './node-targets.ts';

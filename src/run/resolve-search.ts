@@ -3,9 +3,9 @@
  */
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
+import { ANY_TRIGGER, TRIGGERS } from '../core/faults/trigger.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { ANY_TRIGGER, TRIGGERS } from '../core/trigger.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 
 type SearchOptions = Pick<Scenario, 'triggers' | 'forks'>;

@@ -8,8 +8,8 @@ import {
   settingsInForce,
   withSettingAliases,
 } from '../core/setting.ts';
-import { resolveSettings } from '../env/resolve-settings.ts';
-import type { AnyTarget } from '../env/server-target.ts';
+import { resolveSettings } from '../target/resolve-settings.ts';
+import type { AnyTarget } from '../target/server-target.ts';
 
 const simulated = [1, 2, 3, 5, 7];
 const BEFORE = { copies: { doc: 'replication factor', usual: 3, simulated } };

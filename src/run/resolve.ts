@@ -15,7 +15,7 @@ import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
-import { resolveSettings } from '../env/resolve-settings.ts';
+import { resolveSettings } from '../target/resolve-settings.ts';
 import {
   type AnyTarget,
   clientNodesOf,
@@ -23,7 +23,7 @@ import {
   isMaelstromTarget,
   isServerTarget,
   layoutOf,
-} from '../env/server-target.ts';
+} from '../target/server-target.ts';
 import { checkDeployment } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';

@@ -3,8 +3,9 @@
  * time limit. With them, each round ends in a fault-free window in which the system can recover. With
  * rotation, each nemesis gets a round of its own, followed by one round with all of them.
  */
+
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Stretch } from '../core/generators/between.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
 
 export interface Round extends Stretch {

@@ -1,8 +1,8 @@
 /** Rounds, rotation and fixed schedules, as the operations that nemeses are asked for in simulated runs. */
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../catalog.ts';
-import type { ScheduledFault } from '../core/fault-schedule.ts';
-import { faultsOf } from '../core/faults.ts';
+import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
+import { faultsOf } from '../core/faults/faults.ts';
 import { run } from '../run.ts';
 import { resolveScenario, type ScenarioInput } from './resolve.ts';
 

@@ -3,6 +3,9 @@
  * nemeses inject faults until the time limit, in rounds or at fixed times. Then they heal all faults while
  * the load continues for the recovery period. Make-up faults (see `main-phase.ts`) and final reads follow.
  */
+
+import type { Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
+import { areTriggeredFaultsLong, type TriggerSource } from '../core/faults/trigger.ts';
 import type { Generator, GeneratorLike } from '../core/generator.ts';
 import { afterFirstSuccess } from '../core/generators/after-first-success.ts';
 import { any } from '../core/generators/any.ts';
@@ -15,11 +18,9 @@ import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
-import type { History } from '../core/history.ts';
-import type { Nemesis, NemesisOptions } from '../core/nemesis.ts';
+import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { areTriggeredFaultsLong, type TriggerSource } from '../core/trigger.ts';
-import { isServerTarget } from '../env/server-target.ts';
+import { isServerTarget } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { type Round, roundsOf } from './rounds.ts';

@@ -3,11 +3,11 @@
  * polled until it yields a fault of the requested kind. A schedule therefore specifies only what matters.
  */
 import type { Context } from '../core/context.ts';
-import type { ScheduledFault } from '../core/fault-schedule.ts';
+import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
+import type { FaultValue, Nemesis } from '../core/faults/nemesis.ts';
 import type { Asked, Generator, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
-import type { FaultValue, Nemesis } from '../core/nemesis.ts';
-import type { Invocation } from '../core/op.ts';
+import type { Invocation } from '../core/history/op.ts';
 
 const NS_PER_S = 1e9;
 /** A nemesis that has not yielded the requested fault after this many operations never will. */

@@ -1,9 +1,9 @@
 /** Runs a reproduction, and reports whether it fails in the same way. */
 import type { Catalog } from '../catalog.ts';
 import { FaultlineError } from '../core/errors.ts';
-import { type History, NONE } from '../core/history.ts';
+import { type History, NONE } from '../core/history/history.ts';
 import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
-import type { Anomaly, CheckResult } from '../core/verdict.ts';
+import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { run } from '../run.ts';
 
 const NOT_RUN: Trial = { fails: false, provenNs: 0, witness: [], traceHash: '' };

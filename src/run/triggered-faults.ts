@@ -4,14 +4,8 @@
  */
 import type { Link } from '../core/cluster.ts';
 import type { Context } from '../core/context.ts';
-import { isHealedByName } from '../core/faults.ts';
-import type { Asked, Generator, GeneratorLike } from '../core/generator.ts';
-import { nextOp } from '../core/generators/ask.ts';
-import type { History } from '../core/history.ts';
-import type { FaultValue, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node.ts';
-import type { Invocation } from '../core/op.ts';
-import type { Random } from '../core/random.ts';
+import { isHealedByName } from '../core/faults/faults.ts';
+import type { FaultValue, Nemesis } from '../core/faults/nemesis.ts';
 import {
   ANY_TRIGGER,
   areTriggeredFaultsLong,
@@ -19,8 +13,14 @@ import {
   type Trigger,
   type TriggerSource,
   triggerOf,
-} from '../core/trigger.ts';
-import { eligibleNodes } from '../core/victims.ts';
+} from '../core/faults/trigger.ts';
+import { eligibleNodes } from '../core/faults/victims.ts';
+import type { Asked, Generator, GeneratorLike } from '../core/generator.ts';
+import { nextOp } from '../core/generators/ask.ts';
+import type { History } from '../core/history/history.ts';
+import type { Invocation } from '../core/history/op.ts';
+import type { NodeId } from '../core/node.ts';
+import type { Random } from '../core/random.ts';
 
 /** From a restart that nobody notices to an outage that outlasts common timeouts. */
 const DURATIONS_MS = [2, 20, 150, 400, 900, 2000] as const;

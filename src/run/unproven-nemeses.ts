@@ -1,8 +1,8 @@
 /** Tracks, while a run is in progress, which nemeses have not yet injected a fault with a proven effect. */
-import { faultsOf } from '../core/faults.ts';
-import { History } from '../core/history.ts';
-import type { Nemesis } from '../core/nemesis.ts';
-import type { Op } from '../core/op.ts';
+import { faultsOf } from '../core/faults/faults.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
+import { History } from '../core/history/history.ts';
+import type { Op } from '../core/history/op.ts';
 
 /** Immutable, like the generators that hold it. Uses `faultsOf`, so it always agrees with the verdict. */
 export class UnprovenNemeses {

@@ -5,7 +5,7 @@
 import { runTrapped } from '../catalog/error-trap.ts';
 import { describeUserError, hasUserFrame, userStack } from '../catalog/user-stack.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 
 /** Codes with which the interpreter and the simulator report a plug-in that broke its contract. */
 const CONTRACT_VIOLATIONS: readonly string[] = ['generator-broken', 'client-broken', 'nondeterminism'];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History } from '../core/history.ts';
+import { History } from '../core/history/history.ts';
 import { verdictOfRun } from './verdict.ts';
 
 const PASSED = { checker: 'any', valid: true, summary: 'fine', anomalies: [] };

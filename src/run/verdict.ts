@@ -3,15 +3,16 @@
  * stored. Valid needs positive evidence: every check passed, the run is complete, something succeeded, each
  * nemesis took effect while clients were active, and the system responded after the last heal.
  */
-import { invalidBySeverity } from '../core/anomalies.ts';
+
 import { isRejection } from '../core/errors.ts';
-import type { FaultRecord } from '../core/faults.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
 import { HANG } from '../core/hang-error.ts';
-import { type History, NONE } from '../core/history.ts';
-import { type Reason, type Reasoned, reasoned } from '../core/reason.ts';
-import type { RunEvidence } from '../core/run-evidence.ts';
+import { type History, NONE } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { CheckResult } from '../core/verdict.ts';
+import { invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
+import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
 

@@ -1,7 +1,8 @@
 /** Compares two runs: their scenarios, metrics, verdicts and faults. */
-import type { RunResult } from '../core/run-result.ts';
+
 import type { Scenario } from '../core/scenario.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { RunSummary } from '../views/run-summary.ts';
 import type { Difference, RunComparison } from '../views/site.ts';
 import { listOf, recordOf } from './summary.ts';

@@ -4,8 +4,8 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { type FaultSource, faultsOf } from '../core/faults.ts';
-import { History } from '../core/history.ts';
+import { type FaultSource, faultsOf } from '../core/faults/faults.ts';
+import { History } from '../core/history/history.ts';
 import { loadMsOf, type Scenario } from '../core/scenario.ts';
 import { inputError } from '../store/history-file.ts';
 import { type ParsedOp, parseOpLine } from '../store/op-parser.ts';

@@ -3,7 +3,7 @@
  * `runs/NAME/index` and `runs/NAME/previous`. The router renders it as HTML or JSON.
  */
 import { BadInputError } from '../core/errors.ts';
-import type { FaultSource } from '../core/faults.ts';
+import type { FaultSource } from '../core/faults/faults.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { containedPath } from '../store/contained-file.ts';
 import { isMissing } from '../store/file-errors.ts';

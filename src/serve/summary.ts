@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import type { Scenario } from '../core/scenario.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { verdict } from '../store/run-formats.ts';
 import { safePart } from '../store/run-name.ts';
 import type { RunSummary } from '../views/run-summary.ts';

@@ -2,9 +2,9 @@
  * Builds a history, validating each operation against the preceding ones. Every input format goes through it.
  * It is strict, because a verdict on a misread history is worse than none.
  */
-import { History, NEMESIS_PROCESS, processNumber } from '../core/history.ts';
-import type { OpType, ProcessId } from '../core/op.ts';
-import { ProcessTable } from '../core/process-table.ts';
+import { History, NEMESIS_PROCESS, processNumber } from '../core/history/history.ts';
+import type { OpType, ProcessId } from '../core/history/op.ts';
+import { ProcessTable } from '../core/history/process-table.ts';
 import { LineError } from './line-error.ts';
 import type { ParsedOp } from './op-parser.ts';
 

@@ -4,7 +4,7 @@
  * streamed, so only the parsed history must fit in memory.
  */
 import { BadInputError } from '../core/errors.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import { fileChunks } from './file-chunks.ts';
 import { isDirectoryError, isMissing } from './file-errors.ts';
 import { HistoryBuilder } from './history-builder.ts';

@@ -3,7 +3,7 @@
  * about half the time of `JSON.parse`. It handles integers, unescaped strings, arrays and JSON literals. On
  * anything else it gives up, and the line takes the general path, which also produces the error messages.
  */
-import type { Key, OpType, ProcessId } from '../core/op.ts';
+import type { Key, OpType, ProcessId } from '../core/history/op.ts';
 import { NameTable } from './name-table.ts';
 import { type ParsedOp, PROCESS_MAX } from './op-parser.ts';
 

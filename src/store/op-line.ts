@@ -3,7 +3,7 @@
  * non-numeric values go through `JSON.stringify`, and quoted names are cached.
  */
 import { FaultlineError, messageOf } from '../core/errors.ts';
-import type { Op } from '../core/op.ts';
+import type { Op } from '../core/history/op.ts';
 
 /** Size of the cache of quoted names. */
 const QUOTED_MAX = 1024;

@@ -2,8 +2,8 @@
  * Converts a parsed record into an operation, with a specific error for each field. Unknown fields are
  * ignored. This runs once per line of a history, so it does not go through the schema library.
  */
-import { type NewOp, OP_TYPES } from '../core/history.ts';
-import type { Key, OpType, ProcessId } from '../core/op.ts';
+import { type NewOp, OP_TYPES } from '../core/history/history.ts';
+import type { Key, OpType, ProcessId } from '../core/history/op.ts';
 import { exactJson } from './exact-json.ts';
 import { excerpt, LineError, NotJsonError } from './line-error.ts';
 

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
 import { editDistance } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { fileError, isMissing } from './file-errors.ts';
 import { FILES, LATEST, RUNS_DIR } from './run-directory.ts';
 import { RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';

@@ -6,10 +6,10 @@
 import { join } from 'node:path';
 import type { LogLine } from '../core/cluster.ts';
 import { assert } from '../core/errors.ts';
+import type { Op } from '../core/history/op.ts';
 import type { MessageEvent } from '../core/message-event.ts';
-import type { Op } from '../core/op.ts';
-import type { RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { AppendFile } from './append-file.ts';
 import { makeDirectories, writeContained } from './contained-file.ts';
 import { guarded } from './file-errors.ts';

@@ -9,9 +9,9 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { COMPOSE_FILE_SEPARATOR, filesIn } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
 import { maelstromCommandOf, maelstromTargetName } from '../core/maelstrom-command.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { quoted } from '../core/shell-word.ts';
 import { isWithin } from './contained-file.ts';
 import { FILES, RUNS_DIR } from './run-directory.ts';
 

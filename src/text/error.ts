@@ -1,6 +1,6 @@
 /** Describes an error for people and scripts: exit code, stable code, and a one-line message. */
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
-import { EXIT } from '../core/verdict.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 
 export interface Diagnostic {
   readonly exitCode: number;

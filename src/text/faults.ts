@@ -1,6 +1,6 @@
 /** One line per nemesis: how many faults took effect, on which nodes, and the total evidence. */
-import { evidenceTotals } from '../core/evidence.ts';
-import type { FaultRecord } from '../core/faults.ts';
+import { evidenceTotals } from '../core/faults/evidence.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
 import { grouped, plural } from './format.ts';
 
 export function faultSummaries(faults: readonly FaultRecord[]): { nemesis: string; text: string }[] {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { FaultRecord } from '../core/faults.ts';
-import { quoted } from '../core/shell-word.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
 import { faultSummaries } from './faults.ts';
 import { displayPath, duration, grouped, plural, speed } from './format.ts';
 

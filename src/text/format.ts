@@ -1,6 +1,6 @@
 /** Formats numbers, times and names. */
 import path from 'node:path';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 
 const MINUTE_S = 60;
 

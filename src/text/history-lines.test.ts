@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History } from '../core/history.ts';
+import { History } from '../core/history/history.ts';
 import { historyLines } from './history-lines.ts';
 
 it('shows the wrong response, its node and the faults', () => {

@@ -1,5 +1,5 @@
 /** A short history as text: each operation with its response, and each fault. */
-import { type History, NONE } from '../core/history.ts';
+import { type History, NONE } from '../core/history/history.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';
 import { moment, plural } from './format.ts';
 

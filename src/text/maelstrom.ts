@@ -1,6 +1,6 @@
 /** The console lines that only a Maelstrom run has. */
-import type { RunResult } from '../core/run-result.ts';
-import { EXIT } from '../core/verdict.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import { EXIT } from '../core/verdict/verdict.ts';
 import { grouped, labelled } from './format.ts';
 
 /** How long elements took to reach all reads; nothing unless the workload is a set. */

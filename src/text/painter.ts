@@ -1,5 +1,5 @@
 /** Adds terminal colours to text, or does nothing if colours are off. */
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 
 const CODES = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33, cyan: 36 } as const;
 type Colour = keyof typeof CODES;

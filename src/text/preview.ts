@@ -1,6 +1,6 @@
 /** The first operations of a history as they were understood, so that a misread file is easy to spot. */
-import { type History, NONE } from '../core/history.ts';
-import type { CompletionType, Key, ProcessId } from '../core/op.ts';
+import { type History, NONE } from '../core/history/history.ts';
+import type { CompletionType, Key, ProcessId } from '../core/history/op.ts';
 
 const VALUE_CHARS_MAX = 60;
 

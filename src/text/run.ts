@@ -3,12 +3,12 @@
  * run. It is short on purpose; the report has the rest.
  */
 
-import { anomalyCount, bySeverity, invalidBySeverity } from '../core/anomalies.ts';
-import { isFinding } from '../core/reason.ts';
-import type { RunResult } from '../core/run-result.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { quoted } from '../core/shell-word.ts';
-import type { Anomaly, CheckResult, Verdict } from '../core/verdict.ts';
+import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { isFinding } from '../core/verdict/reason.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';

@@ -1,6 +1,6 @@
 /** The result of shrinking a run on a real deployment: console text, JSON, and the schedule file. */
 import path from 'node:path';
-import type { ScheduledFault } from '../core/fault-schedule.ts';
+import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import type { Failure } from '../core/reproduction.ts';
 import type { Schedule } from '../rca/schedule/schedule.ts';
 import type { ShrunkSchedule } from '../rca/schedule/shrink-schedule.ts';

@@ -1,7 +1,7 @@
 /** The result of shrinking, as console text and JSON. */
 
 import path from 'node:path';
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';

@@ -1,6 +1,6 @@
 /** The console text and the JSON of a soak. */
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   alwaysSilent,
   type SeedResult,

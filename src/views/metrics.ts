@@ -2,7 +2,7 @@
  * Performance metrics of a run, and outlier detection across suite runs. An outlier is far from the median of
  * the previous runs, in units of their median absolute deviation (Iglewicz and Hoaglin, 1993).
  */
-import type { CheckResult } from '../core/verdict.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 
 /** Metrics by name; those that were not measured are omitted. */
 export type Metrics = Readonly<Partial<Record<MetricName, number>>>;

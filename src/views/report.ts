@@ -1,8 +1,8 @@
 /** The input of a report renderer. A renderer returns text and writes no file. */
 import type { LogLine } from '../core/cluster.ts';
-import type { History } from '../core/history.ts';
+import type { History } from '../core/history/history.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
-import type { RunResult } from '../core/run-result.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 
 /** A checked run with everything that was recorded. */
 export interface ReportInput {

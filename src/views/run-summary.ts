@@ -1,6 +1,6 @@
 /** The summary of a stored run, for lists and comparisons; see docs/reference/serve.md. */
 import type { NodeId } from '../core/node.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 
 /** Median and tail latency of the successful operations. */
 export interface LatencyQuantiles {

@@ -1,10 +1,11 @@
 /** The results of seeds, as the engine reports them to the command line, the library and suites. */
-import { bySeverity } from '../core/anomalies.ts';
+
 import type { AssertionSummary } from '../core/assertion.ts';
-import type { Reason, Reasoned } from '../core/reason.ts';
-import type { Counts, RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { Anomaly, CheckResult, Verdict } from '../core/verdict.ts';
+import { bySeverity } from '../core/verdict/anomalies.ts';
+import type { Reason, Reasoned } from '../core/verdict/reason.ts';
+import type { Counts, RunResult } from '../core/verdict/run-result.ts';
+import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { Metrics } from './metrics.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };

@@ -1,5 +1,5 @@
 /** The result of shrinking a failing run. */
-import type { FaultPair } from '../core/nemesis.ts';
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 
 export interface Shrinking {

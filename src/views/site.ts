@@ -3,9 +3,9 @@
  * links work in both.
  */
 import type { MaybePromise } from '../core/maybe-promise.ts';
-import type { RunResult } from '../core/run-result.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { RunProgress, RunSummary } from './run-summary.ts';
 import type { SuiteFailure, SuiteOutcome } from './suite.ts';
 

@@ -3,7 +3,7 @@
  * rendered as a page, and serves as the baseline of the next suite run; see docs/guides/ci.md.
  */
 
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
 
 /** Raised by any change that could break a reader of the JSON. */

@@ -10,8 +10,8 @@ import type * as sdk from '../../src/index.ts';
 import type * as assembly from '../../src/run/assemble.ts';
 import type * as plans from '../../src/run/plan-of-run.ts';
 import type * as resolve from '../../src/run/resolve.ts';
+import type * as verification from '../../src/run/verify.ts';
 import type * as runs from '../../src/run.ts';
-import type * as verification from '../../src/verify.ts';
 
 export const load = createRequire(new URL('../../dist/src/', import.meta.url));
 
@@ -22,5 +22,5 @@ export const { assemble } = load('./run/assemble.js') as typeof assembly;
 export const { planOfRun } = load('./run/plan-of-run.js') as typeof plans;
 export const { resolveScenario } = load('./run/resolve.js') as typeof resolve;
 export const { run } = load('./run.js') as typeof runs;
-export const { verify } = load('./verify.js') as typeof verification;
+export const { verify } = load('./run/verify.js') as typeof verification;
 export const { failureWithoutBug, scenariosOf, soakedBug } = load('../mutants/planted.js') as typeof planted;

@@ -4,9 +4,9 @@
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { impliedBy } from '../../checkers/lib/transactions/anomaly-types.ts';
+import { modelName } from '../../checkers/lib/transactions/consistency-models.ts';
 import { listAppend } from '../../checkers/list-append/index.ts';
-import { impliedBy } from '../../checkers/transactions/anomaly-types.ts';
-import { modelName } from '../../checkers/transactions/consistency-models.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { History } from '../../src/index.ts';
 import { corpusDirectory, expectedIn } from './corpora.ts';

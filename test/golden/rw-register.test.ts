@@ -4,8 +4,8 @@
  */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { boundaryOf } from '../../checkers/lib/transactions/consistency-models.ts';
 import { type RwRegisterOptions, rwRegister } from '../../checkers/rw-register/index.ts';
-import { boundaryOf } from '../../checkers/transactions/consistency-models.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { CheckResult } from '../../src/index.ts';
 import { corpusDirectory, expectedIn } from './corpora.ts';

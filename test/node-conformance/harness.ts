@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { SimTime } from '../../src/deployments/sim/time.ts';
-import { dataDirectory, seedDataDirectory } from '../../src/env/node/fs/modules.ts';
-import { NodeRuntime } from '../../src/env/node/runtime.ts';
-import { SimWorld } from '../../src/env/sim/world.ts';
+import { dataDirectory, seedDataDirectory } from '../../src/runtimes/node/fs/modules.ts';
+import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
+import { SimWorld } from '../../src/sim/world.ts';
 
 export interface Observed {
   readonly stdout: string;

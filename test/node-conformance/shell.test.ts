@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { checkCommand } from '../../src/env/node/launch/check.ts';
+import { checkCommand } from '../../src/runtimes/node/launch/check.ts';
 import { launched } from './harness.ts';
 import { projectOf } from './project.ts';
 

@@ -3,7 +3,7 @@
  * others before as in a fresh one.
  */
 import { expect, it } from 'vitest';
-import { reproduceCommand } from '../../src/reproduce.ts';
+import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { faultline } from '../contract/faultline.ts';
 import { scaled } from '../tiers.ts';

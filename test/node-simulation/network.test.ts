@@ -10,9 +10,9 @@ import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, it } from 'vitest';
 import { simFaults } from '../../src/deployments/sim/faults.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
-import { dataDirectory, seedDataDirectory } from '../../src/env/node/fs/modules.ts';
-import { NodeRuntime } from '../../src/env/node/runtime.ts';
-import { SimWorld } from '../../src/env/sim/world.ts';
+import { dataDirectory, seedDataDirectory } from '../../src/runtimes/node/fs/modules.ts';
+import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
+import { SimWorld } from '../../src/sim/world.ts';
 
 const PRELUDE = `
   import dgram from 'node:dgram'; import dns from 'node:dns/promises'; import http from 'node:http';

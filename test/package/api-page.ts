@@ -50,19 +50,19 @@ ${ENTRY_POINTS.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}`;
 
 /** The first topic whose pattern matches the declaring file takes an export. */
 const TOPICS: readonly (readonly [string, RegExp])[] = [
-  ['Checkers', /^checkers\/(?!models)/],
-  ['Models', /^checkers\/models\//],
+  ['Checkers', /^checkers\/(?!lib\/models)/],
+  ['Models', /^checkers\/lib\/models\//],
   ['History files', /^src\/formats\//],
   ['Assertions', /assertion/],
-  ['Server targets', /^src\/(env\/(server|compose)|core\/client)/],
+  ['Server targets', /^src\/(target\/(server|compose)|core\/client)/],
   ['Durable state', /^src\/env\/durable\//],
   ['Message codecs', /^src\/env\/wire\//],
-  ['Simulated targets', /^src\/(env\/|core\/(node|setting|time)\.)/],
+  ['Simulated targets', /^src\/(env\/|target\/|core\/(node|setting|time)\.)/],
   ['Workloads and generators', /^src\/core\/(generator|context|workload|simplifier|plan|random)/],
-  ['Nemeses', /^src\/core\/(nemesis|cluster|fault|failpoint|inject-and-heal|victims|ended-nodes|evidence)/],
-  ['Histories and verdicts', /^src\/core\/(op|history|checker|verdict)\./],
+  ['Nemeses', /^src\/core\/(faults\/|cluster)/],
+  ['Histories and verdicts', /^src\/core\/(history\/(op|history)|verdict\/(checker|verdict))\./],
   ['Errors', /^src\/core\/errors\./],
-  ['Scenarios and results', /^src\/core\/(scenario|hosts|run-result)\./],
+  ['Scenarios and results', /^src\/core\/(scenario|hosts|verdict\/run-result)\./],
   ['Reports and suite results', /^src\/views\//],
   ['Other', /./],
 ];

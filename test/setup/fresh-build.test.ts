@@ -53,7 +53,7 @@ it.each([
   ['test/determinism.test.ts', true],
   ['test/deployment-local.system.test.ts', true],
   ['checkers/bank/bank.test.ts', false],
-  ['src/env/sim/world.test.ts', false],
+  ['src/sim/world.test.ts', false],
 ])('%s needs the build: %s', (file, expected) => {
   expect(needsBuild([path.join(ROOT, file)], ROOT)).toBe(expected);
 });

@@ -1,13 +1,13 @@
 /** Generates docs/reference/catalog.md from the plug-ins' declarations; run `npm run docs`. */
 
 import { Catalog } from '../../src/catalog.ts';
-import type { CheckerPlugin } from '../../src/core/checker.ts';
-import type { Nemesis } from '../../src/core/nemesis.ts';
+import type { Nemesis } from '../../src/core/faults/nemesis.ts';
 import { settingDefault } from '../../src/core/setting.ts';
+import type { CheckerPlugin } from '../../src/core/verdict/checker.ts';
 import type { Workload } from '../../src/core/workload.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
-import type { AnyTarget } from '../../src/env/server-target.ts';
-import type { Bug } from '../../src/env/target.ts';
+import type { AnyTarget } from '../../src/target/server-target.ts';
+import type { Bug } from '../../src/target/target.ts';
 
 const HEAD = `# Catalog
 

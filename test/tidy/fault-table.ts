@@ -3,7 +3,7 @@
  */
 import type { Catalog } from '../../src/catalog.ts';
 import type { Capability } from '../../src/core/cluster.ts';
-import type { Nemesis } from '../../src/core/nemesis.ts';
+import type { Nemesis } from '../../src/core/faults/nemesis.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 
 const TABLE = /(<!-- table: .*-->\n)[\s\S]*?(<!-- end of table -->)/;

@@ -15,8 +15,8 @@ interface Layer {
   readonly imports: readonly string[];
 }
 
-const ENV = ['core', 'env'];
-const DEPLOYMENTS = [...ENV, 'sim', 'node', 'real'];
+const ENV = ['core', 'env', 'target'];
+const DEPLOYMENTS = [...ENV, 'sim', 'node', 'maelstrom', 'real'];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -29,8 +29,10 @@ export const LAYERS: readonly Layer[] = [
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
   { name: 'views', files: /^src\/views\//, imports: ['core'] },
-  { name: 'sim', files: /^src\/env\/sim\//, imports: ENV },
-  { name: 'node', files: /^src\/env\/node\//, imports: [...ENV, 'sim', 'real'] },
+  { name: 'sim', files: /^src\/sim\//, imports: ENV },
+  { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'real'] },
+  { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
+  { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },
   { name: 'env', files: /^src\/env\//, imports: ['core'] },
   { name: 'deployments', files: /^src\/deployments\//, imports: DEPLOYMENTS },
@@ -38,10 +40,10 @@ export const LAYERS: readonly Layer[] = [
   { name: 'formats', files: /^src\/formats\//, imports: ['core', 'store'] },
   { name: 'serve', files: /^src\/serve\//, imports: ['core', 'views', 'store'] },
   { name: 'rca', files: /^src\/rca[./]/, imports: ['core', 'views'] },
-  { name: 'catalog', files: /^src\/catalog[./]/, imports: [...ENV, 'views', 'deployments'] },
+  { name: 'catalog', files: /^src\/catalog[./]/, imports: [...ENV, 'views', 'maelstrom', 'deployments'] },
   {
     name: 'run',
-    files: /^src\/(run|verify|reproduce)[-./]/,
+    files: /^src\/run[./]/,
     imports: [...DEPLOYMENTS, 'deployments', 'catalog'],
   },
   { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog'] },
@@ -51,7 +53,7 @@ export const LAYERS: readonly Layer[] = [
   {
     name: 'cli',
     files: /^src\/cli[./]/,
-    imports: [...ENGINE, 'engine', 'real', 'deployments', 'serve'],
+    imports: [...ENGINE, 'engine', 'real', 'maelstrom', 'deployments', 'serve'],
   },
 ];
 

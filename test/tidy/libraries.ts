@@ -25,9 +25,9 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   'd3-node': { home: /^reports\//, heavy: true },
   '@resvg/resvg-js': { home: /^reports\//, heavy: true },
   yazl: { home: /^src\/serve\//, heavy: true },
-  esbuild: { home: /^src\/(catalog[./]|env\/node\/loader\/)/, heavy: true },
-  'import-meta-resolve': { home: /^src\/env\/node\/loader\//, heavy: true },
-  ws: { home: /^src\/env\/node\/net\/websocket\.ts$/, heavy: true },
+  esbuild: { home: /^src\/(catalog[./]|runtimes\/node\/loader\/)/, heavy: true },
+  'import-meta-resolve': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
+  ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
   '@kubernetes/client-node': { home: IN_PODS, heavy: true },
   ioredis: { home: /^targets\/external\/redis/, heavy: true },
@@ -41,7 +41,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
 
 const LAYERS = [
   'env/real',
-  'env/node',
+  'runtimes/node',
   'deployments',
   'store',
   'serve',
@@ -50,7 +50,6 @@ const LAYERS = [
   'engine',
   'text',
   'api',
-  'verify',
   'host',
   'cli',
 ];

@@ -58,16 +58,16 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Size of `running.json`', 'src/deployments RUNNING_FILE_BYTES_MAX', 'bytes', REJECTED],
   ],
   'Maelstrom nodes': [
-    ['Characters in a message', 'src/env/maelstrom MESSAGE_CHARS_MAX', '', INVALID],
+    ['Characters in a message', 'src/runtimes/maelstrom MESSAGE_CHARS_MAX', '', INVALID],
     [
       'Lines printed in 10 s, if also 1000 times the messages received',
-      'src/env/maelstrom FLOOD_LINES',
+      'src/runtimes/maelstrom FLOOD_LINES',
       '',
       INVALID,
     ],
     ['Input that a real node has not read', 'src/deployments/maelstrom BACKLOG_BYTES_MAX', 'bytes', INVALID],
     ['Messages in flight between real nodes', 'src/deployments/maelstrom IN_FLIGHT_MAX', '', INVALID],
-    ['Standard error of all nodes, shared equally', 'src/env/maelstrom LOG_CHARS_MAX', 'bytes', OMITTED],
+    ['Standard error of all nodes, shared equally', 'src/runtimes/maelstrom LOG_CHARS_MAX', 'bytes', OMITTED],
     ['Sends and receipts in `messages.jsonl`', 'src/store MESSAGE_EVENTS_MAX', '', OMITTED],
   ],
   Checking: [
@@ -80,7 +80,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       '',
       'the summary says so',
     ],
-    ['Anomalies of one type that are explained', 'checkers/shared EXPLAINED_MAX', '', 'the rest is counted'],
+    ['Anomalies of one type that are explained', 'checkers/lib EXPLAINED_MAX', '', 'the rest is counted'],
     ['Anomalies that `invariant()` reports', 'src/core ANOMALIES_MAX', '', 'the rest is counted'],
     ['Distinct errors from your code that a run retains', 'src/run DISTINCT_ERRORS_MAX', '', OMITTED],
   ],
@@ -93,7 +93,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ],
     [
       'Events per second of virtual time',
-      'src/env EVENTS_PER_SECOND_MAX',
+      'src/sim EVENTS_PER_SECOND_MAX',
       '',
       'the seed fails as a livelock',
     ],

@@ -9,11 +9,11 @@ import { globalReferences, type Reference } from './scopes.ts';
 import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 
 const PURE =
-  /^(src\/core|src\/env\/(sim|wire|durable)|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
+  /^(src\/(core|sim|target)|src\/env\/(wire|durable)|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
 /** Targets and their clients. Clients of external servers may use promises. */
 const PROGRAM = /^targets\/(?!external\/)/;
 /** Installs the traps, so it must name the trapped globals. */
-const TRAPPER = 'src/env/sim/guard.ts';
+const TRAPPER = 'src/sim/guard.ts';
 
 export function isPure(source: Source): boolean {
   return (

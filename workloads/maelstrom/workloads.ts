@@ -1,6 +1,6 @@
 /**
  * Maelstrom's workloads, under its names. They belong to the target `maelstrom:PROGRAM`, whose clients are in
- * `src/env/maelstrom/clients.ts`.
+ * `src/runtimes/maelstrom/clients.ts`.
  */
 import { convergence } from '../../checkers/convergence.ts';
 import { echo } from '../../checkers/echo.ts';

@@ -1,5 +1,5 @@
 /** Causal consistency, level cm, against its definition. */
-import { levelFuzzer } from '../../weak-isolation/testing/level-fuzzer.ts';
+import { levelFuzzer } from '../../lib/weak-isolation/testing/level-fuzzer.ts';
 import { causal } from '../index.ts';
 
 export default levelFuzzer({

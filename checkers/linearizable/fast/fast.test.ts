@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { modelByName } from '../../models/by-name.ts';
-import type { ModelOp } from '../../models/model.ts';
+import { modelByName } from '../../lib/models/by-name.ts';
+import type { ModelOp } from '../../lib/models/model.ts';
 import { expectAgreement } from '../../testing/agreement.ts';
 import { type Call, NEVER } from '../calls.ts';
 import { Semantics } from '../semantics.ts';

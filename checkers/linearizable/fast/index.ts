@@ -9,7 +9,7 @@
  * An indeterminate call is dropped if nothing depends on it: a linearization of the other calls is then valid
  * for the whole history. Each procedure documents how it treats the remaining indeterminate calls.
  */
-import type { Discipline, Role } from '../../models/model.ts';
+import type { Discipline, Role } from '../../lib/models/model.ts';
 import type { Call } from '../calls.ts';
 import { isMandatory } from '../calls.ts';
 import type { Semantics } from '../semantics.ts';

@@ -4,8 +4,8 @@
  * concurrency.
  */
 import fc from 'fast-check';
-import { MODELS, modelByName } from '../../models/by-name.ts';
-import type { Model } from '../../models/model.ts';
+import { MODELS, modelByName } from '../../lib/models/by-name.ts';
+import type { Model } from '../../lib/models/model.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { OBJECTS } from '../../testing/objects.ts';
 import { randomHistory } from '../../testing/random-history.ts';

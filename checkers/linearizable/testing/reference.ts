@@ -1,6 +1,6 @@
 /** Checks a history with the reference implementation, call by call, for use in comparisons. */
 import type { History } from '../../../src/index.ts';
-import type { Model } from '../../models/model.ts';
+import type { Model } from '../../lib/models/model.ts';
 import type { Call } from '../calls.ts';
 import { callsByKey, type KeyCalls } from '../parts.ts';
 import { Semantics } from '../semantics.ts';

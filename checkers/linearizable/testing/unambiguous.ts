@@ -1,5 +1,5 @@
 /** A compact notation for the operations that the fast procedures support, per kind of object. */
-import type { ModelOp } from '../../models/model.ts';
+import type { ModelOp } from '../../lib/models/model.ts';
 
 export const FAST_MODELS = [
   'register',

@@ -3,7 +3,7 @@
  * object that they settle, and the search for the rest.
  */
 import fc from 'fast-check';
-import { MODELS } from '../../models/by-name.ts';
+import { MODELS } from '../../lib/models/by-name.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { linearizable } from '../index.ts';

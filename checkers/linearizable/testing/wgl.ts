@@ -3,8 +3,9 @@
  * with Lowe's memoization, in its simplest form, applied directly to the model. Any call invoked before every
  * remaining mandatory call has returned may take effect next; all orders are tried.
  */
-import type { Model, ModelOp } from '../../models/model.ts';
-import { canonicalText } from '../../shared/canonical.ts';
+
+import { canonicalText } from '../../lib/canonical.ts';
+import type { Model, ModelOp } from '../../lib/models/model.ts';
 import { NEVER } from '../calls.ts';
 
 export interface WglCall {

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { modelByName } from '../../models/by-name.ts';
+import { modelByName } from '../../lib/models/by-name.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { randomHistory } from '../../testing/random-history.ts';
 import { type Call, isMandatory, NEVER } from '../calls.ts';

@@ -4,7 +4,7 @@
  * linearization, and removing any one call of the witness makes one possible.
  */
 import type { History } from '../../../src/index.ts';
-import type { Model } from '../../models/model.ts';
+import type { Model } from '../../lib/models/model.ts';
 import { contextOf } from '../../testing/history.ts';
 import { type Call, NEVER } from '../calls.ts';
 import { linearizable } from '../index.ts';

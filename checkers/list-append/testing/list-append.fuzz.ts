@@ -5,16 +5,16 @@
  */
 import fc from 'fast-check';
 import { type CheckResult, type History, TYPE } from '../../../src/index.ts';
+import { anomaliesRuledOut } from '../../lib/transactions/consistency-models.ts';
+import { findCycles } from '../../lib/transactions/cycles.ts';
+import { cyclesByForce } from '../../lib/transactions/testing/all-cycles.ts';
+import { wrongWithCycles } from '../../lib/transactions/testing/cycle-claims.ts';
+import { dependencies } from '../../lib/transactions/testing/dependencies.ts';
+import { listing } from '../../lib/transactions/testing/plain-txns.ts';
+import { wrongWithSmallBudgets } from '../../lib/transactions/testing/small-budgets.ts';
+import { readTxns } from '../../lib/transactions/txn-table.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
-import { anomaliesRuledOut } from '../../transactions/consistency-models.ts';
-import { findCycles } from '../../transactions/cycles.ts';
-import { cyclesByForce } from '../../transactions/testing/all-cycles.ts';
-import { wrongWithCycles } from '../../transactions/testing/cycle-claims.ts';
-import { dependencies } from '../../transactions/testing/dependencies.ts';
-import { listing } from '../../transactions/testing/plain-txns.ts';
-import { wrongWithSmallBudgets } from '../../transactions/testing/small-budgets.ts';
-import { readTxns } from '../../transactions/txn-table.ts';
 import { graphOf } from '../graph.ts';
 import { listAppend } from '../index.ts';
 import { listsOf } from '../lists.ts';

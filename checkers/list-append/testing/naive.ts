@@ -3,9 +3,9 @@
  * transactions compared, and each anomaly taken from its definition. It shares no logic with the checker.
  */
 import type { History, Key } from '../../../src/index.ts';
-import { EDGE } from '../../transactions/edge-types.ts';
-import type { Dependency } from '../../transactions/testing/all-cycles.ts';
-import { type PlainTxn, plainTxns } from '../../transactions/testing/plain-txns.ts';
+import { EDGE } from '../../lib/transactions/edge-types.ts';
+import type { Dependency } from '../../lib/transactions/testing/all-cycles.ts';
+import { type PlainTxn, plainTxns } from '../../lib/transactions/testing/plain-txns.ts';
 
 export type Micro = readonly [f: 'append' | 'r', key: Key, value: unknown];
 

@@ -4,9 +4,9 @@
  * the checker.
  */
 import type { History, Key } from '../../../src/index.ts';
-import { EDGE } from '../../transactions/edge-types.ts';
-import type { Dependency } from '../../transactions/testing/all-cycles.ts';
-import { type PlainTxn, plainTxns } from '../../transactions/testing/plain-txns.ts';
+import { EDGE } from '../../lib/transactions/edge-types.ts';
+import type { Dependency } from '../../lib/transactions/testing/all-cycles.ts';
+import { type PlainTxn, plainTxns } from '../../lib/transactions/testing/plain-txns.ts';
 import { LAYERS, type Layer } from '../graph.ts';
 
 export type Micro = readonly [f: 'rp' | 'i' | 'd', key: Key, value: unknown];

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import type { History, Op } from '../../../src/index.ts';
-import { queueCases } from '../../queues/testing/queue-histories.ts';
+import { queueCases } from '../../lib/queues/testing/queue-histories.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { queue } from '../index.ts';

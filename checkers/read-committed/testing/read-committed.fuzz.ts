@@ -1,5 +1,5 @@
 /** Read committed against its definition. */
-import { levelFuzzer } from '../../weak-isolation/testing/level-fuzzer.ts';
+import { levelFuzzer } from '../../lib/weak-isolation/testing/level-fuzzer.ts';
 import { readCommitted } from '../index.ts';
 
 export default levelFuzzer({

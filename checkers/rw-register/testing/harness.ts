@@ -1,5 +1,5 @@
 /** Runs the checker on scripted transactions. */
-import { harnessOf } from '../../transactions/testing/harness.ts';
+import { harnessOf } from '../../lib/transactions/testing/harness.ts';
 import { type RwRegisterOptions, rwRegister } from '../index.ts';
 
 export const { check, anomaly, types } = harnessOf<RwRegisterOptions>(rwRegister);

@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
+import { inTurn } from '../../lib/transactions/testing/in-turn.ts';
 import { historyOf, type OpSpec } from '../../testing/history.ts';
-import { inTurn } from '../../transactions/testing/in-turn.ts';
 import type { Micro } from './naive.ts';
 
 const MODES = ['atomic', 'atomic', 'snapshot', 'dirty'] as const;

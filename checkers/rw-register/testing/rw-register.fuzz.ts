@@ -5,17 +5,17 @@
  */
 import fc from 'fast-check';
 import { type CheckResult, type History, type Key, TYPE } from '../../../src/index.ts';
+import { anomaliesRuledOut } from '../../lib/transactions/consistency-models.ts';
+import { findCycles } from '../../lib/transactions/cycles.ts';
+import { EDGE } from '../../lib/transactions/edge-types.ts';
+import { cyclesByForce, type Dependency } from '../../lib/transactions/testing/all-cycles.ts';
+import { wrongWithCycles } from '../../lib/transactions/testing/cycle-claims.ts';
+import { dependencies } from '../../lib/transactions/testing/dependencies.ts';
+import { listing } from '../../lib/transactions/testing/plain-txns.ts';
+import { wrongWithSmallBudgets } from '../../lib/transactions/testing/small-budgets.ts';
+import { readTxns, type TxnTable } from '../../lib/transactions/txn-table.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
-import { anomaliesRuledOut } from '../../transactions/consistency-models.ts';
-import { findCycles } from '../../transactions/cycles.ts';
-import { EDGE } from '../../transactions/edge-types.ts';
-import { cyclesByForce, type Dependency } from '../../transactions/testing/all-cycles.ts';
-import { wrongWithCycles } from '../../transactions/testing/cycle-claims.ts';
-import { dependencies } from '../../transactions/testing/dependencies.ts';
-import { listing } from '../../transactions/testing/plain-txns.ts';
-import { wrongWithSmallBudgets } from '../../transactions/testing/small-budgets.ts';
-import { readTxns, type TxnTable } from '../../transactions/txn-table.ts';
 import { type GraphOptions, graphOf } from '../graph.ts';
 import { rwRegister } from '../index.ts';
 import { type Layers, layersOf, type Suffix } from '../layers.ts';

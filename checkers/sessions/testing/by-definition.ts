@@ -4,7 +4,7 @@
  * must see is computed by applying the rules to a fixed point. Nothing is inferred, so it handles only about
  * eight operations.
  */
-import { choices, type SmallTxn } from '../../weak-isolation/testing/by-definition.ts';
+import { choices, type SmallTxn } from '../../lib/weak-isolation/testing/by-definition.ts';
 import type { Guarantees } from '../guarantees.ts';
 
 /** Each write is a distinct object; null is the initial state. */

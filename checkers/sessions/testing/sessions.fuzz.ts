@@ -1,11 +1,11 @@
 /** Fuzzes every subset of the session guarantees against their definition over all version orders. */
 import fc from 'fast-check';
 import { History, type NewOp } from '../../../src/index.ts';
+import { isAmbiguous, smallTxns } from '../../lib/weak-isolation/testing/by-definition.ts';
+import { type SmallCase, smallCases, smallHistory } from '../../lib/weak-isolation/testing/small-txns.ts';
 import { type Fuzzer, fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
-import { isAmbiguous, smallTxns } from '../../weak-isolation/testing/by-definition.ts';
-import { type SmallCase, smallCases, smallHistory } from '../../weak-isolation/testing/small-txns.ts';
 import { GUARANTEES, type Guarantee } from '../guarantees.ts';
 import { sessions } from '../index.ts';
 import { holdsByDefinition } from './by-definition.ts';

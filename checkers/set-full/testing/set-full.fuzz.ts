@@ -3,8 +3,8 @@
  * elements.
  */
 import type { History } from '../../../src/index.ts';
-import { type PlainSet, plainSets, randomSets, setHistory } from '../../sets/testing/random-sets.ts';
-import { quantilesMs } from '../../shared/quantiles.ts';
+import { quantilesMs } from '../../lib/quantiles.ts';
+import { type PlainSet, plainSets, randomSets, setHistory } from '../../lib/sets/testing/random-sets.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { setFull } from '../index.ts';

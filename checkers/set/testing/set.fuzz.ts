@@ -1,6 +1,6 @@
 /** Fuzzes the check of each set's final read against the definition, element by element. */
 import type { History } from '../../../src/index.ts';
-import { plainSets, randomSets, setHistory } from '../../sets/testing/random-sets.ts';
+import { plainSets, randomSets, setHistory } from '../../lib/sets/testing/random-sets.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';

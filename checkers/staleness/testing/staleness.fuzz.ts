@@ -5,8 +5,8 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
+import { register } from '../../lib/models/register.ts';
 import { isLinearizable } from '../../linearizable/testing/wgl.ts';
-import { register } from '../../models/register.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { staleness } from '../index.ts';

@@ -1,8 +1,8 @@
 /** Fuzzes a sometimes faulty change feed. The reference compares each operation with all others. */
 import fc from 'fast-check';
-import { wrongOperations } from '../../revisions/testing/definition.ts';
-import { disagreementOn } from '../../revisions/testing/disagreement.ts';
-import { draftsOf, execute } from '../../revisions/testing/generators.ts';
+import { wrongOperations } from '../../lib/revisions/testing/definition.ts';
+import { disagreementOn } from '../../lib/revisions/testing/disagreement.ts';
+import { draftsOf, execute } from '../../lib/revisions/testing/generators.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf, historyOf } from '../../testing/history.ts';
 import { watch } from '../index.ts';

@@ -1,5 +1,5 @@
 /** Transactions that form a cycle of random dependencies. Random stores rarely produce the longer cycles. */
-import { type TxnLine, txnHistory } from '../../../checkers/transactions/testing/script.ts';
+import { type TxnLine, txnHistory } from '../../../checkers/lib/transactions/testing/script.ts';
 import type { CheckerOptions } from '../../../src/index.ts';
 import { type Source, type Sources, times } from './source.ts';
 

@@ -1,8 +1,9 @@
 /**
  * Short histories with arbitrary results, for the anomalies that the fuzzers' stores rarely or never show.
  */
+
+import { type TxnLine, txnHistory } from '../../../checkers/lib/transactions/testing/script.ts';
 import { historyOf } from '../../../checkers/testing/history.ts';
-import { type TxnLine, txnHistory } from '../../../checkers/transactions/testing/script.ts';
 import type { Random } from '../../../src/index.ts';
 import { type Draft, type Source, type Sources, scheduled, times, unreliable } from './source.ts';
 

@@ -1,5 +1,5 @@
 /** Turns the short form of a model, an initial state and a step function, into a complete `Model`. */
-import { formatValue, type Model, type ModelOp, type Wording } from '../../../checkers/models/model.ts';
+import { formatValue, type Model, type ModelOp, type Wording } from '../../../checkers/lib/models/model.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { nonJsonPart } from './json-value.ts';
 

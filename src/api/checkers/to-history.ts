@@ -1,7 +1,7 @@
 /** Builds a `History` from an array, with the same validation as a history file. */
 import { BadInputError } from '../../core/errors.ts';
-import { History } from '../../core/history.ts';
-import type { CompletionType, Key, OpType, ProcessId } from '../../core/op.ts';
+import { History } from '../../core/history/history.ts';
+import type { CompletionType, Key, OpType, ProcessId } from '../../core/history/op.ts';
 import { Intake } from '../../formats/intake.ts';
 import { LineError } from '../../store/line-error.ts';
 import { nonJsonPart } from './json-value.ts';

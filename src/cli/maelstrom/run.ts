@@ -1,8 +1,8 @@
 /** `faultline maelstrom`: Maelstrom's commands and options, and its files in the run directory. */
 import type { LogLine } from '../../core/cluster.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
+import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { unknownName } from '../../core/nearest.ts';
-import { wordsOf } from '../../core/shell-word.ts';
 import { writeMaelstromFiles } from '../../engine/maelstrom-files.ts';
 import { closingLine, stableLatencyLines, stricterCheckLines } from '../../text/maelstrom.ts';
 import { findingLines, nextStepLines } from '../../text/run.ts';

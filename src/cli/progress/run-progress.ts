@@ -1,6 +1,6 @@
 /** The progress line of a run. */
 
-import type { FaultRecord } from '../../core/faults.ts';
+import type { FaultRecord } from '../../core/faults/faults.ts';
 import { loadMsOf, type Scenario } from '../../core/scenario.ts';
 import type { RunTracker } from '../../engine/context.ts';
 import type { Progress } from '../../run.ts';

@@ -6,15 +6,15 @@
 import { createHash } from 'node:crypto';
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
+import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { SUITE_CELLS_MAX } from '../../core/limits.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { wordsOf } from '../../core/shell-word.ts';
 import { areFaultsDrawn, swarm } from '../../engine/seeds/swarm.ts';
 import type { Cell } from '../../engine/suite/unit.ts';
-import { reproduceCommand } from '../../reproduce.ts';
 import { assemble } from '../../run/assemble.ts';
 import { checkDeployment } from '../../run/capabilities.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { DEFAULTS, resolveScenario, targetDefaults } from '../../run/resolve.ts';
 import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
 import { authorizeModules } from '../../store/scenario-modules.ts';

@@ -5,7 +5,7 @@
 import { type Context, NEMESIS_THREAD, type ThreadId } from '../context.ts';
 import { FaultlineError } from '../errors.ts';
 import type { GeneratorEvent, GeneratorLike } from '../generator.ts';
-import type { Key } from '../op.ts';
+import type { Key } from '../history/op.ts';
 import {
   Combinator,
   EMPTY_IN_A_ROW_MAX,

@@ -1,7 +1,7 @@
 /** Values, functions and lists as generators. */
 import type { Context } from '../context.ts';
 import type { Asked, Generator, GeneratorEvent, GeneratorFn, GeneratorLike } from '../generator.ts';
-import type { Invocation } from '../op.ts';
+import type { Invocation } from '../history/op.ts';
 import {
   Combinator,
   EMPTY_IN_A_ROW_MAX,

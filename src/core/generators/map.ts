@@ -1,7 +1,7 @@
 /** Transforms operations. */
 import type { Context } from '../context.ts';
 import type { GeneratorEvent, GeneratorLike, PlannedOp } from '../generator.ts';
-import type { Invocation } from '../op.ts';
+import type { Invocation } from '../history/op.ts';
 import { Combinator, isStep, type NoStep, type Step } from './combinator.ts';
 import { lift } from './lift.ts';
 import { plannedOp } from './planned-op.ts';

@@ -1,7 +1,7 @@
 /** Builds planned operations, field by field: this runs several times per operation, and a spread is slow. */
 import type { ThreadId } from '../context.ts';
 import type { PlannedOp } from '../generator.ts';
-import type { Invocation, Key } from '../op.ts';
+import type { Invocation, Key } from '../history/op.ts';
 
 function build(type: PlannedOp['type'], on: Slot, op: Invocation, key: Key | undefined): PlannedOp {
   const { thread, timeNs } = on;

@@ -4,12 +4,12 @@
  */
 import type { Client } from '../client.ts';
 import type { Cluster } from '../cluster.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
 import type { GeneratorLike } from '../generator.ts';
-import { History } from '../history.ts';
+import { History } from '../history/history.ts';
+import type { Completion, Invocation } from '../history/op.ts';
 import { Interpreter } from '../interpreter.ts';
-import type { Nemesis } from '../nemesis.ts';
 import type { NodeId } from '../node.ts';
-import type { Completion, Invocation } from '../op.ts';
 import { PlayTime } from './play-time.ts';
 
 /** How a mock operation ends and how long it takes; null if it never ends. */

@@ -1,9 +1,9 @@
 /** Helpers for generator tests: completions, a no-op nemesis, and histories as rows. */
 import type { Context } from '../context.ts';
-import type { History } from '../history.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
+import type { History } from '../history/history.ts';
+import type { CompletionType } from '../history/op.ts';
 import { RunState, ThreadView } from '../interpreter/thread-view.ts';
-import type { Nemesis } from '../nemesis.ts';
-import type { CompletionType } from '../op.ts';
 import { type PlanOp, planOf } from '../plan.ts';
 import type { Ending } from './play.ts';
 

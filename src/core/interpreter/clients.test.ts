@@ -4,7 +4,7 @@ import { FaultlineError } from '../errors.ts';
 import { delay } from '../generators/delay.ts';
 import { repeat } from '../generators/repeat.ts';
 import { clients } from '../generators/routing.ts';
-import type { Completion } from '../op.ts';
+import type { Completion } from '../history/op.ts';
 import { type Call, Stage } from './testing/stage.ts';
 
 const read = { f: 'read', value: 'argument' };

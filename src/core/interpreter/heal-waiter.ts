@@ -1,12 +1,12 @@
 /** Completes a heal only when the servers that it lets start are ready, whichever nemesis it belongs to. */
 import type { Effect, Recovery } from '../cluster.ts';
 import type { Eventual } from '../eventual.ts';
-import { faultsOf } from '../faults.ts';
+import { faultsOf } from '../faults/faults.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
 import type { PlannedOp } from '../generator.ts';
-import { History, type NewOp } from '../history.ts';
+import { History, type NewOp } from '../history/history.ts';
+import type { Completion } from '../history/op.ts';
 import { isPromise, type MaybePromise } from '../maybe-promise.ts';
-import type { Nemesis } from '../nemesis.ts';
-import type { Completion } from '../op.ts';
 import type { Time } from '../time.ts';
 
 export class HealWaiter {

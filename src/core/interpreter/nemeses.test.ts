@@ -1,13 +1,13 @@
 /** How the interpreter handles nemeses: routing, effects, promises and failures. */
 import { describe, expect, it } from 'vitest';
 import type { Effect } from '../cluster.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
 import { any } from '../generators/any.ts';
 import { delay } from '../generators/delay.ts';
 import { repeat } from '../generators/repeat.ts';
 import { clients, nemesis as onNemesis } from '../generators/routing.ts';
 import { idleNemesis } from '../generators/testing.ts';
-import type { Nemesis } from '../nemesis.ts';
-import type { Invocation } from '../op.ts';
+import type { Invocation } from '../history/op.ts';
 import { Stage } from './testing/stage.ts';
 
 function nemesis(name: string, invoke: (op: Invocation) => ReturnType<Nemesis['invoke']>): Nemesis {

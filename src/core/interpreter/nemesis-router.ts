@@ -2,10 +2,10 @@
 import type { Cluster, Effect } from '../cluster.ts';
 import { FaultlineError, messageOf } from '../errors.ts';
 import type { Eventual } from '../eventual.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
 import type { PlannedOp } from '../generator.ts';
+import type { Completion } from '../history/op.ts';
 import { isPromise, type MaybePromise } from '../maybe-promise.ts';
-import type { Nemesis } from '../nemesis.ts';
-import type { Completion } from '../op.ts';
 import { HealWaiter } from './heal-waiter.ts';
 
 export class NemesisRouter {

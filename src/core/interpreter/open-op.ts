@@ -1,6 +1,6 @@
 /** An operation in flight. */
 import type { PlannedOp } from '../generator.ts';
-import type { ProcessId } from '../op.ts';
+import type { ProcessId } from '../history/op.ts';
 
 export class OpenOp {
   readonly op: PlannedOp;

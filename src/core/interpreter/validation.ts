@@ -2,7 +2,7 @@
 import { type Context, NEMESIS_THREAD } from '../context.ts';
 import { FaultlineError, messageOf } from '../errors.ts';
 import type { PlannedOp } from '../generator.ts';
-import type { Completion } from '../op.ts';
+import type { Completion } from '../history/op.ts';
 import type { NemesisRouter } from './nemesis-router.ts';
 
 /** Throws unless the operation can be invoked, now or at its time. */

@@ -4,7 +4,7 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
-import type { ServerNode } from '../../env/server-target.ts';
+import type { ServerNode } from '../../target/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';

@@ -3,9 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import type { AsyncClient } from '../../core/client.ts';
 import { BadInputError } from '../../core/errors.ts';
+import type { Completion, Invocation } from '../../core/history/op.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Completion, Invocation } from '../../core/op.ts';
 import { KeyedRandom } from '../../core/random.ts';
 import {
   type CommandKind,

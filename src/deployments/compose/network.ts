@@ -1,7 +1,7 @@
 /** Network faults between the pods of a project, injected by the agents in their sidecars. */
 import type { Effect, Link, LinkShape, NetFaults } from '../../core/cluster.ts';
+import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
-import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../core/shape-counts.ts';
 import type { AgentClient } from '../linux/agent-client.ts';
 import type { Replica } from './model.ts';
 import type { QuietPeriods } from './quiet-periods.ts';

@@ -5,8 +5,8 @@
  * Packets are dropped at the receiver: a drop at the sender is reported to the sending socket, unlike a loss.
  */
 import type { LinkShape } from '../../core/cluster.ts';
+import { NOTHING_SHAPED, type ShapeCounts, sumOfCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
-import { NOTHING_SHAPED, type ShapeCounts, sumOfCounts } from '../../core/shape-counts.ts';
 import { Netem } from '../linux/agent/netem.ts';
 import { runCommand } from '../linux/agent/run-command.ts';
 import type { Peers, ShapeOutcome, ShapeRequest } from './sidecar-protocol.ts';

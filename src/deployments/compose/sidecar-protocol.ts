@@ -1,7 +1,7 @@
 /** The calls of the agent in a sidecar. Transport and lease are those of `linux/protocol.ts`. */
 import type { LinkShape } from '../../core/cluster.ts';
+import type { ShapeCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { ShapeCounts } from '../../core/shape-counts.ts';
 
 /** The addresses of other pods on the networks that this one shares with them. */
 export type Peers = Readonly<Record<NodeId, readonly string[]>>;

@@ -1,6 +1,6 @@
 /** The agent in a sidecar: injects network faults into its namespace and follows the assertion files. */
 import { assert } from '../../core/errors.ts';
-import { NOTHING_SHAPED } from '../../core/shape-counts.ts';
+import { NOTHING_SHAPED } from '../../core/faults/shape-counts.ts';
 import { sendToControl, serveAgent } from '../linux/agent/agent-process.ts';
 import { Firewall } from '../linux/agent/firewall.ts';
 import type { Handlers } from '../linux/protocol.ts';

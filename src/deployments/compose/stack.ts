@@ -1,6 +1,6 @@
 /** What loading a Compose target has found out, and the deployment needs to start it. */
 import { BadInputError } from '../../core/errors.ts';
-import { type AnyTarget, isComposeTarget, type LoadedComposeTarget } from '../../env/server-target.ts';
+import { type AnyTarget, isComposeTarget, type LoadedComposeTarget } from '../../target/server-target.ts';
 import type { ComposeProgram } from './cli.ts';
 import type { ComposeModel, Replica } from './model.ts';
 

@@ -8,7 +8,7 @@ import { join, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { ImageBuildOptions } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
-import type { Installation } from '../../env/server-target.ts';
+import type { Installation } from '../../target/server-target.ts';
 import { ROOT } from '../linux/paths.ts';
 import { credentialsFor } from './credentials.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';

@@ -3,7 +3,7 @@
  * can execute concurrently.
  */
 import { FaultlineError } from '../../core/errors.ts';
-import { installationOf, isServerTarget, layoutOf, type ServerRole } from '../../env/server-target.ts';
+import { installationOf, isServerTarget, layoutOf, type ServerRole } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import type { Machines } from '../linux/machine.ts';

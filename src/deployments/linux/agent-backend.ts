@@ -8,7 +8,7 @@ import type { Capability, Faults } from '../../core/cluster.ts';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
-import { isServerTarget, type ServerNode } from '../../env/server-target.ts';
+import { isServerTarget, type ServerNode } from '../../target/server-target.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
 import { AgentNetFaults } from './agent-net.ts';

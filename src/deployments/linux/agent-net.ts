@@ -1,7 +1,7 @@
 /** Network faults injected through agents. A link is cut at its destination and shaped at its source. */
 import type { Effect, Link, LinkShape, NetFaults } from '../../core/cluster.ts';
+import { shapeEffect, sumOfCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
-import { shapeEffect, sumOfCounts } from '../../core/shape-counts.ts';
 import type { AgentNode } from './agent-node.ts';
 
 export class AgentNetFaults implements NetFaults {

@@ -6,7 +6,7 @@ import type { Faults, NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
-import type { ServerNode } from '../../env/server-target.ts';
+import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 
 /** One node across restarts, wherever its process runs. */

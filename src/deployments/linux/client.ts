@@ -1,15 +1,15 @@
 /** Clients for programs on `Env`. They run in the control process and connect to the nodes directly. */
 
 import type { Client } from '../../core/client.ts';
+import type { Completion } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Completion } from '../../core/op.ts';
 import { asProgram } from '../../env/assertions/ambient.ts';
 import type { LogEvent } from '../../env/env.ts';
 import type { AddressBook } from '../../env/real/dialler.ts';
 import { RealEnv } from '../../env/real/real-env.ts';
-import { programTarget } from '../../env/server-target.ts';
-import { ServingNodeTracker } from '../../env/serving-node.ts';
-import type { ClientFactory } from '../../env/target.ts';
+import { programTarget } from '../../target/server-target.ts';
+import { ServingNodeTracker } from '../../target/serving-node.ts';
+import type { ClientFactory } from '../../target/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 
 export interface ClientHost {

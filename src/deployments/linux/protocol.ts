@@ -4,8 +4,8 @@
  * or lease renewals keep arriving.
  */
 import type { Capability, DiskDamage, LinkShape, Strobe } from '../../core/cluster.ts';
+import type { ShapeCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { ShapeCounts } from '../../core/shape-counts.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { User } from './machine.ts';
 import type { ServerSpec } from './server/spec.ts';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
-import { programTarget } from '../../env/server-target.ts';
+import { programTarget } from '../../target/server-target.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';

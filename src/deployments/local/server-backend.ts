@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
-import type { ServerNode } from '../../env/server-target.ts';
+import type { ServerNode } from '../../target/server-target.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';

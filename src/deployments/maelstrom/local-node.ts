@@ -2,11 +2,11 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import type { NodeId } from '../../core/node.ts';
-import { quoted } from '../../core/shell-word.ts';
 import type { ProgramFactory } from '../../env/env.ts';
-import type { Message } from '../../env/maelstrom/message.ts';
-import type { BridgeEnv, ProgramEvents, ViolationType } from '../../env/maelstrom/node-bridge.ts';
+import type { BridgeEnv, ProgramEvents, ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
+import type { Message } from '../../target/maelstrom/message.ts';
 import type { ManagedNode } from '../linux/backend.ts';
 import type { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { refOf } from '../linux/proc.ts';

@@ -2,8 +2,8 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
-import { quoted } from '../../core/shell-word.ts';
 import type { ClusterSpec } from '../deployment.ts';
 
 /** The absolute path. A name without a slash is also looked up in `PATH`. Throws `BadInputError`. */

@@ -6,11 +6,11 @@ import type { NodeId } from '../../core/node.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Settings } from '../../core/setting.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
-import type { Message } from '../../env/maelstrom/message.ts';
-import { DROPPED, type Network } from '../../env/maelstrom/network.ts';
-import type { Traffic } from '../../env/maelstrom/traffic.ts';
 import { NoDisk } from '../../env/no-disk.ts';
 import { TimerQueue } from '../../env/real/timers.ts';
+import { DROPPED, type Network } from '../../runtimes/maelstrom/network.ts';
+import type { Traffic } from '../../runtimes/maelstrom/traffic.ts';
+import type { Message } from '../../target/maelstrom/message.ts';
 
 /** More messages in flight than this are a message storm. */
 export const IN_FLIGHT_MAX = 1_000_000;

@@ -3,11 +3,11 @@
  */
 import type { NodeId } from '../../core/node.ts';
 import { NodeFailure } from '../../core/node-failure.ts';
-import type { Message } from '../../env/maelstrom/message.ts';
-import { Network } from '../../env/maelstrom/network.ts';
-import type { ViolationType } from '../../env/maelstrom/node-bridge.ts';
-import { NodeLog } from '../../env/maelstrom/node-log.ts';
-import { Traffic } from '../../env/maelstrom/traffic.ts';
+import { Network } from '../../runtimes/maelstrom/network.ts';
+import type { ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
+import { NodeLog } from '../../runtimes/maelstrom/node-log.ts';
+import { Traffic } from '../../runtimes/maelstrom/traffic.ts';
+import type { Message } from '../../target/maelstrom/message.ts';
 import type { ClusterSpec } from '../deployment.ts';
 
 const RECORDED_BODY_CHARS = 200;

@@ -1,21 +1,22 @@
 /**
  * Maelstrom nodes in the simulator: each is a Node program, and its messages travel through the `SimWorld`.
  */
-import type { Checker } from '../../core/checker.ts';
+
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
-import type { Message } from '../../env/maelstrom/message.ts';
-import type { BridgeEnv, ProgramEvents } from '../../env/maelstrom/node-bridge.ts';
-import { SERVICES } from '../../env/maelstrom/services.ts';
-import type { MaelstromTarget } from '../../env/maelstrom/target.ts';
-import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
-import { NodeRuntime } from '../../env/node/runtime.ts';
-import type { Machine, Process } from '../../env/sim/process.ts';
-import { SimEnv } from '../../env/sim/sim-env.ts';
-import { Storage } from '../../env/sim/storage.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import type { BridgeEnv, ProgramEvents } from '../../runtimes/maelstrom/node-bridge.ts';
+import { SERVICES } from '../../runtimes/maelstrom/services.ts';
+import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
+import { dataDirectory, seedDataDirectory } from '../../runtimes/node/fs/modules.ts';
+import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import type { Machine, Process } from '../../sim/process.ts';
+import { SimEnv } from '../../sim/sim-env.ts';
+import { Storage } from '../../sim/storage.ts';
+import type { SimWorld } from '../../sim/world.ts';
+import type { Message } from '../../target/maelstrom/message.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ENVIRONMENT } from '../sim/server.ts';
 import type { SimSystem } from '../sim/system.ts';

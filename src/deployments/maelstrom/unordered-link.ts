@@ -1,10 +1,10 @@
 /** A simulated link that follows Maelstrom's network model instead of TCP's. */
 import type { Random } from '../../core/random.ts';
-import { DROPPED, type Network } from '../../env/maelstrom/network.ts';
-import { Link, LOST } from '../../env/sim/network.ts';
-import { type MessageOverride, NO_OVERRIDE } from '../../env/sim/overrides.ts';
-import type { Machine } from '../../env/sim/process.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import { DROPPED, type Network } from '../../runtimes/maelstrom/network.ts';
+import { Link, LOST } from '../../sim/network.ts';
+import { type MessageOverride, NO_OVERRIDE } from '../../sim/overrides.ts';
+import type { Machine } from '../../sim/process.ts';
+import type { SimWorld } from '../../sim/world.ts';
 
 /** The time in pipes and in the router: a minimum, and the mean of a random addition. */
 const OVERHEAD_MS = 0.1;

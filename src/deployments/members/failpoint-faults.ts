@@ -3,7 +3,7 @@ import type { Client } from '../../core/client.ts';
 import type { Effect, Faults } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Env } from '../../env/env.ts';
-import type { ClientProgram, Target } from '../../env/target.ts';
+import type { ClientProgram, Target } from '../../target/target.ts';
 import type { OpenClient } from './operator.ts';
 
 /** How long other faults wait for the nodes to respond. */

@@ -4,7 +4,7 @@ import type { Effect, Faults, MemberFaults } from '../../core/cluster.ts';
 import type { Eventual } from '../../core/eventual.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Env } from '../../env/env.ts';
-import type { ClientFactory, Target } from '../../env/target.ts';
+import type { ClientFactory, Target } from '../../target/target.ts';
 import { failpointFaults } from './failpoint-faults.ts';
 import { type OpenClient, Operator, type Wish } from './operator.ts';
 

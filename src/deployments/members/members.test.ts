@@ -2,9 +2,9 @@
 import { expect, it } from 'vitest';
 import type { Effect } from '../../core/cluster.ts';
 import type { Eventual } from '../../core/eventual.ts';
-import type { Completion } from '../../core/op.ts';
-import type { Target } from '../../env/target.ts';
+import type { Completion } from '../../core/history/op.ts';
 import { valueCodec } from '../../env/wire/value-codec.ts';
+import type { Target } from '../../target/target.ts';
 import { SimCluster } from '../sim/cluster.ts';
 
 /** The system's response to its nth request, a few milliseconds later; null for none. */

@@ -6,10 +6,10 @@
 import type { Client } from '../../core/client.ts';
 import type { Effect } from '../../core/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
+import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Completion, Invocation } from '../../core/op.ts';
 import type { Env, Timer } from '../../env/env.ts';
-import type { ClientFactory, ClientProgram } from '../../env/target.ts';
+import type { ClientFactory, ClientProgram } from '../../target/target.ts';
 
 /** After this long without a response, another node is tried. */
 const ATTEMPT_MS = 2000;

@@ -6,7 +6,7 @@ import type {
   ServerNode,
   ServerRole,
   ServerTarget,
-} from '../../env/server-target.ts';
+} from '../../target/server-target.ts';
 
 export const DEFAULT_TIMEOUT_S = 30;
 

@@ -5,7 +5,7 @@
 import type { Link, NodeHealth } from '../../core/cluster.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { ServerNode } from '../../env/server-target.ts';
+import type { ServerNode } from '../../target/server-target.ts';
 import type { LifeCycle } from './definition.ts';
 import { healthOf } from './health.ts';
 import { type NodeDriver, SupervisedNode } from './supervised-node.ts';

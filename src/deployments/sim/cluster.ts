@@ -1,16 +1,17 @@
 /** A cluster in the simulator: nodes and clients as processes of one `SimWorld`. */
-import type { Checker } from '../../core/checker.ts';
+
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
-import { NEMESIS_PROCESS, type NewOp } from '../../core/history.ts';
+import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { CheckResult } from '../../core/verdict.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
-import { KIND } from '../../env/sim/trace.ts';
-import { SimTriggers } from '../../env/sim/triggers.ts';
-import { SimWorld } from '../../env/sim/world.ts';
+import { KIND } from '../../sim/trace.ts';
+import { SimTriggers } from '../../sim/triggers.ts';
+import { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import { EnvSystem } from './env-system.ts';

@@ -5,8 +5,8 @@
 import type { Crashes, CrashPoint, DiskDamage, DiskFaults, Effect, Repair } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
-import type { Storage } from '../../env/sim/storage.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import type { Storage } from '../../sim/storage.ts';
+import type { SimWorld } from '../../sim/world.ts';
 
 /** The process control that disk faults need. */
 export interface NodeSwitch {

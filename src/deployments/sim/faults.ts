@@ -10,12 +10,12 @@ import type {
   StartOptions,
   Strobe,
 } from '../../core/cluster.ts';
+import { shapeEffect, sumOfCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
-import { shapeEffect, sumOfCounts } from '../../core/shape-counts.ts';
-import type { Link as SimLink } from '../../env/sim/network.ts';
-import type { Clock } from '../../env/sim/process.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import type { Link as SimLink } from '../../sim/network.ts';
+import type { Clock } from '../../sim/process.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import { type NodeSwitch, SimDiskFaults } from './disk-faults.ts';
 
 const KILL_DELAY_NS_MAX = 1_000_000;

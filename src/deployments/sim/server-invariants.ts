@@ -1,13 +1,14 @@
 /** State invariants for Node programs. Monitors see what each node's script exports, and what it prints. */
+
+import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Completion, Invocation } from '../../core/op.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
-import type { CheckResult } from '../../core/verdict.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
-import type { NodeRuntime } from '../../env/node/runtime.ts';
-import { InvariantChecker } from '../../env/sim/invariant-checker.ts';
-import type { Machine } from '../../env/sim/process.ts';
-import type { WorldObserver } from '../../env/sim/world.ts';
+import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import { InvariantChecker } from '../../sim/invariant-checker.ts';
+import type { Machine } from '../../sim/process.ts';
+import type { WorldObserver } from '../../sim/world.ts';
 
 /** Their messages are byte streams, and all their clients share one process. */
 const HOOKS = ['afterTurn', 'onLog', 'onCompletion', 'eventually', 'atEnd'] as const;

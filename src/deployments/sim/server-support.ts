@@ -2,11 +2,11 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
-import { checkCommand } from '../../env/node/launch/check.ts';
-import { NotInProjectError } from '../../env/node/launch/launch.ts';
-import { LaunchError } from '../../env/node/launch/node-command.ts';
-import { addressOf } from '../../env/node/net/addresses.ts';
-import { layoutOf, type ServerTarget } from '../../env/server-target.ts';
+import { checkCommand } from '../../runtimes/node/launch/check.ts';
+import { NotInProjectError } from '../../runtimes/node/launch/launch.ts';
+import { LaunchError } from '../../runtimes/node/launch/node-command.ts';
+import { addressOf } from '../../runtimes/node/net/addresses.ts';
+import { layoutOf, type ServerTarget } from '../../target/server-target.ts';
 import { ENVIRONMENT } from './server.ts';
 
 /** The reason why it cannot, if any. */

@@ -10,19 +10,19 @@ import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
-import type { CheckResult } from '../../core/verdict.ts';
-import { FileTree } from '../../env/node/fs/file-tree.ts';
-import { addressOf, isListening, lastRetransmissionNs } from '../../env/node/net/modules.ts';
-import type { NodeProgram } from '../../env/node/program.ts';
-import { NodeRuntime } from '../../env/node/runtime.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { FileTree } from '../../runtimes/node/fs/file-tree.ts';
+import { addressOf, isListening, lastRetransmissionNs } from '../../runtimes/node/net/modules.ts';
+import type { NodeProgram } from '../../runtimes/node/program.ts';
+import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import {
   clientNodesOf,
   type ServerNode,
   type ServerTarget,
   serverTarget,
   withRolesResolved,
-} from '../../env/server-target.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+} from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ServerAccess } from '../linux/server/access.ts';
 import { serverNodes } from '../linux/server/nodes.ts';

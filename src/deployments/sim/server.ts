@@ -3,12 +3,12 @@ import path from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
-import type { CommandRun } from '../../env/node/command-run.ts';
-import { dataDirectory, seedDataDirectory } from '../../env/node/fs/modules.ts';
-import type { ProgramExit } from '../../env/node/program-host.ts';
-import type { NodeRuntime } from '../../env/node/runtime.ts';
-import type { CommandLine, ServerCommand } from '../../env/server-target.ts';
-import type { Machine, Process } from '../../env/sim/process.ts';
+import type { CommandRun } from '../../runtimes/node/command-run.ts';
+import { dataDirectory, seedDataDirectory } from '../../runtimes/node/fs/modules.ts';
+import type { ProgramExit } from '../../runtimes/node/program-host.ts';
+import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import type { Machine, Process } from '../../sim/process.ts';
+import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
 import { EXIT_LINES, exitReason } from '../server/exit-reason.ts';
 import { logOutput } from './program-output.ts';
 

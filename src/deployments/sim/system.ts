@@ -1,13 +1,14 @@
 /** What runs on the machines of a simulated cluster. Each kind of target has its own implementation. */
-import type { Checker } from '../../core/checker.ts';
+
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Time } from '../../core/time.ts';
-import type { CheckResult } from '../../core/verdict.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { SliceGuard } from './time.ts';

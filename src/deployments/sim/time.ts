@@ -5,7 +5,7 @@
  */
 import { FaultlineError } from '../../core/errors.ts';
 import type { Time } from '../../core/time.ts';
-import type { SimWorld } from '../../env/sim/world.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import { Watchdog } from './watchdog.ts';
 
 const EVENTS_PER_SLICE = 20_000;

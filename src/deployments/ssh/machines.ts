@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { assert, BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
-import { isServerTarget } from '../../env/server-target.ts';
+import { isServerTarget } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import type { AgentStreams, Machine, Machines } from '../linux/machine.ts';
 import { LEASE_MS } from '../linux/protocol.ts';

@@ -1,6 +1,6 @@
 /** Shell quoting. SSH transmits a command as one string, which the remote login shell parses again. */
 import { assert } from '../../core/errors.ts';
-import { singleQuoted } from '../../core/shell-word.ts';
+import { singleQuoted } from '../../core/escaping/shell-word.ts';
 
 /** Quotes any text as a single POSIX shell word. */
 export function shellWord(text: string): string {

@@ -1,11 +1,12 @@
 /** Checks a stored run again, or a history that any tool has written. */
-import { invalidBySeverity, withServingNodes } from '../../core/anomalies.ts';
-import type { CheckContext } from '../../core/checker.ts';
+
 import { BadInputError } from '../../core/errors.ts';
-import { type FaultRecord, faultsOf } from '../../core/faults.ts';
-import type { History } from '../../core/history.ts';
-import type { Reason } from '../../core/reason.ts';
-import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts';
+import { type FaultRecord, faultsOf } from '../../core/faults/faults.ts';
+import type { History } from '../../core/history/history.ts';
+import { invalidBySeverity, withServingNodes } from '../../core/verdict/anomalies.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import type { Reason } from '../../core/verdict/reason.ts';
+import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import { checkSafely, STEPS_MAX } from '../../run/analysis.ts';
 import { verdictOfRun } from '../../run/verdict.ts';
 import { excerpt } from '../../store/line-error.ts';

@@ -3,15 +3,15 @@
  * The choice is reported before the verdict.
  */
 import type { Catalog } from '../../catalog.ts';
+import { BadInputError } from '../../core/errors.ts';
+import type { History } from '../../core/history/history.ts';
 import {
   type Checker,
   type CheckerOptions,
   type CheckerPlugin,
   type HistoryTraits,
   parseCheckerOption,
-} from '../../core/checker.ts';
-import { BadInputError } from '../../core/errors.ts';
-import type { History } from '../../core/history.ts';
+} from '../../core/verdict/checker.ts';
 import type { Durations } from '../../formats/times.ts';
 import { displayName } from '../../text/format.ts';
 

@@ -1,8 +1,9 @@
 /** A register that does not start as null makes a correct history look invalid, so that case gets a hint. */
-import type { CheckContext } from '../../core/checker.ts';
-import type { History } from '../../core/history.ts';
-import { quoted } from '../../core/shell-word.ts';
-import type { CheckResult } from '../../core/verdict.ts';
+
+import { quoted } from '../../core/escaping/shell-word.ts';
+import type { History } from '../../core/history/history.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { checkSafely } from '../../run/analysis.ts';
 import type { Choice } from './checker-selection.ts';
 

@@ -1,5 +1,5 @@
 /** Redis and HTTP return as text what was written as a number. The two differ, so that case gets a hint. */
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Choice } from './checker-selection.ts';
 
 export function quotedNumberHint({ options }: Choice, history: History): string | undefined {

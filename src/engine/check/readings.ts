@@ -3,7 +3,7 @@
  * initial state. A verdict stands only if all readings give it.
  */
 import { BadInputError } from '../../core/errors.ts';
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../store/op-parser.ts';
 import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';

@@ -6,8 +6,8 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
-import { RESULT_VERSION, type RunResult } from '../../core/run-result.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { RESULT_VERSION, type RunResult } from '../../core/verdict/run-result.ts';
 import { countOutcomes } from '../../run/analysis.ts';
 import { guarded } from '../../store/file-errors.ts';
 import { checkOutput } from '../../store/output-file.ts';

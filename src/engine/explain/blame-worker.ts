@@ -2,7 +2,7 @@
 import { register } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { rewriteCodeWith } from '../../env/node/loader/rewrite.ts';
+import { rewriteCodeWith } from '../../runtimes/node/loader/rewrite.ts';
 import { serveJobs } from '../pool/worker.ts';
 import { type BlameJob, ExperimentRunner } from './experiment-runner.ts';
 import { instrumentedProgram } from './loader-hooks.ts';

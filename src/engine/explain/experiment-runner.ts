@@ -1,7 +1,7 @@
 /** Runs an instrumented program, with a patch or while collecting branch coverage. */
 import { Catalog } from '../../catalog.ts';
 import { FaultlineError } from '../../core/errors.ts';
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import { HOOK_NAMES } from '../../core/monitor-hooks.ts';
 import { hashString } from '../../core/random.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';

@@ -8,7 +8,7 @@ import {
   type SettingValue,
   settingDefault,
 } from '../../core/setting.ts';
-import type { AnyTarget } from '../../env/server-target.ts';
+import type { AnyTarget } from '../../target/server-target.ts';
 
 export interface SettingsDraw {
   readonly given: Settings;

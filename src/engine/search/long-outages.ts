@@ -2,8 +2,9 @@
  * Seeds whose faults outlast production timeouts. Other faults end within 6 s, so they never expire a session
  * of 10 s or a lease of 15 s, and the code that handles that would not run.
  */
-import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
+
 import type { ScenarioInput } from '../../run/resolve.ts';
+import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
 
 type Pace = Required<Pick<ScenarioInput, 'nemesisIntervalS' | 'timeLimitS' | 'recoveryS' | 'rate'>>;
 

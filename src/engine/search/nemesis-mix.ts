@@ -6,7 +6,7 @@
  */
 
 import type { Capability } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
 import { rivalOf } from '../../run/resolve-faults.ts';
 

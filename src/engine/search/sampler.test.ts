@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../catalog.ts';
-import { reproduceCommand } from '../../reproduce.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { sampleScenario } from './sampler.ts';
 
 const catalog = new Catalog();

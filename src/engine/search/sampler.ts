@@ -4,15 +4,15 @@
  */
 
 import type { Catalog } from '../../catalog.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { ANY_TRIGGER } from '../../core/faults/trigger.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { ANY_TRIGGER } from '../../core/trigger.ts';
-import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
+import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import { guidedSettings } from './guided-settings.ts';
 import { longOutages } from './long-outages.ts';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
 import { assert, FaultlineError } from '../../core/errors.ts';
-import { reproduceCommand } from '../../reproduce.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position, SeedTracker } from '../context.ts';
 import { WAIT } from '../pool/batch.ts';

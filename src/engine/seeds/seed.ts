@@ -1,10 +1,10 @@
 /** Runs one seed without storing it, and summarizes a run as a seed. */
 import type { Catalog } from '../../catalog.ts';
 import type { Plan } from '../../core/plan.ts';
-import { isIdle, reasoned, subjectsOf } from '../../core/reason.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { reproduceCommand } from '../../reproduce.ts';
+import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { failingOnErrors } from '../../run/client-errors.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { metricsOf } from '../../views/metrics.ts';

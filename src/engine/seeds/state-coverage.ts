@@ -5,9 +5,9 @@
  */
 import { parseAssertionLine } from '../../core/assertion.ts';
 import type { LogLine } from '../../core/cluster.ts';
-import type { NewOp } from '../../core/history.ts';
+import type { FaultValue } from '../../core/faults/nemesis.ts';
+import type { NewOp } from '../../core/history/history.ts';
 import { logEventName } from '../../core/log-event-name.ts';
-import type { FaultValue } from '../../core/nemesis.ts';
 import { hash3, hashString } from '../../core/random.ts';
 import type { Recorder } from '../../run.ts';
 

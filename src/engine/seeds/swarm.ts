@@ -6,13 +6,13 @@
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
 import { BadInputError } from '../../core/errors.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
-import { isComposeTarget, isMaelstromTarget, isServerTarget } from '../../env/server-target.ts';
 import { tooFewNodes } from '../../run/cluster-size.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
+import { isComposeTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
 
 /** Default seconds of load with faults in each seed. */
 export const SOAK_TIME_LIMIT_S = 20;

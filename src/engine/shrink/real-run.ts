@@ -1,14 +1,14 @@
 /** Shrinks a run on a real deployment to a fault schedule, and measures how often that reproduces it. */
 import path from 'node:path';
-import { isLiveness } from '../../core/anomalies.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { loadMsOf } from '../../core/scenario.ts';
+import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
 import { periodOf } from '../../rca/timeline.ts';
-import { reproduceCommand } from '../../reproduce.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { writeContained } from '../../store/contained-file.ts';

@@ -4,7 +4,7 @@
  * invalid one count.
  */
 
-import { mergeVerdicts, type Verdict } from '../../core/verdict.ts';
+import { mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {

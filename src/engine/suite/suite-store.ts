@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
-import type { Provenance } from '../../core/run-result.ts';
+import type { Provenance } from '../../core/verdict/run-result.ts';
 import { AppendFile } from '../../store/append-file.ts';
 import { containedPath, readContained, writeContained } from '../../store/contained-file.ts';
 import { guarded, isMissing } from '../../store/file-errors.ts';

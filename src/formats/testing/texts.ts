@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import { type ReadHistory, type ReadOptions, readHistory } from '../read.ts';
 
 export class Texts {

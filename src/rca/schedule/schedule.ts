@@ -2,10 +2,10 @@
  * A run on a real deployment as a fault schedule, and smaller variants of it. Such a run does not repeat, so
  * its operations are left to the generators and only the faults are fixed.
  */
-import type { ScheduledFault } from '../../core/fault-schedule.ts';
-import type { FaultRecord } from '../../core/faults.ts';
-import type { History } from '../../core/history.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import type { FaultRecord } from '../../core/faults/faults.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
 
 export interface Schedule {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import kill from '../../../nemeses/kill.ts';
 import partition from '../../../nemeses/partition/index.ts';
-import type { ScheduledFault } from '../../core/fault-schedule.ts';
-import { faultsOf } from '../../core/faults.ts';
-import { History } from '../../core/history.ts';
+import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import { faultsOf } from '../../core/faults/faults.ts';
+import { History } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type Schedule, scheduleOfRun } from './schedule.ts';
 import { type RerunOutcome, type ScheduleInput, shrinkSchedule } from './shrink-schedule.ts';

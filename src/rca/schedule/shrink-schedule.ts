@@ -3,7 +3,7 @@
  * sample, so the search tries the likeliest small schedules first. Its reruns were selected for failing; the
  * rates that are reported come from fresh ones.
  */
-import type { ScheduledFault } from '../../core/fault-schedule.ts';
+import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
 import { minimize } from '../delta-debugging.ts';
 import { NO_RUNS, type Tally, withOutcome } from '../tally.ts';
 import {

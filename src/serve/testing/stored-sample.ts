@@ -2,8 +2,8 @@
 
 import html from '../../../reports/html/index.ts';
 import { type SampleOptions, sampleRun } from '../../../reports/testing/sample-run.ts';
-import type { RunResult } from '../../core/run-result.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import type { RunResult } from '../../core/verdict/run-result.ts';
 import { RunWriter } from '../../store/run-writer.ts';
 
 export interface StoredSample extends SampleOptions {

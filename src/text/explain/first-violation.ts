@@ -1,6 +1,6 @@
 /** The first violated assertion or invariant, or the first crash, as `explain` shows it. */
-import { firstViolation } from '../../core/first-violation.ts';
-import type { CheckResult } from '../../core/verdict.ts';
+import { firstViolation } from '../../core/verdict/first-violation.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { FirstViolation } from '../../views/report.ts';
 
 export function firstViolationOf(results: readonly CheckResult[]): FirstViolation | null {

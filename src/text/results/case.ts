@@ -1,6 +1,6 @@
 /** One checked run or history, as every command hands it to every result format. */
-import type { RunResult } from '../../core/run-result.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { RunResult } from '../../core/verdict/run-result.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 
 export interface Case {

@@ -1,5 +1,5 @@
 /** Results as annotations of a GitHub job. GitHub shows at most ten of each level. */
-import { visibleText } from '../../core/visible-text.ts';
+import { visibleText } from '../../core/escaping/visible-text.ts';
 import { type Case, linesOf } from './case.ts';
 
 const SHOWN_MAX = 10;

@@ -2,7 +2,7 @@
  * Results as JUnit XML. An invalid run is a failure; an unknown one is an error, because nothing was proven.
  * Text from the system under test is escaped.
  */
-import { knownToXml } from '../../core/xml-text.ts';
+import { knownToXml } from '../../core/escaping/xml-text.ts';
 import { type Case, linesOf, whyOf } from './case.ts';
 
 const MS_PER_S = 1000;

@@ -1,5 +1,5 @@
 /** Escapes untrusted text for Markdown, so that it renders as itself. */
-import { visibleText } from '../../core/visible-text.ts';
+import { visibleText } from '../../core/escaping/visible-text.ts';
 
 /** A job summary has a size limit, and a value can be arbitrarily long. */
 const TEXT_CHARS_MAX = 1000;

@@ -1,6 +1,6 @@
 /** The console text of a suite: new failures first, then the matrix, then the page. */
 import path from 'node:path';
-import { quoted } from '../../core/shell-word.ts';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import {
   bisectableOf,
   type CellOutcome,

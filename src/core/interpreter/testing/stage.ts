@@ -4,9 +4,9 @@ import type { Cluster } from '../../cluster.ts';
 import type { ClusterView } from '../../context.ts';
 import type { GeneratorLike } from '../../generator.ts';
 import { PlayTime } from '../../generators/play-time.ts';
-import { History } from '../../history.ts';
+import { History } from '../../history/history.ts';
+import type { Completion, Invocation } from '../../history/op.ts';
 import { Interpreter, type InterpreterOptions } from '../../interpreter.ts';
-import type { Completion, Invocation } from '../../op.ts';
 
 /** One call of a client's `invoke`. */
 export interface Call {

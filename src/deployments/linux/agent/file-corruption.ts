@@ -18,8 +18,8 @@ import {
 } from 'node:fs';
 import { relative } from 'node:path';
 import type { DiskDamage } from '../../../core/cluster.ts';
+import { lostWrite, misdirectedWrite } from '../../../core/faults/sector-faults.ts';
 import { KeyedRandom } from '../../../core/random.ts';
-import { lostWrite, misdirectedWrite } from '../../../core/sector-faults.ts';
 import type { Damage } from '../protocol.ts';
 import { ownFiles } from './own-files.ts';
 

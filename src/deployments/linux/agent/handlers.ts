@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { assert, FaultlineError } from '../../../core/errors.ts';
-import { NOTHING_SHAPED } from '../../../core/shape-counts.ts';
+import { NOTHING_SHAPED } from '../../../core/faults/shape-counts.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
 import { RunningList } from '../leftovers.ts';
 import { NodeRunner } from '../node-runner.ts';

@@ -7,8 +7,8 @@
 import { lookup } from 'node:dns/promises';
 import type { LinkShape } from '../../../core/cluster.ts';
 import { FaultlineError } from '../../../core/errors.ts';
+import { NOTHING_SHAPED, type ShapeCounts, sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { NOTHING_SHAPED, type ShapeCounts, sumOfCounts } from '../../../core/shape-counts.ts';
 import type { Resource } from '../resources.ts';
 import { runCommand } from './run-command.ts';
 

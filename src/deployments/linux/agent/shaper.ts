@@ -4,8 +4,8 @@
  * always connects to its peers through the proxies.
  */
 import type { LinkShape } from '../../../core/cluster.ts';
+import { type ShapeCounts, sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { type ShapeCounts, sumOfCounts } from '../../../core/shape-counts.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import type { AgentSetup, ShapedBy } from '../protocol.ts';
 import { ProxyNet } from '../proxy/proxy-net.ts';

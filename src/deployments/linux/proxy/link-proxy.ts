@@ -1,8 +1,8 @@
 /** The fault proxy of one link: a port that one node connects to in order to reach another. */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { LinkShape } from '../../../core/cluster.ts';
+import type { ShapeCounts } from '../../../core/faults/shape-counts.ts';
 import type { Random } from '../../../core/random.ts';
-import type { ShapeCounts } from '../../../core/shape-counts.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import { LinkState } from './link-state.ts';
 import { Pipe } from './pipe.ts';

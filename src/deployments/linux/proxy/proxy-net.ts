@@ -4,9 +4,9 @@
  */
 import type { Effect, Link, LinkShape, NetFaults } from '../../../core/cluster.ts';
 import { assert } from '../../../core/errors.ts';
+import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { KeyedRandom } from '../../../core/random.ts';
-import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../../core/shape-counts.ts';
 import type { Address, AddressBook } from '../../../env/real/dialler.ts';
 import { LinkProxy } from './link-proxy.ts';
 

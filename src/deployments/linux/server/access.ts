@@ -7,7 +7,7 @@ import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { ServerNode, ServerTarget } from '../../../env/server-target.ts';
+import type { ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { DEFAULT_TIMEOUT_S } from '../../server/definition.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';

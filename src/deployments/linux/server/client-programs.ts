@@ -4,7 +4,7 @@
  */
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { CommandLine, ServerNode } from '../../../env/server-target.ts';
+import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
 import { LineClient } from './line-client.ts';
 
 export interface ClientProgramsOptions {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { AsyncClient } from '../../../core/client.ts';
-import type { Completion } from '../../../core/op.ts';
+import type { Completion } from '../../../core/history/op.ts';
 import { ServerClientProcess } from './client.ts';
 
 function completionOf(open: () => AsyncClient, errors = {}) {

@@ -7,8 +7,8 @@
  */
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import { messageOf } from '../../../core/errors.ts';
+import type { Completion, Invocation } from '../../../core/history/op.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { Completion, Invocation } from '../../../core/op.ts';
 import { formatFrame, framesOf } from '../../../core/stack.ts';
 
 export interface ServerClientOptions {

@@ -6,7 +6,7 @@ import type { ClockFaults, Effect, Faults, Strobe } from '../../../core/cluster.
 import { messageOf } from '../../../core/errors.ts';
 import type { MaybePromise } from '../../../core/maybe-promise.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { type AnyTarget, isServerTarget, type ServerNode } from '../../../env/server-target.ts';
+import { type AnyTarget, isServerTarget, type ServerNode } from '../../../target/server-target.ts';
 import { withTimeout } from '../../server/timeout.ts';
 import type { NodeBackend } from '../backend.ts';
 

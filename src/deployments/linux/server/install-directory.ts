@@ -2,7 +2,7 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
-import type { ServerTarget } from '../../../env/server-target.ts';
+import type { ServerTarget } from '../../../target/server-target.ts';
 import { runCommand } from '../agent/run-command.ts';
 
 const UNPACK_MS_MAX = 600_000;

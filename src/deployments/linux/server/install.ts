@@ -3,7 +3,7 @@
  * run starts and stops servers.
  */
 import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
-import { installationOf } from '../../../env/server-target.ts';
+import { installationOf } from '../../../target/server-target.ts';
 import { runCommand } from '../agent/run-command.ts';
 import type { BackendSpec } from '../backend.ts';
 

@@ -5,9 +5,9 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { AsyncClient } from '../../../core/client.ts';
-import type { Completion, CompletionType, Invocation } from '../../../core/op.ts';
+import type { Completion, CompletionType, Invocation } from '../../../core/history/op.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
-import type { CommandLine, ServerNode } from '../../../env/server-target.ts';
+import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
 
 const TYPES: readonly CompletionType[] = ['ok', 'fail', 'info'];
 

@@ -1,6 +1,6 @@
 /** The nodes of a server target on the machines of a run: their addresses and specifications. */
 import type { NodeId } from '../../../core/node.ts';
-import { isServerTarget, layoutOf, type ServerNode, serverTarget } from '../../../env/server-target.ts';
+import { isServerTarget, layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
 import { definitionOf, lifeCycleOf } from '../../server/definition.ts';
 import type { BackendSpec } from '../backend.ts';
 import type { CleanupRegistry } from '../cleanup-registry.ts';

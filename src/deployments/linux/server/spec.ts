@@ -2,7 +2,7 @@
 import type { NodeId } from '../../../core/node.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
-import type { ServerCommand } from '../../../env/server-target.ts';
+import type { ServerCommand } from '../../../target/server-target.ts';
 import type { User } from '../machine.ts';
 import { MARKER_VARIABLE } from '../resources.ts';
 

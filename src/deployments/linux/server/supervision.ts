@@ -1,7 +1,7 @@
 /** Connects the supervisor of servers to real processes and real time. */
 import type { Recovery } from '../../../core/cluster.ts';
 import type { RealTime } from '../../../env/real/real-time.ts';
-import { isComposeTarget, serverTarget } from '../../../env/server-target.ts';
+import { isComposeTarget, serverTarget } from '../../../target/server-target.ts';
 import type { ClusterSpec } from '../../deployment.ts';
 import { lifeCycleOf } from '../../server/definition.ts';
 import { Supervisor } from '../../server/supervisor.ts';

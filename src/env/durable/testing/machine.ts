@@ -3,9 +3,9 @@
  * callbacks, and restarts with what the disk retained.
  */
 import { KeyedRandom } from '../../../core/random.ts';
+import { SimDisk } from '../../../sim/sim-disk.ts';
+import { Storage } from '../../../sim/storage.ts';
 import type { LogEvent } from '../../env.ts';
-import { SimDisk } from '../../sim/sim-disk.ts';
-import { Storage } from '../../sim/storage.ts';
 import type { DurableEnv } from '../journal.ts';
 
 interface Due {

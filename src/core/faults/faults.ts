@@ -1,0 +1,151 @@
+/**
+ * The faults of a run as they happened: what was injected, where, when, and the proof that it took effect.
+ * They are derived from the history by pairing each injection with the operations that heal it on its
+ * nodes.
+ */
+import type { History } from '../history/history.ts';
+import { NONE } from '../history/history.ts';
+import type { NodeId } from '../node.ts';
+import type { Nemesis } from './nemesis.ts';
+
+/** One fault, from injection to heal. Times are milliseconds since the start of the run. */
+export interface FaultRecord {
+  readonly nemesis: string;
+  /** The operation that injected it. */
+  readonly f: string;
+  readonly nodes: readonly NodeId[];
+  readonly atMs: number;
+  /** When it was healed, or null if it never was. */
+  readonly untilMs: number | null;
+  /** The number of observed effects, such as dropped messages or killed processes. 0 means no effect. */
+  readonly effectCount: number;
+  readonly evidence: Readonly<Record<string, unknown>>;
+}
+
+/** The part of a nemesis that is needed to derive its faults. */
+export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether'>;
+
+type Evidence = Record<string, unknown>;
+
+/** A record under construction. `left` holds the nodes on which the fault is still active. */
+interface Draft {
+  readonly nemesis: string;
+  readonly f: string;
+  readonly nodes: readonly NodeId[];
+  readonly left: Set<NodeId>;
+  /** A triggered fault of nodes. The scheduled faults beside it may heal an empty list of victims. */
+  readonly isHealedByName: boolean;
+  readonly atMs: number;
+  untilMs: number | null;
+  effectCount: number;
+  evidence: Evidence;
+}
+
+/** The nodes of a completed nemesis operation, and the effect that the interpreter added to it. */
+interface Outcome {
+  readonly nodes: readonly NodeId[];
+  readonly count: number;
+  readonly evidence: Evidence;
+}
+
+const NS_PER_MS = 1e6;
+
+/**
+ * The faults of a run in order of injection. A fault lasts from the invocation that injected it to the
+ * completion that healed it on the last of its nodes, so it was certainly not active outside that interval.
+ * A heal without nodes applies to all nodes. A heal that failed or never completed heals nothing.
+ *
+ * The counts of injection and heal are added up, so a nemesis must count only what proves an effect.
+ * Cutting a link counts 0, and its heal counts the dropped messages; restarting a killed node counts 0. A
+ * heal that ends several faults proves all of them.
+ */
+export function faultsOf(history: History, nemeses: readonly FaultSource[]): FaultRecord[] {
+  const beginnings = new Map<string, FaultSource>();
+  const endings = new Map<string, Set<string>>();
+  for (const nemesis of nemeses) {
+    for (const { begin, end } of nemesis.faults) {
+      beginnings.set(begin, nemesis);
+      endings.set(end, (endings.get(end) ?? new Set()).add(begin));
+    }
+  }
+  const drafts: Draft[] = [];
+  for (let index = 0; index < history.length; index++) {
+    if (history.isClient(index)) continue;
+    const f = history.fAt(index);
+    const nemesis = beginnings.get(f);
+    if (history.typeAt(index) === 'invoke') {
+      if (nemesis !== undefined) drafts.push(injected(history, index, nemesis));
+    } else if (history.errorAt(index) === undefined) {
+      const begins = endings.get(f);
+      if (begins !== undefined) end(history, index, drafts, begins);
+    }
+  }
+  return drafts.map(({ left: _, isHealedByName: __, ...record }) => record);
+}
+
+/** False if the heal of a triggered fault with this value ends all faults of its nemesis. */
+export function isHealedByName({ endsTogether }: FaultSource, value: object): boolean {
+  return endsTogether !== true && !('links' in value);
+}
+
+function injected(history: History, invocation: number, nemesis: FaultSource): Draft {
+  const completion = history.pairOf(invocation);
+  const outcome = outcomeOf(history.valueAt(completion === NONE ? invocation : completion));
+  const error = completion === NONE ? undefined : history.errorAt(completion);
+  const value = recordOf(history.valueAt(invocation));
+  return {
+    nemesis: nemesis.name,
+    isHealedByName: 'trigger' in value && isHealedByName(nemesis, value),
+    f: history.fAt(invocation),
+    nodes: outcome.nodes,
+    left: new Set(outcome.nodes),
+    atMs: history.timeNsAt(invocation) / NS_PER_MS,
+    untilMs: null,
+    effectCount: outcome.count,
+    evidence: error === undefined ? outcome.evidence : { ...outcome.evidence, error },
+  };
+}
+
+function end(history: History, completion: number, drafts: readonly Draft[], begins: ReadonlySet<string>) {
+  const f = history.fAt(completion);
+  const { nodes, count, evidence } = outcomeOf(history.valueAt(completion));
+  for (const draft of drafts) {
+    if (draft.untilMs !== null || !begins.has(draft.f)) continue;
+    const ended =
+      nodes.length === 0 && !draft.isHealedByName
+        ? draft.nodes
+        : nodes.filter((node) => draft.left.has(node));
+    if (ended.length === 0 && draft.nodes.length > 0) continue;
+    for (const node of ended) draft.left.delete(node);
+    draft.effectCount += count;
+    draft.evidence = merged(draft.evidence, evidence, f);
+    if (draft.left.size === 0) draft.untilMs = history.timeNsAt(completion) / NS_PER_MS;
+  }
+}
+
+/**
+ * Keeps both. A field of the heal that conflicts with one of the injection is prefixed with the heal's
+ * name.
+ */
+function merged(begin: Evidence, end: Evidence, f: string): Evidence {
+  const all = { ...begin };
+  for (const [name, value] of Object.entries(end)) {
+    const differs = name in all && JSON.stringify(all[name]) !== JSON.stringify(value);
+    all[differs ? `${f}.${name}` : name] = value;
+  }
+  return all;
+}
+
+function outcomeOf(value: unknown): Outcome {
+  const fields = recordOf(value);
+  const effect = recordOf(fields.effect);
+  return {
+    nodes: Array.isArray(fields.nodes) ? fields.nodes.filter((node) => typeof node === 'string') : [],
+    count: typeof effect.count === 'number' ? effect.count : 0,
+    evidence: recordOf(effect.evidence),
+  };
+}
+
+function recordOf(value: unknown): Evidence {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Evidence) : {};
+}

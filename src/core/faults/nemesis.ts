@@ -1,0 +1,92 @@
+/**
+ * A nemesis packages one kind of fault: when to inject it (generator), how (invoke), and how to heal it.
+ * The generator chooses the nodes from the cluster view and records them in the operation, so the plan
+ * states what was really done and a replay makes no choices.
+ */
+import type { Capability, Cluster, Effect, Link } from '../cluster.ts';
+import type { ClusterView } from '../context.ts';
+import type { Eventual } from '../eventual.ts';
+import type { GeneratorLike } from '../generator.ts';
+import type { Invocation } from '../history/op.ts';
+import type { MaybePromise } from '../maybe-promise.ts';
+import type { NodeId } from '../node.ts';
+import type { Random } from '../random.ts';
+
+/** How often a nemesis injects faults, and into which nodes. */
+export interface NemesisOptions {
+  /** Mean time between two operations of this nemesis, in milliseconds. */
+  readonly intervalMs: number;
+  /**
+   * Node selectors or fault kinds to choose from. If none applies to this nemesis, it uses all of its own.
+   */
+  readonly targets: readonly string[];
+}
+
+/** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
+export interface FaultPair {
+  readonly begin: string;
+  readonly end: string;
+  /** Numeric fields in the value of `begin` that set the fault's strength. Shrinking tries smaller ones. */
+  readonly strengths?: readonly string[];
+}
+
+/** Where a triggered fault is aimed: a node fault at `nodes`, a network fault at the `links` of `node`. */
+export interface TriggerAim {
+  readonly nodes: readonly NodeId[];
+  /** The node whose event fired the trigger. */
+  readonly node: NodeId;
+  readonly links: readonly Link[];
+}
+
+export interface Nemesis {
+  readonly name: string;
+  readonly summary: string;
+  readonly needs: readonly Capability[];
+  readonly faults: readonly FaultPair[];
+  /** A correct node may exit under this fault, because crashing is safer than continuing. */
+  readonly nodesMayExit?: boolean;
+  /** @deprecated Use `nodesMayExit`. */
+  readonly nodesMayEnd?: boolean;
+  /** Healing one of its faults heals all of them, whichever nodes are named. */
+  readonly endsTogether?: boolean;
+  /** Healing needs a working system, so its faults are healed after those of other nemeses. */
+  readonly endsLast?: boolean;
+  /**
+   * Nemeses that no system can survive together with this one. `all` then selects those and omits this one.
+   */
+  readonly conflictsWith?: readonly string[];
+  /** @deprecated Use `conflictsWith`. */
+  readonly apartFrom?: readonly string[];
+  /** Numeric fields of its operations that a schedule may set, each with a one-line description. */
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
+  aimedAt?(nodes: readonly NodeId[], cluster: ClusterView): Readonly<Record<string, unknown>>;
+  /**
+   * Lets triggers inject the first of its `faults`, at any time and on any nodes. Returns further fields
+   * of the operation's value. With `links` among them, or with `endsTogether`, the heal names no nodes.
+   */
+  triggered?(aim: TriggerAim, random: Random): Readonly<Record<string, unknown>>;
+  /** The values that `NemesisOptions.targets` may contain, each with a one-line description. */
+  readonly targets: Readonly<Record<string, string>>;
+  /** On a smaller cluster it can have no effect. Default: 1. */
+  readonly nodesMin?: number;
+  /** The same for those of `targets` that need more nodes than the nemesis itself. */
+  readonly targetNodesMin?: Readonly<Record<string, number>>;
+  /** Those of `targets` that apply only if the user names them. A soak never picks them at random. */
+  readonly optInTargets?: readonly string[];
+  /**
+   * An endless series of faults. The values of `begin` operations are concrete, JSON-serializable
+   * `FaultValue`s.
+   */
+  generator(options: NemesisOptions): GeneratorLike;
+  /** Heals every fault that may still be active. Runs after each round of faults. */
+  finalGenerator(options: NemesisOptions): GeneratorLike;
+  invoke(op: Invocation, cluster: Cluster): MaybePromise<Effect> | Eventual<Effect>;
+}
+
+/** The value of every nemesis operation. A nemesis may add fields of its own. */
+export interface FaultValue {
+  /** The affected nodes, for reports. */
+  readonly nodes: readonly string[];
+  readonly [field: string]: unknown;
+}

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { KeyedRandom } from '../random.ts';
+import { victims } from './victims.ts';
+
+it.each(['leader', 'primary', 'master', 'coordinator', 'controller', 'manager'])(
+  'selects the %s as the leader',
+  (role) => {
+    const nodes = ['worker', role, 'worker'].map((each, i) => ({ id: `n${i + 1}`, state: 'up', role: each }));
+    const random = new KeyedRandom(1, 'victims').at(0);
+    expect(victims('primaries', { nodes }, random)).toEqual(['n2']);
+    expect(victims('followers', { nodes }, random).sort()).toEqual(['n1', 'n3']);
+  },
+);

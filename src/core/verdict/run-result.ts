@@ -1,0 +1,52 @@
+/**
+ * The outcome of a run, as it stands in `result.json`. The schema is documented in docs/reference/json.md.
+ */
+import type { FaultRecord } from '../faults/faults.ts';
+import type { Scenario } from '../scenario.ts';
+import type { Reason } from './reason.ts';
+import type { RunEvidence } from './run-evidence.ts';
+import type { CheckResult, Verdict } from './verdict.ts';
+
+/** Raised by any change that could break a reader of the JSON. */
+export const RESULT_VERSION = 1;
+
+/** Client operations by outcome; one that never completed counts as `info`. */
+export interface Counts {
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+}
+
+/** The versions and platform of a run. */
+export interface Provenance {
+  readonly faultline: string;
+  readonly node: string;
+  readonly platform: string;
+  /** The commit of the working directory, with `-dirty` if it has changes; null outside git. */
+  readonly git: string | null;
+  /** ISO 8601. */
+  readonly startedAt: string;
+}
+
+export interface RunResult {
+  readonly version: typeof RESULT_VERSION;
+  readonly valid: Verdict;
+  /** The reasons for the verdict: anomalies first, then what is unknown. */
+  readonly reasons: readonly string[];
+  /** The same reasons with their codes. This and `evidence` are missing in runs of older releases. */
+  readonly causes?: readonly Reason[];
+  readonly evidence?: RunEvidence;
+  readonly scenario: Scenario;
+  /** Sixteen hex digits; null unless the deployment is deterministic. */
+  readonly traceHash: string | null;
+  readonly counts: Counts;
+  readonly faults: readonly FaultRecord[];
+  readonly results: readonly CheckResult[];
+  /** The length of the run; virtual time in the simulator. */
+  readonly durationMs: number;
+  /** Wall time. */
+  readonly wallMs: number;
+  /** The command that reproduces it. */
+  readonly reproduce: string;
+  readonly provenance: Provenance;
+}

@@ -1,0 +1,98 @@
+/**
+ * Verdicts and anomalies. `false` beats `"unknown"` beats `true`: no other check outweighs a proven
+ * violation.
+ */
+import type { AssertionSummary } from '../assertion.ts';
+import type { Key, ProcessId } from '../history/op.ts';
+
+export type Verdict = true | false | 'unknown';
+
+/** Why one operation must come before another: an edge of a cycle, or a step of an argument. */
+export interface AnomalyEdge {
+  /** History indices of the invocations; `from` comes first. */
+  readonly from: number;
+  readonly to: number;
+  /** The kind of dependency: `ww`, `wr`, `rw`, `process`, `realtime`, `so`, … */
+  readonly type: string;
+  /** Why it holds, one sentence with the values. */
+  readonly why: string;
+  readonly key?: Key;
+}
+
+/** An operation of a witness, and the node that served it. */
+export interface ServedOp {
+  /** History index of the invocation. */
+  readonly op: number;
+  readonly process: ProcessId;
+  readonly f: string;
+  readonly node: string;
+}
+
+/** A violation with a witness that a person can verify by hand. */
+export interface Anomaly {
+  /** Its standard name, such as `nonlinearizable`, `lost-update` or `unavailable`. */
+  readonly type: string;
+  /** One sentence that states the contradiction, with the values. */
+  readonly message: string;
+  /** The argument, step by step; each entry is a sentence. */
+  readonly steps?: readonly string[];
+  /** History indices of the invocations that contradict each other: the minimal set. */
+  readonly ops: readonly number[];
+  /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */
+  readonly servedBy?: readonly ServedOp[];
+  /** When it happened, in nanoseconds of the run, if no operation shows that. */
+  readonly atNs?: number;
+  readonly key?: Key;
+  /** The edges of the cycle, or of the argument. */
+  readonly edges?: readonly AnomalyEdge[];
+  /** The weakest consistency models that forbid it, such as `read-committed`. */
+  readonly rulesOut?: readonly string[];
+  /** Checker-specific data, such as states or bounds. Must be JSON-serializable. */
+  readonly detail?: unknown;
+}
+
+/** A time series for the report. */
+export interface Plot {
+  /** What is shown, in a few words. */
+  readonly title: string;
+  /** The unit of the values, such as `permits/s`. */
+  readonly unit: string;
+  readonly lines: readonly PlotLine[];
+}
+
+/** One line of a plot: a step function, in time order. */
+export interface PlotLine {
+  readonly name: string;
+  /** Milliseconds of the run, and the value until the next point; null for a gap. */
+  readonly points: readonly (readonly [atMs: number, value: number | null])[];
+}
+
+/** What one checker found. */
+export interface CheckResult {
+  readonly checker: string;
+  readonly valid: Verdict;
+  /** One sentence: what was found, or why it is unknown. */
+  readonly summary: string;
+  readonly anomalies: readonly Anomaly[];
+  /** Statistics of the check. Must be JSON-serializable. */
+  readonly stats?: Readonly<Record<string, unknown>>;
+  readonly plots?: readonly Plot[];
+  /** Every assertion that the system reported; set by the checker `assertions`. */
+  readonly assertions?: readonly AssertionSummary[];
+}
+
+/** Combines verdicts; an empty list is unknown. */
+export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
+  if (verdicts.length === 0) return 'unknown';
+  if (verdicts.includes(false)) return false;
+  return verdicts.includes('unknown') ? 'unknown' : true;
+}
+
+/** Exit codes: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, 255 the harness itself failed. */
+export const EXIT = { valid: 0, invalid: 1, unknown: 2, badArguments: 254, harnessFailed: 255 } as const;
+
+/** The exit code of a command that ends with this verdict. */
+export function exitCodeOf(verdict: Verdict): number {
+  if (verdict === 'unknown') return EXIT.unknown;
+  return verdict ? EXIT.valid : EXIT.invalid;
+}

@@ -1,0 +1,67 @@
+/** The command that reproduces a run, with every option that differs from its default. */
+
+import { quoted } from '../core/escaping/shell-word.ts';
+import type { Hosts } from '../core/hosts.ts';
+import type { Scenario } from '../core/scenario.ts';
+import { distinctSettings } from '../core/setting.ts';
+import { DEFAULTS, defaultIntervalS } from './resolve.ts';
+
+/** A command line for a shell. */
+export function reproduceCommand(scenario: Scenario): string {
+  if (scenario.file !== undefined) return ['npx', 'faultline', 'test', quoted(scenario.file)].join(' ');
+  const words = ['npx', 'faultline', 'test', scenario.target];
+  const option = (name: string, value: string | number, fallback?: string | number) => {
+    if (value !== fallback && value !== '') words.push(`--${name}`, String(value));
+  };
+  option('workload', scenario.workload);
+  option('nemesis', scenario.schedule === undefined ? scenario.nemeses.join(',') : '');
+  option('nemesis-targets', scenario.nemesisTargets.join(','));
+  option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
+  if (scenario.quiet !== undefined) option('quiet', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
+  if (scenario.rotates === true) words.push('--rotate');
+  option('trigger', scenario.triggers?.join(',') ?? '');
+  option('schedule', scenario.schedule?.file ?? '');
+  option('bug', scenario.bug ?? '');
+  option('set', givenSettings(scenario).join(','));
+  option('on', scenario.on, scenario.isRealByDefault ? undefined : DEFAULTS.on);
+  option('nodes', scenario.hosts?.names.join(',') ?? scenario.nodes);
+  option('concurrency', scenario.concurrency);
+  option('rate', scenario.rate);
+  option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
+  option('recovery', scenario.recoveryS, DEFAULTS.recoveryS);
+  option('recovery-rate', scenario.recoveryRate ?? '');
+  option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
+  option('ops-per-key', scenario.opsPerKey, DEFAULTS.opsPerKey);
+  option('key-count', scenario.keyCount, DEFAULTS.keyCount);
+  option('key-dist', scenario.keyDist ?? '');
+  option('max-writes-per-key', scenario.maxWritesPerKey ?? '');
+  option('consistency-models', scenario.consistencyModels.join(','));
+  option('also-check', scenario.extraCheckers?.join(',') ?? '');
+  const checkerOptions = Object.entries(scenario.checkerOptions ?? {}).map((pair) => pair.join('='));
+  option('checker-option', checkerOptions.join(','));
+  option('seed', scenario.seed);
+  option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
+  return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');
+}
+
+/** Sampled settings are omitted: the seed samples them again. */
+function givenSettings({ settings }: Scenario): string[] {
+  const given = distinctSettings(settings).filter(([, { by }]) => by === 'user');
+  return given.map(([name, { value }]) => `${name}=${value}`);
+}
+
+/** The SSH options. A password is not stored, and must be given again. */
+function hostWords(hosts: Hosts | undefined): string[] {
+  const { username, privateKey, jumpHost, sudo, knownHosts, trustAnyone } = hosts ?? {};
+  const valued = {
+    username,
+    'ssh-private-key': privateKey,
+    'jump-host': jumpHost,
+    'known-hosts': knownHosts,
+  };
+  const flags = { sudo, 'no-strict-host-key-checking': trustAnyone };
+  return [
+    ...Object.entries(valued).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
+    ...Object.entries(flags).flatMap(([name, isGiven]) => (isGiven === true ? [`--${name}`] : [])),
+  ];
+}

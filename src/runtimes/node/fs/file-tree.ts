@@ -1,0 +1,205 @@
+/**
+ * The file tree that all Node programs of one simulated world see. Each node's disk is mounted at
+ * `/data/NODE`. Everything else is one shared volume, into which real files are copied when they are first
+ * looked up, so that programs can read and even change them without touching the real disk.
+ */
+import { posix } from 'node:path';
+import type { NodeId } from '../../../core/node.ts';
+import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
+import { Inode } from '../../../sim/inode.ts';
+import { Clock, type Machine } from '../../../sim/process.ts';
+import { type Slot, Storage } from '../../../sim/storage.ts';
+import type { SimWorld } from '../../../sim/world.ts';
+import { realContent, realEntry, realNames, realPath } from './real-disk.ts';
+
+export const TMP_DIRECTORY = '/tmp';
+const DATA_ROOT = '/data';
+/** Directories in which the real disk's entries are hidden, except for those that contain a program. */
+const MASKED = [TMP_DIRECTORY, DATA_ROOT, '/dev', '/proc', '/sys', '/run'] as const;
+const DEVICES = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'] as const;
+
+export type Device = (typeof DEVICES)[number];
+
+export function dataDirectory(node: NodeId): string {
+  return `${DATA_ROOT}/${node}`;
+}
+
+export interface Volume {
+  readonly storage: Storage;
+  /** Null for the shared volume, which no fault affects. */
+  readonly machine: Machine | null;
+  readonly deviceNumber: number;
+}
+
+/** What `stat` reports besides the content. A power failure does not revert it. */
+export interface Attributes {
+  readonly ino: number;
+  /** The permission bits. */
+  mode: number;
+  uid: number | null;
+  gid: number | null;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+  birthtimeMs: number;
+  device: Device | null;
+  /** For a Unix socket, the machine that has bound it. */
+  socketOf: Machine | null;
+  /** Its latest name, under which watchers of the directory learn of its changes. */
+  slot: Slot | null;
+  /** A real file whose content has not been copied yet. */
+  unread: { readonly path: string; readonly size: number } | null;
+}
+
+/** The real directory behind a directory of the shared volume. */
+interface Backing {
+  readonly path: string;
+  /** Names that are never looked up on the real disk again, so that a removed file stays removed. */
+  readonly seen: Set<string>;
+  /** If set, only these real names are visible. */
+  readonly visible: Set<string> | null;
+}
+
+/** `name` is that of an entry in the watched directory, or null for the watched entry itself. */
+export type Watcher = (event: 'rename' | 'change', name: string | null) => void;
+
+const TREES = new WeakMap<SimWorld, FileTree>();
+
+export class FileTree {
+  readonly shared: Volume = { storage: new Storage(), machine: null, deviceNumber: 1 };
+  readonly #mounts = new Map<Entry, Volume>();
+  readonly #backings = new Map<Directory, Backing>();
+  readonly #visible = new Map<string, Set<string>>();
+  readonly #attributes = new WeakMap<Entry, Attributes>();
+  readonly #watchers = new WeakMap<Entry, Set<Watcher>>();
+  #inoCount = 0;
+
+  static of(world: SimWorld): FileTree {
+    const tree = TREES.get(world) ?? new FileTree(world);
+    TREES.set(world, tree);
+    return tree;
+  }
+
+  private constructor(world: SimWorld) {
+    const { root } = this.shared.storage;
+    this.#back(root, '/');
+    for (const path of MASKED) {
+      this.#visible.set(path, new Set());
+      this.#back(this.#place(root, path.slice(1), new Directory()), path);
+    }
+    const top = (path: string) => root.entries.get(path.slice(1)) as Directory;
+    this.attributes(top(TMP_DIRECTORY)).mode = 0o1777;
+    for (const device of DEVICES)
+      Object.assign(this.attributes(this.#place(top('/dev'), device, new Inode())), { device, mode: 0o666 });
+    for (const [i, node] of world.nodes.entries()) {
+      const machine = world.machine(node);
+      const storage = machine.storage!;
+      storage.isStrict = true;
+      this.#mounts.set(this.#place(top(DATA_ROOT), node, storage.root), {
+        storage,
+        machine,
+        deviceNumber: 2 + i,
+      });
+    }
+  }
+
+  /** The volume whose root this entry is. */
+  mountedAt(entry: Entry | undefined): Volume | undefined {
+    return entry === undefined ? undefined : this.#mounts.get(entry);
+  }
+
+  /** Keeps a real file visible, with everything around it, although it is in a masked directory. */
+  expose(path: string): void {
+    for (const each of [path, realPath(path)]) {
+      const [, top, name] = each.split('/');
+      if (name !== undefined) this.#visible.get(`/${top}`)?.add(name);
+    }
+  }
+
+  attributes(entry: Entry): Attributes {
+    let attributes = this.#attributes.get(entry);
+    if (attributes === undefined) {
+      attributes = {
+        ino: ++this.#inoCount,
+        mode: entry instanceof Inode ? 0o644 : entry instanceof Directory ? 0o755 : 0o777,
+        uid: null,
+        gid: null,
+        atimeMs: Clock.EPOCH_MS,
+        mtimeMs: Clock.EPOCH_MS,
+        ctimeMs: Clock.EPOCH_MS,
+        birthtimeMs: Clock.EPOCH_MS,
+        device: null,
+        socketOf: null,
+        slot: null,
+        unread: null,
+      };
+      this.#attributes.set(entry, attributes);
+    }
+    return attributes;
+  }
+
+  /** Returns a function that stops watching. */
+  watch(entry: Entry, watcher: Watcher): () => void {
+    const watchers = this.#watchers.get(entry) ?? new Set();
+    this.#watchers.set(entry, watchers.add(watcher));
+    return () => watchers.delete(watcher);
+  }
+
+  notify(entry: Entry, ...event: Parameters<Watcher>): void {
+    for (const watcher of this.#watchers.get(entry) ?? []) watcher(...event);
+  }
+
+  lookUp(directory: Directory, name: string): Entry | undefined {
+    return directory.entries.get(name) ?? this.#copyIn(directory, name);
+  }
+
+  /** Sorted, as `readdir` returns them. */
+  names(directory: Directory): string[] {
+    const backing = this.#backings.get(directory);
+    if (backing !== undefined)
+      for (const name of backing.visible ?? realNames(backing.path)) this.lookUp(directory, name);
+    return [...directory.entries.keys()].sort();
+  }
+
+  /** Copies the content of a real file, unless that has been done. */
+  load(inode: Inode): void {
+    const attributes = this.attributes(inode);
+    if (attributes.unread === null) return;
+    inode.write(0, realContent(attributes.unread.path));
+    inode.syncUpTo(inode.mark);
+    attributes.unread = null;
+  }
+
+  #copyIn(directory: Directory, name: string): Entry | undefined {
+    const backing = this.#backings.get(directory);
+    if (backing === undefined || backing.seen.has(name) || backing.visible?.has(name) === false)
+      return undefined;
+    backing.seen.add(name);
+    const path = posix.join(backing.path, name);
+    const real = realEntry(path);
+    if (real === undefined) return undefined;
+    if (real.type === 'directory') return this.#back(this.#place(directory, name, new Directory()), path);
+    if (real.type === 'symlink') {
+      // Package managers link packages into `node_modules` from elsewhere.
+      if (path.includes('/node_modules')) this.expose(path);
+      return this.#place(directory, name, new Symlink(real.target));
+    }
+    const inode = this.#place(directory, name, new Inode());
+    const unread = { path, size: real.size };
+    Object.assign(this.attributes(inode), { unread, mode: real.isExecutable ? 0o755 : 0o644 });
+    return inode;
+  }
+
+  #back(directory: Directory, path: string): Directory {
+    this.#backings.set(directory, { path, seen: new Set(), visible: this.#visible.get(path) ?? null });
+    return directory;
+  }
+
+  #place<T extends Entry>(directory: Directory, name: string, entry: T): T {
+    const { storage } = this.shared;
+    this.#backings.get(directory)?.seen.add(name);
+    storage.link({ directory, name }, entry);
+    storage.namesSynced(storage.nameChangeCount);
+    return entry;
+  }
+}

@@ -1,0 +1,71 @@
+/** Path resolution as Linux does it: one component at a time, through symbolic links and mounts. */
+import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
+import type { Slot } from '../../../sim/storage.ts';
+import { fail } from './errors.ts';
+import type { FileTree, Volume } from './file-tree.ts';
+
+const SYMLINKS_MAX = 40;
+const NAME_BYTES_MAX = 255;
+
+/** Where a path leads. Its last component may not exist. */
+export interface Location extends Slot {
+  readonly entry: Entry | undefined;
+  readonly volume: Volume;
+  /** Absolute, without links or dots. */
+  readonly path: string;
+  /** The directories above it. */
+  readonly ancestors: readonly Directory[];
+  readonly hasTrailingSlash: boolean;
+  /** The path is `/` or ends in `.` or `..`, so it has no name to create, rename or remove. */
+  readonly isUnnamed: boolean;
+}
+
+export interface Found extends Location {
+  readonly entry: Entry;
+}
+
+interface Step {
+  readonly directory: Directory;
+  readonly path: string;
+  readonly volume: Volume;
+}
+
+/** `path` is absolute. `follow` applies to a link in its last component. */
+export function resolve(tree: FileTree, path: string, follow: boolean): Location {
+  const steps: Step[] = [{ directory: tree.shared.storage.root, path: '', volume: tree.shared }];
+  const remaining = componentsOf(path);
+  const hasTrailingSlash = path.endsWith('/');
+  const ancestors = () => steps.map((step) => step.directory);
+  let symlinkCount = 0;
+  for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
+    if (name === '..' && steps.length > 1) steps.pop();
+    if (name === '.' || name === '..') continue;
+    if (Buffer.byteLength(name) > NAME_BYTES_MAX) fail('ENAMETOOLONG');
+    const { directory, path: above, volume: outer } = steps.at(-1)!;
+    const entry = tree.lookUp(directory, name);
+    const isLast = remaining.length === 0;
+    if (entry instanceof Symlink && (!isLast || follow || hasTrailingSlash)) {
+      if (++symlinkCount > SYMLINKS_MAX) fail('ELOOP');
+      if (entry.target.startsWith('/')) steps.length = 1;
+      remaining.push(...componentsOf(entry.target));
+      continue;
+    }
+    const here = { path: `${above}/${name}`, volume: tree.mountedAt(entry) ?? outer };
+    if (entry !== undefined && !(entry instanceof Directory) && (!isLast || hasTrailingSlash))
+      fail('ENOTDIR');
+    if (isLast)
+      return { ...here, directory, name, entry, ancestors: ancestors(), hasTrailingSlash, isUnnamed: false };
+    steps.push({ ...here, directory: (entry as Directory | undefined) ?? fail('ENOENT') });
+  }
+  const { directory, path: here, volume } = steps.pop()!;
+  const unnamed = { directory, name: '.', entry: directory, hasTrailingSlash, isUnnamed: true };
+  return { ...unnamed, volume, path: here || '/', ancestors: ancestors() };
+}
+
+/** Last component first. */
+function componentsOf(path: string): string[] {
+  return path
+    .split('/')
+    .filter((name) => name !== '')
+    .reverse();
+}

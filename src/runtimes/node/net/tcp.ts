@@ -1,0 +1,353 @@
+/**
+ * TCP between simulated kernels. The world reports a loss to the sender at once, so there are no
+ * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the
+ * lost segment. Flow control is by credit, which the receiver returns as its program reads.
+ */
+import { hashBytes, hashString } from '../../../core/random.ts';
+import type { SimEvent } from '../../../sim/event-queue.ts';
+import { LOST } from '../../../sim/network.ts';
+import { MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { ByteQueue } from './byte-queue.ts';
+import type { Errno } from './errors.ts';
+import type { Kernel, KernelPacket } from './kernel.ts';
+import { nameOfData } from './segment-name.ts';
+
+/** A listening socket. */
+export interface Acceptor {
+  readonly isDualStack: boolean;
+  accept(endpoint: Endpoint): void;
+}
+
+/** The size of the send buffer, and of the receive window. */
+const BUFFER_BYTES = 256 * 1024;
+const SEGMENT_BYTES_MAX = 64 * 1024;
+/** After a loss, segments restart at this size, so that they fit through a rate-limited link. */
+const SEGMENT_BYTES_MIN = 1460;
+const HEADER_BYTES = 52;
+/** The share of segments that are split at a random byte. */
+const SPLIT_RATIO = 0.1;
+
+/** Linux's defaults: a connection attempt times out after 127 s, and unacknowledged data after 924.6 s. */
+const HANDSHAKE_BACKOFF = { firstMs: 1000, retries: 6 } as const;
+const DATA_BACKOFF = { firstMs: 200, retries: 15 } as const;
+const BACKOFF_MS_MAX = 120_000;
+/** As libuv configures them. */
+const KEEP_ALIVE = { intervalMs: 1000, probes: 10 } as const;
+
+type SegmentType = 'SYN' | 'SYN-ACK' | 'data' | 'window update' | 'FIN' | 'RST';
+
+class Segment implements KernelPacket {
+  readonly sender: Endpoint;
+  readonly type: SegmentType;
+  readonly data: Buffer | null;
+  readonly notBeforeNs: number;
+  readonly digest: number;
+  readonly bytes: number;
+  /** The bytes that a window update allows. */
+  credit = 0;
+  /** The data before it was split, which names the segment. */
+  unsplit: Buffer | null;
+  #hasArrived = false;
+
+  constructor(sender: Endpoint, type: SegmentType, data: Buffer | null, notBeforeNs: number) {
+    this.sender = sender;
+    this.type = type;
+    this.data = data;
+    this.unsplit = data;
+    this.notBeforeNs = notBeforeNs;
+    this.digest = data === null ? hashString(type) : hashBytes(data, 0, data.length);
+    this.bytes = HEADER_BYTES + (data?.length ?? 0);
+  }
+
+  get isControl(): boolean {
+    return this.data === null;
+  }
+
+  describe(): unknown {
+    if (this.data === null) return { kind: `tcp ${this.type}` };
+    return { ...nameOfData(this.unsplit!), bytes: this.data.length };
+  }
+
+  arrive(): void {
+    // TCP discards duplicates.
+    if (this.#hasArrived) return;
+    this.#hasArrived = true;
+    this.sender.deliver(this);
+  }
+}
+
+/** One end of a TCP or Unix socket connection. */
+export class Endpoint {
+  local: SocketAddress;
+  remote: SocketAddress;
+  /** Called when there may be something new to read, room to write, or an error. */
+  onChange: (() => void) | null = null;
+  isEstablished = false;
+  /** The peer will send no more data. */
+  hasFin = false;
+  /** Why the connection has failed. Data that arrived earlier can still be read. */
+  error: Errno | null = null;
+
+  readonly #kernel: Kernel;
+  readonly #peerKernel: Kernel;
+  #peer: Endpoint | null = null;
+  readonly #received = new ByteQueue();
+  readonly #unsent = new ByteQueue();
+  /** A segment that must be sent before any data. */
+  #control: 'SYN' | 'SYN-ACK' | 'RST' | null = null;
+  #fin: 'none' | 'queued' | 'sent' = 'none';
+  #credit = BUFFER_BYTES;
+  #creditOwed = 0;
+  #segmentBytes = SEGMENT_BYTES_MAX;
+  #lastArrivalNs = 0;
+  #retransmission: SimEvent | null = null;
+  #losses = 0;
+  /** No program holds this end any more. */
+  #isClosed = false;
+  #keepAlive: SimEvent | null = null;
+  #lastReceivedNs = 0;
+
+  static connect(kernel: Kernel, peerKernel: Kernel, remote: SocketAddress, localPort = 0): Endpoint {
+    const local =
+      remote.port === UNIX_PORT
+        ? remote
+        : { address: kernel.sourceFor(remote.address), port: localPort || kernel.listeners.ephemeralPort() };
+    const endpoint = new Endpoint(kernel, peerKernel, local, remote);
+    endpoint.#sendControl('SYN');
+    return endpoint;
+  }
+
+  private constructor(kernel: Kernel, peerKernel: Kernel, local: SocketAddress, remote: SocketAddress) {
+    this.#kernel = kernel;
+    this.#peerKernel = peerKernel;
+    this.local = local;
+    this.remote = remote;
+  }
+
+  // ---- system calls -----------------------------------------------------------------------------
+
+  get readableBytes(): number {
+    return this.#received.length;
+  }
+
+  /** Whether all that was written, and this much more, fits into the send buffer. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#unsent.length + bytes <= BUFFER_BYTES;
+  }
+
+  /** Written, but beyond the send buffer: the kernel has not accepted it, so it is still in the program. */
+  get unacceptedBytes(): number {
+    return Math.max(0, this.#unsent.length - BUFFER_BYTES);
+  }
+
+  discardUnaccepted(): void {
+    this.#unsent.truncate(BUFFER_BYTES);
+  }
+
+  read(bytesMax: number): Buffer {
+    const data = this.#received.take(Math.min(bytesMax, this.#received.length));
+    this.#creditOwed += data.length;
+    if (this.#creditOwed >= BUFFER_BYTES / 2) this.#flush();
+    return data;
+  }
+
+  /** The caller must not modify `data` afterwards. */
+  write(data: Buffer): void {
+    this.#unsent.push(data);
+    this.#flush();
+  }
+
+  shutdown(): void {
+    if (this.#fin === 'none') this.#fin = 'queued';
+    this.#flush();
+  }
+
+  /** As on Linux, closing with unread data resets the connection. */
+  close(): void {
+    if (this.#received.length > 0) this.abort();
+    else {
+      this.#release();
+      if (this.#control === 'SYN') this.#fail('ECONNRESET');
+      else this.shutdown();
+    }
+  }
+
+  /** Sends one RST. If it is lost, the peer stays half-open until it sends something. */
+  abort(): void {
+    this.#release();
+    if (this.error === null && this.#peer !== null) this.#transmit(this.#segment('RST'));
+    this.#fail('ECONNRESET');
+  }
+
+  /** Probes the peer after `idleMs` without a segment from it; 0 turns that off. */
+  setKeepAlive(idleMs: number): void {
+    this.#keepAlive?.cancel();
+    this.#keepAlive = idleMs > 0 ? this.#kernel.after(idleMs, () => this.#probe(idleMs, 0)) : null;
+  }
+
+  #release(): void {
+    this.#isClosed = true;
+    this.onChange = null;
+    this.#received.clear();
+    this.setKeepAlive(0);
+  }
+
+  // ---- sending ----------------------------------------------------------------------------------
+
+  /** When it retransmits next; 0 if it does not, or if no program holds either end. */
+  get awaitedRetransmissionNs(): number {
+    const isHeld = [this, this.#peer].some((end) => end !== null && !end.#isClosed && end.error === null);
+    return isHeld ? (this.#retransmission?.timeNs ?? 0) : 0;
+  }
+
+  #sendControl(type: 'SYN' | 'SYN-ACK' | 'RST'): void {
+    this.#control = type;
+    this.#flush();
+  }
+
+  #flush(): void {
+    while (this.#retransmission === null) {
+      const segment = this.#nextSegment();
+      if (segment === null) return;
+      if (this.#transmit(segment)) this.#onSent(segment);
+      else this.#onLost(segment.type);
+    }
+  }
+
+  #nextSegment(): Segment | null {
+    if (this.#control !== null) return this.#segment(this.#control);
+    if (this.error !== null || !this.isEstablished) return null;
+    if (this.#creditOwed >= BUFFER_BYTES / 2)
+      return Object.assign(this.#segment('window update'), { credit: this.#creditOwed });
+    if (this.#unsent.length === 0) return this.#fin === 'queued' ? this.#segment('FIN') : null;
+    const size = Math.min(this.#unsent.length, this.#credit, this.#segmentBytes);
+    if (size === 0) return null;
+    const data = this.#unsent.peek(size);
+    const { random } = this.#kernel;
+    if (size === 1 || !random.chance(SPLIT_RATIO)) return this.#segment('data', data);
+    return Object.assign(this.#segment('data', data.subarray(0, 1 + random.int(size - 1))), {
+      unsplit: data,
+    });
+  }
+
+  #segment(type: SegmentType, data: Buffer | null = null): Segment {
+    return new Segment(this, type, data, this.#lastArrivalNs);
+  }
+
+  #transmit(segment: Segment): boolean {
+    const arrivalNs = this.#kernel.transmit(this.#peerKernel, segment);
+    if (arrivalNs !== LOST) this.#lastArrivalNs = arrivalNs;
+    return arrivalNs !== LOST;
+  }
+
+  #onSent({ type, data, credit }: Segment): void {
+    this.#losses = 0;
+    this.#control = null;
+    this.#creditOwed -= credit;
+    if (type === 'FIN') this.#fin = 'sent';
+    else if (type === 'SYN-ACK') this.#enterBacklog();
+    else if (data !== null) {
+      this.#unsent.drop(data.length);
+      this.#credit -= data.length;
+      this.#segmentBytes = Math.min(this.#segmentBytes * 2, SEGMENT_BYTES_MAX);
+    }
+  }
+
+  #onLost(type: SegmentType): void {
+    const { firstMs, retries } = this.isEstablished ? DATA_BACKOFF : HANDSHAKE_BACKOFF;
+    const waitMs = Math.min(firstMs * (1 << this.#losses), BACKOFF_MS_MAX);
+    this.#segmentBytes = SEGMENT_BYTES_MIN;
+    this.#kernel.backingOff.add(this);
+    this.#retransmission = this.#kernel.after(waitMs, () => {
+      this.#kernel.backingOff.delete(this);
+      this.#retransmission = null;
+      if (this.#losses++ < retries) {
+        this.#flush();
+        this.onChange?.();
+        return;
+      }
+      this.#fail('ETIMEDOUT');
+      // These two are responses: the peer has been retransmitting in vain for as long.
+      if (type === 'SYN-ACK' || type === 'RST') this.#peer!.#fail('ETIMEDOUT');
+    });
+  }
+
+  #probe(idleMs: number, failures: number): void {
+    const quietMs = (this.#kernel.world.nowNs - this.#lastReceivedNs) / 1e6;
+    const next = (delayMs: number, count: number) => {
+      this.#keepAlive = this.#kernel.after(delayMs, () => this.#probe(idleMs, count));
+    };
+    // With data in flight, the retransmission timeout applies instead.
+    if (!this.isEstablished || this.#retransmission !== null) next(idleMs, 0);
+    else if (quietMs < idleMs) next(idleMs - quietMs, 0);
+    else if (failures === KEEP_ALIVE.probes) this.#fail('ETIMEDOUT');
+    else if (!this.#kernel.probe(this.#peerKernel)) next(KEEP_ALIVE.intervalMs, failures + 1);
+    else if (this.#peer!.error !== null) this.#onReset();
+    else next(idleMs, 0);
+  }
+
+  #fail(error: Errno): void {
+    this.error ??= error;
+    this.#control = null;
+    this.#unsent.clear();
+    this.#retransmission?.cancel();
+    this.#kernel.backingOff.delete(this);
+    this.#retransmission = null;
+    this.setKeepAlive(0);
+    this.onChange?.();
+  }
+
+  // ---- receiving --------------------------------------------------------------------------------
+
+  /** Hands a segment of this endpoint to the other end. */
+  deliver(segment: Segment): void {
+    if (segment.type === 'SYN') this.#createPeer();
+    else this.#peer!.#receive(segment);
+  }
+
+  #createPeer(): void {
+    if (this.#isClosed) return;
+    const peer = new Endpoint(this.#peerKernel, this.#kernel, this.remote, this.local);
+    this.#peer = peer;
+    peer.#peer = this;
+    peer.#sendControl(this.#peerKernel.listeners.find(this.remote) === undefined ? 'RST' : 'SYN-ACK');
+  }
+
+  #enterBacklog(): void {
+    this.isEstablished = true;
+    const listener = this.#kernel.listeners.find(this.local);
+    if (listener === undefined) {
+      this.abort();
+      return;
+    }
+    if (listener.isDualStack && !this.local.address.includes(':')) {
+      this.local = { ...this.local, address: MAPPED_PREFIX + this.local.address };
+      this.remote = { ...this.remote, address: MAPPED_PREFIX + this.remote.address };
+    }
+    listener.accept(this);
+  }
+
+  #receive({ type, data, credit }: Segment): void {
+    this.#lastReceivedNs = this.#kernel.world.nowNs;
+    if (type === 'RST') this.#onReset();
+    else if (this.error !== null || (this.#isClosed && data !== null)) {
+      if (this.#control === 'RST' || this.#peer!.error !== null) return;
+      this.#fail('ECONNRESET');
+      this.#sendControl('RST');
+    } else {
+      if (data !== null) this.#received.push(data);
+      else if (type === 'FIN') this.hasFin = true;
+      else {
+        this.isEstablished = true;
+        this.#credit += credit;
+        this.#flush();
+      }
+      this.onChange?.();
+    }
+  }
+
+  #onReset(): void {
+    if (this.isEstablished) this.#fail(this.hasFin ? 'EPIPE' : 'ECONNRESET');
+    else this.#fail(this.remote.port === UNIX_PORT ? 'ENOENT' : 'ECONNREFUSED');
+  }
+}

@@ -1,0 +1,406 @@
+/**
+ * One operating-system process that runs a Node program in the simulator: its event loop and its lifetime.
+ */
+import { AsyncResource } from 'node:async_hooks';
+import type { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
+import type { Readable } from 'node:stream';
+import { inspect } from 'node:util';
+import { BadInputError } from '../../core/errors.ts';
+import { hashString } from '../../core/random.ts';
+import type { Caller } from '../../env/log-cause.ts';
+import type { SimEvent } from '../../sim/event-queue.ts';
+import type { Process } from '../../sim/process.ts';
+import { KIND } from '../../sim/trace.ts';
+import type { SimWorld } from '../../sim/world.ts';
+import { createBuiltin } from './builtins.ts';
+import { CountedHandle } from './counted-handle.ts';
+import type { Entropy } from './entropy.ts';
+import { createGlobals } from './globals.ts';
+import type { EndCause, Handle } from './host.ts';
+import { LaunchError } from './launch/node-command.ts';
+import { startUp } from './launch/startup.ts';
+import { Loader } from './loader/loader.ts';
+import { PollRace } from './poll-race.ts';
+import type { ProgramExit, ProgramHost, ProgramSpec } from './program-host.ts';
+import type { NodeRuntime } from './runtime.ts';
+import type { Overlay } from './shared-objects.ts';
+import { notSimulated } from './stack-trace.ts';
+import { TimeZone } from './time-zone.ts';
+import type { Tenant } from './turns.ts';
+
+/** An event that reads the clock this often is waiting for it to advance. Each further read takes time. */
+const CLOCK_READS_MAX = 1000;
+const BUSY_READ_NS = 10_000;
+/** Node's exit code for a top-level await that can never settle. */
+const UNSETTLED_AWAIT = 13;
+const SIGNALS_IGNORED: readonly string[] = ['SIGPIPE', 'SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGUSR1'];
+
+export interface ProgramIdentity {
+  readonly process: Process;
+  readonly pid: number;
+  readonly entropy: Entropy;
+}
+
+export class NodeProgram implements ProgramHost, Tenant {
+  readonly world: SimWorld;
+  readonly process: Process;
+  readonly pid: number;
+  readonly entropy: Entropy;
+  readonly spec: ProgramSpec;
+  readonly pollRace: PollRace = new PollRace(this);
+  readonly overlay: Overlay = [];
+  readonly #runtime: NodeRuntime;
+  readonly #builtins = new Map<string, object>();
+  readonly #endListeners: ((cause: EndCause) => void)[] = [];
+  readonly #handles = { referenced: 0 };
+  readonly #startedMs: number;
+  /** Events that came due while the program was busy. */
+  readonly #waiting: (() => void)[] = [];
+  #globals: Record<PropertyKey, unknown> | undefined;
+  #loader: Loader | undefined;
+  #cwd: string;
+  #busyUntilNs = 0;
+  #clockReads = 0;
+  #hasAsyncContext = false;
+  #isLoading = true;
+  #isExiting = false;
+  #exit: ProgramExit | null = null;
+  isAlive = true;
+  mayCreateGlobals = false;
+  timeZone: TimeZone = TimeZone.UTC;
+
+  constructor(runtime: NodeRuntime, identity: ProgramIdentity, spec: ProgramSpec) {
+    this.#runtime = runtime;
+    this.world = runtime.world;
+    this.process = identity.process;
+    this.pid = identity.pid;
+    this.entropy = identity.entropy;
+    this.spec = spec;
+    this.#cwd = spec.cwd;
+    this.#startedMs = this.process.machine.clock.monotonicMs(this.world.nowNs);
+    if (spec.isEmbedded === true) this.handle();
+    else this.later(0, () => this.#main());
+  }
+
+  get globals(): Record<PropertyKey, unknown> {
+    this.#globals ??= createGlobals(this, {
+      onReplace: () => this.loader.rebindGlobals(),
+      onDefine: (name) => this.#runtime.turns.exposeGlobal(name),
+    });
+    return this.#globals;
+  }
+
+  get loader(): Loader {
+    const { sources, turns } = this.#runtime;
+    this.#loader ??= new Loader({
+      host: this,
+      sources,
+      onEvaluate: ({ mayCreateGlobals, assignments }) => {
+        this.mayCreateGlobals ||= mayCreateGlobals;
+        turns.watchSharedObjects(assignments);
+      },
+    });
+    return this.#loader;
+  }
+
+  /** What its script exports; undefined unless that has been evaluated and the program is running. */
+  get exports(): unknown {
+    return this.isAlive && !this.#isLoading ? this.loader.mainExports : undefined;
+  }
+
+  /**
+   * Delivers data to standard input, or with null ends it. Call it from an event of this program's process.
+   */
+  writeStdin(data: string | Uint8Array | null): void {
+    this.enter(() => this.builtin<{ stdin: Readable }>('process').stdin.push(data));
+  }
+
+  // ---- the event loop ---------------------------------------------------------------------------
+
+  get isRunning(): boolean {
+    return this.#runtime.turns.current === this;
+  }
+
+  later(delayNs: number, fn: () => void, caller?: Caller): SimEvent {
+    const bound = this.inContext(fn);
+    const busyNs = this.#nowNs() - this.world.nowNs;
+    const event = this.world.callLater(this.process, busyNs + delayNs, () => this.enter(run), caller);
+    // It may be cancelled while it waits for the program.
+    const run = () => event.payload !== null && bound();
+    if (!this.isAlive) event.cancel();
+    return event;
+  }
+
+  inContext(fn: () => void): () => void {
+    return this.#hasAsyncContext && this.#runtime.turns.current === this ? AsyncResource.bind(fn) : fn;
+  }
+
+  enter(fn: () => void): void {
+    if (!this.isAlive) return;
+    if (this.#runtime.turns.current === this) fn();
+    else if (this.#waiting.length === 0 && this.#busyUntilNs <= this.world.nowNs) this.#turn(fn);
+    else if (this.#waiting.push(fn) === 1) this.#resumeWhenIdle();
+  }
+
+  #resumeWhenIdle(): void {
+    this.world.callLater(this.process, this.#nowNs() - this.world.nowNs, () => {
+      if (!this.isAlive) return;
+      this.#turn(this.#waiting[0]!);
+      this.#waiting.shift();
+      if (this.#waiting.length > 0 && this.isAlive) this.#resumeWhenIdle();
+    });
+  }
+
+  #turn(fn: () => void): void {
+    const { turns } = this.#runtime;
+    this.#clockReads = 0;
+    turns.run(this, fn);
+    const isIdle = () => this.isAlive && this.#handles.referenced === 0 && this.#waiting.length <= 1;
+    if (isIdle()) turns.run(this, () => this.#emitter.emit('beforeExit', this.#exitCode(0)));
+    if (isIdle()) turns.run(this, () => this.exit(this.#exitCode(this.#isLoading ? UNSETTLED_AWAIT : 0)));
+    const exit = this.#exit;
+    this.#exit = null;
+    if (exit !== null) this.spec.onExit(exit);
+  }
+
+  afterTurn(): void {
+    this.pollRace.afterTurn();
+    this.#checkAddons();
+  }
+
+  #checkAddons(): void {
+    const addon = this.#loader?.addons.fatal;
+    if (addon !== undefined) this.reject(addon);
+  }
+
+  guarded(fn: () => void): void {
+    if (!this.isAlive) return;
+    try {
+      fn();
+    } catch (thrown) {
+      this.#onUncaught(thrown, 'uncaughtException');
+    }
+  }
+
+  propagateAsyncContext(): void {
+    this.#hasAsyncContext = true;
+  }
+
+  handle(): Handle {
+    return new CountedHandle(this.#handles);
+  }
+
+  // ---- time -------------------------------------------------------------------------------------
+
+  block(durationNs: number): void {
+    this.#busyUntilNs = this.#nowNs() + Math.ceil(durationNs);
+  }
+
+  get busyUntilNs(): number {
+    return this.#busyUntilNs;
+  }
+
+  setTimeZone(name: string | undefined): void {
+    const zone = TimeZone.of(name) ?? this.unsupported(`the time zone ${JSON.stringify(name)}`);
+    if (zone === this.timeZone) return;
+    this.timeZone = zone;
+    this.#runtime.turns.watchSharedObjects();
+    Object.assign(Date.prototype, zone.dateMethods());
+  }
+
+  wallMs(): number {
+    return this.process.machine.clock.wallMs(this.#readClock());
+  }
+
+  uptimeMs(): number {
+    return this.process.machine.clock.monotonicMs(this.#readClock()) - this.#startedMs;
+  }
+
+  #readClock(): number {
+    // Between turns the reader is an invariant monitor, which must not change the run.
+    if (this.#runtime.turns.current !== null && ++this.#clockReads > CLOCK_READS_MAX)
+      this.block(BUSY_READ_NS);
+    return this.#nowNs();
+  }
+
+  #nowNs(): number {
+    return Math.max(this.world.nowNs, this.#busyUntilNs);
+  }
+
+  // ---- services ---------------------------------------------------------------------------------
+
+  live(): boolean {
+    return this.isAlive && this.world.live(this.process);
+  }
+
+  builtin<T>(name: string): T {
+    if (!this.#builtins.has(name)) this.#builtins.set(name, createBuiltin(this, name));
+    return this.#builtins.get(name) as T;
+  }
+
+  outside<T>(fn: () => T): T {
+    return this.#runtime.turns.outside(fn);
+  }
+
+  cwd(): string {
+    return this.#cwd;
+  }
+
+  chdir(directory: string): void {
+    this.#cwd = directory;
+  }
+
+  record(kind: 'file' | 'network', text: string): void {
+    if (!this.isAlive) return;
+    const { machine } = this.process;
+    this.world.trace.add(this.world.nowNs, KIND.log, machine.index, hashString(text));
+    this.world.emit(machine, { kind, text });
+  }
+
+  unsupported(api: string): never {
+    throw this.reject(notSimulated(api));
+  }
+
+  /** The run ends even if the program catches the error. */
+  reject(message: string): Error {
+    const error = new BadInputError('not-simulated', message);
+    if (this.isAlive) this.#runtime.turns.abort(error);
+    return error;
+  }
+
+  // ---- lifetime ---------------------------------------------------------------------------------
+
+  spawn(...[words, spec]: Parameters<ProgramHost['spawn']>): ReturnType<ProgramHost['spawn']> {
+    if (!this.live()) return undefined;
+    const { projects = [], lineage = {}, onStdout, onStderr } = this.spec;
+    return this.#runtime.run(this.process, words, { projects, lineage, onStdout, onStderr, ...spec });
+  }
+
+  onListen(): void {
+    if (this.spec.lineage !== undefined) this.spec.lineage.serverPid = this.pid;
+  }
+
+  #main(): void {
+    this.pollRace.beforePoll();
+    this.setTimeZone(this.spec.environment.TZ);
+    let modules: string[];
+    try {
+      modules = startUp(this);
+    } catch (error) {
+      throw error instanceof LaunchError ? this.reject(error.message) : error;
+    }
+    this.#load(modules);
+  }
+
+  #load([first, ...rest]: readonly string[]): void {
+    this.#isLoading = first !== undefined;
+    if (first === undefined) return;
+    const pending = this.loader.evaluate(first);
+    if (pending === undefined) this.#load(rest);
+    else
+      pending.then(() => this.#load(rest)).catch((thrown) => this.#onUncaught(thrown, 'uncaughtException'));
+  }
+
+  get #emitter(): EventEmitter & { exitCode?: number | string; stderr: { write(text: string): void } } {
+    return this.builtin('process');
+  }
+
+  #exitCode(otherwise: number): number {
+    return Number(this.#emitter.exitCode ?? otherwise);
+  }
+
+  onRejection(reason: unknown, promise: unknown): void {
+    this.guarded(() => {
+      if (!this.#emitter.emit('unhandledRejection', reason, promise))
+        this.#onUncaught(reason, 'unhandledRejection');
+    });
+  }
+
+  onRejectionHandled(promise: unknown): void {
+    this.guarded(() => this.#emitter.emit('rejectionHandled', promise));
+  }
+
+  onWarning(warning: Error): void {
+    if (!this.isAlive) return;
+    this.spec.onStderr(`(node:${this.pid}) ${warning.name}: ${warning.message}\n`);
+    // Node gives most other warnings only once per real process, so they would not replay.
+    if (warning.name === 'MaxListenersExceededWarning')
+      this.guarded(() => this.#emitter.emit('warning', warning));
+  }
+
+  #onUncaught(thrown: unknown, origin: string): void {
+    if (!this.isAlive) return;
+    const addon = this.#loader?.addons.behind(thrown);
+    if (addon !== undefined) this.reject(addon);
+    else if (this.spec.onUncaught !== undefined) this.spec.onUncaught(thrown);
+    else this.#emitUncaught(thrown, origin);
+  }
+
+  #emitUncaught(thrown: unknown, origin: string): void {
+    try {
+      this.#emitter.emit('uncaughtExceptionMonitor', thrown, origin);
+      if (!this.#emitter.emit('uncaughtException', thrown, origin)) this.#crash(thrown, 1);
+    } catch (again) {
+      this.#crash(again, 7);
+    }
+  }
+
+  #crash(error: unknown, code: number): void {
+    if (!this.isAlive) return;
+    this.spec.onStderr(`${inspect(error)}\n`);
+    this.#finish(code, { error });
+  }
+
+  exit(code: number): never {
+    this.#finish(code, {});
+    throw new Error('the simulated process has exited');
+  }
+
+  #finish(code: number, cause: Pick<ProgramExit, 'error'>): void {
+    if (!this.isAlive) return;
+    if (code !== 0 || this.#emitter.exitCode !== undefined) this.#emitter.exitCode = code;
+    if (!this.#isExiting) {
+      this.#isExiting = true;
+      this.guarded(() => this.#emitter.emit('exit', code));
+    }
+    this.#endByItself({ code: this.#exitCode(0) & 0xff, signal: null, ...cause });
+  }
+
+  signal(pid: number, signal: string | 0): boolean {
+    const receiver = this.#runtime.programOf(pid);
+    if (receiver === undefined || signal === 0 || !this.isAlive) return receiver !== undefined;
+    if (signal === 'SIGSTOP') this.unsupported('process.kill with SIGSTOP');
+    const isCaught = signal !== 'SIGKILL' && receiver.#emitter.listenerCount(signal) > 0;
+    if (!isCaught && SIGNALS_IGNORED.includes(signal)) return true;
+    if (!isCaught && receiver === this) {
+      this.#endByItself({ code: null, signal });
+      this.exit(0);
+    }
+    const handle = receiver.handle();
+    receiver.later(0, () => {
+      handle.close();
+      if (isCaught) receiver.#emitter.emit(signal, signal, constants.signals[signal as NodeJS.Signals]);
+      else receiver.#endByItself({ code: null, signal });
+    });
+    return true;
+  }
+
+  #endByItself(exit: ProgramExit): void {
+    if (!this.isAlive) return;
+    this.#checkAddons();
+    this.#exit = exit;
+    this.end('exit');
+  }
+
+  onEnd(fn: (cause: EndCause) => void): void {
+    this.#endListeners.push(fn);
+  }
+
+  /** Makes every simulated module inert. Code that is still on the stack runs on, without effect. */
+  end(cause: EndCause): void {
+    if (!this.isAlive) return;
+    this.isAlive = false;
+    for (const listener of this.#endListeners.splice(0)) listener(cause);
+  }
+}

@@ -1,0 +1,257 @@
+/**
+ * One file of a simulated disk: a buffer (what the program sees) and the list of writes not yet synced,
+ * with the bytes they replaced. A power failure undoes them all and then applies those that happened to
+ * reach the disk, an ordered prefix of which the last may be torn.
+ */
+import type { DiskDamage } from '../core/cluster.ts';
+import { lostWrite, misdirectedWrite, SECTOR_BYTES, type SectorFault } from '../core/faults/sector-faults.ts';
+import type { Random } from '../core/random.ts';
+
+const FLIPPED_BYTES_MAX = 8;
+/** Allocating costs far more than the bytes, and most simulated files stay below this size. */
+const CAPACITY_MIN = 1024;
+
+/** A change of one file that is not durable yet. */
+interface Pending {
+  readonly offset: number;
+  /** The overwritten bytes, up to the old end of the file. */
+  readonly before: Uint8Array;
+  readonly sizeBefore: number;
+  /** Bytes written; 0 for a change of size. */
+  readonly length: number;
+  readonly sizeAfter: number;
+  readonly lastWriteBefore: number;
+  readonly lastWriteAfter: number;
+  /** What was written: taken from the buffer as a crash undoes it, so that writing copies nothing twice. */
+  after: Uint8Array;
+}
+
+interface Damage {
+  readonly offset: number;
+  readonly before: Uint8Array;
+  /** Empty for a truncation. */
+  readonly after: Uint8Array;
+}
+
+export class Inode {
+  #buffer = NO_BYTES;
+  size = 0;
+  /** The number of names that refer to it. */
+  links = 0;
+  #pending: Pending[] = [];
+  #changeCount = 0;
+  /** The offset of the last complete write. */
+  #lastWriteAt = 0;
+  /** The size at which the file, complete and synced, was renamed into place. */
+  #sealedSize = 0;
+  /** Corruptions that have not been repaired, in order. */
+  #damages: Damage[] = [];
+  /** What a lost write reverts to: the content at the previous lost write, initially nothing. */
+  #earlier: Uint8Array = NO_BYTES;
+
+  /** `length` bytes from `offset` on, or as many as there are. */
+  content(offset = 0, length = this.size): Uint8Array {
+    return this.#buffer.slice(offset, Math.min(offset + length, this.size));
+  }
+
+  /** Copies from `offset` on into `target`, and returns the number of bytes. */
+  read(offset: number, target: Uint8Array): number {
+    const bytes = this.#buffer.subarray(offset, Math.min(offset + target.length, this.size));
+    target.set(bytes);
+    return bytes.length;
+  }
+
+  /** Writes that the next sync will make durable: a mark to hand to `synced`. */
+  get pendingCount(): number {
+    return this.#pending.length;
+  }
+
+  /** The smallest size that a power failure can leave. */
+  get durableSize(): number {
+    return this.#pending.reduce((size, { sizeBefore }) => Math.min(size, sizeBefore), this.size);
+  }
+
+  /** `isWhole` is false for a short write on a full disk, which looks like a torn one. */
+  write(offset: number, bytes: Uint8Array, isWhole = true): void {
+    // As on a real file system, an empty write does not extend the file.
+    if (bytes.length === 0) return;
+    const end = offset + bytes.length;
+    const lastWriteAfter = isWhole ? offset : this.#lastWriteAt;
+    this.#add({
+      offset,
+      before: offset < this.size ? this.#buffer.slice(offset, Math.min(end, this.size)) : NO_BYTES,
+      sizeBefore: this.size,
+      length: bytes.length,
+      sizeAfter: Math.max(this.size, end),
+      lastWriteBefore: this.#lastWriteAt,
+      lastWriteAfter,
+      after: NO_BYTES,
+    });
+    this.#lastWriteAt = lastWriteAfter;
+    this.#put(offset, bytes);
+  }
+
+  resize(size: number): void {
+    // Bytes written after a truncation are not part of the sealed content.
+    this.#sealedSize = Math.min(this.#sealedSize, size);
+    this.#add({
+      offset: size,
+      before: size < this.size ? this.#buffer.slice(size, this.size) : NO_BYTES,
+      sizeBefore: this.size,
+      length: 0,
+      sizeAfter: size,
+      lastWriteBefore: this.#lastWriteAt,
+      lastWriteAfter: this.#lastWriteAt,
+      after: NO_BYTES,
+    });
+    this.#setSize(size);
+  }
+
+  #add(change: Pending): void {
+    this.#changeCount++;
+    // Usually the only one, and pushing onto an empty array reserves room for many.
+    if (this.#pending.length === 0) this.#pending = [change];
+    else this.#pending.push(change);
+  }
+
+  /** The first `count` pending writes are durable from now on. */
+  synced(count: number): void {
+    if (count === this.#pending.length) this.#pending = [];
+    else this.#pending.splice(0, count);
+  }
+
+  /** Identifies the writes so far, for `syncUpTo`. Unlike a count, it stays valid when syncs overlap. */
+  get mark(): number {
+    return this.#changeCount;
+  }
+
+  /** Makes the writes before `mark` durable, and returns whether there were any. */
+  syncUpTo(mark: number): boolean {
+    const count = this.#pending.length - (this.#changeCount - mark);
+    if (count > 0) this.synced(count);
+    return count > 0;
+  }
+
+  /** A power failure. Returns the number of bytes lost. */
+  crash(random: Random, loseAllRatio: number, tearsFirstWrite = false): number {
+    const pending = this.#pending;
+    this.#pending = [];
+    if (pending.length === 0) return 0;
+    for (let i = pending.length - 1; i >= 0; i--) this.#undo(pending[i]!);
+    const losesAll = random.chance(loseAllRatio);
+    const kept = losesAll ? 0 : random.int(pending.length + 1);
+    for (let i = 0; i < kept; i++) this.#redo(pending[i]!);
+    const mayTear = kept > 0 || (tearsFirstWrite && !losesAll);
+    const torn = mayTear && kept < pending.length ? this.#tear(pending[kept]!, random) : 0;
+    const lost = pending.slice(kept).reduce((sum, each) => sum + each.length, 0);
+    return Math.max(0, lost - torn);
+  }
+
+  #undo(change: Pending): void {
+    change.after = this.#buffer.slice(change.offset, change.offset + change.length);
+    this.#setSize(change.sizeBefore);
+    this.#buffer.set(change.before, change.offset);
+    this.#lastWriteAt = change.lastWriteBefore;
+  }
+
+  #redo(change: Pending): void {
+    if (change.length === 0) this.#setSize(change.sizeAfter);
+    else {
+      this.#put(change.offset, change.after);
+      this.#lastWriteAt = change.lastWriteAfter;
+    }
+  }
+
+  /** A write cut short at a sector, or within one: only its first bytes reached the disk. */
+  #tear(change: Pending, random: Random): number {
+    if (change.length < 2) return 0;
+    const anywhere = random.int(change.length);
+    const cut = random.chance(0.5) ? anywhere : anywhere - (anywhere % SECTOR_BYTES);
+    this.#put(change.offset, change.after.subarray(0, cut));
+    return cut;
+  }
+
+  /** The file is renamed into place. If it is synced, its end can no longer be a torn write. */
+  seal(): void {
+    if (this.#pending.length === 0) this.#sealedSize = this.size;
+  }
+
+  /** The rename was lost. */
+  unseal(): void {
+    this.#sealedSize = 0;
+  }
+
+  /**
+   * The length of the prefix in which a correct program can detect this corruption. Truncation after the
+   * sealed part, or a change within the last write, is indistinguishable from a torn write.
+   */
+  damageable(damage: DiskDamage): number {
+    const sealed = Math.min(this.#sealedSize, this.size);
+    return damage === 'truncate' ? sealed : Math.max(sealed, Math.min(this.#lastWriteAt, this.size));
+  }
+
+  /** Damages the file from `offset` on, at rest; returns how many bytes are wrong or gone. */
+  damage(damage: 'flip' | 'truncate', offset: number, random: Random): number {
+    this.#pending = [];
+    const flipped = Math.min(1 + random.int(FLIPPED_BYTES_MAX), this.damageable(damage) - offset);
+    const end = damage === 'flip' ? offset + flipped : this.size;
+    const before = this.#buffer.slice(offset, end);
+    if (damage === 'truncate') this.#setSize(offset);
+    else for (let at = offset; at < end; at++) this.#buffer[at]! ^= 1 + random.int(255);
+    this.#damages.push({ offset, before, after: this.#buffer.slice(offset, Math.min(end, this.size)) });
+    return before.length;
+  }
+
+  /** Replaces one sector, at rest. Null if that would change nothing. */
+  replaceSector(damage: 'misdirected-write' | 'lost-write', random: Random): SectorFault | null {
+    const content = this.content();
+    const limit = this.damageable(damage);
+    const fault =
+      damage === 'lost-write'
+        ? lostWrite(content, limit, this.#earlier, random)
+        : misdirectedWrite(content, limit, random);
+    if (fault === null) return null;
+    if (damage === 'lost-write') this.#earlier = content;
+    const { offset, bytes } = fault;
+    this.#pending = [];
+    this.#damages.push({ offset, before: content.slice(offset, offset + bytes.length), after: bytes });
+    this.#put(offset, bytes);
+    return fault;
+  }
+
+  /** Restores the corrupted bytes that have not been overwritten since. */
+  repair(): boolean {
+    let isRepaired = false;
+    for (const { offset, before, after } of this.#damages.splice(0).reverse()) {
+      const found = this.#buffer.subarray(offset, Math.min(this.size, offset + before.length));
+      const isAsLeft = this.size >= offset && found.length === after.length;
+      if (!isAsLeft || found.some((byte, i) => byte !== after[i])) continue;
+      this.#put(offset, before);
+      isRepaired = true;
+    }
+    return isRepaired;
+  }
+
+  #put(offset: number, bytes: Uint8Array): void {
+    const end = offset + bytes.length;
+    if (end > this.#buffer.length) this.#grow(end);
+    else if (offset > this.size) this.#buffer.fill(0, this.size, offset);
+    if (end > this.size) this.size = end;
+    this.#buffer.set(bytes, offset);
+  }
+
+  /** Extends with zeros: the buffer may still hold bytes from before a truncation. */
+  #setSize(size: number): void {
+    if (size > this.#buffer.length) this.#grow(size);
+    else if (size > this.size) this.#buffer.fill(0, this.size, size);
+    this.size = size;
+  }
+
+  #grow(size: number): void {
+    const bigger = new Uint8Array(Math.max(size, this.#buffer.length * 2, CAPACITY_MIN));
+    if (this.size > 0) bigger.set(this.#buffer.subarray(0, this.size));
+    this.#buffer = bigger;
+  }
+}
+
+const NO_BYTES = new Uint8Array(0);

@@ -1,0 +1,145 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { KeyedRandom } from '../core/random.ts';
+import { Inode } from './inode.ts';
+import { Storage } from './storage.ts';
+
+const text = (inode: Inode | undefined) => new TextDecoder().decode(inode?.content() ?? new Uint8Array(0));
+const bytes = (value: string) => new TextEncoder().encode(value);
+const random = (seed: number) => new KeyedRandom(seed, 'crash').at(0);
+
+describe('a file after a crash', () => {
+  it('always retains synced data', () => {
+    fc.assert(
+      fc.property(
+        fc.array(fc.string({ minLength: 1 })),
+        fc.array(fc.string()),
+        fc.nat(),
+        (synced, unsynced, seed) => {
+          const inode = new Inode();
+          for (const each of synced) inode.write(inode.size, bytes(each));
+          inode.synced(inode.pendingCount);
+          for (const each of unsynced) inode.write(inode.size, bytes(each));
+          const whole = text(inode);
+          inode.crash(random(seed), 0.5);
+          const durable = inode.content();
+          const want = new TextEncoder().encode(whole).slice(0, durable.length);
+          expect(durable).toEqual(want);
+          expect(durable.length).toBeGreaterThanOrEqual(bytes(synced.join('')).length);
+        },
+      ),
+    );
+  });
+
+  it('may lose all unsynced data, retain a prefix, or tear the last write', () => {
+    const outcomes = new Set<string>();
+    for (let seed = 0; seed < 200; seed++) {
+      const inode = new Inode();
+      for (const each of ['aaaa', 'bbbb', 'cccc']) inode.write(inode.size, bytes(each));
+      inode.crash(random(seed), 0.3);
+      outcomes.add(text(inode));
+    }
+    expect(outcomes).toContain('');
+    expect(outcomes).toContain('aaaa');
+    expect(outcomes).toContain('aaaabbbb');
+    expect([...outcomes].some((each) => each.length % 4 !== 0)).toBe(true);
+  });
+
+  it('restores overwritten and truncated bytes if the change was not synced', () => {
+    const inode = new Inode();
+    inode.write(0, bytes('0123456789'));
+    inode.synced(1);
+    inode.write(2, bytes('XX'));
+    inode.resize(5);
+    inode.write(3, bytes('YYYYYYYYYY'));
+    inode.crash(random(1), 1);
+    expect(text(inode)).toBe('0123456789');
+  });
+
+  it('is not corrupted in its last complete write, even if a short write follows it', () => {
+    const inode = new Inode();
+    for (const each of ['first', 'last']) inode.write(inode.size, bytes(each));
+    inode.write(inode.size, bytes('par'), false);
+    inode.synced(3);
+    expect(inode.damageable('flip')).toBe('first'.length);
+  });
+
+  it('fills a gap with zeros, including previously truncated bytes', () => {
+    const inode = new Inode();
+    inode.write(0, bytes('secret'));
+    inode.resize(1);
+    inode.write(4, bytes('x'));
+    expect([...inode.content()]).toEqual([115, 0, 0, 0, 120]);
+  });
+});
+
+describe('a corrupted file', () => {
+  /** Written to a temporary file, synced and renamed, so no part of it can be a torn write. */
+  const sealed = (content: string): Inode => {
+    const inode = new Inode();
+    inode.write(0, bytes(content));
+    inode.synced(1);
+    inode.seal();
+    return inode;
+  };
+
+  it('is repaired, unless the program has changed it since', () => {
+    const [mended, cut, grown] = [sealed('0123456789'), sealed('0123456789'), sealed('0123456789')];
+    for (const inode of [mended, cut, grown]) inode.damage('truncate', 6, random(1));
+    cut.resize(4);
+    grown.write(6, bytes('new'));
+    expect([mended, cut, grown].map((inode) => inode.repair())).toEqual([true, false, false]);
+    expect([mended, cut, grown].map(text)).toEqual(['0123456789', '0123', '012345new']);
+  });
+
+  it('is corrupted only in the range that was complete when it was renamed', () => {
+    const inode = sealed('0123456789');
+    inode.resize(3);
+    inode.write(3, bytes('abcdef'));
+    expect(inode.damageable('truncate')).toBe(3);
+  });
+});
+
+describe('directory entries after a crash', () => {
+  it('a new entry needs a directory sync', () => {
+    const storage = new Storage();
+    storage.fileOrNew('a').write(0, bytes('1'));
+    storage.file('a')!.synced(1);
+    storage.crash(random(0), 1);
+    expect(storage.list()).toEqual([]);
+  });
+
+  it('a file whose rename was lost is not considered complete', () => {
+    const storage = new Storage();
+    storage.fileOrNew('a.open').write(0, bytes('123'));
+    storage.keepAll();
+    storage.rename('a.open', 'a');
+    storage.crash(random(0), 1);
+    expect(storage.list()).toEqual(['a.open']);
+    expect(storage.damage('truncate', random(1))).toBeNull();
+  });
+
+  it('none remain after the disk is wiped, even if synced', () => {
+    const storage = new Storage();
+    for (const name of ['a', 'b']) storage.fileOrNew(name).write(0, bytes(name));
+    storage.namesSynced(1);
+    expect(storage.wipe()).toBe(2);
+    expect(storage.list()).toEqual([]);
+    storage.crash(random(0), 0);
+    expect(storage.list()).toEqual([]);
+  });
+
+  it('write, sync, rename, syncDir replaces a file atomically', () => {
+    for (let seed = 0; seed < 300; seed++) {
+      const storage = new Storage();
+      storage.fileOrNew('state').write(0, bytes('old'));
+      storage.file('state')!.synced(1);
+      storage.namesSynced(storage.nameChangeCount);
+      storage.fileOrNew('tmp').write(0, bytes('new'));
+      storage.file('tmp')!.synced(1);
+      storage.rename('tmp', 'state');
+      storage.crash(random(seed), 0.5);
+      expect(['old', 'new']).toContain(text(storage.file('state')));
+    }
+  });
+});

@@ -1,0 +1,232 @@
+/**
+ * An external server as a target: how it is installed, configured and started, and how clients talk to it.
+ * What a node's machine must do is plain data, so that it can be sent anywhere. Functions run in the control
+ * process.
+ */
+
+import type { AsyncClient } from '../core/client.ts';
+import { assert } from '../core/errors.ts';
+import type { NodeId } from '../core/node.ts';
+import { nodeIds } from '../core/scenario.ts';
+import type { Setting, Settings } from '../core/setting.ts';
+import type { StateInvariants } from '../core/state-invariant.ts';
+import type { Workload } from '../core/workload.ts';
+import type { MaelstromTarget } from './maelstrom-target.ts';
+import type { Target } from './target.ts';
+
+/** A node's name and, if the target has roles, its role. */
+export interface NodeLayout {
+  readonly id: NodeId;
+  readonly role?: string;
+}
+
+/** A node and its address. */
+export interface ServerAddress extends NodeLayout {
+  /** The address that the node must listen on, and at which clients and other nodes reach it. */
+  readonly host: string;
+}
+
+/** A node, with everything that its configuration may need. */
+export interface ServerNode extends ServerAddress {
+  /** All nodes, including this one. */
+  readonly nodes: readonly ServerAddress[];
+  readonly settings: Settings;
+  /** The read-only directory with the files of `install.from` on the node's machine. Empty without one. */
+  readonly installFolder: string;
+}
+
+/** A program and its arguments. No shell is involved. */
+export type CommandLine = readonly string[];
+
+/** How a node is started. Every program runs in the node's data directory. */
+export interface ServerCommand {
+  /** The server. It must stay in the foreground and log to standard output or standard error. */
+  readonly run: CommandLine;
+  /** Sidecar programs, which are started, paused and killed together with the server. */
+  readonly beside?: readonly CommandLine[];
+  /** Files to write into an empty data directory, by relative path. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Programs to run in order in an empty data directory, before the first start. */
+  readonly prepare?: readonly CommandLine[];
+  readonly environment?: Readonly<Record<string, string>>;
+  /** The programs refuse to run as root. Under root they get a user namespace with another uid. */
+  readonly refusesRoot?: boolean;
+}
+
+/** How a server gets onto a node's machine. The fields can be combined. */
+export interface Installation {
+  /** Required programs. If one is missing, `packages` are installed. */
+  readonly programs?: readonly string[];
+  /** The Debian packages that provide `programs`. */
+  readonly packages?: readonly string[];
+  /** A local directory or tar archive. Each node finds its contents in `installFolder`. */
+  readonly from?: string;
+  /** For containers: an image that contains the programs, instead of `packages`. It must have `apt-get`. */
+  readonly image?: string;
+}
+
+/** Connects the client of one process to a node. If it throws, the operation fails without being sent. */
+export type ServerClientFactory = (node: ServerNode) => AsyncClient | Promise<AsyncClient>;
+
+/** A client in any language: a program that speaks the protocol of docs/reference/line-protocol.md. */
+export interface ClientCommand {
+  readonly command: CommandLine;
+}
+
+export type ServerClient = ServerClientFactory | ClientCommand;
+
+/** Which exits a supervisor restarts a node after: none, all but those with exit code 0, or all. */
+export type RestartPolicy = 'no' | 'on-failure' | 'always';
+
+/** How a node runs. A target gives this once for all of its nodes, or once per role. */
+export interface NodeDefinition {
+  /** The node counts as started when the first port accepts connections, or at once if there is none. */
+  readonly ports: readonly number[];
+  readonly command: (node: ServerNode) => ServerCommand;
+  /** A readiness check for every start, and for the run's end. Retried while it throws or returns false. */
+  readonly ready?: (node: ServerNode) => unknown;
+  /** Seconds for the first port to open, at every start. Default: 30. */
+  readonly startTimeoutS?: number;
+  /** Seconds for `ready` to pass, and again for `setUp`. Default: 30. */
+  readonly readyTimeoutS?: number;
+  /** Restarts the node, with backoff, when it exits by itself. Default: `no`, and an exit is a failure. */
+  readonly restart?: RestartPolicy;
+}
+
+/** A group of identical nodes, named `ROLE-1`, `ROLE-2` and so on. */
+export interface ServerRole extends Omit<NodeDefinition, 'ports'> {
+  /** Default: 1. */
+  readonly count?: number;
+  /** Default: none. */
+  readonly ports?: readonly number[];
+  /** Roles whose nodes must be ready before these start. */
+  readonly after?: readonly string[];
+  /** For containers: overrides `install.image`. */
+  readonly image?: string;
+}
+
+export interface ServerTarget extends NodeDefinition {
+  readonly name: string;
+  readonly summary: string;
+  /** The default number of nodes. */
+  readonly nodeCount: number;
+  /** Omit it if the server is already installed. */
+  readonly install?: Installation;
+  /** Set on a loaded `MultiRoleTarget`. */
+  readonly roles?: Readonly<Record<string, ServerRole>>;
+  /** The role whose nodes the clients connect to. Default: all nodes. */
+  readonly clientRole?: string;
+  /**
+   * Runs when all nodes are ready, before the load, and is retried while it throws. Use it to wait for a
+   * leader or to create tables.
+   */
+  readonly setUp?: (nodes: readonly ServerNode[]) => Promise<void>;
+  /** A node's current replication role; `leader` or `primary` for the leader. Polled during the run. */
+  readonly role?: (node: ServerNode) => Promise<string>;
+  /**
+   * Asks the server for its wall-clock time, in milliseconds since the epoch. Enables the `clock` nemesis,
+   * whose effect it proves.
+   */
+  readonly readClock?: (node: ServerNode) => Promise<number>;
+  /**
+   * A minority of the nodes may restart with an empty data directory without losing acknowledged data.
+   * Enables the `lost-disk` nemesis in the simulator.
+   */
+  readonly survivesLostDisks?: boolean;
+  /**
+   * Invariants over the states of all nodes, checked when Node programs run in the simulator. Annotate the
+   * parameter as `ObservedCluster<typeof import('./server.ts')>`.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: the exports have a type that only the target knows
+  readonly invariants?: StateInvariants<any>;
+  /** Clients by workload name. */
+  readonly clients: Readonly<Record<string, ServerClient>>;
+  /** The target's own workloads. */
+  readonly workloads?: readonly Workload[];
+  /**
+   * Maps the `code` of an error that a client throws to an operation error. A definite one is recorded as
+   * `fail`. Every other error is recorded as `info`.
+   */
+  readonly errors?: Readonly<Record<string, string>>;
+  readonly settings?: Readonly<Record<string, Setting>>;
+}
+
+/**
+ * A target whose nodes differ, such as a database, an API and a worker. Its timeouts and `restart` apply to
+ * every role.
+ */
+export interface MultiRoleTarget extends Omit<ServerTarget, 'nodeCount' | 'ports' | 'command' | 'ready'> {
+  readonly roles: Readonly<Record<string, ServerRole>>;
+}
+
+/** A Compose file or `ComposeTarget` after loading. Its roles are its services. */
+export interface LoadedComposeTarget extends ServerTarget {
+  readonly layout: readonly NodeLayout[];
+  /** The resolved Compose model, which only the deployment reads. */
+  readonly stack: unknown;
+}
+
+/** A program on `Env`, or an external server. */
+export type AnyTarget = Target | ServerTarget;
+
+/** The nodes of a run, in order. `count` applies only to a target without roles. */
+export function layoutOf(target: AnyTarget, count: number, settings?: Settings): readonly NodeLayout[] {
+  if (isMaelstromTarget(target)) return target.nodeNames(count, settings).map((id) => ({ id }));
+  if (isComposeTarget(target)) return target.layout;
+  if (!isServerTarget(target) || target.roles === undefined) return nodeIds(count).map((id) => ({ id }));
+  return Object.entries(target.roles).flatMap(([role, { count = 1 }]) =>
+    Array.from({ length: count }, (_, i) => ({ id: `${role}-${i + 1}`, role })),
+  );
+}
+
+/** The nodes that clients connect to. */
+export function clientNodesOf(target: AnyTarget, count: number): NodeId[] {
+  const wanted = isServerTarget(target) ? target.clientRole : undefined;
+  return layoutOf(target, count).flatMap(({ id, role }) =>
+    wanted === undefined || role === wanted ? id : [],
+  );
+}
+
+/** Gives a target with roles the fields that every server target has. */
+export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
+  if ('command' in target) return target;
+  const roles = Object.values(target.roles);
+  return {
+    ...target,
+    nodeCount: roles.reduce((sum, { count = 1 }) => sum + count, 0),
+    ports: [...new Set(roles.flatMap(({ ports = [] }) => ports))],
+    command: (node) => target.roles[node.role!]!.command(node),
+  };
+}
+
+/** Whether the target is an external server. */
+export function isServerTarget(target: AnyTarget): target is ServerTarget {
+  return 'command' in target;
+}
+
+/** Whether the target is a program that speaks Maelstrom's protocol. */
+export function isMaelstromTarget(target: AnyTarget): target is MaelstromTarget {
+  return 'maelstrom' in target;
+}
+
+/** Whether the target runs a Compose file. */
+export function isComposeTarget(target: AnyTarget): target is LoadedComposeTarget {
+  return 'stack' in target && 'layout' in target;
+}
+
+/** What must be installed for a target; nothing for a program on `Env`. */
+export function installationOf(target: AnyTarget): Installation {
+  return (isServerTarget(target) && target.install) || {};
+}
+
+/** Narrows a target that is known to be a server. */
+export function serverTarget(target: AnyTarget): ServerTarget {
+  assert(isServerTarget(target), `${target.name} is a program on Env, not an external server`);
+  return target;
+}
+
+/** Narrows a target that is known to be a program on `Env`. */
+export function programTarget(target: AnyTarget): Target {
+  assert(!isServerTarget(target), `${target.name} is an external server, not a program on Env`);
+  return target;
+}
