@@ -4,8 +4,8 @@
  * reconnects. All watches, reads and write responses must fit one change history that respects real-time
  * order. Compacted changes may be unavailable, but a watch that requests them must be notified.
  *
- * `checkers/lib/revisions/operations.ts` defines the operations. A watch may lag, but must make progress within
- * `convergenceMs` after a change and the last fault. A read must not be stale.
+ * `checkers/lib/revisions/operations.ts` defines the operations. A watch may lag, but must make progress
+ * within `convergenceMs` after a change and the last fault. A read must not be stale.
  */
 import {
   type CheckContext,

@@ -8,6 +8,7 @@ import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { TriggerSource } from './faults/trigger.ts';
 import type { NewOp } from './history/history.ts';
+import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
@@ -212,12 +213,7 @@ export interface Faults {
   readonly failpoints?: FailpointFaults;
 }
 
-/** One line of a node's log. */
-export interface LogLine {
-  readonly node: NodeId;
-  readonly timeNs: number;
-  readonly text: string;
-}
+export type { LogLine };
 
 /** A node that exited unexpectedly: its program threw, or its process terminated. */
 export interface NodeExit {

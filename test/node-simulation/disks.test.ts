@@ -1,7 +1,7 @@
 /** The disk nemeses against a Node program, from the command line to the verdict. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { tutorial } from '../tutorial.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 
 const SOAK = 'soak ./my-server.ts --on sim --jobs 1 --no-report --time-limit 2 --recovery 1 --rate 20';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { tutorial } from '../tutorial.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 
 const TEST = 'test ./my-server.ts --on sim --no-report --time-limit 2 --recovery 1 --rate 20 --seed 1';
 const KILLS = '--nemesis kill --nemesis-interval 0.4';

@@ -1,8 +1,8 @@
 /** A limit of the simulator stops the run and is named. It never looks like the program's own failure. */
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { inSimulator } from '../node-conformance/harness.ts';
-import { projectOf } from '../node-conformance/project.ts';
+import { inSimulator } from '../conformance/node/harness.ts';
+import { projectOf } from '../conformance/node/project.ts';
 
 const run = (main, files = {}) => inSimulator(`${projectOf({ 'main.cjs': main, ...files })}/main.cjs`);
 

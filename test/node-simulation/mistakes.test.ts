@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 import { scaled } from '../tiers.ts';
-import { tutorial } from '../tutorial.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
 const ALL = [

@@ -1,7 +1,7 @@
 /** Cases of simulated Node programs that need a process of their own, or take seconds. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { User } from '../cli/user.ts';
-import { tutorial } from '../tutorial.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 
 const TEST = 'test ./my-server.ts --on sim --time-limit 2 --rate 20 --seed 1 --no-report';
 

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { tutorial } from '../tutorial.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 
 const TEST = 'test ./my-server.ts --on sim --time-limit 2 --rate 20 --seed 1 --no-report';
 

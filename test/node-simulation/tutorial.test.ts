@@ -1,8 +1,8 @@
 /** docs/guides/simulating-node-programs.md, and the commands that take a simulated run of a Node program. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { tutorial } from '../e2e/tutorial.ts';
 import { scaled } from '../tiers.ts';
-import { tutorial } from '../tutorial.ts';
 
 const userWith = (server: string, files = {}) =>
   new InProcessUser({ 'server.mjs': server, 'my-server.ts': tutorial.target(), ...files });

@@ -1,8 +1,8 @@
 /** Generates docs/reference/api.md from the declarations of the package's entry points in dist/. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { Source } from '../tidy/project.ts';
-import { type Node, nameOf } from '../tidy/syntax.ts';
+import { Source } from '../architecture/project.ts';
+import { type Node, nameOf } from '../architecture/syntax.ts';
 
 interface Export {
   readonly name: string;

@@ -50,8 +50,8 @@ it('the build follows edited, deleted and broken sources, and restores its outpu
 
 it.each([
   ['test/cli/help.test.ts', true],
-  ['test/determinism.test.ts', true],
-  ['test/deployment-local.system.test.ts', true],
+  ['test/e2e/determinism.test.ts', true],
+  ['test/deployments/local.system.test.ts', true],
   ['checkers/bank/bank.test.ts', false],
   ['src/sim/world.test.ts', false],
 ])('%s needs the build: %s', (file, expected) => {

@@ -3,24 +3,14 @@
  * They are derived from the history by pairing each injection with the operations that heal it on its
  * nodes.
  */
+
 import type { History } from '../history/history.ts';
 import { NONE } from '../history/history.ts';
 import type { NodeId } from '../node.ts';
+import type { FaultRecord } from './fault-record.ts';
 import type { Nemesis } from './nemesis.ts';
 
-/** One fault, from injection to heal. Times are milliseconds since the start of the run. */
-export interface FaultRecord {
-  readonly nemesis: string;
-  /** The operation that injected it. */
-  readonly f: string;
-  readonly nodes: readonly NodeId[];
-  readonly atMs: number;
-  /** When it was healed, or null if it never was. */
-  readonly untilMs: number | null;
-  /** The number of observed effects, such as dropped messages or killed processes. 0 means no effect. */
-  readonly effectCount: number;
-  readonly evidence: Readonly<Record<string, unknown>>;
-}
+export type { FaultRecord };
 
 /** The part of a nemesis that is needed to derive its faults. */
 export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether'>;

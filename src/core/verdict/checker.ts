@@ -1,8 +1,9 @@
 /** Checks a history. A checker is pure (no clock, no I/O), so any stored run can be checked again. */
-import type { LogLine } from '../cluster.ts';
+
 import { BadInputError } from '../errors.ts';
-import type { FaultRecord } from '../faults/faults.ts';
+import type { FaultRecord } from '../faults/fault-record.ts';
 import type { History } from '../history/history.ts';
+import type { LogLine } from '../log-line.ts';
 import type { CheckResult } from './verdict.ts';
 
 /** What a checker gets besides the history. */

@@ -1,0 +1,16 @@
+/** The record of one fault, as checkers and reports read it. */
+import type { NodeId } from '../node.ts';
+
+/** One fault, from injection to heal. Times are milliseconds since the start of the run. */
+export interface FaultRecord {
+  readonly nemesis: string;
+  /** The operation that injected it. */
+  readonly f: string;
+  readonly nodes: readonly NodeId[];
+  readonly atMs: number;
+  /** When it was healed, or null if it never was. */
+  readonly untilMs: number | null;
+  /** The number of observed effects, such as dropped messages or killed processes. 0 means no effect. */
+  readonly effectCount: number;
+  readonly evidence: Readonly<Record<string, unknown>>;
+}

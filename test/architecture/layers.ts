@@ -1,0 +1,168 @@
+/**
+ * The layering rules. A file belongs to the first layer whose pattern matches, and may import only its own
+ * layer and the layers listed for it. Type imports count too.
+ *
+ * Plug-ins may import the SDK (`src/index.ts`) and, along targets → workloads → checkers, each other's public
+ * file (`NAME.ts` or `NAME/index.ts`). A directory without an index is shared by all plug-ins of its kind.
+ */
+import { type Import, importsOf, resolved } from './imports.ts';
+import type { Project, Source, Violation } from './project.ts';
+
+interface Layer {
+  readonly name: string;
+  readonly files: RegExp;
+  /** The other layers that it may import. */
+  readonly imports: readonly string[];
+}
+
+const ENV = ['core', 'env', 'target'];
+const DEPLOYMENTS = [...ENV, 'sim', 'node', 'maelstrom', 'real'];
+const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
+
+export const LAYERS: readonly Layer[] = [
+  {
+    name: 'checkers-api',
+    files: /^src\/api\/checkers[./]/,
+    imports: ['core', 'views', 'store', 'formats', 'run'],
+  },
+  { name: 'sdk', files: /^src\/index\.ts$/, imports: [...ENV, 'views'] },
+  { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
+  { name: 'core', files: /^src\/core\//, imports: [] },
+  { name: 'views', files: /^src\/views\//, imports: ['core'] },
+  { name: 'sim', files: /^src\/sim\//, imports: ENV },
+  { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'real'] },
+  { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
+  { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },
+  { name: 'real', files: /^src\/env\/real\//, imports: ENV },
+  { name: 'env', files: /^src\/env\//, imports: ['core'] },
+  { name: 'deployments', files: /^src\/deployments\//, imports: DEPLOYMENTS },
+  { name: 'store', files: /^src\/store\//, imports: ['core', 'views'] },
+  { name: 'formats', files: /^src\/formats\//, imports: ['core', 'store'] },
+  { name: 'serve', files: /^src\/serve\//, imports: ['core', 'views', 'store'] },
+  { name: 'rca', files: /^src\/rca[./]/, imports: ['core', 'views'] },
+  { name: 'catalog', files: /^src\/catalog[./]/, imports: [...ENV, 'views', 'maelstrom', 'deployments'] },
+  {
+    name: 'run',
+    files: /^src\/run[./]/,
+    imports: [...DEPLOYMENTS, 'deployments', 'catalog'],
+  },
+  { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog'] },
+  { name: 'text', files: /^src\/text\//, imports: ['core', 'views', 'rca'] },
+  { name: 'engine', files: /^src\/engine\//, imports: [...ENGINE, 'node'] },
+  { name: 'api', files: /^src\/api\//, imports: [...ENGINE, 'engine'] },
+  {
+    name: 'cli',
+    files: /^src\/cli[./]/,
+    imports: [...ENGINE, 'engine', 'real', 'maelstrom', 'deployments', 'serve'],
+  },
+];
+
+/** Kinds of plug-ins, with the kinds whose public files they may import. */
+const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
+  targets: ['targets', 'workloads', 'checkers'],
+  workloads: ['workloads', 'checkers'],
+  checkers: ['checkers'],
+  nemeses: ['nemeses'],
+  reports: ['reports'],
+};
+
+const SDK = 'src/index.ts';
+/** A target's own entry points for a real Kubernetes cluster. Like `src/host`, they construct an `Env`. */
+export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
+
+export function layering(project: Project): Violation[] {
+  return project.code
+    .filter((source) => !isFree(source))
+    .flatMap((source) => {
+      const home = homeOf(source.path);
+      if (home === undefined) return [homeless(source)];
+      return importsOf(source).flatMap((each) => violationsIn(source, each, project));
+    });
+}
+
+/** Tests, benchmarks and scripts outside the product may import anything. */
+function isFree(source: Source): boolean {
+  return source.isTest || !/^(src|targets|workloads|checkers|nemeses|reports)\//.test(source.path);
+}
+
+function homeOf(file: string): string | undefined {
+  const kind = kindOf(file);
+  return kind in PLUG_INS ? kind : LAYERS.find((layer) => layer.files.test(file))?.name;
+}
+
+function kindOf(file: string): string {
+  return file.split('/')[0]!;
+}
+
+function homeless(source: Source): Violation {
+  const problem = 'belongs to no layer';
+  return {
+    file: source.path,
+    line: 0,
+    problem,
+    fix: 'Move it, or add a layer to test/architecture/layers.ts',
+  };
+}
+
+function violationsIn(source: Source, each: Import, project: Project): Violation[] {
+  const target = resolved(source, each.specifier);
+  if (target === undefined || each.kind === 'url') return [];
+  const problem = problemOf(source, target, project);
+  if (problem === undefined) return [];
+  return [{ file: source.path, line: each.line, ...problem }];
+}
+
+type Problem = Pick<Violation, 'problem' | 'fix'>;
+
+function problemOf(source: Source, target: string, project: Project): Problem | undefined {
+  const imported = project.sources.get(target);
+  if (imported === undefined) {
+    const fix = 'Imports name an existing file, with its extension';
+    return { problem: `imports ${target}, which is not there`, fix };
+  }
+  if (imported.isTest) {
+    const fix = 'Only tests import tests; move what both need out of it';
+    return { problem: `imports the test file ${target}`, fix };
+  }
+  const kind = kindOf(source.path);
+  return kind in PLUG_INS ? plugInProblem(source.path, target, project) : layerProblem(source.path, target);
+}
+
+function layerProblem(file: string, target: string): Problem | undefined {
+  const own = homeOf(file);
+  const other = homeOf(target);
+  // `faultline/checkers` is the one part of src that imports plug-ins statically.
+  if (own === 'checkers-api' && target.startsWith('checkers/')) return undefined;
+  const { imports } = LAYERS.find((layer) => layer.name === own)!;
+  if (other !== undefined && (other === own || imports.includes(other))) return undefined;
+  const allowed = imports.length === 0 ? 'nothing but itself' : imports.join(', ');
+  return {
+    problem: `imports ${target}: ${own} may not import ${other ?? 'what is outside of src'}`,
+    fix: `The layer ${own} may import ${allowed}; pass the thing in as an argument, or move the code`,
+  };
+}
+
+function plugInProblem(file: string, target: string, project: Project): Problem | undefined {
+  if (target === SDK) return undefined;
+  if (IN_PODS.test(file) && ['real', 'host'].includes(homeOf(target) ?? '')) return undefined;
+  const [own, other] = [kindOf(file), kindOf(target)];
+  if (!(other in PLUG_INS)) {
+    const fix = `Export what you need from ${SDK}, or do without it`;
+    return { problem: `imports ${target}: a plug-in sees nothing of src but ${SDK}`, fix };
+  }
+  if (!PLUG_INS[own]!.includes(other)) {
+    const fix = `The order is targets → workloads → checkers; ${own} may import ${PLUG_INS[own]!.join(', ')}`;
+    return { problem: `imports ${target}: ${own} may not import ${other}`, fix };
+  }
+  if (isWithinReach(file, target, project)) return undefined;
+  const fix = 'Import its public file, and export there what you need';
+  return { problem: `imports ${target}, which is the inside of another plug-in`, fix };
+}
+
+/** The same plug-in, a public file, or a directory shared by its kind. */
+function isWithinReach(file: string, target: string, project: Project): boolean {
+  const [kind, unit, ...rest] = target.split('/');
+  const isPublic = rest.length === 0 || (rest.length === 1 && rest[0] === 'index.ts');
+  const isShared = kind === kindOf(file) && !project.has(`${kind}/${unit}/index.ts`);
+  return isPublic || isShared || file.startsWith(`${kind}/${unit}/`);
+}

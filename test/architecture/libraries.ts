@@ -1,0 +1,145 @@
+/**
+ * Each library is imported in one place, so that it can be replaced and so that a simulated run, which needs
+ * none, starts fast. Node's built-in modules are restricted to the layers that do I/O; programs and pure code
+ * use `Env`.
+ */
+import { edgesOf, type Import, importsOf } from './imports.ts';
+import { IN_PODS } from './layers.ts';
+import type { Project, Source, Violation } from './project.ts';
+
+interface Library {
+  readonly home: RegExp;
+  /** Too slow to load in a run that does not use it. */
+  readonly heavy: boolean;
+}
+
+export const LIBRARIES: Readonly<Record<string, Library>> = {
+  dockerode: { home: /^src\/deployments\/(docker|compose)[./]/, heavy: true },
+  'tar-stream': { home: /^src\/deployments\/compose\//, heavy: true },
+  ssh2: { home: /^src\/deployments\/ssh[./]/, heavy: true },
+  yargs: { home: /^src\/cli[./]/, heavy: false },
+  acorn: { home: /^src\/rca\/instrument\//, heavy: true },
+  yaml: { home: /^src\/cli[./]/, heavy: true },
+  valibot: { home: /^src\//, heavy: false },
+  handlebars: { home: /^reports\//, heavy: true },
+  'd3-node': { home: /^reports\//, heavy: true },
+  '@resvg/resvg-js': { home: /^reports\//, heavy: true },
+  yazl: { home: /^src\/serve\//, heavy: true },
+  esbuild: { home: /^src\/(catalog[./]|runtimes\/node\/loader\/)/, heavy: true },
+  'import-meta-resolve': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
+  ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
+  vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
+  '@kubernetes/client-node': { home: IN_PODS, heavy: true },
+  ioredis: { home: /^targets\/external\/redis/, heavy: true },
+  pg: { home: /^targets\/external\/postgres/, heavy: true },
+  mysql2: { home: /^targets\/external\/mariadb\//, heavy: true },
+  execa: { home: /^src\/(deployments|engine|cli)[./]/, heavy: true },
+  '@nats-io/jetstream': { home: /^targets\/external\/nats\//, heavy: true },
+  '@nats-io/transport-node': { home: /^targets\/external\/nats\//, heavy: true },
+  mongodb: { home: /^targets\/external\/mongodb\//, heavy: true },
+};
+
+const LAYERS = [
+  'env/real',
+  'runtimes/node',
+  'deployments',
+  'store',
+  'serve',
+  'catalog',
+  'run',
+  'engine',
+  'text',
+  'api',
+  'host',
+  'cli',
+];
+/** Where `node:*` may be imported. */
+const MACHINE = new RegExp(`^(reports|targets/external|src/(${LAYERS.join('|')}))[-./]`);
+/** Files that every simulated run loads. */
+const STARTS = ['src/cli.ts', 'src/run.ts', 'src/host.ts'];
+/** Files that run on nodes. Containers and SSH hosts get the compiled code without any npm package. */
+const ON_NODES = [
+  'src/index.ts',
+  'src/host.ts',
+  'src/host/gateway.ts',
+  'src/host/operate.ts',
+  'src/host/standalone.ts',
+  'src/deployments/linux/agent.ts',
+  'src/deployments/linux/reaper.ts',
+  'src/deployments/compose/sidecar.ts',
+  'src/deployments/compose/kill-command.ts',
+  'src/deployments/compose/copy-command.ts',
+];
+const TOOLS = /^(vitest|vite|fast-check)(\/|$)/;
+
+export function libraries(project: Project): Violation[] {
+  const product = project.code.filter((source) => isProduct(source));
+  const misplaced = product.flatMap((source) =>
+    importsOf(source)
+      .filter((each) => !each.specifier.startsWith('.') && each.kind !== 'url')
+      .flatMap((each) => misplacedImport(source, each)),
+  );
+  return [...misplaced, ...loadedAtStart(project), ...loadedOnNodes(project)];
+}
+
+function isProduct(source: Source): boolean {
+  return !source.isTest && /^(src|targets|workloads|checkers|nemeses|reports)\//.test(source.path);
+}
+
+function misplacedImport(source: Source, { specifier, line }: Import): Violation[] {
+  const violation = (problem: string, fix: string) => [{ file: source.path, line, problem, fix }];
+  if (specifier.startsWith('node:')) {
+    // A checksum is the same on every machine.
+    if (specifier === 'node:zlib' && source.path === 'src/env/durable/crc32.ts') return [];
+    if (MACHINE.test(source.path) || IN_PODS.test(source.path)) return [];
+    return violation(`imports ${specifier}`, 'Only code that touches the machine may; take it through Env');
+  }
+  if (TOOLS.test(specifier) && !(specifier in LIBRARIES))
+    return violation(`imports ${specifier}`, 'Only tests may');
+  const library = LIBRARIES[packageOf(specifier)];
+  if (library === undefined) {
+    const fix = 'Do without it, or give it a home in test/architecture/libraries.ts';
+    return violation(`imports the library ${specifier}, which has no home`, fix);
+  }
+  if (library.home.test(source.path)) return [];
+  return violation(`imports ${specifier}`, `It has one home, ${library.home.source}; go through that`);
+}
+
+function packageOf(specifier: string): string {
+  const parts = specifier.split('/');
+  return specifier.startsWith('@') ? parts.slice(0, 2).join('/') : parts[0]!;
+}
+
+/** The files and everything that they import statically, directly or not. */
+function loadedBy(project: Project, files: readonly string[]): Source[] {
+  const edges = edgesOf(project).filter(({ kind }) => kind === 'value');
+  const loaded = new Set(files.flatMap((file) => project.sources.get(file) ?? []));
+  for (const source of loaded) for (const edge of edges) if (edge.from === source) loaded.add(edge.to);
+  return [...loaded];
+}
+
+function loadedOnNodes(project: Project): Violation[] {
+  return loadedBy(project, ON_NODES).flatMap((source) =>
+    importsOf(source)
+      .filter(({ kind, specifier }) => kind === 'value' && LIBRARIES[packageOf(specifier)]?.heavy === false)
+      .map(({ specifier, line }) => ({
+        file: source.path,
+        line,
+        problem: `loads ${specifier} on nodes, where no package is installed`,
+        fix: `Keep this file out of what ${ON_NODES.join(', ')} import`,
+      })),
+  );
+}
+
+function loadedAtStart(project: Project): Violation[] {
+  return loadedBy(project, STARTS).flatMap((source) =>
+    importsOf(source)
+      .filter(({ kind, specifier }) => kind === 'value' && LIBRARIES[packageOf(specifier)]?.heavy)
+      .map(({ specifier, line }) => ({
+        file: source.path,
+        line,
+        problem: `loads ${specifier} in every run`,
+        fix: 'Import it where it is used: await import(…)',
+      })),
+  );
+}

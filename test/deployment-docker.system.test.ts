@@ -1,5 +1,0 @@
-/** The Docker deployment passes the deployment conformance suite. */
-import docker from '../src/deployments/docker.ts';
-import { conformance } from './deployments/conformance.ts';
-
-await conformance(docker);

@@ -1,5 +1,0 @@
-/** The network namespace deployment passes the deployment conformance suite. */
-import netns from '../src/deployments/netns.ts';
-import { conformance } from './deployments/conformance.ts';
-
-await conformance(netns);

@@ -1,0 +1,46 @@
+/** The commands that the docs show are accepted, and name things that exist. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { withConfig } from '../../src/cli/config-file.ts';
+import { parse } from '../../src/cli/parse.ts';
+import { scenarioInput } from '../../src/cli/scenario-options.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { Project } from '../architecture/project.ts';
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+
+const project = Project.read(ROOT);
+
+/** The commands in the code blocks of all pages, as argv. */
+const commands = project.all
+  .filter((source) => source.path.endsWith('.md'))
+  .flatMap(({ path: page, text }) =>
+    [...text.matchAll(/^(?:.*&& )?npx faultline (.+)$/gm)].map(
+      // A page may tell the reader to copy project files into a directory.
+      ([, words]) =>
+        [
+          page,
+          words!.replace('./mine/', 'test/fixtures/http-kv/').replaceAll('./chaos/', 'examples/starter/'),
+        ] as const,
+    ),
+  );
+
+describe('the commands of the pages', () => {
+  it('are there', () => expect(commands.length).toBeGreaterThan(10));
+
+  it.each(commands)('%s: faultline %s', async (page, words) => {
+    const { spec, options } = await parse(words.split(' '));
+    if (spec.name !== 'test' && spec.name !== 'soak') return;
+    if (page === 'docs/guides/compose.md') {
+      // Resolving these needs Docker Compose; test/compose/stacks.system.test.ts does it.
+      expect(project.has(`examples/compose/${words.split(' ')[1]}`)).toBe(true);
+      return;
+    }
+    const scenario = await resolveScenario(
+      await scenarioInput(await withConfig(options, spec)),
+      new Catalog(),
+    );
+    expect(scenario.nodes).toBeGreaterThan(0);
+  });
+});

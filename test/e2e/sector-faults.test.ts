@@ -1,0 +1,33 @@
+/** Misdirected and lost writes in simulated runs. */
+import { expect, it } from 'vitest';
+import { swarm } from '../../src/engine/seeds/swarm.ts';
+import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+
+const catalog = new Catalog();
+const KINDS = ['misdirected-write', 'lost-write'];
+const BASE = { target: 'raft', nemeses: ['disk-corrupt'], timeLimitS: 6, rate: 50 };
+
+async function simulate(nemesisTargets: readonly string[], nemesisIntervalS = 0.5) {
+  const scenario = await resolveScenario(
+    { ...BASE, recoveryS: 3, seed: 1, nemesisTargets, nemesisIntervalS },
+    catalog,
+  );
+  const outcome = await run({ scenario, catalog });
+  const faults = [...outcome.history].filter(({ f }) => f === 'corrupt-disk');
+  return { ...outcome, kinds: new Set(faults.map(({ value }) => (value as { damage: string }).damage)) };
+}
+
+it.each(KINDS)('raft survives %s, and the files are repaired', async (kind) => {
+  const { valid, reasons, faults, kinds } = await simulate([kind]);
+  expect(valid, reasons.join('; ')).toBe(true);
+  expect(kinds).toEqual(new Set([kind]));
+  expect(faults.some(({ evidence }) => evidence.bytesDamaged === 512)).toBe(true);
+  expect(faults.some(({ evidence }) => Object.keys(evidence.repaired ?? {}).length > 0)).toBe(true);
+});
+
+it('they are injected only if named, also in a soak', async () => {
+  expect((await simulate([], 0.1)).kinds).toEqual(new Set(['flip', 'truncate']));
+  const scenarios = await Promise.all(Array.from({ length: 50 }, (_, seed) => swarm(BASE, seed, catalog)));
+  const targets = new Set(scenarios.flatMap(({ nemesisTargets }) => nemesisTargets));
+  expect(targets).toEqual(new Set(['flip', 'truncate', 'one', 'leader', 'follower']));
+});

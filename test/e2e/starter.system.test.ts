@@ -1,0 +1,57 @@
+/** What `faultline init` creates works as printed, and so do the examples of docs/guides/extending.md. */
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { ROOT } from '../../src/deployments/linux/paths.ts';
+import { User } from '../cli/user.ts';
+import { EXHAUSTIVE } from '../tiers.ts';
+
+async function scaffolded() {
+  const user = new User();
+  const { next } = await user.runJson('init');
+  return { user, command: String(next).replace('npx faultline ', '') };
+}
+
+describe.concurrent('the starter project', () => {
+  it('is valid with the printed command', async () => {
+    const { user, command } = await scaffolded();
+    const { valid, reasons } = await user.runJson(`${command} --no-report`);
+    expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
+  });
+
+  it("has a bug that the guide's nemesis provokes and the guide's model finds", async () => {
+    const { user } = await scaffolded();
+    for (const name of ['order-model.ts', 'crash-loop.ts'])
+      cpSync(path.join(ROOT, 'examples/starter', name), path.join(user.dir, 'chaos', name));
+    const plugins = '--workload ./chaos/order-model.ts --nemesis ./chaos/crash-loop.ts --nemesis-interval 1';
+    const words = `test ./chaos/target.ts ${plugins} --set storage=memory -t 3 --recovery 5 --no-report`;
+    expect(await user.runJson(words)).toMatchObject({
+      valid: false,
+      reasons: [expect.stringMatching(/^linearizable: /)],
+      faults: expect.arrayContaining([expect.objectContaining({ nemesis: 'crash-loop', effectCount: 1 })]),
+    });
+  });
+
+  it.runIf(EXHAUSTIVE)(
+    `passes its vitest tests${EXHAUSTIVE ? '' : ' (NOT TESTED, only in test:all)'}`,
+    async () => {
+      const { user } = await scaffolded();
+      mkdirSync(path.join(user.dir, 'node_modules'));
+      symlinkSync(ROOT, path.join(user.dir, 'node_modules/faultline'));
+      symlinkSync(path.join(ROOT, 'node_modules/vitest'), path.join(user.dir, 'node_modules/vitest'));
+      // An installed package is not transformed by vitest; a linked one would be.
+      user.write(
+        'vitest.config.mjs',
+        'export default { test: { server: { deps: { external: [/\\/dist\\//] } } } };',
+      );
+      const options = { cwd: user.dir, reject: false, env: { NO_COLOR: '1' } };
+      const { stdout, stderr } = await execa(
+        process.execPath,
+        ['node_modules/vitest/vitest.mjs', 'run'],
+        options,
+      );
+      expect(stdout, stderr).toMatch(/Tests +2 passed \(2\)/);
+    },
+  );
+});

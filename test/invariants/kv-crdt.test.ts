@@ -1,0 +1,62 @@
+/** The invariants of the components of `kv` and `crdt`: each reports a method that does nothing, or lies. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const KILL = { fault: 'kill', on: ['n3'], atS: 1, forS: 0.8, settings: {}, line: 1 };
+const RUNS = {
+  siblings: { target: 'kv', workload: 'siblings', settings: { shards: 1, replicas: 3, backlogBytes: 50 } },
+  staleness: { target: 'kv', workload: 'staleness', settings: { shards: 1, replicas: 3 } },
+  single: { target: 'kv', workload: 'set', settings: { shards: 1, replicas: 1 } },
+  crdt: {
+    target: 'crdt',
+    workload: 'crdt',
+    settings: { requests: 'probing', backlogBytes: 500, regions: 2, wanMs: 10 },
+  },
+};
+
+async function runOf(name: string) {
+  const scenario = await compiled.resolveScenario({
+    ...RUNS[name as keyof typeof RUNS],
+    schedule: { file: 'faults.yaml', faults: [KILL] },
+    ...{ nodes: 3, rate: 100, timeLimitS: 2.5, recoveryS: 0.5, seed: 1 },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants');
+}
+
+it.each(Object.keys(RUNS))('the invariants hold for %s', async (name) => {
+  expect(await runOf(name)).toMatchObject({ valid: true });
+});
+
+it.each([
+  ['siblings', 'eventual/streams Streams recoverBatch', undefined, 'recovery'],
+  ['siblings', 'eventual/streams Streams targetsOf', [], 'watermarks'],
+  ['siblings', 'eventual/streams Streams onBatchAck', undefined, 'streams'],
+  ['siblings', 'eventual/anti-entropy AntiEntropy onRoots', undefined, 'peer-replies'],
+  ['siblings', 'eventual/store Store sumOf', { low: 0, high: 0 }, 'in-sync'],
+  ['siblings', 'eventual/store Store keysAt', [], 'store-contents'],
+  ['siblings', 'eventual/store Store positionOf', 0, 'quorums'],
+  ['siblings', 'eventual/core ReplicaCore isAlive', true, 'anti-entropy'],
+  ['siblings', 'eventual/tombstone-gc TombstoneGc accepted', [], 'tombstone-gc'],
+  ['staleness', 'eventual/bounded-staleness BoundedStaleness freshMs', 1e9, 'bounded-staleness'],
+  ['staleness', 'eventual/reads Reads onReplicaReadReply', undefined, 'requests'],
+  ['single', 'eventual/ring Ring groupsOf', [[0, 1]], 'ring-changes'],
+  ['single', 'eventual/handoff Handoff nextStep', { f: 'ready', node: 0, epoch: 9 }, 'handoff'],
+  ['crdt', 'replica/state ReplicaState readRecord', undefined, 'recovery'],
+  ['crdt', 'data/store Store apply', undefined, 'replica-state'],
+  ['crdt', 'replica/broadcast Broadcast onSealed', undefined, 'broadcast'],
+  ['crdt', 'replica/anti-entropy AntiEntropy onCompare', undefined, 'peer-replies'],
+  ['crdt', 'replica/anti-entropy AntiEntropy onPart', undefined, 'anti-entropy'],
+  ['crdt', 'replica/request-handler RequestHandler flush', undefined, 'requests'],
+  ['crdt', 'replica/request-handler RequestHandler writesOf', [], 'data-types'],
+  ['crdt', 'replica/hybrid-clock HybridClock physical', 0, 'hybrid-clock'],
+  ['crdt', 'replica/peers Peers reportedByAll', 1e9, 'tombstone-gc'],
+])('%s with %s returning %j violates %s', async (run, method, result, invariant) => {
+  const [file, type, name] = method.split(' ');
+  const module = compiled.load(`../targets/${RUNS[run].target}/${file}.js`);
+  vi.spyOn(module[type].prototype, name).mockReturnValue(result);
+  const { anomalies } = await runOf(run);
+  expect(anomalies.map(({ type }) => type)).toContain(invariant);
+});

@@ -1,0 +1,87 @@
+/** The invariants of the `log` target: each reports a broken method. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+type Logged = { log: { end: number } };
+
+const SETTINGS = { replicas: 3, minIsr: 2, segmentBytes: 500, cacheBytes: 1000, tombstoneMs: 1000 };
+const KILL = { fault: 'kill', on: ['n2'], atS: 0.8, forS: 2, settings: {}, line: 1 };
+
+async function violations(workload: string, faults = [KILL]): Promise<string[]> {
+  const scenario = await compiled.resolveScenario({
+    ...{
+      target: 'log',
+      workload,
+      settings: SETTINGS,
+      schedule: { file: 'faults.yaml', faults },
+    },
+    ...{ nodes: 3, rate: 100, timeLimitS: 3, recoveryS: 1, seed: 1 },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+it.each(['log', 'table'])('the %s workload violates none', async (workload) => {
+  expect(await violations(workload)).toEqual([]);
+});
+
+it.each([
+  ['set', 'metadata/changes Rules onLivenessChange', 'partition-metadata', markDownOnly],
+  ['set', 'metadata/changes Rules electPreferred', 'leader-balance', (state: unknown) => state],
+  ['set', 'replication/leader Leader isKeepingUp', 'failure-detection', () => false],
+  ['set', 'storage/epochs Epochs add', 'partition-history', () => {}],
+  ['set', 'replication/leader Leader syncedAt', 'durable-log', ownLogEnd],
+  ['set', 'storage/producer-states ProducerStates apply', 'derived-state', advanceOnly],
+  ['set', 'broker/fetches Fetches readableEnd', 'valid-reply', (replica: Logged) => replica.log.end],
+  ['set', 'broker/produce Writes produce', 'one-reply', () => {}],
+  ['table', 'storage/cleaner Cleaner compact', 'storage-layout', () => {}],
+  ['log', 'broker/calls Calls toLeader', 'transaction-protocol', acknowledgeAtOnce],
+  ['log', 'coordinators/groups Groups offsetOf', 'group-protocol', laterGeneration],
+])('%s with a broken %s violates %s', async (workload, method, invariant, broken) => {
+  const [file, type, name] = method.split(' ');
+  vi.spyOn(compiled.load(`../targets/log/${file}.js`)[type].prototype, name).mockImplementation(broken);
+  expect(await violations(workload)).toContain(invariant);
+});
+
+it('a leader that sends a changed batch violates served-batches', async () => {
+  const { prototype } = compiled.load('../targets/log/storage/partition-log.js').PartitionLog;
+  const { read } = prototype;
+  vi.spyOn(prototype, 'read').mockImplementationOnce(function (this: unknown, from, limits, done) {
+    const change = (batches: Uint8Array) => batches.map((byte, i) => (i === 4 ? byte ^ 1 : byte));
+    read.call(this, from, limits, (batches: Uint8Array) =>
+      (done as (b: Uint8Array) => void)(change(batches)),
+    );
+  });
+  expect(await violations('set')).toContain('served-batches');
+});
+
+it('a coordinator that forgets its members violates cooperative-handover', async () => {
+  const { Groups } = compiled.load('../targets/log/coordinators/groups.js');
+  const { member } = Groups.prototype;
+  vi.spyOn(Groups.prototype, 'member').mockImplementation(function (this: unknown, request, respond) {
+    member.call(this, { ...(request as object), sessionTimeoutMs: 0 }, respond);
+  });
+  expect(await violations('log', [{ ...KILL, atS: 2.5, forS: 0.4 }])).toContain('cooperative-handover');
+});
+
+function markDownOnly(state: { nodes: { node: number }[] }, { node, isUp }: { node: number; isUp: boolean }) {
+  return { ...state, nodes: state.nodes.map((each) => (each.node === node ? { ...each, isUp } : each)) };
+}
+
+function ownLogEnd(this: { replica: Logged }): number {
+  return this.replica.log.end;
+}
+
+function advanceOnly(this: { position: number }, head: { baseOffset: number; span: number }): void {
+  this.position = head.baseOffset + head.span;
+}
+
+function acknowledgeAtOnce(_partition: number, _request: unknown, done: (reply: unknown) => void): void {
+  done({ kind: 'done' });
+}
+
+function laterGeneration(_group: string, partition: number) {
+  return { partition, offset: 0, generation: 5 };
+}

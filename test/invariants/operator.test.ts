@@ -1,0 +1,48 @@
+/** The invariants of `operator` and `lab`: each reports a method that has stopped working. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+async function violations(target: string, settings: object = {}): Promise<string[]> {
+  const scenario = await compiled.resolveScenario({
+    ...{ target, settings, nodes: 3, rate: 10, timeLimitS: 1, recoveryS: 1, seed: 1 },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+function prototypeOf(target: string, file: string, type: string) {
+  return compiled.load(`../targets/${target}/${file}.js`)[type].prototype;
+}
+
+it.each(['conformance', 'database'])('the operator is correct with background=%s', async (background) => {
+  expect(await violations('operator', { background })).toEqual([]);
+});
+
+it.each([
+  ['api/audit-log AuditLog record', undefined, 'accurate-audit'],
+  ['api/watch-cache WatchCache push', undefined, 'object-rules'],
+  ['controller/planner Planner ensureBudget', null, 'justified-step'],
+  ['kubelet/volumes Volumes keep', undefined, 'drained'],
+  ['gateway/http-watch HttpWatch start', undefined, 'client-error'],
+])('the operator with %s returning %s violates %s', async (method, result, invariant) => {
+  const [file, type, name] = method.split(' ');
+  vi.spyOn(prototypeOf('operator', file!, type!), name!).mockReturnValue(result);
+  const background = invariant === 'client-error' ? 'conformance' : 'none';
+  expect(await violations('operator', { background })).toContain(invariant);
+});
+
+it('a lab whose inner system miscounts lost messages violates ground-truth', async () => {
+  expect(await violations('lab')).toEqual([]);
+  const system = prototypeOf('lab', 'inner-system', 'InnerSystem');
+  vi.spyOn(system, 'partition').mockImplementation(function (this: { faults: object[] }, node: unknown) {
+    this.faults.push({ node, fromNs: 0, untilNs: null, lost: 1 });
+  });
+  expect(await violations('lab')).toContain('ground-truth');
+});
+
+it('a lab that miscounts its reports violates report-numbers', async () => {
+  vi.spyOn(prototypeOf('lab', 'node', 'LabNode'), 'status').mockReturnValue({ reports: -1 });
+  expect(await violations('lab')).toContain('report-numbers');
+});

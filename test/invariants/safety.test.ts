@@ -1,0 +1,145 @@
+/** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+async function violations(options) {
+  const base = { nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, nemesisIntervalS: 0.7, seed: 1 };
+  const { results } = await compiled.run({
+    scenario: await compiled.resolveScenario({ ...base, ...options }),
+  });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+/** `wrapper` gets the original method, and then the arguments. */
+function patch(method, wrapper) {
+  const [file, type, name] = method.split(' ');
+  const { prototype } = compiled.load(`../targets/${file}.js`)[type];
+  const original = prototype[name];
+  vi.spyOn(prototype, name).mockImplementation(function (...args) {
+    return wrapper(original.bind(this), ...args);
+  });
+}
+
+it.each([
+  ['acknowledged but lost', (invoke, _op, done) => invoke({ f: 'read' }, () => done({ type: 'ok' }))],
+  ['applied twice', (invoke, op, done) => invoke(op, () => invoke(op, done))],
+])('a transfer that is %s violates bank-balances', async (_, transfer) => {
+  const options = { target: 'log', workload: 'bank' };
+  expect(await violations(options)).toEqual([]);
+  patch('log/clients/bank BankClient invoke', (invoke, op, done) =>
+    op.f === 'read' ? invoke(op, done) : transfer(invoke, op, done),
+  );
+  expect(await violations(options)).toEqual(['bank-balances']);
+});
+
+it('a write with a stale fence that is accepted violates fencing', async () => {
+  const options = { target: 'operator', workload: 'rollout', timeLimitS: 3 };
+  patch('operator/api/client ApiClient change', (change, what, done, fence) =>
+    change(what, done, fence && { ...fence, holder: 'deposed' }),
+  );
+  expect(await violations(options)).not.toContain('fencing');
+  patch('operator/api/registry Registry apply', (apply, what, request) =>
+    apply(what, { ...request, fence: null }),
+  );
+  expect(await violations(options)).toContain('fencing');
+});
+
+it('a sweep from a cache without backups violates backup-retention', async () => {
+  patch('operator/vault/vault DiskVault clear', (clear, { revision }) => clear({ revision, list: () => [] }));
+  expect(await violations({ target: 'operator', workload: 'rollout' })).toContain('backup-retention');
+});
+
+it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
+  patch(`../src/sim/sim-disk SimDisk ${method}`, (sync, ...args) =>
+    new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
+  );
+  expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
+});
+
+it('a command that gets a new session after a timeout violates session-renewal', async () => {
+  const options = {
+    target: 'raft',
+    workload: 'counter',
+    settings: { sessionsMax: 2 },
+    nemeses: ['partition'],
+    nemesisTargets: ['leader'],
+  };
+  expect(await violations(options)).toEqual([]);
+  patch('../src/sim/sim-env SimEnv send', (send, to, message) =>
+    send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
+  );
+  expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
+});
+
+it('a coordinator that outlives its term violates exact-decisions', async () => {
+  const options = { target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'] };
+  expect(await violations(options)).toEqual([]);
+  patch('limiter/coordinator-host CoordinatorHost close', () => {});
+  expect(await violations(options)).toContain('exact-decisions');
+});
+
+it('a retried backup leaves no timer behind', async () => {
+  const options = {
+    ...{ target: 'raft', workload: 'backup', settings: { sweepChanges: 2, requests: 'varied' }, seed: 8 },
+    ...{ nemeses: ['clock', 'partition'], nemesisTargets: ['leader', 'one'], nemesisIntervalS: 3 },
+    ...{ nodes: 5, concurrency: '5', rate: 10, timeLimitS: 30, recoveryS: 10, opTimeoutS: 3 },
+  };
+  expect(await violations(options)).toEqual([]);
+});
+
+it('a leader may step down before its removal is committed, but only if it has lost its quorum', async () => {
+  const options = {
+    ...{ target: 'raft', settings: { partBytes: 64, prefetchKeys: 0 }, nodes: 5, concurrency: '10' },
+    ...{ nemeses: ['clock', 'disk-full', 'membership', 'partition'], nemesisIntervalS: 1.2, opTimeoutS: 3 },
+    ...{ timeLimitS: 20, recoveryS: 10, seed: 290, forks: [{ atNs: 16.217e9, seed: 496 }] },
+  };
+  const uncommitted = [];
+  patch('raft/invariants/protocol/leader LeaderRules onResigned', (check, after) => {
+    if (!after.members.voters.includes(after.id)) uncommitted.push(after.membersIndex > after.commitIndex);
+    check(after);
+  });
+  expect(await violations(options)).toEqual([]);
+  expect(uncommitted).toContain(true);
+  vi.restoreAllMocks();
+  patch('raft/invariants/protocol/leader LeaderRules onResigned', (check, after) =>
+    check({ ...after, commitIndex: 0 }),
+  );
+  const withQuorum = { target: 'raft', nemeses: ['membership'], nemesisTargets: ['leader'] };
+  expect(await violations(withQuorum)).toEqual(['leader-duties']);
+});
+
+const KV = { target: 'kv', nodes: 5, recoveryS: 10 };
+const KV_SETTINGS = { blockBytes: 128, prefetchKeys: 0, keyNames: 'colliding', itemEpoch: 'when-sent' };
+
+it('a kv item that waits for an fsync keeps its ring epoch, or it would violate watermarks', async () => {
+  const settings = { ...KV_SETTINGS, sweepChanges: 2 };
+  const options = {
+    ...{ ...KV, workload: 'staleness', nemeses: ['disk-slow', 'membership', 'pause'], triggers: ['any'] },
+    ...{ concurrency: '5', rate: 120, timeLimitS: 5, recoveryRate: 25, opTimeoutS: 3, seed: 323 },
+  };
+  expect(await violations({ ...options, settings })).toEqual(['watermarks']);
+  const [epochs, restamped] = [new Map(), []];
+  patch('shared/outbox Outbox add', (add, to, queued, position) => {
+    epochs.set(queued.item, queued.epoch);
+    add(to, queued, position);
+  });
+  patch('../src/sim/sim-env SimEnv send', (send, to, message) => {
+    if (message.kind === 'eventual')
+      restamped.push(...message.items.filter((item) => epochs.get(item) !== message.epoch));
+    send(to, message);
+  });
+  expect(await violations({ ...options, settings: { ...settings, itemEpoch: 'when-queued' } })).toEqual([]);
+  expect(restamped).toEqual([]);
+});
+
+it('a kv node that learns of its rejoin right after a restart may start empty', async () => {
+  const options = {
+    ...{ ...KV, workload: 'set', settings: { ...KV_SETTINGS, partBytes: 64, loadFactor: 0.002 } },
+    nemeses: ['disk-corrupt', 'disk-slow', 'membership', 'packet'],
+    ...{ nemesisTargets: ['all', 'majority', 'one'], nemesisIntervalS: 0.3, concurrency: '15', rate: 10 },
+    ...{ timeLimitS: 30, opTimeoutS: 1, seed: 208, forks: [{ atNs: 12.926e9, seed: 394 }] },
+  };
+  expect(await violations(options)).toEqual([]);
+});

@@ -1,0 +1,34 @@
+/** The invariants of the stream target's jobs: each reports a method that has stopped working. */
+import { afterEach, expect, it, vi } from 'vitest';
+import * as compiled from '../contract/compiled.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** The upgrade restarts the job from a checkpoint. */
+async function violations(): Promise<string[]> {
+  const scenario = await compiled.resolveScenario({
+    ...{ target: 'stream', workload: 'counter', nemesis: 'none' },
+    settings: { checkpointMs: 200, keyGroups: 2, upgradeAfter: 2, changesMax: 32_768 },
+    ...{ nodes: 3, rate: 20, timeLimitS: 4, recoveryS: 1, seed: 1 },
+  });
+  const { results } = await compiled.run({ scenario });
+  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+}
+
+it('a correct job violates nothing', async () => {
+  expect(await violations()).toEqual([]);
+});
+
+it.each([
+  ['runtime/stage-part StagePart emit', 'job-results'],
+  ['runtime/gate Gate acceptEvent', 'consistent-cut'],
+  ['runtime/keyed-state KeyedState restore', 'checkpoint-round-trip'],
+  ['runtime/worker Worker stop', 'worker-economy'],
+  ['runtime/output-channel OutputChannel onAck', 'channel-discipline'],
+  ['manager/savepoints Savepoints want', 'job-coordination'],
+])('without %s a job violates %s', async (method, invariant) => {
+  const [file, type, name] = method.split(' ');
+  const module = compiled.load(`../targets/stream/${file}.js`);
+  vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
+  expect(await violations()).toContain(invariant);
+});
