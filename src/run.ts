@@ -218,6 +218,7 @@ async function startCluster(
       }),
     onSend: request.onSend,
     onTurn: request.onTurn,
+    invariants: scenario.invariants,
     wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
     needs: [...new Set(parts.nemeses.flatMap((nemesis) => nemesis.needs))],

@@ -95,6 +95,7 @@ export const LOAD_OPTIONS = {
     takes: 'NAME=VALUE',
     doc: "An option of the workload's checkers, as in duplicates=true; CHECKER.NAME=VALUE for only one of them",
   },
+  'no-invariants': { doc: "Turn off the target's state invariants; history checkers and assertions remain" },
 } as const satisfies OptionSpecs;
 
 export const FAULT_OPTIONS = {
@@ -155,6 +156,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     consistencyModels: options.list('consistency-models'),
     extraCheckers: options.list('also-check'),
     checkerOptions: options.pairs('checker-option'),
+    invariants: options.flag('no-invariants') ? false : undefined,
     nemeses: options.list('nemesis'),
     nemesisTargets: options.list('nemesis-targets'),
     nemesisIntervalS: options.number('nemesis-interval'),

@@ -24,6 +24,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly extraCheckers?: readonly string[];
   /** Overrides of the workload's checker options, by `NAME` or `CHECKER.NAME`. */
   readonly checkerOptions?: Readonly<Record<string, string | number | boolean>>;
+  /** False if the target's state invariants are turned off, so that only the history is checked. */
+  readonly invariants?: false;
   readonly nemeses: readonly string[];
   /** Selectors that narrow the nemeses' targets; empty for all. */
   readonly nemesisTargets: readonly string[];

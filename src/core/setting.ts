@@ -1,6 +1,6 @@
 /**
  * The tunable parameters of a target: sizes, timeouts, modes. A simulated run randomizes those that list
- * `simulated` values, as FoundationDB does with its knobs. Small values trigger within seconds what takes
+ * `sampled` values, as FoundationDB does with its knobs. Small values trigger within seconds what takes
  * weeks in production: log compaction, snapshots, exhausted limits.
  */
 import { BadInputError } from './errors.ts';
@@ -26,16 +26,20 @@ export interface Setting {
   readonly formerName?: string;
   /**
    * For a setting that was added later: the value that gives the program's earlier behaviour. A stored run
-   * that lacks the setting gets it, and so still replays exactly.
+   * that lacks the setting gets it. Do not keep a fixed bug this way: a replay could not confirm the fix.
    */
   readonly formerDefault?: SettingValue;
-  /** A simulated run picks one of these by its seed. Consider including the default. */
-  readonly simulated?: readonly SettingValue[];
   /**
-   * Values that only a guided soak tries, in place of `simulated`: for all workloads, or by the workloads
-   * whose guarantees they keep. Consider including the default.
+   * A simulated run picks one of these by its seed: a list for all workloads, or one for each workload whose
+   * guarantees the values keep. Consider including the default.
    */
+  readonly sampled?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
+  /** @deprecated Use `sampled`. */
+  readonly simulated?: readonly SettingValue[];
+  /** @deprecated Use `sampled`. It takes precedence over `simulated`. */
   readonly guided?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
+  /** The setting no longer has an effect. Any value is accepted, with a note, and the default applies. */
+  readonly retired?: boolean;
   /** The only values allowed. */
   readonly choices?: readonly SettingValue[];
   /** The smallest number allowed. Defaults to 0. */
@@ -86,7 +90,7 @@ export function settingsInForce(declared: Declarations = {}, chosen: ChosenSetti
   const stored = withSettingAliases(declared, settingValues(chosen));
   const effective = Object.entries(declared).map(([name, setting]) => [
     name,
-    stored[name] ?? settingDefault(name, setting),
+    (setting.retired ? undefined : stored[name]) ?? settingDefault(name, setting),
   ]);
   return withSettingAliases(declared, Object.fromEntries(effective));
 }
@@ -115,13 +119,15 @@ export function distinctSettings(chosen: ChosenSettings): [string, ChosenSetting
   return Object.entries(chosen).filter(([, { aliasOf }]) => aliasOf === undefined);
 }
 
-/** Declarations as JSON output has them: the default under both spellings, and an entry per former name. */
+/** Declarations as JSON output has them: each field under all its spellings, and an entry per former name. */
 export function describeSettings(
   declared: Declarations = {},
 ): Record<string, Setting & { readonly aliasOf?: string }> {
   const entries = Object.entries(declared).flatMap(([name, setting]) => {
     const value = settingDefault(name, setting);
-    const described = { ...setting, default: value, usual: value };
+    const { sampled } = setting;
+    const spellings = sampled && { guided: sampled, ...(Array.isArray(sampled) && { simulated: sampled }) };
+    const described = { ...setting, ...spellings, default: value, usual: value };
     const { formerName, ...rest } = described;
     const aliases = formerName === undefined ? [] : [[formerName, { ...rest, aliasOf: name }]];
     return [[name, described], ...aliases];

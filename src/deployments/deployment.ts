@@ -43,6 +43,8 @@ export interface ClusterSpec {
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   /** Simulated runs: receives each turn before it is taken, and null after it. */
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
+  /** Simulated runs: false turns the target's invariants off. */
+  readonly invariants?: false | undefined;
   readonly wrapInvariants?: ((invariants: StateInvariants<unknown>) => StateInvariants<unknown>) | undefined;
   /** Simulated runs: receives starts, crashes and syncs. */
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;

@@ -4,6 +4,7 @@
  * operations and faults again.
  */
 import { HANG } from '../core/hang-error.ts';
+import { settingValues } from '../core/setting.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { assemble } from '../run/assemble.ts';
@@ -14,6 +15,7 @@ import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { recordedRun } from './recorded-run.ts';
 import { type Comparison, compare } from './replay-comparison.ts';
+import { noteRetiredSettings } from './retired-settings.ts';
 import { type FinishedRun, resultOf } from './run-result.ts';
 import { evidenceOf, incompleteness } from './stored-evidence.ts';
 import { planOfStored } from './stored-run.ts';
@@ -43,6 +45,7 @@ export async function replay(
   const { deterministic = false } = (await assemble(scenario, catalog)).deployment;
   const missing = incompleteness(stored);
   if (missing !== undefined) observer.note(missing);
+  await noteRetiredSettings({ target: scenario.target, settings: settingValues(scenario.settings) }, context);
   const inherited = inheritedFrom(stored);
   if (!deterministic) {
     observer.note(`a run on ${scenario.on} cannot be replayed exactly; its plan is executed again`);

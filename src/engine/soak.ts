@@ -17,6 +17,7 @@ import {
 } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { type Recording, storeFailure } from './recorded-run.ts';
+import { noteRetiredSettings } from './retired-settings.ts';
 import { GuidedSearch } from './search/guided-search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
@@ -111,6 +112,7 @@ async function planSoak(
   const { catalog } = context;
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
   await noteUncheckedInvariants(first, context);
+  await noteRetiredSettings(input, context);
   const { deployment, target: found } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;

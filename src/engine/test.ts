@@ -5,6 +5,7 @@ import type { ScenarioInput } from '../run/resolve.ts';
 import type { RecordedRun, SeedsVerdict } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import type { Recording } from './recorded-run.ts';
+import { noteRetiredSettings } from './retired-settings.ts';
 import type { SeedSpec } from './seeds/seed.ts';
 import { runSeeds, type SeedJob, seedRange } from './seeds/seed-loop.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
@@ -29,6 +30,7 @@ export interface TestResult extends SeedsVerdict {
 export async function test({ subject, recording }: TestRequest, context: Context): Promise<TestResult> {
   const planned = 'input' in subject ? subject.count : 1;
   const jobs = 'input' in subject ? seedsOf(subject.input, planned) : [{ spec: subject }];
+  if ('input' in subject) await noteRetiredSettings(subject.input, context);
   const runs: RecordedRun[] = [];
   const results: CheckedSeed[] = [];
   const verdictOfLast = () => verdictOf({ results: results.slice(-1), planned: 1 });

@@ -4,9 +4,10 @@ import { isServerTarget } from '../target/server-target.ts';
 import type { Context } from './context.ts';
 
 export async function noteUncheckedInvariants(
-  { target, on }: Pick<Scenario, 'target' | 'on'>,
+  { target, on, invariants }: Pick<Scenario, 'target' | 'on' | 'invariants'>,
   { catalog, observer }: Context,
 ): Promise<void> {
+  if (invariants === false) return;
   const { plugin } = await catalog.target(target);
   if (!isServerTarget(plugin) || plugin.invariants === undefined) return;
   if (!(await catalog.find('deployment', on)).plugin.deterministic)

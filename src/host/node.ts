@@ -1,5 +1,5 @@
 /** Runs a target's program in this process, with the real environment. Its log goes to standard output. */
-import { resolve } from 'node:path';
+import { dirname, join, parse, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { importOwn } from '../catalog/module.ts';
 import { FaultlineError, messageOf } from '../core/errors.ts';
@@ -13,6 +13,7 @@ import { NodeMonitor } from './node-monitor.ts';
 
 /** The package root, against which module paths are resolved. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const TARGETS = fileURLToPath(new URL('../../targets', import.meta.url));
 
 export interface RunningNode {
   readonly port: number;
@@ -31,9 +32,16 @@ export function crash(error: unknown): never {
   process.exit(1);
 }
 
+/** A bundled target's `system` module is its `index` without the invariants, which only the simulator runs. */
+function withoutInvariants(file: string): string {
+  const { dir, name, ext } = parse(file);
+  const isBundled = name === 'index' && dirname(dir) === TARGETS;
+  return isBundled ? join(dir, `system${ext}`) : file;
+}
+
 /** The default export of a target's or a bug's module. */
 export async function loadModule<T extends { program: unknown }>(path: string): Promise<T> {
-  const file = resolve(ROOT, path);
+  const file = withoutInvariants(resolve(ROOT, path));
   const module = await importOwn(file);
   const loaded = module.default as T | undefined;
   if (typeof loaded?.program !== 'function')

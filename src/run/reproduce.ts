@@ -39,6 +39,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('also-check', scenario.extraCheckers?.join(',') ?? '');
   const checkerOptions = Object.entries(scenario.checkerOptions ?? {}).map((pair) => pair.join('='));
   option('checker-option', checkerOptions.join(','));
+  if (scenario.invariants === false) words.push('--no-invariants');
   option('seed', scenario.seed);
   option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
   return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');

@@ -9,15 +9,14 @@ import {
   withSettingAliases,
 } from '../core/setting.ts';
 import { resolveSettings } from '../target/resolve-settings.ts';
-import type { AnyTarget } from '../target/server-target.ts';
 
 const simulated = [1, 2, 3, 5, 7];
 const BEFORE = { copies: { doc: 'replication factor', usual: 3, simulated } };
 const AFTER = { replicas: { doc: 'replication factor', default: 3, simulated, formerName: 'copies' } };
 
-function resolve(settings: Record<string, Setting>, given: Settings = {}, seed?: number) {
-  const target = { name: 'db', settings } as AnyTarget;
-  return resolveSettings(target, { given, seed: seed ?? 0, isSimulated: seed !== undefined });
+function resolve(settings: Record<string, Setting>, given: Settings = {}, seed?: number, workload = 'set') {
+  const target = { name: 'db', settings, clients: { register: null, set: null } } as never;
+  return resolveSettings(target, { given, seed: seed ?? 0, isSimulated: seed !== undefined, workload });
 }
 
 describe('the default of a setting', () => {
@@ -38,6 +37,46 @@ describe('the default of a setting', () => {
   it('is required', () => {
     expect(() => resolve({ size: { doc: 'a size' } })).toThrow('setting "size" declares no default');
   });
+});
+
+describe('a sampled setting', () => {
+  const size = (fields) => ({ size: { doc: 'a size', default: 1, ...fields } });
+  const drawn = (fields, workload = 'set') =>
+    new Set(Array.from({ length: 30 }, (_, seed) => resolve(size(fields), {}, seed, workload).size.value));
+
+  it.each(['sampled', 'simulated', 'guided'])('can be declared as `%s`', (field) => {
+    expect(drawn({ [field]: [2, 3] })).toEqual(new Set([2, 3]));
+    expect(resolve(size({ [field]: [2, 3] })).size).toEqual({ value: 1, by: 'target' });
+  });
+
+  it('has its default in a workload without values', () => {
+    expect(drawn({ sampled: { set: [2, 3] } })).toEqual(new Set([2, 3]));
+    expect(drawn({ sampled: { set: [2, 3] } }, 'register')).toEqual(new Set([1]));
+  });
+
+  it('prefers `guided` to `simulated` where it has values', () => {
+    const both = { simulated: [4], guided: { set: [5] } };
+    expect([drawn(both), drawn(both, 'register')]).toEqual([new Set([5]), new Set([4])]);
+  });
+
+  it('is described under the former names too', () => {
+    expect(describeSettings(size({ sampled: [2] })).size).toMatchObject({ simulated: [2], guided: [2] });
+    expect(describeSettings(size({ sampled: { set: [2] } })).size).not.toHaveProperty('simulated');
+  });
+
+  it.each([
+    [3, /"sampled" of the setting size: it must be a list/],
+    [{ register: 3 }, /it must be a list/],
+    [{ regster: [3] }, /unknown workload "regster"; did you mean "register"/],
+  ])('rejects the declaration %j', (sampled, message) => {
+    expect(() => drawn({ sampled })).toThrow(message);
+  });
+});
+
+it('a retired setting has its default, whatever is given or stored', () => {
+  const declared = { ids: { doc: 'how ids are made', default: 'random', retired: true } };
+  expect(resolve(declared, { ids: 'none' })).toEqual({ ids: { value: 'random', by: 'target' } });
+  expect(settingsInForce(declared, { ids: { value: 'none', by: 'user' } })).toEqual({ ids: 'random' });
 });
 
 describe('a renamed setting', () => {

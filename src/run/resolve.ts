@@ -158,7 +158,12 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   });
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.name === 'sim';
-  const settings = resolveSettings(target.plugin, { given: input.settings ?? {}, seed, isSimulated });
+  const settings = resolveSettings(target.plugin, {
+    given: input.settings ?? {},
+    seed,
+    isSimulated,
+    workload: (await catalog.workload(workload)).name,
+  });
   if (isMaelstromTarget(target.plugin))
     target.plugin.checkSettings(settingValues(settings), workload.workload);
   const nemesisIntervalS = input.nemesisIntervalS ?? defaultIntervalS(faults.nemeses);
@@ -171,6 +176,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...workload,
     ...(input.extraCheckers === undefined ? {} : { extraCheckers: input.extraCheckers }),
     ...(input.checkerOptions === undefined ? {} : { checkerOptions: input.checkerOptions }),
+    ...(input.invariants === false && { invariants: false }),
     ...faults,
     ...(await resolveSearch(input, { catalog, deployment, faults })),
     nemesisTargets: input.nemesisTargets ?? [],

@@ -61,6 +61,7 @@ const scenario = v.object({
   nemesisTargets: strings,
   quiet: v.optional(v.object({ lengthS: number, everyS: number })),
   rotates: v.optional(v.boolean()),
+  invariants: v.optional(v.literal(false)),
   triggers: v.optional(strings),
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),

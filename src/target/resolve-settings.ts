@@ -18,6 +18,8 @@ export interface SettingInput {
   readonly seed: number;
   /** Only simulated runs are randomized; real deployments use the defaults. */
   readonly isSimulated: boolean;
+  /** Selects among values that are sampled by workload. */
+  readonly workload?: string;
 }
 
 /** Returns every setting of the target. Throws `BadInputError` for an unknown name or an invalid value. */
@@ -35,19 +37,46 @@ export function resolveSettings(target: AnyTarget, input: SettingInput): ChosenS
   const given = withSettingAliases(declared, input.given);
   const resolved: Record<string, ChosenSetting> = {};
   for (const [name, setting] of Object.entries(declared)) {
-    const chosen = choose(name, setting, { ...input, given });
+    const chosen = choose(name, setting, { ...input, given, served: Object.keys(target.clients) });
     resolved[name] = chosen;
     if (setting.formerName !== undefined) resolved[setting.formerName] = { ...chosen, aliasOf: name };
   }
   return resolved;
 }
 
-function choose(name: string, setting: Setting, { given, seed, isSimulated }: SettingInput): ChosenSetting {
-  const override = given[name];
+interface Choice extends SettingInput {
+  /** The target's workloads. */
+  readonly served: readonly string[];
+}
+
+function choose(name: string, setting: Setting, choice: Choice): ChosenSetting {
+  const byDefault: ChosenSetting = { value: settingDefault(name, setting), by: 'target' };
+  if (setting.retired) return byDefault;
+  const override = choice.given[name];
   if (override !== undefined) return { value: parseValue(name, setting, override), by: 'user' };
-  const { simulated, formerName = name } = setting;
-  if (!isSimulated || simulated === undefined) return { value: settingDefault(name, setting), by: 'target' };
-  return { value: drawnSetting(formerName, simulated, seed), by: 'seed' };
+  const values = choice.isSimulated ? sampledValues(name, setting, choice) : [];
+  if (values.length === 0) return byDefault;
+  return { value: drawnSetting(setting.formerName ?? name, values, choice.seed), by: 'seed' };
+}
+
+/** Throws `BadInputError` for a declaration that would silently try nothing. */
+function sampledValues(
+  name: string,
+  setting: Setting,
+  { served, workload }: Choice,
+): readonly SettingValue[] {
+  const lists = (['sampled', 'guided', 'simulated'] as const).map((field): readonly SettingValue[] => {
+    const declared = setting[field] ?? [];
+    if (Array.isArray(declared)) return declared;
+    const reject = (why: string) =>
+      new BadInputError('bad-option', `"${field}" of the setting ${name}: ${why}`);
+    if (typeof declared !== 'object' || !Object.values(declared).every(Array.isArray))
+      throw reject('it must be a list of values, or an object with such a list for each workload');
+    const unknown = Object.keys(declared).find((each) => !served.includes(each));
+    if (unknown !== undefined) throw reject(unknownName('workload', unknown, served));
+    return Object.entries(declared).find(([each]) => each === workload)?.[1] ?? [];
+  });
+  return lists.find((values) => values.length > 0) ?? [];
 }
 
 /** Command-line values are strings. They are parsed as numbers if the default is a number. */

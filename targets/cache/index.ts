@@ -1,35 +1,10 @@
 /** The `cache` target: a distributed cache in front of a backing store. See README.md. */
 
-import type { ClientFactory, Target } from '../../src/index.ts';
-import { HotReadsClient } from './clients/hot-reads.ts';
-import { RegisterClient } from './clients/register.ts';
-import { viaCommands } from './clients/via-commands.ts';
-import { commands } from './commands.ts';
+import type { Target } from '../../src/index.ts';
 import { invariants } from './invariants/index.ts';
-import { type Message, protocol } from './messages.ts';
-import { programOf } from './node.ts';
-import { SETTINGS } from './settings.ts';
+import type { Message } from './messages.ts';
+import system from './system.ts';
 
-const chosenFrontEnd: ClientFactory<Message> = (env, node) =>
-  env.settings.frontEnd === 'commands' ? viaCommands(env, node) : new RegisterClient(env);
-
-const cache: Target<Message> = {
-  name: 'cache',
-  summary:
-    'A distributed, lease-based cache in front of a backing store, with linearizable or bounded-staleness ' +
-    'reads.',
-  protocol,
-  nodeCount: 5,
-  program: (env) => programOf(env),
-  invariants,
-  settings: SETTINGS,
-  operator: commands,
-  clients: {
-    register: (env) => new RegisterClient(env),
-    table: chosenFrontEnd,
-    'hot-reads': (env) => new HotReadsClient(env),
-    staleness: chosenFrontEnd,
-  },
-};
+const cache: Target<Message> = { ...system, invariants };
 
 export default cache;

@@ -5,30 +5,29 @@ export const SETTINGS = {
   regions: {
     doc: 'number of regions; the nodes are divided evenly among them, in order',
     default: 3,
-    simulated: [3, 3, 2, 1],
+    sampled: [3, 3, 2, 1],
     min: 1,
   },
   wanMs: {
     doc: 'one-way latency between regions, added to that of the network',
     default: 50,
-    simulated: [10, 50, 100],
+    sampled: [10, 50, 100],
   },
   segmentBytes: {
     doc: 'size of a journal segment, and the checkpoint interval in bytes',
     default: 64 << 20,
-    simulated: [2000, 65_536, 64 << 20],
+    sampled: [2000, 65_536, 64 << 20],
     min: 256,
   },
   backlogBytes: {
     doc: 'updates retained per replica for retransmission; a peer that is further behind uses anti-entropy',
     default: 32 << 20,
-    simulated: [500, 65_536, 32 << 20],
-    guided: [0, 500, 500, 65_536, 32 << 20],
+    sampled: [0, 500, 500, 65_536, 32 << 20],
   },
   partBytes: {
     doc: 'size of one part of an anti-entropy transfer',
     default: 1 << 20,
-    guided: [150, 1 << 20],
+    sampled: [150, 1 << 20],
     min: 1,
   },
   snapshotIds: {
@@ -43,7 +42,7 @@ export const SETTINGS = {
       'order per node',
     default: 'causal',
     choices: ['causal', 'arrival'],
-    guided: { crdt: ['causal', 'arrival'] },
+    sampled: { crdt: ['causal', 'arrival'] },
   },
   requests: {
     doc:
@@ -52,7 +51,7 @@ export const SETTINGS = {
       'commands on other objects to its updates; commands: it uses the command-line client',
     default: 'plain',
     choices: ['plain', 'varied', 'probing', 'commands'],
-    guided: {
+    sampled: {
       crdt: ['probing', 'varied', 'probing', 'plain', 'probing', 'varied', 'commands'],
       sequence: ['plain', 'varied'],
     },

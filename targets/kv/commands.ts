@@ -1,6 +1,6 @@
 /** The command-line client. Strong keys and eventually consistent keys are separate key spaces. */
 import type { ClientFactory, Invocation } from '../../src/index.ts';
-import { keyValueClient } from '../raft/index.ts';
+import { keyValueClient } from '../raft/system.ts';
 import {
   choiceArgument,
   commandClient,

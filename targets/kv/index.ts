@@ -1,49 +1,10 @@
 /** The `kv` target: a key-value store with tunable consistency per operation. See README.md. */
-import type { ClientFactory, Target } from '../../src/index.ts';
-import raft, { RAFT_SETTINGS } from '../raft/index.ts';
-import { CausalClient } from './clients/causal.ts';
-import { stalenessClient } from './clients/front-ends.ts';
-import { MembershipClient } from './clients/membership.ts';
-import { SetClient } from './clients/set.ts';
-import { SiblingsClient } from './clients/siblings.ts';
-import { WeakClient } from './clients/weak.ts';
-import { commands } from './commands.ts';
-import { MAJORITY } from './eventual/quorum.ts';
+
+import type { Target } from '../../src/index.ts';
 import { invariants } from './invariants/index.ts';
-import { type Message, protocol } from './messages.ts';
-import { isReady, KvNode } from './node.ts';
-import { SETTINGS } from './settings.ts';
-import { ShardedClient } from './strong/sharded-client.ts';
+import type { Message } from './messages.ts';
+import system from './system.ts';
 
-/** Substitutes a client with weaker consistency if the `level` setting requests one. */
-function orWeaker(standard: ClientFactory<Message>): ClientFactory<Message> {
-  return (env, node) => {
-    const { level } = env.settings;
-    return level === 'workload'
-      ? standard(env, node)
-      : new WeakClient(env, node, level === 'one' ? 1 : MAJORITY);
-  };
-}
-
-const kv: Target<Message> = {
-  name: 'kv',
-  summary: 'A Dynamo-style key-value store with tunable consistency per operation.',
-  protocol,
-  nodeCount: 5,
-  program: (env) => new KvNode(env),
-  invariants,
-  membership: (env) => new MembershipClient(env),
-  settings: { ...RAFT_SETTINGS, ...SETTINGS },
-  operator: commands,
-  isReady,
-  clients: {
-    register: orWeaker((env, node) => new ShardedClient(env, node, raft.clients.register!)),
-    append: (env, node) => new ShardedClient(env, node, raft.clients.append!),
-    siblings: (env, node) => new SiblingsClient(env, node),
-    set: (env, node) => new SetClient(env, node),
-    causal: orWeaker((env, node) => new CausalClient(env, node)),
-    staleness: orWeaker(stalenessClient),
-  },
-};
+const kv: Target<Message> = { ...system, invariants };
 
 export default kv;

@@ -8,7 +8,7 @@ import raft, {
   encodePeerMessage,
   type PeerMessage,
   type RaftMessage,
-} from '../raft/index.ts';
+} from '../raft/system.ts';
 import { type PeerItem, peerItem } from './eventual/messages.ts';
 import { type RingStep, ringStep } from './eventual/ring-machine.ts';
 import { type Reply, type Request, reply, request } from './requests.ts';

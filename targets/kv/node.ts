@@ -1,6 +1,6 @@
 /** The node program. Dispatches messages to the eventual replica, the strong shards and the ring manager. */
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
-import type { RaftGroup, StoreServer } from '../raft/index.ts';
+import type { RaftGroup, StoreServer } from '../raft/system.ts';
 import { Replica } from './eventual/replica.ts';
 import type { Message } from './messages.ts';
 import { RingManager } from './ring-manager.ts';

@@ -8,7 +8,7 @@
  * nodes could bootstrap a shard again and lose its data.
  */
 import { type Env, type NodeId, scopedEnv, Writer } from '../../src/index.ts';
-import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../raft/index.ts';
+import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../raft/system.ts';
 import type { Replica } from './eventual/replica.ts';
 import { isBootstrapMember, type Phase } from './eventual/ring.ts';
 import { RingMachine, type RingStep, ringStep } from './eventual/ring-machine.ts';

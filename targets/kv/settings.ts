@@ -8,14 +8,14 @@ export const SETTINGS = {
   shards: {
     doc: 'number of Raft groups that hold the strongly consistent keys',
     default: 4,
-    simulated: [1, 3],
+    sampled: [1, 3],
     min: 1,
   },
   replicas: {
     formerName: 'copies',
     doc: 'replication factor (N), capped at the number of nodes',
     default: 3,
-    simulated: [3, 3, 2, 5],
+    sampled: [3, 3, 2, 5],
     min: 1,
   },
   level: {
@@ -31,38 +31,38 @@ export const SETTINGS = {
       'owners and count towards W',
     default: 'strict',
     choices: ['strict', 'sloppy'],
-    guided: { siblings: ['strict', 'sloppy'] },
+    sampled: { siblings: ['strict', 'sloppy'] },
   },
   backlogBytes: {
     doc: 'maximum replication backlog per peer; beyond it the stream is dropped and anti-entropy takes over',
     default: 16 << 20,
-    simulated: [500, 65_536, 16 << 20],
+    sampled: [500, 65_536, 16 << 20],
   },
   antiEntropyMs: {
     formerName: 'compareMs',
     doc: 'interval between anti-entropy runs with each peer',
     default: 60_000,
-    simulated: [1000, 5000, 60_000],
+    sampled: [1000, 5000, 60_000],
     min: 100,
   },
   antiEntropyKeys: {
     formerName: 'compareKeys',
     doc: 'keys compared in one anti-entropy round',
     default: 16_384,
-    simulated: [8, 16_384],
+    sampled: [8, 16_384],
     min: 1,
   },
   loadFactor: {
     doc: "keys per chain at which a partition's hash table doubles",
     default: 1,
-    guided: [1, 0.002, 0.01],
+    sampled: [1, 0.002, 0.01],
     min: 0.001,
   },
   ringSnapshots: {
     doc: "lazy: the ring's Raft group takes snapshots as seldom as any other; eager: whenever it can",
     default: 'lazy',
     choices: ['lazy', 'eager'],
-    guided: ['lazy', 'eager'],
+    sampled: ['lazy', 'eager'],
   },
   itemEpoch: {
     doc: 'the ring epoch of a message that waited for an fsync; when-sent is unsafe, and only replays old runs',
@@ -76,13 +76,13 @@ export const SETTINGS = {
       'twins: pairs of them also have the same hash',
     default: 'plain',
     choices: ['plain', 'colliding', 'twins'],
-    guided: ['plain', 'plain', 'twins'],
+    sampled: ['plain', 'plain', 'twins'],
   },
   frontEnd: {
     doc: 'what the staleness workload uses: the client library, the command-line client, or quorum registers',
     default: 'library',
     choices: ['library', 'commands', 'registers'],
-    guided: { staleness: ['library', 'commands', 'library', 'registers', 'library'] },
+    sampled: { staleness: ['library', 'commands', 'library', 'registers', 'library'] },
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -4,7 +4,7 @@
  * otherwise a node that was paused in between would count refill time that belongs to its successor.
  */
 import type { Env, NodeId } from '../../src/index.ts';
-import type { RaftGroup } from '../raft/index.ts';
+import type { RaftGroup } from '../raft/system.ts';
 import type { Coordinator } from './budget/coordinator.ts';
 import type { Report } from './budget/leases.ts';
 import type { Message } from './messages.ts';

@@ -4,7 +4,7 @@
  * elects the coordinator. `query` and `work` are for the database behind admission control.
  */
 import { type Codec, type NodeId, wire } from '../../src/index.ts';
-import raft, { type RaftMessage } from '../raft/index.ts';
+import raft, { type RaftMessage } from '../raft/system.ts';
 import { type Query, type QueryResponse, query, queryResponse } from './backpressure/query.ts';
 import { grant, type LeaseGrant, type Report, report } from './budget/leases.ts';
 import { type LedgerOp, op } from './durable/ledger.ts';

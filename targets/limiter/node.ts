@@ -4,7 +4,7 @@
  */
 
 import { type Env, type NodeId, type NodeProgram, scopedEnv, Writer } from '../../src/index.ts';
-import { type RaftMessage, RaftServer } from '../raft/index.ts';
+import { type RaftMessage, RaftServer } from '../raft/system.ts';
 import type { Backlog } from '../shared/drained.ts';
 import { Admission, NoAdmission } from './backpressure/admission.ts';
 import { Queries } from './backpressure/queries.ts';

@@ -1,5 +1,5 @@
 /** Configuration of the Raft group that elects the coordinator. */
-import { CONFIG, type RaftConfig } from '../raft/index.ts';
+import { CONFIG, type RaftConfig } from '../raft/system.ts';
 
 /** Enables lease reads: every decision confirms leadership, which must not cost a round trip. */
 export function raftConfigOf(snapshotEntries: number): RaftConfig {

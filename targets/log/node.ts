@@ -1,7 +1,7 @@
 /** The broker program: wires its parts together and dispatches messages to them. */
 
 import { assert, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
-import type { RaftGroup } from '../raft/index.ts';
+import type { RaftGroup } from '../raft/system.ts';
 import type { Backlog } from '../shared/drained.ts';
 import { Calls } from './broker/calls.ts';
 import { Fetches } from './broker/fetches.ts';

@@ -10,14 +10,14 @@ export const SETTINGS = {
     formerName: 'copies',
     doc: 'replication factor, capped at the number of nodes',
     default: 3,
-    simulated: [3, 3, 2, 5],
+    sampled: [3, 3, 2, 5],
     min: 1,
   },
   minIsr: {
     formerName: 'copiesMin',
     doc: 'minimum in-sync replicas for a write to commit, capped at the replication factor',
     default: 2,
-    simulated: [2, 2, 1],
+    sampled: [2, 2, 1],
     min: 1,
   },
   flush: {
@@ -30,25 +30,25 @@ export const SETTINGS = {
   segmentBytes: {
     doc: 'size of a log segment',
     default: 64 << 20,
-    simulated: [500, 5000, 64 << 20],
+    sampled: [500, 5000, 64 << 20],
     min: 1,
   },
   indexBytes: {
     doc: 'bytes between entries of the sparse index',
     default: 4096,
-    simulated: [100, 4096],
+    sampled: [100, 4096],
     min: 1,
   },
   scanBytes: {
     doc: 'size of the reads with which recovery scans a segment',
     default: SCAN_BYTES,
-    guided: [256, SCAN_BYTES, SCAN_BYTES],
+    sampled: [256, SCAN_BYTES, SCAN_BYTES],
     min: 64,
   },
   cacheBytes: {
     doc: 'size of the in-memory tail of each partition',
     default: 8 << 20,
-    simulated: [0, 1000, 8 << 20],
+    sampled: [0, 1000, 8 << 20],
   },
   batchBytes: {
     doc: 'maximum size of a batch',
@@ -66,37 +66,37 @@ export const SETTINGS = {
   tombstoneMs: {
     doc: 'how long a compacted topic retains tombstones; a slower consumer must restart from the beginning',
     default: 86_400_000,
-    simulated: [0, 1000, 86_400_000],
+    sampled: [0, 1000, 86_400_000],
   },
   quotaBytes: {
     doc: 'bytes per second that a client may produce and fetch on each broker; 0 for no limit',
     default: 0,
-    simulated: [0, 0, 200_000],
+    sampled: [0, 0, 200_000],
   },
   transactionMs: {
     doc: 'timeout after which an open transaction is aborted',
     default: 60_000,
-    simulated: [500, 3000],
+    sampled: [500, 3000],
     min: 1,
   },
   requestTimeoutMaxMs: {
     doc: 'upper bound of the request timeout, which starts at 400 ms and doubles when a response arrives late',
     default: 3200,
     formerDefault: 400,
-    simulated: [3200, 400],
+    sampled: [3200, 400],
     min: 400,
   },
   createIntervalMs: {
     doc: "minimum interval between a broker's proposals to create the same topic",
     default: 200,
     formerDefault: 0,
-    simulated: [200, 0],
+    sampled: [200, 0],
   },
   standbyDelayMs: {
     doc: 'how long a group coordinator delays its response to a member that is far back in line for a partition',
     default: 250,
     formerDefault: 0,
-    simulated: [250, 0],
+    sampled: [250, 0],
   },
   resync: {
     doc:
@@ -121,14 +121,14 @@ export const CLIENT_SETTINGS = {
   pollBytes: {
     doc: 'fetch size of the log workload; a larger batch is still returned whole',
     default: 1 << 20,
-    simulated: [50, 1 << 20, 1 << 20],
+    sampled: [50, 1 << 20, 1 << 20],
     min: 1,
   },
   lockTimeoutMs: {
     doc: 'how long a queue or bank client waits for the partition lock before it fails; 0 for no limit',
     default: 2000,
     formerDefault: 0,
-    simulated: [2000, 0],
+    sampled: [2000, 0],
   },
   aborts: {
     doc: 'how a client records an aborted transaction or a fenced commit; only `fail` lets a checker find aborted reads',
@@ -142,7 +142,7 @@ export const CLIENT_SETTINGS = {
       'or is flushed in the background (unsynced)',
     default: 'none',
     choices: ['none', 'by-size', 'by-age', 'unsynced'],
-    guided: ['none', 'none', 'none', 'by-size', 'by-age', 'unsynced'],
+    sampled: ['none', 'none', 'none', 'by-size', 'by-age', 'unsynced'],
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

@@ -1,33 +1,10 @@
 /** The `operator` target: a database operator and a bundled Kubernetes to run it on. See README.md. */
 
 import type { Target } from '../../src/index.ts';
-import raft from '../raft/index.ts';
-import { RolloutClient } from './clients/rollout.ts';
-import { tableClient } from './clients/table.ts';
-import { FailpointClient } from './failpoints/client.ts';
-import { FAILPOINTS } from './failpoints/failpoints.ts';
-import { KubeGateway } from './gateway/gateway.ts';
-import { withBackground } from './invariants/conformance/index.ts';
 import { invariants } from './invariants/index.ts';
-import { type Message, protocol } from './messages.ts';
-import { OperatorNode } from './node.ts';
-import { SETTINGS } from './settings.ts';
+import type { Message } from './messages.ts';
+import system from './system.ts';
 
-const operator: Target<Message> = {
-  name: 'operator',
-  summary: 'A Kubernetes operator that creates, upgrades, migrates and backs up database clusters.',
-  protocol,
-  nodeCount: 5,
-  program: (env) => new OperatorNode(env),
-  invariants,
-  gateway: (env, node) => new KubeGateway(env, node),
-  failpoints: { names: FAILPOINTS, client: (env) => new FailpointClient(env) },
-  settings: SETTINGS,
-  isReady: ({ leader }) => leader !== null,
-  clients: {
-    rollout: withBackground((env, node) => new RolloutClient(env, node, raft.clients.effects!)),
-    migration: withBackground((env, node) => new RolloutClient(env, node, tableClient)),
-  },
-};
+const operator: Target<Message> = { ...system, invariants };
 
 export default operator;

@@ -1,6 +1,6 @@
 /** The member program in a pod, on any Kubernetes: a node of the `raft` target behind key authentication. */
 import type { Env } from '../../src/index.ts';
-import { StoreServer } from '../raft/index.ts';
+import { StoreServer } from '../raft/system.ts';
 import type { Keys } from './keys.ts';
 import { isMemberName, type Report } from './members.ts';
 import type { Message, PodMessage } from './messages.ts';

@@ -1,6 +1,6 @@
 /** All messages of nodes and clients: to API servers, database members, the vault and failpoints. */
 import { type Codec, wire } from '../../src/index.ts';
-import raft, { type RaftMessage } from '../raft/index.ts';
+import raft, { type RaftMessage } from '../raft/system.ts';
 import { type ApiMessage, apiMessage } from './api/messages.ts';
 
 const { bytes, record, text, uint, union } = wire;

@@ -4,7 +4,7 @@
  */
 
 import { type Disk, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
-import type { RaftGroup } from '../raft/index.ts';
+import type { RaftGroup } from '../raft/system.ts';
 import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
 import type { ApiMessage } from './api/messages.ts';

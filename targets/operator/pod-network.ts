@@ -3,7 +3,7 @@
  * is a client or an operator, and addresses members only by slot.
  */
 import { type Env, type NodeId, scopedEnv } from '../../src/index.ts';
-import type { RaftMessage } from '../raft/index.ts';
+import type { RaftMessage } from '../raft/system.ts';
 import { isMemberName, memberNames, slotOf } from './members.ts';
 import type { Message, PodMessage } from './messages.ts';
 

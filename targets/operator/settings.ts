@@ -1,68 +1,68 @@
 /** Tunable settings. Simulated runs use fast pod starts and short watch histories. */
 import type { Env, Setting } from '../../src/index.ts';
-import { RAFT_SETTINGS } from '../raft/index.ts';
+import { RAFT_SETTINGS } from '../raft/system.ts';
 
 const OWN = {
   watchCacheSize: {
     formerName: 'eventsKept',
     doc: 'number of object changes that the API server retains for watches',
     default: 10_000,
-    simulated: [5, 50, 10_000],
+    sampled: [5, 50, 10_000],
     min: 1,
   },
   watchBatchEvents: {
     doc: 'maximum events in one response to a watch',
     default: 500,
-    guided: [3, 500],
+    sampled: [3, 500],
     min: 1,
   },
   backupChunkBytes: {
     doc: 'size at which a backup continues in a new file',
     default: 1 << 20,
-    guided: [200, 1 << 20],
+    sampled: [200, 1 << 20],
     min: 1,
   },
   migrationBatchRows: {
     doc: 'maximum rows that a migration rewrites in one transaction',
     default: 100,
-    guided: [4, 100],
+    sampled: [4, 100],
     min: 1,
   },
   replaceAfterSeconds: {
     doc: "how long a member of the workloads' database may be not ready before it is replaced",
     default: 3,
-    guided: [1, 3],
+    sampled: [1, 3],
     min: 1,
   },
   leaseMs: {
     doc: "duration of the operator's leader election lease",
     default: 5000,
-    simulated: [1500, 3000],
+    sampled: [1500, 3000],
     min: 100,
   },
   resyncMs: {
     doc: 'interval between full relists, which repair events that a watch has missed',
     default: 10_000,
-    simulated: [3000, 6000],
+    sampled: [3000, 6000],
     min: 100,
   },
   nodeGraceMs: {
     doc: "a node's pods become not ready after one to two times this long without a heartbeat",
     default: 5000,
-    simulated: [500, 2000],
+    sampled: [500, 2000],
     min: 100,
   },
   clientTimeoutMs: {
     doc: 'how long a client outside the cluster waits for an API server, before it tries the next or gives up',
     default: 2000,
     formerDefault: 500,
-    simulated: [2000, 500],
+    sampled: [2000, 500],
     min: 1,
   },
   podStartMs: {
     doc: 'pod startup delay, which models the image pull',
     default: 1000,
-    simulated: [10, 300],
+    sampled: [10, 300],
   },
 } as const satisfies Record<string, Setting>;
 
@@ -79,7 +79,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     doc: 'what test clients do besides the workload: check the HTTP API, or edit a second database at random',
     default: 'none',
     choices: ['none', 'conformance', 'database'],
-    guided: ['none', 'conformance', 'database'],
+    sampled: ['none', 'conformance', 'database'],
   },
 };
 

@@ -7,78 +7,78 @@ export const SETTINGS = {
   reads: {
     doc: 'how the leader confirms its leadership for a read: a ReadIndex heartbeat round, or a leader lease',
     default: 'round',
-    simulated: ['round', 'lease'],
+    sampled: ['round', 'lease'],
     choices: ['round', 'lease'],
   },
   applyEntries: {
     doc: 'maximum entries applied before yielding to the event loop',
     default: CONFIG.applyEntries,
-    simulated: [1, 5, CONFIG.applyEntries],
+    sampled: [1, 5, CONFIG.applyEntries],
     min: 1,
   },
   snapshotEntries: {
     doc: 'minimum entries between snapshots',
     default: CONFIG.snapshotEntries,
-    simulated: [16, 64, 1000],
+    sampled: [16, 64, 1000],
     min: 1,
   },
   trailingEntries: {
     doc: 'entries retained in memory after log compaction, for lagging followers',
     default: CONFIG.trailingEntries,
-    simulated: [0, 16, 1000],
+    sampled: [0, 16, 1000],
   },
   batchEntries: {
     doc: 'maximum entries per AppendEntries message',
     default: CONFIG.batchEntries,
-    simulated: [2, CONFIG.batchEntries],
+    sampled: [2, CONFIG.batchEntries],
     min: 1,
   },
   pendingEntries: {
     doc: 'maximum unapplied entries before the leader rejects proposals as busy',
     default: CONFIG.pendingEntries,
-    simulated: [4, CONFIG.pendingEntries, CONFIG.pendingEntries],
+    sampled: [4, CONFIG.pendingEntries, CONFIG.pendingEntries],
     min: 1,
   },
   segmentBytes: {
     doc: 'size of a WAL segment',
     default: CONFIG.segmentBytes,
-    simulated: [300, 10_000, CONFIG.segmentBytes],
+    sampled: [300, 10_000, CONFIG.segmentBytes],
     min: 1,
   },
   chunkBytes: {
     doc: 'size of an InstallSnapshot chunk',
     default: CONFIG.chunkBytes,
-    simulated: [100, CONFIG.chunkBytes],
+    sampled: [100, CONFIG.chunkBytes],
     min: 1,
   },
   retainedRevisions: {
     formerName: 'revisionsKept',
     doc: 'past revisions retained for reads and watches',
     default: STORE_CONFIG.retainedRevisions,
-    simulated: [10, 300, STORE_CONFIG.retainedRevisions],
+    sampled: [10, 300, STORE_CONFIG.retainedRevisions],
   },
   blockBytes: {
     doc: 'size at which a block of the B+-trees splits',
     default: STORE_CONFIG.blockBytes,
-    guided: [128, STORE_CONFIG.blockBytes],
+    sampled: [128, STORE_CONFIG.blockBytes],
     min: 64,
   },
   partBytes: {
     doc: 'size of one part of a snapshot of the store',
     default: STORE_CONFIG.partBytes,
-    guided: [64, STORE_CONFIG.partBytes],
+    sampled: [64, STORE_CONFIG.partBytes],
     min: 1,
   },
   sweepChanges: {
     doc: 'compacted versions that are garbage-collected at a time',
     default: STORE_CONFIG.sweepChanges,
-    guided: [2, STORE_CONFIG.sweepChanges],
+    sampled: [2, STORE_CONFIG.sweepChanges],
     min: 1,
   },
   prefetchKeys: {
     doc: "number of keys from which a batch of requests prefetches them into the processor's cache",
     default: STORE_CONFIG.prefetchKeys,
-    guided: [0, STORE_CONFIG.prefetchKeys],
+    sampled: [0, STORE_CONFIG.prefetchKeys],
   },
 } as const satisfies Record<string, Setting>;
 
@@ -91,14 +91,14 @@ export const CLIENT_SETTINGS = {
   sessionsMax: {
     doc: 'client sessions beyond which the least recently used one is evicted; must never change for a group',
     default: SESSIONS_MAX,
-    guided: { append: WITH_EVICTIONS, counter: WITH_EVICTIONS, bank: WITH_EVICTIONS },
+    sampled: { append: WITH_EVICTIONS, counter: WITH_EVICTIONS, bank: WITH_EVICTIONS },
     min: 1,
   },
   dequeueChoices: {
     doc: 'how many of the first values a queue client may choose from after a conflict',
     default: 64,
     formerDefault: 1,
-    simulated: [64, 1],
+    sampled: [64, 1],
     min: 1,
   },
   requests: {
@@ -107,7 +107,7 @@ export const CLIENT_SETTINGS = {
       'range deletes, counts, small pages, incremental backups and leadership transfers',
     default: 'plain',
     choices: ['plain', 'varied'],
-    guided: ['plain', 'plain', 'varied'],
+    sampled: ['plain', 'plain', 'varied'],
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 

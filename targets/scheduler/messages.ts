@@ -1,6 +1,6 @@
 /** The messages between clients, coordinators and workers. */
 import { type Codec, wire } from '../../src/index.ts';
-import raft, { type RaftMessage } from '../raft/index.ts';
+import raft, { type RaftMessage } from '../raft/system.ts';
 import { type Report, report } from './rules/commands.ts';
 
 const { float, list, record, text, uint, union } = wire;

@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { type ClientProgram, type Env, type NodeId, scopedEnv, type Target } from '../../src/index.ts';
-import { BrokerClient, type LogMessage } from '../log/index.ts';
+import { BrokerClient, type LogMessage } from '../log/system.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { EffectsClient } from './clients/effects.ts';
 import { Delivery, type ExternalSink, type OutputBatch } from './delivery.ts';

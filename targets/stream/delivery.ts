@@ -3,7 +3,7 @@
  * is already durable in the log, so the sink only has to store its offset atomically with the data.
  * Deliveries may run concurrently and may crash at any time.
  */
-import { type BrokerClient, Consumer } from '../log/index.ts';
+import { type BrokerClient, Consumer } from '../log/system.ts';
 import type { Job } from './api/job.ts';
 import { openTopics, type TopicsOptions } from './job-topics.ts';
 import { type OutputEvent, readOutput } from './runtime/topics.ts';

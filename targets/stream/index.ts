@@ -1,43 +1,11 @@
 /** The `stream` target: a stateful stream processor on top of the log. See README.md. */
 
 import type { Target } from '../../src/index.ts';
-import { LOG_SETTINGS } from '../log/index.ts';
-import { BankClient } from './clients/bank.ts';
-import { CounterClient } from './clients/counter.ts';
-import { EffectsClient } from './clients/effects.ts';
-import { withExporter } from './clients/exporter.ts';
-import { commands } from './commands.ts';
 import { invariants } from './invariants/index.ts';
-import { type Message, protocol } from './messages.ts';
-import { StreamNode } from './node.ts';
-import { SETTINGS } from './settings.ts';
+import type { Message } from './messages.ts';
+import system from './system.ts';
 
-const stream: Target<Message> = {
-  name: 'stream',
-  summary: 'A stateful stream processor with event-time windows and exactly-once semantics.',
-  protocol,
-  nodeCount: 5,
-  program: (env) => new StreamNode(env),
-  invariants,
-  operator: commands,
-  settings: {
-    ...LOG_SETTINGS,
-    // The workers are the log's only users, so quotas are not simulated.
-    quotaBytes: { ...LOG_SETTINGS.quotaBytes, simulated: [0] },
-    // A checkpoint must fit in a transaction, and takes a second on the slowest simulated network.
-    transactionMs: { ...LOG_SETTINGS.transactionMs, simulated: [1500, 3000] },
-    ...SETTINGS,
-  },
-  // The two halves of a join each wait for a checkpoint.
-  // Every workload reads the job's output, and so waits for a checkpoint.
-  slowestOpS: { effects: 3, counter: 3, bank: 3 },
-  isReady: ({ controller }) => controller !== null,
-  clients: {
-    effects: (env, node) => withExporter(env, node, new EffectsClient(env, node)),
-    counter: (env, node) => withExporter(env, node, new CounterClient(env, node)),
-    bank: (env, node) => withExporter(env, node, new BankClient(env, node)),
-  },
-};
+const stream: Target<Message> = { ...system, invariants };
 
-export { Delivery, type ExternalSink, type OutputBatch } from './delivery.ts';
+export * from './system.ts';
 export default stream;

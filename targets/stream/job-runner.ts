@@ -1,6 +1,6 @@
 /** A node's part in one job: it is a worker, and also the job manager if it is elected. */
 import type { Env, NodeId } from '../../src/index.ts';
-import { type BrokerClient, GroupMember, type NewTopic } from '../log/index.ts';
+import { type BrokerClient, GroupMember, type NewTopic } from '../log/system.ts';
 import { inVersion, type Job, versionOf } from './api/job.ts';
 import { openTopics } from './job-topics.ts';
 import { Manager, type ManagerOptions } from './manager/manager.ts';

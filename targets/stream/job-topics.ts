@@ -1,5 +1,5 @@
 /** Opens a job's topics. Nodes and clients both do this, and the first to do so creates them. */
-import type { BrokerClient, NewTopic } from '../log/index.ts';
+import type { BrokerClient, NewTopic } from '../log/system.ts';
 import type { Job } from './api/job.ts';
 import { checkpointTopic, type JobPartitions, numbersOf, outputTopic, stateTopic } from './runtime/topics.ts';
 

@@ -1,6 +1,6 @@
 /** Embeds the log in a node, as both a broker and a client. Messages between the two bypass the network. */
 import { type Env, type NodeId, scopedEnv } from '../../src/index.ts';
-import { BrokerClient, type LogMessage, LogNode } from '../log/index.ts';
+import { BrokerClient, type LogMessage, LogNode } from '../log/system.ts';
 import type { Message } from './messages.ts';
 
 /** Maximum local round trips per turn. The rest waits for the next turn. */

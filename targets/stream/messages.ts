@@ -1,6 +1,6 @@
 /** All messages between clients and nodes. */
 import { type Codec, wire } from '../../src/index.ts';
-import log, { type LogMessage } from '../log/index.ts';
+import log, { type LogMessage } from '../log/system.ts';
 import { type Item, items } from './runtime/item.ts';
 
 const { float, list, record, text, uint, union } = wire;

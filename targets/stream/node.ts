@@ -1,7 +1,7 @@
 /** The node program: a log broker, plus a runner for each job. */
 
 import type { Env, NodeId, NodeProgram } from '../../src/index.ts';
-import type { LogNode } from '../log/index.ts';
+import type { LogNode } from '../log/system.ts';
 import type { Job } from './api/job.ts';
 import { JOB_PARTS, type JobParts, JobRunner, type JobRunnerOptions } from './job-runner.ts';
 import { JOBS } from './jobs/jobs.ts';

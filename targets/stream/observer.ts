@@ -1,5 +1,5 @@
 /** What the invariants see of a job, including messages to the same node. Observers must change nothing. */
-import type { Polled } from '../log/index.ts';
+import type { Polled } from '../log/system.ts';
 import type { StreamEvent } from './api/job.ts';
 import type { StreamMessage } from './messages.ts';
 import type { Assignment } from './runtime/assignment.ts';

@@ -10,7 +10,7 @@ import {
   type NodeId,
   scopedEnv,
 } from '../../src/index.ts';
-import { BrokerClient, type LogMessage } from '../log/index.ts';
+import { BrokerClient, type LogMessage } from '../log/system.ts';
 import { Timers } from '../shared/timers.ts';
 import type { Job } from './api/job.ts';
 import type { Done } from './clients/job-client.ts';

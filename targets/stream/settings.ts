@@ -8,28 +8,27 @@ export const SETTINGS = {
   checkpointMs: {
     doc: 'checkpoint interval; output becomes visible at each checkpoint',
     default: 200,
-    simulated: [20, 200, 500],
+    sampled: [20, 200, 500],
     min: 1,
   },
   changesMax: {
     doc: 'maximum dirty keys or output events buffered until a barrier; beyond it they are encoded early',
     default: 32_768,
-    simulated: [0, 32_768],
+    sampled: [0, 32_768],
   },
   effects: {
     doc:
       'how submissions take effect: individually (single), when their tumbling, sliding or session window ' +
       'closes (windows, sliding, sessions), or when both halves have arrived from two sources (join)',
     default: 'single',
-    simulated: ['single', 'windows', 'join'],
     choices: EFFECTS,
     // No other job runs the operators of these two.
-    guided: { effects: [...EFFECTS, 'sliding', 'sessions'] },
+    sampled: { effects: [...EFFECTS, 'sliding', 'sessions'] },
   },
   keyGroups: {
     doc: 'number of key groups, the unit in which state moves between workers; also the maximum parallelism',
     default: 8,
-    simulated: [2, 5, 8],
+    sampled: [2, 5, 8],
     min: 1,
   },
   rebalanceMs: {
@@ -41,7 +40,7 @@ export const SETTINGS = {
     doc: "how long a client's poll for the next checkpoint waits at the broker",
     default: 500,
     formerDefault: 50,
-    simulated: [500, 50],
+    sampled: [500, 50],
     min: 1,
   },
   markers: {
@@ -53,17 +52,17 @@ export const SETTINGS = {
   upgradeAfter: {
     doc: 'the checkpoint at which a job is upgraded from its first version; 0 starts it in its latest version',
     default: 0,
-    simulated: [0, 5, 30],
+    sampled: [0, 5, 30],
   },
   duplicateMs: {
     doc: 'fault injection: repeats deployment and checkpoint messages up to this much later; 0 for never',
     default: 0,
-    guided: [0, 0, 1500],
+    sampled: [0, 0, 1500],
   },
   eventStepMs: {
     doc: 'the effects client rounds event times down to a multiple of this, so that they meet window edges',
     default: 0,
-    guided: { effects: [0, 50] },
+    sampled: { effects: [0, 50] },
   },
   exportedJob: {
     doc:
@@ -71,7 +70,7 @@ export const SETTINGS = {
       'starts from a savepoint of it (copy), or a join of the counter amounts (coincidences)',
     default: 'none',
     choices: EXPORTED_JOBS,
-    guided: {
+    sampled: {
       effects: ['none', 'none', 'own', 'copy'],
       counter: ['none', 'copy', 'coincidences'],
       bank: ['none', 'none', 'own', 'copy'],

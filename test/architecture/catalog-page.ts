@@ -2,7 +2,7 @@
 
 import { Catalog } from '../../src/catalog.ts';
 import type { Nemesis } from '../../src/core/faults/nemesis.ts';
-import { settingDefault } from '../../src/core/setting.ts';
+import { type Setting, type SettingValue, settingDefault } from '../../src/core/setting.ts';
 import type { CheckerPlugin } from '../../src/core/verdict/checker.ts';
 import type { Workload } from '../../src/core/workload.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
@@ -42,14 +42,22 @@ function nameCell(name: string, { formerName }: { readonly formerName?: string }
   return code(name) + (formerName === undefined ? '' : ` (deprecated alias: ${code(formerName)})`);
 }
 
+function sampledCell(sampled: NonNullable<Setting['sampled']>): string {
+  const distinct = (values: readonly SettingValue[]): string => [...new Set(values)].join(', ');
+  if (Array.isArray(sampled)) return distinct(sampled);
+  return Object.entries(sampled)
+    .map(([workload, values]) => `${code(workload)}: ${distinct(values)}`)
+    .join('; ');
+}
+
 function targetPart(target: AnyTarget, bugs: readonly Bug[]): string {
   const { name, summary, clients, nodeCount, settings = {} } = target;
   const served = Object.keys(clients).map(code).join(', ');
   const rows = bugs.map((bug) => [nameCell(bug.name, bug), bug.summary, code(bug.caughtBy), bug.incident]);
   const tuning = Object.entries(settings).map(([key, setting]) => {
     const value = settingDefault(key, setting);
-    const { doc, simulated = [value] } = setting;
-    return [nameCell(key, setting), doc, String(value), simulated.join(', ')];
+    const { doc, sampled = [value] } = setting;
+    return [nameCell(key, setting), doc, String(value), sampledCell(sampled)];
   });
   return [
     `### ${name}\n`,

@@ -3,7 +3,8 @@
  * layer and the layers listed for it. Type imports count too.
  *
  * Plug-ins may import the SDK (`src/index.ts`) and, along targets → workloads → checkers, each other's public
- * file (`NAME.ts` or `NAME/index.ts`). A directory without an index is shared by all plug-ins of its kind.
+ * file (`NAME.ts`, `NAME/index.ts` or a target's `system.ts`). A directory without an index is shared by all
+ * plug-ins of its kind.
  */
 import { type Import, importsOf, resolved } from './imports.ts';
 import type { Project, Source, Violation } from './project.ts';
@@ -162,7 +163,8 @@ function plugInProblem(file: string, target: string, project: Project): Problem 
 /** The same plug-in, a public file, or a directory shared by its kind. */
 function isWithinReach(file: string, target: string, project: Project): boolean {
   const [kind, unit, ...rest] = target.split('/');
-  const isPublic = rest.length === 0 || (rest.length === 1 && rest[0] === 'index.ts');
+  const publicFiles = kind === 'targets' ? ['index.ts', 'system.ts'] : ['index.ts'];
+  const isPublic = rest.length === 0 || (rest.length === 1 && publicFiles.includes(rest[0]!));
   const isShared = kind === kindOf(file) && !project.has(`${kind}/${unit}/index.ts`);
   return isPublic || isShared || file.startsWith(`${kind}/${unit}/`);
 }

@@ -55,15 +55,14 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
   });
 
   it('has settings with descriptions and allowed values', () => {
-    for (const [
-      setting,
-      { doc, default: initial, simulated = [], guided = [], choices, min = 0 },
-    ] of Object.entries(describeSettings(target.settings))) {
+    for (const [setting, { doc, default: initial, sampled = [], choices, min = 0 }] of Object.entries(
+      describeSettings(target.settings),
+    )) {
       expect(setting).toMatch(/^[a-z][A-Za-z0-9]*$/);
       expect(doc, setting).toMatch(/\w+ \w+/);
-      if (!Array.isArray(guided))
-        expect(Object.keys(target.clients)).toEqual(expect.arrayContaining(Object.keys(guided)));
-      for (const value of [initial, ...simulated, ...Object.values(guided).flat()]) {
+      if (!Array.isArray(sampled))
+        expect(Object.keys(target.clients)).toEqual(expect.arrayContaining(Object.keys(sampled)));
+      for (const value of [initial, ...Object.values(sampled).flat()]) {
         expect(typeof value, setting).toBe(typeof initial);
         if (choices !== undefined) expect(choices, setting).toContain(value);
         if (typeof value === 'number') expect(value, setting).toBeGreaterThanOrEqual(min);

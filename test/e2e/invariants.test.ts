@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { Settings } from '../../src/index.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
@@ -39,6 +40,12 @@ describe('the invariants of a target', () => {
     const plain = await test({}, 'my-target.ts');
     expect(plain.result).toBeUndefined();
     expect((await test({ limit: 3 })).trace!.hash).toBe(plain.trace!.hash);
+  });
+
+  it('can be turned off, in the run and in its reproduce command', async () => {
+    const { valid, result, scenario } = await test({ limit: 3 }, 'monitored.ts', { invariants: false });
+    expect([valid, result]).toEqual([true, undefined]);
+    expect(reproduceCommand(scenario)).toContain(' --no-invariants ');
   });
 
   it('see messages, log events, files and whether a fault has started', async () => {

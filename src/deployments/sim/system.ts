@@ -40,7 +40,9 @@ export interface SimSystem {
   close?(): void;
 }
 
-export function invariantsOf({ target, wrapInvariants }: ClusterSpec): StateInvariants<unknown> | undefined {
+export function invariantsOf(spec: ClusterSpec): StateInvariants<unknown> | undefined {
+  const { target, invariants, wrapInvariants } = spec;
+  if (invariants === false) return undefined;
   return target.invariants && (wrapInvariants?.(target.invariants) ?? target.invariants);
 }
 

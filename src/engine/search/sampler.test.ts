@@ -35,19 +35,12 @@ it('samples a nemesis that `all` leaves out, but never together with its rival',
   expect(new Set(mixes)).toEqual(new Set(['', 'lost-disk', 'membership']));
 });
 
-it('tries the guided values of a setting only in their workloads, and only unless it is given', async () => {
+it('tries the sampled values of a setting only in their workloads, and only unless it is given', async () => {
   const valuesOf = async (input) =>
     new Set((await sample({ target: 'crdt', ...input })).map(({ settings }) => settings.delivery.value));
   expect(await valuesOf({ workload: 'crdt' })).toEqual(new Set(['causal', 'arrival']));
   expect(await valuesOf({ workload: 'causal' })).toEqual(new Set(['causal']));
   expect(await valuesOf({ workload: 'crdt', settings: { delivery: 'causal' } })).toEqual(new Set(['causal']));
-});
-
-it('puts guided values into the reproduce command', async () => {
-  for (const scenario of await sample({ target: 'crdt', workload: 'crdt' }))
-    expect(reproduceCommand(scenario).includes('delivery=arrival')).toBe(
-      scenario.settings.delivery.value === 'arrival',
-    );
 });
 
 it('gives some seeds long outages and time to recover from them, unless the pace is given', async () => {

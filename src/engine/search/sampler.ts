@@ -14,7 +14,6 @@ import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
-import { guidedSettings } from './guided-settings.ts';
 import { longOutages } from './long-outages.ts';
 import { mixNemeses, stallNemeses } from './nemesis-mix.ts';
 
@@ -70,12 +69,10 @@ export async function sampleScenario(
       : {});
   const isTriggered = areFaultsOpen && (long?.areStalls ?? random.chance(TRIGGERED_RATIO));
   const pace = areFaultsOpen && !long && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
-  const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
-  const settings = guidedSettings(target, draw);
   const rivals = await rivalsIn(target, catalog);
   const choose = long?.areStalls ? stallNemeses : mixNemeses;
   const scenario = await swarm(
-    { ...load, ...pace, ...input, settings, ...(workload && { workload }) },
+    { ...load, ...pace, ...input, ...(workload && { workload }) },
     seed,
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),

@@ -6,7 +6,7 @@
  *   leave:  leaving → emptying, once the new owners are ready → removed, once all its data is handed off
  */
 import { type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
-import type { StateMachine } from '../../raft/index.ts';
+import type { StateMachine } from '../../raft/system.ts';
 import type { Member, Phase, RingState } from './ring.ts';
 import { Ring, type RingOptions, ringState } from './ring.ts';
 

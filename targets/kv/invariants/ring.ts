@@ -3,7 +3,7 @@
  * follow it.
  */
 import type { NodeId, RunningNode } from '../../../src/index.ts';
-import type { RaftGroup } from '../../raft/index.ts';
+import type { RaftGroup } from '../../raft/system.ts';
 import { PARTITIONS } from '../eventual/merkle-tree.ts';
 import type { Ring } from '../eventual/ring.ts';
 import type { RingStep } from '../eventual/ring-machine.ts';

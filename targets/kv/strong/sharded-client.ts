@@ -10,7 +10,7 @@ import type {
   Invocation,
   NodeId,
 } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/system.ts';
 import type { Message } from '../messages.ts';
 import { shardCount, shardEnv, shardOf } from './shards.ts';
 

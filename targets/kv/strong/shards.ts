@@ -3,7 +3,7 @@
  * an unmodified `raft` server with its own files and messages.
  */
 import { type Env, hashString, type NodeId, scopedEnv } from '../../../src/index.ts';
-import { type RaftMessage, StoreServer } from '../../raft/index.ts';
+import { type RaftMessage, StoreServer } from '../../raft/system.ts';
 import type { Message } from '../messages.ts';
 import { nextChange } from './placement.ts';
 

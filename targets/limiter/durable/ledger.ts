@@ -5,7 +5,7 @@
  * time. It may lag by one tick, so a charge is dated at the latest time at which it can have happened.
  */
 import { type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
-import type { StateMachine } from '../../raft/index.ts';
+import type { StateMachine } from '../../raft/system.ts';
 import type { Taken } from '../budget/budget.ts';
 import { Budgets } from '../budget/budgets.ts';
 import { type Limit, limit } from '../limits.ts';

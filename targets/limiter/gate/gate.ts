@@ -5,7 +5,7 @@
  */
 
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/system.ts';
 import type { Backlog } from '../../shared/drained.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import { isLongLived } from '../limits.ts';

@@ -3,7 +3,7 @@
  * in flight are batched into the next one. It retries indefinitely, although the client may give up first.
  */
 import { type Env, type NodeId, Reader, Writer } from '../../../src/index.ts';
-import { Caller, type RaftMessage } from '../../raft/index.ts';
+import { Caller, type RaftMessage } from '../../raft/system.ts';
 import { type LedgerOp, ledgerCommand, type OpResult, opResults } from '../durable/ledger.ts';
 
 /** A null verdict means that the outcome is unknown. */

@@ -1,6 +1,6 @@
 /** The cluster metadata as a Raft state machine. Each command is a `Change`. */
 import { type Capture, Reader, Writer, wholeCapture } from '../../../src/index.ts';
-import type { StateMachine } from '../../raft/index.ts';
+import type { StateMachine } from '../../raft/system.ts';
 import { change, type Rules } from './changes.ts';
 import { EMPTY_METADATA, type MetadataState, metadataState } from './state.ts';
 

@@ -1,6 +1,6 @@
 /** Messages of the metadata quorum. */
 import { type Codec, wire } from '../../../src/index.ts';
-import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../raft/index.ts';
+import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../raft/system.ts';
 import { type Change, change } from './changes.ts';
 
 const { record, uint, union } = wire;

@@ -12,7 +12,7 @@ import {
   scopedEnv,
   Writer,
 } from '../../../src/index.ts';
-import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft/index.ts';
+import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft/system.ts';
 import { type Change, change, nodeOf, Rules } from './changes.ts';
 import { Controller } from './controller.ts';
 import { MetadataMachine } from './machine.ts';

@@ -1,6 +1,6 @@
 /** The registry as a replicated state machine. A command is a write with its requester and timestamp. */
 import { type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
-import type { StateMachine } from '../../raft/index.ts';
+import type { StateMachine } from '../../raft/system.ts';
 import type { Registry } from './registry.ts';
 import { type ApiResponse, auditEntry, type Call, call, kubeObject } from './requests.ts';
 

@@ -1,6 +1,6 @@
 /** Messages between API servers, and between them and their clients. */
 import { type Codec, wire } from '../../../src/index.ts';
-import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../raft/index.ts';
+import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../raft/system.ts';
 import { type ApiResponse, type Call, call, result } from './requests.ts';
 
 const { record, uint, union } = wire;

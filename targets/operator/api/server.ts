@@ -3,7 +3,7 @@
  * replica serves watches.
  */
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
-import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft/index.ts';
+import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft/system.ts';
 import { commandBytes, RegistryMachine } from './machine.ts';
 import type { ApiMessage } from './messages.ts';
 import { Registry } from './registry.ts';

@@ -11,7 +11,7 @@ import type {
   Invocation,
   NodeId,
 } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/system.ts';
 import { Timers } from '../../shared/timers.ts';
 import { type ApiClient, apiClientOf } from '../api/client.ts';
 import { NAMESPACE } from '../api/objects.ts';

@@ -12,7 +12,7 @@ import {
   type RaftMessage,
   type StoreStep,
   storeClient,
-} from '../../raft/index.ts';
+} from '../../raft/system.ts';
 import type { ColumnChange } from '../databases.ts';
 import { completed, keysOfTable, type Row, schemaIn, unchanged } from '../schema/tables.ts';
 

@@ -3,7 +3,7 @@
  * makes progress.
  */
 import type { ClientFactory, Env, Invocation, NodeId } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/system.ts';
 import { cancellableEnv } from '../cancellable-env.ts';
 import { keysIn } from '../keys.ts';
 import { leaderOf } from '../members.ts';

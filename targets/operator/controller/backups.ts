@@ -3,7 +3,7 @@
  * starts over.
  */
 import { BadInputError, Writer } from '../../../src/index.ts';
-import { BackupOperator, BackupReader, type BackupSink, type OpenedBackup } from '../../raft/index.ts';
+import { BackupOperator, BackupReader, type BackupSink, type OpenedBackup } from '../../raft/system.ts';
 import type { Backup, Stored } from '../databases.ts';
 import { fileOf, locationFor, type Vault } from '../vault/vault.ts';
 import type { AdminTask } from './admin.ts';

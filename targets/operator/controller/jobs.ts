@@ -3,7 +3,7 @@
  * with null.
  */
 import type { Settings } from '../../../src/index.ts';
-import raft, { BackupOpener, storeClient } from '../../raft/index.ts';
+import raft, { BackupOpener, storeClient } from '../../raft/system.ts';
 import type {
   Backup,
   ClusterStatus,

@@ -11,7 +11,7 @@ import {
   queryStep,
   type StoreOperation,
   type StoreStep,
-} from '../../raft/index.ts';
+} from '../../raft/system.ts';
 import { isFields, isSame } from '../api/objects.ts';
 import type { ColumnChange, MigrationProgress } from '../databases.ts';
 import { completed, keysOfTable, schemaIn, type TableKeys, type TableSchema, unchanged } from './tables.ts';

@@ -6,7 +6,7 @@
  * - A write commits only if the schema is unchanged since the writer read it. During a migration it writes
  *   both columns.
  */
-import type { Comparison, Item } from '../../raft/index.ts';
+import type { Comparison, Item } from '../../raft/system.ts';
 import type { ColumnChange } from '../databases.ts';
 
 export type Row = Readonly<Record<string, unknown>>;

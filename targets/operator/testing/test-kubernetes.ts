@@ -3,7 +3,7 @@
  */
 import { ActionChecker } from '../../../checkers/rollout/actions.ts';
 import type { Invocation, Settings, Target } from '../../../src/index.ts';
-import { commandStep, type StoreOperation, type StoreStep, storeClient } from '../../raft/index.ts';
+import { commandStep, type StoreOperation, type StoreStep, storeClient } from '../../raft/system.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
 import { apiClientOf } from '../api/client.ts';
 import { type Fields, type KubeObject, refOf } from '../api/objects.ts';

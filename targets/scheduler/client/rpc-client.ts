@@ -1,6 +1,6 @@
 /** RPC client for tenants. Sends one request at a time and retries it until there is a response. */
 import { type Codec, type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
-import { Caller, type RaftMessage } from '../../raft/index.ts';
+import { Caller, type RaftMessage } from '../../raft/system.ts';
 import type { Message } from '../messages.ts';
 import { type Command, command, rejections } from '../rules/commands.ts';
 import { type Query, type QueryResult, queryCodec, result } from '../rules/queries.ts';

@@ -3,7 +3,7 @@
  * tenant costs the cluster little more than a quiet one.
  */
 import { type Env, type NodeId, Reader, scopedEnv } from '../../../src/index.ts';
-import { Caller, laneOf, type RaftMessage } from '../../raft/index.ts';
+import { Caller, laneOf, type RaftMessage } from '../../raft/system.ts';
 import type { Message } from '../messages.ts';
 import { command, rejections } from '../rules/commands.ts';
 import type { JobSpec } from '../state/records.ts';

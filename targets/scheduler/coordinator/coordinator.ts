@@ -5,7 +5,7 @@
  */
 
 import { type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
-import { type RaftMessage, RaftServer } from '../../raft/index.ts';
+import { type RaftMessage, RaftServer } from '../../raft/system.ts';
 import type { Backlog } from '../../shared/drained.ts';
 import {
   type Assignment,

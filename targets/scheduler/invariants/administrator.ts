@@ -14,7 +14,7 @@ import {
   scopedEnv,
   unreachable,
 } from '../../../src/index.ts';
-import { laneOf, type RaftMessage } from '../../raft/index.ts';
+import { laneOf, type RaftMessage } from '../../raft/system.ts';
 import { difference } from '../../shared/difference.ts';
 import { RpcClient } from '../client/rpc-client.ts';
 import { Submitter } from '../client/submitter.ts';

@@ -2,7 +2,7 @@
  * A long poll for a job returns as soon as the job has finished on that node, and otherwise on its timeout.
  */
 import { type ObservedCluster, Reader } from '../../../src/index.ts';
-import type { RaftMessage } from '../../raft/index.ts';
+import type { RaftMessage } from '../../raft/system.ts';
 import { WAIT_MS } from '../coordinator/waiters.ts';
 import type { SchedulerNode } from '../node.ts';
 import { queryCodec } from '../rules/queries.ts';

@@ -3,7 +3,7 @@
  * placement runs after each one.
  */
 import { type Capture, type Codec, Reader, Writer } from '../../../src/index.ts';
-import type { StateMachine } from '../../raft/index.ts';
+import type { StateMachine } from '../../raft/system.ts';
 import { dominantShare, fits, plus, ZERO_SIZE } from '../state/resources.ts';
 import { type Limits, newTenant, Tables } from '../state/tables.ts';
 import { tenantRejection } from './admission.ts';

@@ -1,6 +1,6 @@
 /** A restarting worker reads its changelog with read-uncommitted isolation. */
 import type { Bug } from '../../../src/index.ts';
-import { Table } from '../../log/index.ts';
+import { Table } from '../../log/system.ts';
 import type { Message } from '../messages.ts';
 import { StreamNode } from '../node.ts';
 import { Worker } from '../runtime/worker.ts';

@@ -1,6 +1,6 @@
 /** Output is produced outside the checkpoint's transaction. */
 import type { Bug } from '../../../src/index.ts';
-import { encodeBatch, NO_PRODUCER } from '../../log/index.ts';
+import { encodeBatch, NO_PRODUCER } from '../../log/system.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { Message } from '../messages.ts';
 import { StreamNode } from '../node.ts';

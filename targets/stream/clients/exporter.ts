@@ -3,7 +3,7 @@
  * savepoint, it requests that first.
  */
 import { type ClientProgram, type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
-import { type BackgroundClient, BrokerClient, type LogMessage, WithBackground } from '../../log/index.ts';
+import { type BackgroundClient, BrokerClient, type LogMessage, WithBackground } from '../../log/system.ts';
 import { Timers } from '../../shared/timers.ts';
 import type { Job } from '../api/job.ts';
 import { commands } from '../commands.ts';

@@ -5,7 +5,7 @@
 
 import type { Completion, Invocation } from '../../../src/index.ts';
 import { type ClientProgram, type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
-import { BrokerClient, Consumer, type LogMessage, type Position, Producer } from '../../log/index.ts';
+import { BrokerClient, Consumer, type LogMessage, type Position, Producer } from '../../log/system.ts';
 import type { Job } from '../api/job.ts';
 import { openTopics } from '../job-topics.ts';
 import type { Message } from '../messages.ts';

@@ -1,6 +1,6 @@
 /** What an exporter gets from the savepoint command and from its deliveries agrees with the job's model. */
 import type { InvariantMonitor, ObservedClient, ObservedCluster } from '../../../src/index.ts';
-import { WithBackground } from '../../log/index.ts';
+import { WithBackground } from '../../log/system.ts';
 import { difference } from '../../shared/difference.ts';
 import { around } from '../../shared/invariants/calls.ts';
 import type { Exporter } from '../clients/exporter.ts';

@@ -1,5 +1,5 @@
 /** Follows each event through one worker, from the record that is read to the checkpoint that outputs it. */
-import type { Polled } from '../../log/index.ts';
+import type { Polled } from '../../log/system.ts';
 import { difference } from '../../shared/difference.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';

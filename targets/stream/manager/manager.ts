@@ -3,7 +3,7 @@
  * changed state, output and source offsets commit atomically. The manager owns the transactional id, which
  * fences earlier managers and their workers.
  */
-import { type BrokerClient, Consumer, type NewTopic, Producer, readAll } from '../../log/index.ts';
+import { type BrokerClient, Consumer, type NewTopic, Producer, readAll } from '../../log/system.ts';
 import { type Job, versionOf } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
 import type { RunnerObserver } from '../observer.ts';

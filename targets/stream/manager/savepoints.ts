@@ -2,7 +2,7 @@
  * Savepoints: full copies of a job's state that are written with a checkpoint and retained. Another job can
  * start from one, or this job can roll back to it.
  */
-import { type BrokerClient, type NewTopic, Table } from '../../log/index.ts';
+import { type BrokerClient, type NewTopic, Table } from '../../log/system.ts';
 import type { Savepoint } from '../api/job.ts';
 import {
   type CheckpointRecord,

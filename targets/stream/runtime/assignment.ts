@@ -1,5 +1,5 @@
 /** What one worker is to run in one attempt of a job. */
-import type { BrokerClient } from '../../log/index.ts';
+import type { BrokerClient } from '../../log/system.ts';
 import type { Job } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { Placement } from './placement.ts';

@@ -1,5 +1,5 @@
 /** Restores a job's state from its changelog topic. */
-import type { Table } from '../../log/index.ts';
+import type { Table } from '../../log/system.ts';
 import { contentOf, readStateKey } from './topics.ts';
 
 export interface Restorer {

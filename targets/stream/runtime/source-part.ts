@@ -1,6 +1,6 @@
 /** A worker's share of the sources: reads its partitions and generates their watermark. */
 import { Reader } from '../../../src/index.ts';
-import { type BrokerClient, Consumer, type Polled } from '../../log/index.ts';
+import { type BrokerClient, Consumer, type Polled } from '../../log/system.ts';
 import type { Source, StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import { contentOf } from './topics.ts';

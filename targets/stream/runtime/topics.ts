@@ -1,6 +1,6 @@
 /** The topics of a job and the encoding of their records. */
 import { Reader, readValue, textOfUtf8, utf8Of, Writer, writeValue } from '../../../src/index.ts';
-import type { BrokerClient, LogRecord, NewTopic, TopicState } from '../../log/index.ts';
+import type { BrokerClient, LogRecord, NewTopic, TopicState } from '../../log/system.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { StoredKey } from './keyed-state.ts';

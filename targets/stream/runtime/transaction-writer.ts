@@ -3,7 +3,7 @@
  * the transaction that the manager commits. State and output are therefore atomic.
  */
 import { Writer, writeValue } from '../../../src/index.ts';
-import { BatchBuilder, type BrokerClient, type ProducerId } from '../../log/index.ts';
+import { BatchBuilder, type BrokerClient, type ProducerId } from '../../log/system.ts';
 
 /** A batch is closed at this size, just before its buffer would double. */
 const BATCH_BYTES = 250 << 10;

@@ -3,7 +3,7 @@
  * groups. Any failure ends the attempt, and the next one restarts from the last checkpoint.
  */
 
-import { type ProducerId, Table } from '../../log/index.ts';
+import { type ProducerId, Table } from '../../log/system.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
 import type { RunnerObserver, WorkerObserver } from '../observer.ts';

@@ -1,0 +1,31 @@
+/** The `operator` target without its invariants: what real nodes load, and what other targets build on. */
+
+import type { Target } from '../../src/index.ts';
+import raft from '../raft/system.ts';
+import { RolloutClient } from './clients/rollout.ts';
+import { tableClient } from './clients/table.ts';
+import { FailpointClient } from './failpoints/client.ts';
+import { FAILPOINTS } from './failpoints/failpoints.ts';
+import { KubeGateway } from './gateway/gateway.ts';
+import { withBackground } from './invariants/conformance/index.ts';
+import { type Message, protocol } from './messages.ts';
+import { OperatorNode } from './node.ts';
+import { SETTINGS } from './settings.ts';
+
+const operator: Target<Message> = {
+  name: 'operator',
+  summary: 'A Kubernetes operator that creates, upgrades, migrates and backs up database clusters.',
+  protocol,
+  nodeCount: 5,
+  program: (env) => new OperatorNode(env),
+  gateway: (env, node) => new KubeGateway(env, node),
+  failpoints: { names: FAILPOINTS, client: (env) => new FailpointClient(env) },
+  settings: SETTINGS,
+  isReady: ({ leader }) => leader !== null,
+  clients: {
+    rollout: withBackground((env, node) => new RolloutClient(env, node, raft.clients.effects!)),
+    migration: withBackground((env, node) => new RolloutClient(env, node, tableClient)),
+  },
+};
+
+export default operator;
