@@ -224,7 +224,7 @@ describe('dead files', () => {
       'src/host.ts': '',
       'targets/raft/bugs/old.ts': '',
       'nemeses/kill.ts': '',
-      'bench/sim.ts': '',
+      'tools/bench/sim.ts': '',
       'test/x.test.ts': "import './x/helper.ts';",
       'test/x/helper.ts': '',
     };

@@ -9,9 +9,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { freePorts } from '../../bench/shared/free-ports.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { findCompose } from '../../src/deployments/compose/cli.ts';
+import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 import { CAN_RUN, title } from '../compose/compose-user.ts';
 import { DIRECTORY, dashboardsOf, queriesOf, sessionOf } from './sources.ts';
 

@@ -1,11 +1,10 @@
 /**
  * Every planted bug is caught as a user would catch it: by a random soak within the bug's seed budget, by
  * the checker that the bug names, with a failure that replays and disappears without it. The seed recorded
- * by `npm run mutants` is tried first. `npm test` takes one bug per target, and `npm run test:all` every bug.
+ * in `planted-seeds.json` is tried first. `npm test` takes one bug per target, and `npm run test:all` all.
  */
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { Results } from '../../mutants/page.ts';
+import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 import { Catalog, failureWithoutBug, soakedBug } from './compiled.ts';
 
@@ -23,16 +22,14 @@ const bugs = await Promise.all(
   ),
 );
 
-const { planted } = JSON.parse(
-  readFileSync(new URL('../../mutants/results.json', import.meta.url), 'utf8'),
-) as Results;
+const planted = readPlantedSeeds();
 
 const recordOf = (target: string, name: string) =>
   planted.find((each) => each.target === target && each.bug === name);
 
 /** The target's bug that took the least virtual time to catch, which is also cheap to search for again. */
 function quickestBugOf(target: string) {
-  const costOf = ({ name }: { name: string }) => recordOf(target, name)?.ownMs ?? Number.MAX_SAFE_INTEGER;
+  const costOf = ({ name }: { name: string }) => recordOf(target, name)?.virtualMs ?? Number.MAX_SAFE_INTEGER;
   return bugs
     .filter((bug) => bug.target === target)
     .sort((a, b) => costOf(a) - costOf(b))
@@ -49,7 +46,7 @@ describe.each(selected)('the bug $name of $target', ({ target, name, caughtBy, s
     const caught = (await soakedBug({ target, bug: name }, needed - 1)).at(-1)!;
     const { anomalies, verified, seed } = caught;
     if (seed !== needed - 1)
-      console.info(`mutants/results.json is outdated: ${target} ${name} needs ${seed + 1} seeds`);
+      console.info(`planted-seeds.json is outdated: ${target} ${name} needs ${seed + 1} seeds`);
     expect(anomalies.map(({ checker }) => checker)).toContain(caughtBy);
     for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
     expect(verified).toBe(true);

@@ -3,7 +3,6 @@
  * import is a getter call, and a simulation makes millions.
  */
 import { createRequire } from 'node:module';
-import type * as planted from '../../mutants/planted.ts';
 import type * as catalog from '../../src/catalog.ts';
 import type * as swarms from '../../src/engine/seeds/swarm.ts';
 import type * as sdk from '../../src/index.ts';
@@ -12,6 +11,7 @@ import type * as plans from '../../src/run/plan-of-run.ts';
 import type * as resolve from '../../src/run/resolve.ts';
 import type * as verification from '../../src/run/verify.ts';
 import type * as runs from '../../src/run.ts';
+import type * as planted from '../../tools/mutation/planted.ts';
 
 export const load = createRequire(new URL('../../dist/src/', import.meta.url));
 
@@ -23,4 +23,6 @@ export const { planOfRun } = load('./run/plan-of-run.js') as typeof plans;
 export const { resolveScenario } = load('./run/resolve.js') as typeof resolve;
 export const { run } = load('./run.js') as typeof runs;
 export const { verify } = load('./run/verify.js') as typeof verification;
-export const { failureWithoutBug, scenariosOf, soakedBug } = load('../mutants/planted.js') as typeof planted;
+export const { failureWithoutBug, scenariosOf, soakedBug } = load(
+  '../tools/mutation/planted.js',
+) as typeof planted;

@@ -8,13 +8,13 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { execa, execaSync } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { freePorts } from '../../bench/shared/free-ports.ts';
 import { RealEnv } from '../../src/env/real/real-env.ts';
 import { type Completion, type Invocation, settingsInForce } from '../../src/index.ts';
 import { RolloutClient } from '../../targets/operator/clients/rollout.ts';
 import operator from '../../targets/operator/index.ts';
 import type { Message } from '../../targets/operator/messages.ts';
 import raft from '../../targets/raft/index.ts';
+import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 import { type LocalNodes, startNodes } from './local-nodes.ts';
 
 const GATEWAY = path.resolve('dist/src/host/gateway.js');

@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { freePorts } from '../../bench/shared/free-ports.ts';
 import type { ClusterFile } from '../../src/host/cluster-file.ts';
 import type { Settings } from '../../src/index.ts';
+import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 
 const HOST = path.resolve('dist/src/host.js');
 

@@ -2,23 +2,22 @@
  * Every statement in the witnesses of the planted bugs follows from their histories. These are long, and
  * have real faults and serving nodes.
  */
-import { readFileSync } from 'node:fs';
 import { it } from 'vitest';
-import type { Results } from '../../mutants/page.ts';
 import { loadViews } from '../../reports/html/explained.ts';
 import { witnessOf } from '../../reports/html/views/witness.ts';
 import { PlainOps } from '../../reports/testing/plain-ops.ts';
 import { expectTrueWitness } from '../../reports/testing/true-witness.ts';
 import type { LogLine } from '../../src/index.ts';
+import { type PlantedSeeds, readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import { Catalog, run, scenariosOf } from '../contract/compiled.ts';
 
-const { planted } = JSON.parse(
-  readFileSync(new URL('../../mutants/results.json', import.meta.url), 'utf8'),
-) as Results;
+const planted = readPlantedSeeds();
 const explain = await loadViews();
 
 /** The first run of a soak that fails, starting with the seed that was recorded for the bug. */
-async function failingRun({ target, bug, seeds, caughtBy }: Results['planted'][number]) {
+async function failingRun({ target, bug, seeds }: PlantedSeeds) {
+  const catalog = new Catalog();
+  const { caughtBy } = (await catalog.findBug(await catalog.target(target), bug)).plugin;
   for await (const scenario of scenariosOf({ target, bug }, seeds - 1)) {
     const logs: LogLine[] = [];
     const recorder = { dir: '', op() {}, log: (line: LogLine) => void logs.push(line) };

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { vi } from 'vitest';
-import { freePorts } from '../../bench/shared/free-ports.ts';
+import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 
 export const PROGRAMS = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl'];
 /** Those that the operator relies on. Without a Node object, the others would remove its pods. */

@@ -60,7 +60,7 @@ it('has no benchmarks, mutants, tests or test helpers', () => {
   // Examples, and the three files that guides present as examples.
   const isExample =
     /^examples\/|^test\/fixtures\/(my-target\.ts|http-kv\/client\.py)$|\/durable\/testing\/counters\.ts$/;
-  const isForDevelopment = /^(dist\/)?(bench|mutants|test|\.ci)\/|\/testing\/|\.(test|fuzz)\.[^/]+$/;
+  const isForDevelopment = /^(dist\/)?(tools|test|\.ci)\/|\/testing\/|\.(test|fuzz)\.[^/]+$/;
   expect([...packed].filter((file) => isForDevelopment.test(file) && !isExample.test(file))).toEqual([]);
 });
 

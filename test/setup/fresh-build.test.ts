@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
-import { build, isCurrent } from '../../.ci/build.mjs';
+import { build, isCurrent } from '../../tools/build/build.mjs';
 import { needsBuild } from './fresh-build.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));

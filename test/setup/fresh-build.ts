@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { build } from '../../.ci/build.mjs';
+import { build } from '../../tools/build/build.mjs';
 
 /** A path into `dist/`, or a real deployment, whose nodes always run compiled code. */
 const USES_BUILD = /\bdist\b|\bon: '(?!sim')|\/deployments\/(local|netns|docker|ssh|linux\/paths)\b/;

@@ -1,6 +1,6 @@
 /**
  * The drawing surface: d3 over an in-memory DOM, loaded only to render a report. In the build that DOM is
- * `.ci/chart-dom.mjs`, which supports only the methods that `Selection` declares.
+ * `tools/build/chart-dom.mjs`, which supports only the methods that `Selection` declares.
  */
 import type { D3, Selection } from 'd3-node';
 

@@ -1,0 +1,155 @@
+/**
+ * Throughput of `stream` when counting events by key, within a process and from log to log. Also its latency,
+ * the cost of checkpointing a large state, and the recovery time after a node dies.
+ */
+import { Reader } from '../../src/index.ts';
+import { counter } from '../../targets/stream/jobs/counter.ts';
+import { Gate } from '../../targets/stream/runtime/gate.ts';
+import { OutputBuffer } from '../../targets/stream/runtime/output-buffer.ts';
+import { StagePart } from '../../targets/stream/runtime/stage-part.ts';
+import { contentOf, outputValue, recordOf, stateValue } from '../../targets/stream/runtime/topics.ts';
+import { TransactionWriter } from '../../targets/stream/runtime/transaction-writer.ts';
+import { type Bench, cpuMs, median, type Row } from './main.ts';
+import { amountOf, countingJob } from './shared/job-load.ts';
+import { steady } from './shared/open-loop.ts';
+import { measureParts } from './shared/system-bench.ts';
+
+const REPEATS = 3;
+const KEYS = 10_000;
+const EVENTS = 1_000_000;
+const STEADY = { perS: 100_000, inFlightMax: 1, seconds: 4 };
+/** Events between two checkpoints within one process. */
+const BETWEEN = 200_000;
+const MANY_KEYS = 1_000_000;
+
+/** From stored messages to output batches. Returns a function that processes message `number`. */
+function pipeline(): (number: number) => void {
+  const messages = Array.from({ length: KEYS }, (_, i) => recordOf('', amountOf(i, KEYS)));
+  const reader = new Reader(new Uint8Array(0));
+  const output = new OutputBuffer(counter);
+  const part = new StagePart(counter.stages[0]!, { onEmit: (event, hint) => output.add(event, hint) });
+  const gate = new Gate([1], {
+    onEvent: (event) => part.onEvent(event),
+    onWatermark: (timeMs) => part.onWatermark(timeMs),
+    onBarrier: (checkpoint) => {
+      const writes = new TransactionWriter();
+      for (const event of output.take()) writes.add(0, event.key, outputValue(event, checkpoint));
+      for (const { key, stored } of part.keys.takeChanges()) writes.add(1, key, stateValue(stored));
+    },
+  });
+  return (number) => {
+    for (const event of counter.sources[0]!.read(contentOf(messages[number % KEYS]!, reader)))
+      gate.acceptEvent(1, event);
+    if ((number + 1) % BETWEEN === 0) gate.accept(1, [{ kind: 'barrier', checkpoint: number }]);
+  };
+}
+
+/** The median of several runs, after a warm-up. */
+async function tookMs(act: () => unknown, repeats = REPEATS): Promise<number> {
+  const all: number[] = [];
+  for (let i = 0; i <= repeats; i++) {
+    const startMs = performance.now();
+    await act();
+    all.push(performance.now() - startMs);
+  }
+  return median(all.slice(1));
+}
+
+async function inProcess(): Promise<Row[]> {
+  const take = pipeline();
+  const ms = await tookMs(() => {
+    for (let i = 0; i < EVENTS; i++) take(i);
+  });
+  const issue = (number: number, done: () => void) => {
+    take(number);
+    done();
+  };
+  const { opsPerS, p50Ms, p99Ms } = await steady({ ...STEADY, issue, cpuMs });
+  return [
+    {
+      what: `within one process, a checkpoint every ${BETWEEN} events`,
+      figures: { eventsPerS: (EVENTS * 1000) / ms },
+    },
+    {
+      what: 'the same at a fixed rate, until an event is counted',
+      figures: { eventsPerS: opsPerS, p50Ms, p99Ms },
+    },
+  ];
+}
+
+async function overLog(count: number): Promise<Row> {
+  const { nodes, put } = await countingJob(count, {});
+  try {
+    const startCpuMs = nodes.cpuMs();
+    const eventsPerS = (EVENTS * 1000) / (await tookMs(() => put(EVENTS, KEYS)));
+    const eventsPerCpuS = ((REPEATS + 1) * EVENTS * 1000) / (nodes.cpuMs() - startCpuMs);
+    return {
+      what: `from the log to the log: ${count === 1 ? 'one node' : `${count} nodes`}`,
+      figures: { eventsPerS, eventsPerCpuS },
+    };
+  } finally {
+    await nodes.close();
+  }
+}
+
+async function untilCommitted(): Promise<Row> {
+  const { nodes, put } = await countingJob(1, { checkpointMs: 1 });
+  try {
+    const what = '100 events until their output is committed; one node, checkpoints without a pause';
+    return { what, figures: { p50Ms: await tookMs(() => put(100, KEYS), 300) } };
+  } finally {
+    await nodes.close();
+  }
+}
+
+/** From the manager's decision to the commit, with the output of the keys; most were encoded before. */
+async function checkpoints(): Promise<Row[]> {
+  const took = new Map<number, number>();
+  const { nodes, put } = await countingJob(1, { checkpointMs: 15_000 }, (line) => {
+    const event = JSON.parse(line) as { name: string; checkpoint: number; tookMs: number };
+    if (event.name === 'checkpointed') took.set(event.checkpoint, event.tookMs);
+  });
+  try {
+    const before = await put(KEYS, KEYS);
+    const whole = await put(MANY_KEYS, MANY_KEYS);
+    if (whole.checkpoint !== before.checkpoint + 1)
+      throw new Error('the keys did not get into one checkpoint');
+    const next = await put(KEYS, KEYS);
+    while (!took.has(next.checkpoint)) await new Promise((resolve) => setTimeout(resolve, 10));
+    return [
+      { what: `a checkpoint of ${MANY_KEYS} keys, once`, figures: { tookMs: took.get(whole.checkpoint)! } },
+      { what: `the next one, when ${KEYS} have changed`, figures: { tookMs: took.get(next.checkpoint)! } },
+    ];
+  } finally {
+    await nodes.close();
+  }
+}
+
+async function recovery(role: string): Promise<Row> {
+  const { nodes, put } = await countingJob(3, {});
+  try {
+    await put(KEYS, KEYS);
+    await nodes.of(await nodes.withRole(role)).kill();
+    const startMs = performance.now();
+    await put(100, KEYS);
+    return {
+      what: `a ${role} of three killed, until new output is committed, once`,
+      figures: { tookMs: performance.now() - startMs },
+    };
+  } finally {
+    await nodes.close();
+  }
+}
+
+const bench: Bench = {
+  about: `${EVENTS} events of ${KEYS} keys, counted by key, the log in the page cache; medians of ${REPEATS}, the load included.`,
+  measure: () =>
+    measureParts({
+      'in-process': inProcess,
+      'log-to-log': async () => [await overLog(1), await overLog(3), await untilCommitted()],
+      checkpoints,
+      recovery: async () => [await recovery('worker'), await recovery('manager')],
+    }),
+};
+
+export default bench;

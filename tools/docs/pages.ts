@@ -1,0 +1,24 @@
+/** The generated files under `docs/`, each with the function that returns its text. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { Catalog } from '../../src/catalog.ts';
+import { PROJECT } from '../paths.ts';
+import { catalogPage } from './catalog-page.ts';
+import { cliPage } from './cli-page.ts';
+import { withFaultTable } from './fault-table.ts';
+import { limitsPage } from './limits-page.ts';
+import { suiteSchema } from './suite-schema.ts';
+
+const FAULT_MODEL = 'docs/reference/fault-model.md';
+
+export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
+  'docs/reference/catalog.md': catalogPage,
+  'docs/reference/cli.md': cliPage,
+  [FAULT_MODEL]: () => withFaultTable(readPage(FAULT_MODEL), new Catalog()),
+  'docs/reference/limits.md': limitsPage,
+  'docs/suite.schema.json': () => `${JSON.stringify(suiteSchema())}\n`,
+};
+
+export function readPage(file: string): string {
+  return readFileSync(path.join(PROJECT, file), 'utf8');
+}
