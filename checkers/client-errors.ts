@@ -35,6 +35,7 @@ const OPS_SHOWN_MAX = 3;
 const REMEDY =
   'If it is expected, return a known error code for it, or map it to one in `errors` of the target.';
 
+/** Options of `clientErrors`. */
 export interface ClientErrorsOptions {
   /** Any unexpected error is an anomaly. Otherwise many of them make the verdict unknown. Default: true. */
   readonly strict?: boolean;

@@ -26,6 +26,7 @@ const TOLERANCE_MS = 500;
 /** Maximum points per node. Beyond that, each time bucket keeps only its minimum and maximum. */
 const POINTS_MAX = 400;
 
+/** Options of `clockPlot`. */
 export interface ClockPlotOptions {
   /** Offsets up to this are tolerated: measuring takes time, and real clocks drift. */
   readonly toleranceMs?: number;

@@ -30,6 +30,7 @@ const DISTINCT_RATIO = 0.08;
 /** Absolute error allowed when there are few keys. */
 const DISTINCT_MIN = 3;
 
+/** Options of `estimates`. */
 export interface EstimatesOptions {
   /** Allowed overestimate of a key's count, as a fraction of the total count. */
   readonly countRatio?: number;

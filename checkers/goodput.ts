@@ -41,6 +41,7 @@ const OPS_SHOWN_MAX = 8;
 /** Margin by which the highest priority's rejection rate may exceed the lowest priority's by chance. */
 const CHANCE_RATIO = 0.1;
 
+/** Options of `goodput`. */
 export interface GoodputOptions {
   /** Fraction of work that may be wasted. */
   readonly vainRatio?: number;

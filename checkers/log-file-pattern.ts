@@ -28,6 +28,7 @@ const PATTERN =
 const LINE_CHARS_MAX = 65_536;
 const SHOWN_CHARS_MAX = 300;
 
+/** Options of `logFilePattern`. */
 export interface LogFilePatternOptions {
   /** A case-insensitive regular expression that no line may match. */
   readonly pattern?: string;

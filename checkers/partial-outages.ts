@@ -21,6 +21,7 @@ const DEFAULT_BOUND_MS = 10_000;
 /** The system answered on purpose. */
 const ANSWERS: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
 
+/** Options of `partialOutages`. */
 export interface PartialOutagesOptions {
   /** How long a node or a function may fail while no fault is active. Default: 10,000. */
   readonly boundMs?: number;

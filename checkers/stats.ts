@@ -20,6 +20,7 @@ const NAME = 'stats';
 /** Writes alone, or reads alone, test nothing. */
 const REMAINING_FUNCTIONS_MIN = 2;
 
+/** Options of `stats`. */
 export interface StatsOptions {
   /** A client may leave out a function, by failing its operations with `not-supported`. Default: false. */
   readonly allowsUnsupported?: boolean;

@@ -19,6 +19,7 @@ import { setFull } from './set-full/index.ts';
 
 const NAME = 'thresholds';
 
+/** Options of `thresholds`. */
 export interface ThresholdsOptions {
   /** The least fraction of operations that must be `ok`. */
   readonly availability?: number | undefined;

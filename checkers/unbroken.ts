@@ -22,6 +22,7 @@ import { counted, listed } from './lib/wording.ts';
 const NAME = 'unbroken';
 const GRACE_MS = 3000;
 
+/** Options of `unbroken`. */
 export interface UnbrokenOptions {
   /** Names of the nemeses that the system must tolerate. Default: none. */
   readonly faults?: readonly string[];

@@ -28,6 +28,7 @@ const THROWN = 'client-error';
 const GROUPS_MAX = 50;
 const OPS_SHOWN_MAX = 3;
 
+/** Options of `unhandledExceptions`. */
 export interface UnhandledExceptionsOptions {
   /** Any unclassified error makes the history invalid. */
   readonly strict?: boolean;

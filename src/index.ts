@@ -1,6 +1,6 @@
 /**
- * The SDK: all that a plug-in (target, workload, nemesis, checker, report) or a user's own test imports.
- * Users get it through src/api/sdk.ts; nothing else inside `src` imports it.
+ * All that a bundled plug-in (target, workload, nemesis, checker, report) may import from `src`. It is
+ * internal: src/api/sdk.ts selects what the package exports, and nothing else inside `src` imports it.
  */
 
 export {
@@ -13,111 +13,356 @@ export {
   mergeAssertions,
   parseAssertionLine,
 } from './core/assertion.ts';
-export * from './core/client.ts';
-export * from './core/cluster.ts';
-export * from './core/context.ts';
-export * from './core/errors.ts';
+export type { AsyncClient, Client } from './core/client.ts';
+export type {
+  Capability,
+  ClockFaults,
+  Cluster,
+  Crashes,
+  CrashPoint,
+  DiskDamage,
+  DiskFaults,
+  Effect,
+  FailpointFaults,
+  Faults,
+  FileStep,
+  Link,
+  LinkShape,
+  LogLine,
+  MemberFaults,
+  NetFaults,
+  NodeExit,
+  ProcessFaults,
+  Repair,
+  StartOptions,
+  Strobe,
+  TraceView,
+} from './core/cluster.ts';
+export {
+  type ClusterView,
+  type Context,
+  NEMESIS_THREAD,
+  type NodeView,
+  type ThreadId,
+} from './core/context.ts';
+export {
+  assert,
+  BadInputError,
+  FaultlineError,
+  isDefinite,
+  isRejection,
+  messageOf,
+  OPERATION_ERRORS,
+  type OperationError,
+} from './core/errors.ts';
 export { quoted } from './core/escaping/shell-word.ts';
 export { visibleText } from './core/escaping/visible-text.ts';
 export { knownToXml } from './core/escaping/xml-text.ts';
-export * from './core/eventual.ts';
-export * from './core/faults/evidence.ts';
+export type { Eventual } from './core/eventual.ts';
+export { evidenceTotals, nameInWords, type Total } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
-export * from './core/faults/fault-schedule.ts';
-export * from './core/faults/faults.ts';
-export * from './core/faults/inject-and-heal.ts';
-export * from './core/faults/nemesis.ts';
-export * from './core/faults/victims.ts';
-export * from './core/generator.ts';
-export * from './core/generators/after-first-success.ts';
-export * from './core/generators/any.ts';
-export * from './core/generators/ask.ts';
-export * from './core/generators/between.ts';
-export * from './core/generators/concat.ts';
-export * from './core/generators/cycle.ts';
-export * from './core/generators/delay.ts';
-export * from './core/generators/each-process.ts';
-export * from './core/generators/each-thread.ts';
-export * from './core/generators/f-map.ts';
-export * from './core/generators/filter.ts';
-export * from './core/generators/flip-flop.ts';
-export * from './core/generators/independent.ts';
-export * from './core/generators/limit.ts';
-export * from './core/generators/map.ts';
-export * from './core/generators/mix.ts';
-export * from './core/generators/on-threads.ts';
-export * from './core/generators/once.ts';
-export * from './core/generators/phases.ts';
-export * from './core/generators/play.ts';
+export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
+export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
+export {
+  type HitAndHeal,
+  healAll,
+  hitAndHeal,
+  type InjectAndHeal,
+  injectAndHeal,
+} from './core/faults/inject-and-heal.ts';
+export type { FaultPair, FaultValue, Nemesis, NemesisOptions, TriggerAim } from './core/faults/nemesis.ts';
+export {
+  eligibleNodes,
+  isLeading,
+  majorityOf,
+  restrictedView,
+  selectorsFrom,
+  someLeader,
+  VICTIMS,
+  victims,
+  wordsFrom,
+} from './core/faults/victims.ts';
+export type {
+  Asked,
+  Generator,
+  GeneratorEvent,
+  GeneratorFn,
+  GeneratorLike,
+  PlannedOp,
+} from './core/generator.ts';
+export { afterFirstSuccess, onceAnswered } from './core/generators/after-first-success.ts';
+export { any } from './core/generators/any.ts';
+export { afterEvent, asked, askedThen, nextOp, nextOpThen, told } from './core/generators/ask.ts';
+export { between, type Stretch } from './core/generators/between.ts';
+export { concat } from './core/generators/concat.ts';
+export { cycle } from './core/generators/cycle.ts';
+export { delay } from './core/generators/delay.ts';
+export { eachProcess } from './core/generators/each-process.ts';
+export { eachThread } from './core/generators/each-thread.ts';
+export { fMap } from './core/generators/f-map.ts';
+export { filter } from './core/generators/filter.ts';
+export { flipFlop } from './core/generators/flip-flop.ts';
+export { type ConcurrentKeysOptions, concurrentKeys } from './core/generators/independent.ts';
+export { limit } from './core/generators/limit.ts';
+export { map } from './core/generators/map.ts';
+export { mix, type Weighted } from './core/generators/mix.ts';
+export { onThreads } from './core/generators/on-threads.ts';
+export { once } from './core/generators/once.ts';
+export { andThen, phases } from './core/generators/phases.ts';
+export { type ClientSeat, type Ending, type PlayOptions, play } from './core/generators/play.ts';
 export { PlayTime } from './core/generators/play-time.ts';
-export * from './core/generators/process-limit.ts';
-export * from './core/generators/repeat.ts';
-export * from './core/generators/reserve.ts';
-export * from './core/generators/routing.ts';
-export * from './core/generators/sleep.ts';
-export * from './core/generators/spaced.ts';
-export * from './core/generators/stagger.ts';
-export * from './core/generators/synchronize.ts';
-export * from './core/generators/time-limit.ts';
-export * from './core/generators/until-ok.ts';
-export * from './core/history/history.ts';
-export * from './core/history/interner.ts';
-export * from './core/history/op.ts';
-export * from './core/history/packed-txns.ts';
-export * from './core/hosts.ts';
-export * from './core/interpreter.ts';
-export * from './core/maybe-promise.ts';
+export { processLimit } from './core/generators/process-limit.ts';
+export { repeat } from './core/generators/repeat.ts';
+export { type Reserved, reserve } from './core/generators/reserve.ts';
+export { clients, nemesis } from './core/generators/routing.ts';
+export { sleep } from './core/generators/sleep.ts';
+export { aboutEvery, type Spacing, spaced } from './core/generators/spaced.ts';
+export { stagger } from './core/generators/stagger.ts';
+export { synchronize } from './core/generators/synchronize.ts';
+export { timeLimit } from './core/generators/time-limit.ts';
+export { untilOk } from './core/generators/until-ok.ts';
+export {
+  History,
+  NEMESIS_PROCESS,
+  type NewOp,
+  NONE,
+  OP_TYPES,
+  processNumber,
+  TYPE,
+} from './core/history/history.ts';
+export { Interner } from './core/history/interner.ts';
+export type {
+  Completion,
+  CompletionType,
+  Invocation,
+  Key,
+  Op,
+  OpType,
+  ProcessId,
+} from './core/history/op.ts';
+export { LENGTH_INT, LENGTH_NULL, type PackedTxns, TxnPacker } from './core/history/packed-txns.ts';
+export type { Hosts } from './core/hosts.ts';
+export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
+export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
 export { unknownName } from './core/nearest.ts';
-export * from './core/node.ts';
-export * from './core/node-exits.ts';
-export * from './core/plan.ts';
-export * from './core/random.ts';
-export * from './core/scenario.ts';
-export * from './core/setting.ts';
-export * from './core/simplifier.ts';
-export * from './core/state-invariant.ts';
-export * from './core/test-command.ts';
-export * from './core/time.ts';
-export * from './core/verdict/anomalies.ts';
-export * from './core/verdict/checker.ts';
-export * from './core/verdict/invariant.ts';
-export * from './core/verdict/run-result.ts';
-export * from './core/verdict/verdict.ts';
-export * from './core/workload.ts';
+export type { NodeId } from './core/node.ts';
+export { restartExited, startEnded, unexcused } from './core/node-exits.ts';
+export { type Plan, type PlanOp, planGenerator, planOf } from './core/plan.ts';
+export {
+  type Fork,
+  hash3,
+  hashBytes,
+  hashString,
+  hashWords,
+  KeyedRandom,
+  mix32,
+  type Noise,
+  type Random,
+  RandomBase,
+  seedBits,
+  TimeKeyedRandom,
+} from './core/random.ts';
+export { loadMsOf, nodeIds, type QuietWindows, type Scenario } from './core/scenario.ts';
+export {
+  type ChosenSetting,
+  type ChosenSettings,
+  describeSettings,
+  distinctSettings,
+  drawnSetting,
+  type Setting,
+  type Settings,
+  type SettingValue,
+  scenarioSettings,
+  settingDefault,
+  settingsInForce,
+  settingValues,
+  withSettingAliases,
+} from './core/setting.ts';
+export {
+  fewerSteps,
+  firstKeys,
+  type Numbers,
+  numbersAt,
+  renumbered,
+  type Simplifier,
+  smallerAmounts,
+  valuesOf,
+} from './core/simplifier.ts';
+export {
+  type InvariantMonitor,
+  type InvariantViolation,
+  type ObservedClient,
+  type ObservedCluster,
+  type ObservedLogEvent,
+  type ObservedNode,
+  type RunningNode,
+  STATE_INVARIANTS,
+  type StateInvariants,
+} from './core/state-invariant.ts';
+export {
+  type CommandKind,
+  type CommandListing,
+  type CommandResult,
+  commandKind,
+  type ServiceProbe,
+  TEST_COMMANDS,
+  type TestCommand,
+} from './core/test-command.ts';
+export type { Time } from './core/time.ts';
+export {
+  type AnomalyCount,
+  anomalyCount,
+  bySeverity,
+  invalidBySeverity,
+  isLiveness,
+  withServingNodes,
+} from './core/verdict/anomalies.ts';
+export {
+  type CheckContext,
+  type Checker,
+  type CheckerOptions,
+  type CheckerPlugin,
+  configurable,
+  type HistoryTraits,
+  parseCheckerOption,
+  UnknownOptionError,
+} from './core/verdict/checker.ts';
+export { type CompletedOp, completedOps, invariant, type Violation } from './core/verdict/invariant.ts';
+export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
+export {
+  type Anomaly,
+  type AnomalyEdge,
+  type CheckResult,
+  EXIT,
+  exitCodeOf,
+  mergeVerdicts,
+  type Plot,
+  type PlotLine,
+  type ServedOp,
+  type Verdict,
+} from './core/verdict/verdict.ts';
+export {
+  defineWorkload,
+  KEY_DISTRIBUTIONS,
+  type KeyDistribution,
+  type KeyPoolOptions,
+  type OperationContract,
+  type Workload,
+  type WorkloadDefinition,
+  type WorkloadOptions,
+} from './core/workload.ts';
 export { always, declareAssertion, reachable, sometimes, unreachable } from './env/assertions/ambient.ts';
 export type { Assertions } from './env/assertions/reporter.ts';
-export * from './env/disk.ts';
-export * from './env/durable/capture.ts';
-export * from './env/durable/checkpoints/checkpoint.ts';
+export type { Disk, DiskDone, DiskError, DiskRead } from './env/disk.ts';
+export { type Capture, wholeCapture } from './env/durable/capture.ts';
+export { type Checkpoint, readCheckpoint, writeCheckpoint } from './env/durable/checkpoints/checkpoint.ts';
 export type { CheckpointSource } from './env/durable/checkpoints/checkpoint-source.ts';
 export type { IncomingCheckpoint } from './env/durable/checkpoints/incoming-checkpoint.ts';
 export { PartStream } from './env/durable/checkpoints/part-stream.ts';
 export { PartWriter } from './env/durable/checkpoints/part-writer.ts';
-export * from './env/durable/checkpoints.ts';
-export * from './env/durable/corrupt-file.ts';
-export * from './env/durable/crc32.ts';
-export * from './env/durable/durable-state.ts';
+export { Checkpoints, type CheckpointsOptions, type NewCheckpoint } from './env/durable/checkpoints.ts';
+export { CorruptFileError } from './env/durable/corrupt-file.ts';
+export { crc32 } from './env/durable/crc32.ts';
+export { DurableState, type DurableStateOptions, type StateOwner } from './env/durable/durable-state.ts';
 export { inOrder } from './env/durable/in-order.ts';
-export * from './env/durable/journal/owner.ts';
-export * from './env/durable/journal.ts';
+export type { JournalOwner } from './env/durable/journal/owner.ts';
+export { type DurableEnv, Journal, type JournalOptions } from './env/durable/journal.ts';
 export { numberedFile, numbersOf } from './env/durable/numbered-file.ts';
 export { Persistence } from './env/durable/persistence.ts';
 export { replaceFile, writeEnd } from './env/durable/replace-file.ts';
-export * from './env/env.ts';
-export * from './env/http.ts';
-export * from './env/scoped-env.ts';
-export * from './env/wire/codec.ts';
+export type { Env, LogEvent, NodeProgram, ProgramFactory, Protocol, Timer } from './env/env.ts';
+export type { Gateway, GatewayFactory, HttpRequest, HttpResponse } from './env/http.ts';
+export { type Scope, scopedEnv } from './env/scoped-env.ts';
+export type { Codec } from './env/wire/codec.ts';
 /** Codecs put together from parts: `wire.record({ key: wire.text, size: wire.uint })`. */
 export * as wire from './env/wire/fields.ts';
-export * from './env/wire/reader.ts';
-export * from './env/wire/utf8.ts';
-export * from './env/wire/value-codec.ts';
-export * from './env/wire/writer.ts';
+export { MalformedError, Reader } from './env/wire/reader.ts';
+export { textOfUtf8, utf8Of } from './env/wire/utf8.ts';
+export { readListHead, readValue, valueCodec, writeListHead, writeValue } from './env/wire/value-codec.ts';
+export { Writer } from './env/wire/writer.ts';
 export type { ComposeTarget } from './target/compose-target.ts';
-export * from './target/server-target.ts';
-export * from './target/target.ts';
+export {
+  type AnyTarget,
+  type ClientCommand,
+  type CommandLine,
+  clientNodesOf,
+  type Installation,
+  installationOf,
+  isComposeTarget,
+  isMaelstromTarget,
+  isServerTarget,
+  type LoadedComposeTarget,
+  layoutOf,
+  type MultiRoleTarget,
+  type NodeDefinition,
+  type NodeLayout,
+  programTarget,
+  type RestartPolicy,
+  type ServerAddress,
+  type ServerClient,
+  type ServerClientFactory,
+  type ServerCommand,
+  type ServerNode,
+  type ServerRole,
+  type ServerTarget,
+  serverTarget,
+  withRolesResolved,
+} from './target/server-target.ts';
+export type { Bug, ClientFactory, ClientProgram, FailpointOrder, Placed, Target } from './target/target.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
-export * from './views/report.ts';
-export * from './views/run-summary.ts';
-export * from './views/site.ts';
-export * from './views/suite.ts';
+export type {
+  Cause,
+  ChartFile,
+  Detail,
+  DiagramRow,
+  FirstViolation,
+  HistorySource,
+  LamportDiagram,
+  PassingRunDiagram,
+  ReportInput,
+  ReportPlugin,
+  Story,
+  StoryRow,
+  Suspect,
+  SuspectStory,
+  TwinStory,
+} from './views/report.ts';
+export type {
+  ActiveFault,
+  LatencyFigures,
+  LatencyQuantiles,
+  RunProgress,
+  RunSummary,
+} from './views/run-summary.ts';
+export type {
+  Alarm,
+  Difference,
+  FilterChoice,
+  PageLocation,
+  RunComparison,
+  RunFacets,
+  RunFile,
+  RunSelection,
+  ScenarioGroup,
+  SitePage,
+  SitePlace,
+  SitePlugin,
+  SuiteSummary,
+  VerdictCounts,
+} from './views/site.ts';
+export {
+  bisectableOf,
+  type CellChange,
+  type CellOutcome,
+  type GoneFailure,
+  matrixOf,
+  type ShrunkFailure,
+  SUITE_VERSION,
+  type SuiteCell,
+  type SuiteError,
+  type SuiteFailure,
+  type SuiteMatrix,
+  type SuiteOutcome,
+  type SuiteTotals,
+  type SuiteTrouble,
+} from './views/suite.ts';

@@ -20,6 +20,7 @@ import { stallAtEnd, stallsIn } from './stalls.ts';
 const NAME = 'availability';
 const DEFAULT_BOUND_MS = 10_000;
 
+/** Options of `availability`. */
 export interface AvailabilityOptions {
   /** The longest time without a response that is allowed while no fault is active. */
   readonly boundMs?: number;

@@ -36,6 +36,7 @@ const NAME = 'causal';
 const LEVELS = ['cc', 'ccv', 'cm'] as const;
 export type CausalLevel = (typeof LEVELS)[number];
 
+/** Options of `causal`. */
 export interface CausalOptions {
   /** Default: `ccv`. */
   readonly level?: CausalLevel;

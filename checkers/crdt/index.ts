@@ -43,6 +43,7 @@ export { CRDT_TYPES, type CrdtType } from './types.ts';
 const NAME = 'crdt';
 const CONVERGENCE_MS = 10_000;
 
+/** Options of `crdt`. */
 export interface CrdtOptions {
   /** One type for all keys, or one per key. Default: inferred per key from its updates and reads. */
   readonly type?: CrdtType | TypeOfKey;

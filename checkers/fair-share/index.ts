@@ -33,6 +33,7 @@ const WINDOW_MS = 1000;
 /** Tolerance for rounding; shares are sums of fractions. */
 const ROUNDING = 1e-9;
 
+/** Options of `fairShare`. */
 export interface FairShareOptions {
   /** Maximum time for which a tenant may be short. */
   readonly boundMs?: number;

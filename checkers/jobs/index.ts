@@ -30,6 +30,7 @@ const NAME = 'jobs';
 const BOUND_MS = 10_000;
 const NS_PER_MS = 1e6;
 
+/** Options of `jobs`. */
 export interface JobsOptions {
   /** If there is no progress for this long after the last heal, all jobs must have ended. */
   readonly boundMs?: number;

@@ -40,6 +40,7 @@ import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 
 const NAME = 'list-append';
 
+/** Options of `listAppend`. */
 export interface ListAppendOptions {
   /** Models that must hold. Default: strict serializability. */
   readonly consistencyModels?: readonly string[];

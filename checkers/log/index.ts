@@ -65,6 +65,7 @@ const NS_PER_MS = 1e6;
 const ALLOWED: readonly string[] = ['int-send-skip'];
 const ALLOW_NOTHING = 'none';
 
+/** Options of `log`. */
 export interface LogOptions {
   /**
    * Anomaly types to tolerate. Default: `int-send-skip`, plus `poll-skip` and `nonmonotonic-poll` for

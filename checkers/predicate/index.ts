@@ -57,6 +57,7 @@ const PREDICATE_CYCLE_DOCS: Readonly<Record<string, string>> = {
 
 const NAME = 'predicate';
 
+/** Options of `predicate`. */
 export interface PredicateOptions {
   /** Models that must hold. Default: strict serializability. */
   readonly consistencyModels?: readonly string[];

@@ -28,6 +28,7 @@ const NAME = 'queue';
 
 export type QueueOrder = 'any' | 'fifo';
 
+/** Options of `queue`. */
 export interface QueueOptions {
   /** By default, values may be dequeued in any order. */
   readonly order?: QueueOrder;

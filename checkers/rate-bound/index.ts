@@ -35,6 +35,7 @@ const NAME = 'rate-bound';
 
 export type { Bound };
 
+/** Options of `rateBound`. */
 export interface RateBoundOptions {
   /** If omitted, the requests must carry the bound. */
   readonly bound?: Bound;

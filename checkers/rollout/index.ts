@@ -28,6 +28,7 @@ export { BROKEN, type Observation, observationOf, type SeenMember } from './obse
 const NAME = 'rollout';
 const CONVERGENCE_MS = 20_000;
 
+/** Options of `rollout`. */
 export interface RolloutOptions {
   /** Time after the last fault and the last declaration within which the cluster must converge. */
   readonly convergenceMs?: number;

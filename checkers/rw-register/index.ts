@@ -40,6 +40,7 @@ import type { OrderOptions } from './version-orders.ts';
 
 const NAME = 'rw-register';
 
+/** Options of `rwRegister`. */
 export interface RwRegisterOptions {
   /** Models that must hold. Default: strict serializability. */
   readonly consistencyModels?: readonly string[];

@@ -29,6 +29,7 @@ const BOUND_S = 10;
 const EARLY_S = 2;
 const NS_PER_S = 1e9;
 
+/** Options of `schedules`. */
 export interface SchedulesOptions {
   /** No run may be early while fewer than half of these nodes have clock faults. */
   readonly nodeCount?: number;

@@ -37,6 +37,7 @@ import { GUARANTEES, type Guarantee, guaranteesOption } from './guarantees.ts';
 
 const NAME = 'sessions';
 
+/** Options of `sessions`. */
 export interface SessionsOptions {
   /** Guarantees that must hold. Default: all four. */
   readonly guarantees?: readonly Guarantee[];

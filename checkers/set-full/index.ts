@@ -28,6 +28,7 @@ import { type ElementResult, Timelines } from './timelines.ts';
 
 const NAME = 'set-full';
 
+/** Options of `setFull`. */
 export interface SetFullOptions {
   /** Require every read invoked after an element was known to contain it. */
   readonly linearizable?: boolean;

@@ -27,6 +27,7 @@ const QUICK_NS = 100e6;
 /** Any entry may be evicted at any time, but this many reloads without a single hit is a violation. */
 const RELOADS_MAX = 30;
 
+/** Options of `sharedLoads`. */
 export interface SharedLoadsOptions {
   /** Maximum number of loads behind concurrent identical responses. */
   readonly loadsMax?: number;

@@ -34,6 +34,7 @@ const NAME = 'siblings';
 const CONVERGENCE_MS = 10_000;
 const NS_PER_MS = 1e6;
 
+/** Options of `siblings`. */
 export interface SiblingsOptions {
   /**
    * Milliseconds after a change and the last fault within which every replica must have it. Default: 10000.

@@ -29,6 +29,7 @@ import { conflictOf } from './zones.ts';
 const NAME = 'staleness';
 const NS_PER_MS = 1e6;
 
+/** Options of `staleness`. */
 export interface StalenessOptions {
   /** Maximum staleness of a read, in time. */
   readonly boundMs?: number;

@@ -33,6 +33,7 @@ const NAME = 'total-queue';
 
 export type UnknownDequeues = 'may-take' | 'take-nothing';
 
+/** Options of `totalQueue`. */
 export interface TotalQueueOptions {
   /** Allow values to be dequeued more often than they were enqueued. Default: false. */
   readonly duplicates?: boolean;

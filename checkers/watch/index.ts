@@ -30,6 +30,7 @@ const NAME = 'watch';
 const CONVERGENCE_MS = 10_000;
 const NS_PER_MS = 1e6;
 
+/** Options of `watch`. */
 export interface WatchOptions {
   /**
    * Milliseconds after a change and the last fault within which every watch must reach it. Default: 10000.

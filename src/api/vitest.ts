@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { TestOutcome } from './testing.ts';
 
-export * from './testing.ts';
+export { run, soak, type Tested, type TestedSeeds, type TestOutcome } from './testing.ts';
 
 expect.extend({
   toBeValid: ({ valid, text }: TestOutcome) => ({

@@ -4,6 +4,7 @@
  */
 import type { NodeId } from './node.ts';
 
+/** How the evaluations of an assertion decide its outcome. */
 export type AssertionKind = 'always' | 'always-or-unreachable' | 'sometimes' | 'reachable' | 'unreachable';
 
 /** One assertion line: a declaration (`hit: false`) or an evaluation. */

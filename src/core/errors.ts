@@ -4,6 +4,7 @@
  * assertion.
  */
 
+/** What an error code says about the outcome of an operation. */
 export interface OperationError {
   /** True if the operation certainly did not happen, so that it may be recorded as `fail`. */
   readonly definite: boolean;

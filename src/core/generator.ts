@@ -19,7 +19,8 @@ export interface PlannedOp extends Invocation {
 }
 
 /**
- * A number is a time in nanoseconds: nothing before it; ask again then, or after the next event. An operation
+ * What a generator returns: an operation and the next generator, `pending`, a time, or null when exhausted. A
+ * number is a time in nanoseconds: nothing before it; ask again then, or after the next event. An operation
  * with a future time means the same, but would be built only to be discarded.
  */
 export type Asked = readonly [op: PlannedOp, next: GeneratorLike] | 'pending' | number | null;
@@ -35,6 +36,8 @@ export interface Generator {
   update(context: Context, event: GeneratorEvent): GeneratorLike;
 }
 
+/** A function as a generator: it is called for more operations until it returns null. */
 export type GeneratorFn = (context: Context) => GeneratorLike;
 
+/** Anything that can be a generator: also one operation, a function, a sequence, or null for none. */
 export type GeneratorLike = Generator | Invocation | GeneratorFn | readonly GeneratorLike[] | null;

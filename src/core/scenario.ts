@@ -77,7 +77,7 @@ export interface Scenario extends KeyPoolOptions {
   readonly whatIf?: WhatIf;
 }
 
-/** `n1`, `n2`, … */
+/** The names of `count` nodes: `n1`, `n2`, … */
 export function nodeIds(count: number): NodeId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`);
 }

@@ -6,6 +6,7 @@
 import { BadInputError } from './errors.ts';
 import { KeyedRandom } from './random.ts';
 
+/** The value of one setting of a target. */
 export type SettingValue = number | string;
 
 /** Effective values by name. */
@@ -54,6 +55,7 @@ export interface ChosenSetting {
   readonly aliasOf?: string;
 }
 
+/** The settings of a scenario by name, each with its source. */
 export type ChosenSettings = Readonly<Record<string, ChosenSetting>>;
 
 type Declarations = Readonly<Record<string, Setting>>;

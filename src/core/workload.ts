@@ -10,7 +10,9 @@ import type { Settings } from './setting.ts';
 import type { Simplifier } from './simplifier.ts';
 import type { Checker } from './verdict/checker.ts';
 
+/** The distributions from which a key pool can draw its keys. */
 export const KEY_DISTRIBUTIONS = ['uniform', 'exponential', 'zipf'] as const;
+/** One of `KEY_DISTRIBUTIONS`. */
 export type KeyDistribution = (typeof KEY_DISTRIBUTIONS)[number];
 
 /** Options of workloads with `usesKeyPool`, named as in Jepsen. The workload chooses the defaults. */

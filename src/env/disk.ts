@@ -5,12 +5,13 @@
  * Callbacks never run before the call returns; those of one file run in call order.
  */
 
-/** Errors are values: a program must handle a full or broken disk. */
+/** Why a disk operation failed. Errors are values: a program must handle a full or broken disk. */
 export type DiskError = 'ENOENT' | 'EIO' | 'ENOSPC';
 
+/** The callback of a disk operation that yields no data; the error is null on success. */
 export type DiskDone = (error: DiskError | null) => void;
 
-/** The content is empty if there is an error. */
+/** The callback of a read. The content is empty if there is an error. */
 export type DiskRead = (error: DiskError | null, content: Uint8Array) => void;
 
 export interface Disk {

@@ -47,6 +47,7 @@ export const FORMATS = {
   edn,
 } as const satisfies Readonly<Record<string, HistoryFormat>>;
 
+/** The name of a history format that `readHistory` reads. */
 export type FormatName = keyof typeof FORMATS;
 
 export const FORMAT_NAMES = Object.keys(FORMATS) as readonly FormatName[];
@@ -54,6 +55,7 @@ export const FORMAT_NAMES = Object.keys(FORMATS) as readonly FormatName[];
 /** Length of the prefix used for detection. */
 const HEAD_CHARS = 64 * 1024;
 
+/** Options of `readHistory`. */
 export interface ReadOptions {
   /** Detected by default. */
   readonly format?: FormatName;
@@ -75,6 +77,7 @@ export interface ReadOptions {
   readonly chunkBytes?: number;
 }
 
+/** A history read from a file, with its format and what else the file says. */
 export interface ReadHistory {
   readonly history: History;
   readonly format: FormatName;

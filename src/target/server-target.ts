@@ -73,6 +73,7 @@ export interface ClientCommand {
   readonly command: CommandLine;
 }
 
+/** The client of a server for one workload: a function that connects, or a program. */
 export type ServerClient = ServerClientFactory | ClientCommand;
 
 /** Which exits a supervisor restarts a node after: none, all but those with exit code 0, or all. */

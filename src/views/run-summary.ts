@@ -8,7 +8,10 @@ export interface LatencyQuantiles {
   readonly p99: number;
 }
 
-/** A metric is null if the run has not finished or its checkers did not measure it. */
+/**
+ * A stored run, as a row in a list of runs. A metric is null if the run has not finished or its checkers did
+ * not measure it.
+ */
 export interface RunSummary {
   /** Its directory in `runs/`. */
   readonly name: string;

@@ -6,7 +6,7 @@
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
 
-/** Raised by any change that could break a reader of the JSON. */
+/** The version of the results of a suite. Raised by any change that could break a reader of the JSON. */
 export const SUITE_VERSION = 1;
 
 /** A cell of the matrix: many seeds of one target and workload under one kind of fault. */

@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import type { Project, Source } from './project.ts';
-import { isNode, type Node, nameOf, statementsOf, walkAll } from './syntax.ts';
+import { isNode, type Node, nameOf, walkAll } from './syntax.ts';
 
 export interface Import {
   readonly specifier: string;
@@ -92,11 +92,4 @@ export function edgesFrom(from: Source, project: Project): Edge[] {
     const to = project.sources.get(resolved(from, each.specifier) ?? '');
     return to?.isCode ? [{ ...each, from, to }] : [];
   });
-}
-
-/** Names that a file exports by `export * from`. */
-export function reExportedBy(source: Source): string[] {
-  return statementsOf(source.program)
-    .filter((statement) => statement.type === 'ExportAllDeclaration')
-    .map((statement) => resolved(source, (statement.source as Node).value as string) ?? '');
 }

@@ -187,7 +187,6 @@ describe('line length', () => {
 });
 
 describe('comments', () => {
-  const index = { 'src/index.ts': "/** The barrel of the package. */\nexport * from './core/op.ts';" };
   const opening = '/** What this file is for, and its idea. */\n';
 
   it('open every file', () => {
@@ -199,15 +198,6 @@ describe('comments', () => {
     );
     expectViolation(comments, { 'src/a.ts': '// biome-ignore lint/x: because of the reason' }, 'src/a.ts:1');
     expect(violationsOf(comments, { 'src/a.ts': `#!/usr/bin/env node\n${opening}` })).toEqual([]);
-  });
-
-  it('document what the SDK exports', () => {
-    const sdk = (text: string) => violationsOf(comments, { ...index, 'src/core/op.ts': opening + text });
-    expect(sdk('import "./x.ts";\nexport interface Other {}')[0]).toContain('src/core/op.ts:3 Other is in');
-    expect(sdk('import "./x.ts";\nexport function make() {}')[0]).toContain('make is in the SDK');
-    expect(sdk('import "./x.ts";\nexport interface Op {}')).toEqual([]);
-    expect(sdk('/** An operation. */\n// biome-ignore lint/x: why\nexport class Other {}')).toEqual([]);
-    expect(sdk('const a = 1;\nclass Inner {}')).toEqual([]);
   });
 });
 

@@ -28,7 +28,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   'modules keep no state': moduleState,
   'only the command prints and exits': printing,
   'lines are short': lineLength,
-  'files and the SDK are documented': comments,
+  'files state their purpose': comments,
   'every file is used': deadFiles,
   'what only tests use is set apart': testOnlyFiles,
   'no text names a machine or a registry': machineTexts,

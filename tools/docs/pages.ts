@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { Catalog } from '../../src/catalog.ts';
 import { PROJECT } from '../paths.ts';
+import { apiPage } from './api-page.ts';
 import { catalogPage } from './catalog-page.ts';
 import { cliPage } from './cli-page.ts';
 import { withFaultTable } from './fault-table.ts';
@@ -12,6 +13,7 @@ import { suiteSchema } from './suite-schema.ts';
 const FAULT_MODEL = 'docs/reference/fault-model.md';
 
 export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
+  'docs/reference/api.md': () => apiPage(readPage),
   'docs/reference/catalog.md': catalogPage,
   'docs/reference/cli.md': cliPage,
   [FAULT_MODEL]: () => withFaultTable(readPage(FAULT_MODEL), new Catalog()),

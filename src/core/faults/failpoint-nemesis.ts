@@ -34,7 +34,7 @@ class OnAndOff implements Generator {
   }
 }
 
-/** `name` is also the name of the failpoint (see `Target.failpoints`), and `targets` are its modes. */
+/** A nemesis that turns on the failpoint `name` (see `Target.failpoints`); `targets` are its modes. */
 export function failpointNemesis({
   name,
   summary,

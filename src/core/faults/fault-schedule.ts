@@ -1,5 +1,6 @@
 /** A user's schedule of faults at fixed times. */
 
+/** One entry of a schedule: which fault is injected when, and for how long. */
 export interface ScheduledFault {
   /** Seconds since the start of the load. */
   readonly atS: number;

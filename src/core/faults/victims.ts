@@ -3,6 +3,7 @@ import type { ClusterView, NodeView } from '../context.ts';
 import type { NodeId } from '../node.ts';
 import type { Random } from '../random.ts';
 
+/** The selectors that `victims` accepts, each with its description. */
 export const VICTIMS: Readonly<Record<string, string>> = Object.freeze({
   one: 'one random node',
   minority: 'a random minority of the nodes',

@@ -8,7 +8,7 @@ export function nextOp(generator: GeneratorLike, context: Context): Asked {
   return lift(generator)?.op(context) ?? null;
 }
 
-/** The same, with `next` applied to the rest of the generator once it has yielded an operation. */
+/** Like `nextOp`, but `next` replaces the rest of the generator once it has yielded an operation. */
 export function nextOpThen(generator: GeneratorLike, context: Context, next: GeneratorLike): Asked {
   const result = nextOp(generator, context);
   return Array.isArray(result) ? [result[0], next] : result;

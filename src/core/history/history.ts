@@ -13,10 +13,11 @@ import { ProcessTable } from './process-table.ts';
 /** What `append` takes: an operation without its index. */
 export type NewOp = Omit<Op, 'index'>;
 
+/** The operation types, indexed by their code in the `type` column. */
 export const OP_TYPES: readonly OpType[] = ['invoke', 'ok', 'fail', 'info'];
-/** Codes in the `type` column. */
+/** The codes of the operation types in a history's `type` column. */
 export const TYPE = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
-/** The nemesis in the `process` column. */
+/** The code of the nemesis in a history's `process` column. */
 export const NEMESIS_PROCESS = -1;
 /** No completion, no key, no error, in the columns that hold indices. */
 export const NONE = -1;

@@ -3,8 +3,12 @@
  * The words and their semantics are Jepsen's; see docs/concepts.md.
  */
 
-/** `ok`: it happened. `fail`: it certainly did not. `info`: unknown, it may take effect at any later time. */
+/**
+ * An invocation, or one of the three outcomes. `ok`: it happened. `fail`: it certainly did not. `info`:
+ * unknown, it may take effect at any later time.
+ */
 export type OpType = 'invoke' | 'ok' | 'fail' | 'info';
+/** The outcome of an operation: `ok`, `fail` or `info`. */
 export type CompletionType = Exclude<OpType, 'invoke'>;
 
 /** A client process number (0, 1, 2, …), or the nemesis. After an `info` a process never invokes again. */

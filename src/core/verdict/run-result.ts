@@ -7,7 +7,7 @@ import type { Reason } from './reason.ts';
 import type { RunEvidence } from './run-evidence.ts';
 import type { CheckResult, Verdict } from './verdict.ts';
 
-/** Raised by any change that could break a reader of the JSON. */
+/** The version of `result.json`. Raised by any change that could break a reader of the JSON. */
 export const RESULT_VERSION = 1;
 
 /** Client operations by outcome; one that never completed counts as `info`. */

@@ -5,6 +5,7 @@
 import type { AssertionSummary } from '../assertion.ts';
 import type { Key, ProcessId } from '../history/op.ts';
 
+/** Valid, invalid, or unknown if the evidence does not decide. */
 export type Verdict = true | false | 'unknown';
 
 /** Why one operation must come before another: an edge of a cycle, or a step of an argument. */

@@ -2,7 +2,7 @@
 import type { Disk, DiskDone, DiskError } from '../disk.ts';
 import { inOrder } from './in-order.ts';
 
-/** `done` is called when the new content is durable, or with the error. */
+/** Replaces a file atomically. `done` is called when the new content is durable, or with the error. */
 export function replaceFile(disk: Disk, file: string, bytes: Uint8Array, done: DiskDone): void {
   const aside = `${file}.tmp`;
   inOrder(

@@ -6,17 +6,17 @@ import type { Codec } from './codec.ts';
 import { MalformedError, type Reader } from './reader.ts';
 import type { Writer } from './writer.ts';
 
-/** From 0 to 2^53 - 1. */
+/** An integer from 0 to 2^53 - 1. */
 export const uint: Codec<number> = {
   encode: (value, to) => void to.varint(value),
   decode: (from) => from.varint(),
 };
-/** 64 bits. */
+/** A 64-bit floating-point number. */
 export const float: Codec<number> = {
   encode: (value, to) => void to.f64(value),
   decode: (from) => from.f64(),
 };
-/** 32 bits, signed. */
+/** A signed 32-bit integer. */
 export const word: Codec<number> = {
   encode: (value, to) => void to.u32(value),
   decode: (from) => from.u32() | 0,
@@ -26,12 +26,12 @@ export const flag: Codec<boolean> = {
   encode: (value, to) => void to.bool(value),
   decode: (from) => from.bool(),
 };
-/** Length-prefixed. */
+/** A string, prefixed with its length. */
 export const text: Codec<string> = {
   encode: (value, to) => void to.string(value),
   decode: (from) => from.string(),
 };
-/** The same; copied when it is read. */
+/** Bytes, prefixed with their length; copied when they are read. */
 export const bytes: Codec<Uint8Array> = {
   encode: (value, to) => void to.bytes(value),
   decode: (from) => from.bytes(),
@@ -86,8 +86,8 @@ type Fields<T> = { readonly [Name in keyof T]: Codec<T[Name]> };
 const FIELDS = Symbol('fields');
 
 /**
- * Fields are encoded in the order given, without names. Each record gets its own generated code, built only
- * from these names, because a shared loop would do a hash lookup per field.
+ * An object with fixed fields. Fields are encoded in the order given, without names. Each record gets its own
+ * generated code, built only from these names, because a shared loop would do a hash lookup per field.
  */
 export function record<T extends object>(fields: Fields<T>): Codec<T> {
   return Object.assign(generated(fields), { [FIELDS]: fields });

@@ -9,7 +9,7 @@ export class MalformedError extends Error {
   override readonly name = 'MalformedError';
 }
 
-/** Cheap to create: optional parts are allocated on demand. */
+/** Reads what a `Writer` wrote. Cheap to create: optional parts are allocated on demand. */
 export class Reader {
   #bytes: Uint8Array;
   /** Position of the next byte. */
