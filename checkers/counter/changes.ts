@@ -11,7 +11,7 @@ function isNumber(value: unknown): value is number {
 export function changeOf(history: History, index: number): number | undefined {
   const f = history.fAt(index);
   const value = history.valueAt(index);
-  if (f === 'add') return isNumber(value) ? value : undefined;
+  if (f === 'add' || f === 'add-and-get') return isNumber(value) ? value : undefined;
   if (f !== 'increment' && f !== 'decrement') return undefined;
   const by = value ?? 1;
   if (!isNumber(by)) return undefined;
@@ -29,7 +29,7 @@ export function inputErrorIn(history: History): string | undefined {
       if (!isNumber(output))
         inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
     } else if (changeOf(history, index) === undefined) {
-      const isKnown = f === 'add' || f === 'increment' || f === 'decrement';
+      const isKnown = f === 'add' || f === 'add-and-get' || f === 'increment' || f === 'decrement';
       const takes = `takes ${formatValue(history.valueAt(index))}, which is not a number`;
       inputError = malformed({ index, f }, isKnown ? takes : 'may change the counter by an unknown amount');
     }

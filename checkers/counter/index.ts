@@ -8,8 +8,8 @@
  * other, or no subset of the amounts may sum to the value read. To detect that, use `linearizable` with the
  * `counter` model.
  *
- * Each key is a separate counter. `add` takes a number, `increment` and `decrement` take a number or null for
- * 1, and `read` returns the total.
+ * Each key is a separate counter. `add` and `add-and-get` take a number, `increment` and `decrement` take a
+ * number or null for 1, and `read` returns the total.
  */
 import {
   type CheckContext,

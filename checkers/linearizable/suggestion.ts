@@ -20,6 +20,8 @@ const KINDS: readonly Kind[] = [
   { model: 'mutex', fs: ['acquire', 'release'], needs: ['acquire'] },
   { model: 'stack', fs: ['push', 'pop'], needs: ['pop'] },
   { model: 'append-list', fs: ['append', 'read'], needs: ['append'] },
+  // Only this checker looks at the totals that updates return.
+  { model: 'counter', fs: ['add', 'add-and-get', 'increment', 'decrement', 'read'], needs: ['add-and-get'] },
 ];
 /** Number of values inspected. */
 const LOOKED_AT_MAX = 2000;

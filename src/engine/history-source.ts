@@ -7,7 +7,14 @@ import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import type { OutcomeMapping } from '../formats/outcome-words.ts';
 import type { Clients } from '../formats/processes.ts';
-import { FORMATS, type FormatName, formatNamed, readingsOf } from '../formats/read.ts';
+import {
+  ambiguityNote,
+  FORMATS,
+  type FormatName,
+  formatNamed,
+  literalReading,
+  readingsOf,
+} from '../formats/read.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
@@ -39,7 +46,8 @@ export interface LoadedHistory {
   readonly keylessAt?: string | undefined;
   /** For one of several readings of a file: the options that select it. */
   readonly choice?: string;
-  /** Why the file has several readings, if none of them is the default. */
+  readonly isLiteral?: boolean;
+  /** Why the file has several readings, if its outcomes or its order are in doubt. */
   readonly ambiguity?: BadInputError | undefined;
 }
 
@@ -121,9 +129,11 @@ export function isHistoryFile(name: string): boolean {
   return !isRun && historyFilesIn(name).length > 0;
 }
 
-function defaultReading([first]: readonly LoadedHistory[]): LoadedHistory {
-  if (first!.ambiguity !== undefined) throw first!.ambiguity;
-  return first!;
+function defaultReading(readings: readonly LoadedHistory[]): LoadedHistory {
+  const { ambiguity } = readings[0]!;
+  if (ambiguity === undefined) return readings[0]!;
+  const literal = literalReading(readings, ambiguity);
+  return { ...literal, notes: [...literal.notes, ambiguityNote(ambiguity, literal.choice!)] };
 }
 
 function loadFile(request: HistoryRequest): LoadedHistory[] {

@@ -10,6 +10,7 @@ type Lesson =
   | 'outcome-field'
   | 'cas-flag'
   | 'cas-returns-values'
+  | 'add-returns-numbers'
   | 'text-results'
   | 'sometimes-null'
   | 'written-word';

@@ -42,6 +42,9 @@ const WRITES: readonly unknown[] = ['write', 'put', 'append', 'delete', 'cas'];
 /** A store may refuse these by returning 0 or null, as Redis does. */
 const CONDITIONAL: readonly unknown[] = ['cas', 'acquire', 'release'];
 
+/** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
+const ADD_RESULT = 'addresult';
+
 export class Operations {
   readonly keyCandidates = new KeyCandidates();
   /** A field of a read's output that may be its result under an unknown name. */
@@ -57,6 +60,8 @@ export class Operations {
   readonly #withNull = new Set<unknown>();
   readonly #withResult = new Set<unknown>();
   readonly #casNumbers = new Set<'flag' | 'other'>();
+  /** Of `add` and `read`, those that have returned a number. */
+  readonly #withNumbers = new Set<'add' | 'read'>();
   /** Updates with a result that no checker looks at. */
   readonly #unchecked = new Set<unknown>();
 
@@ -93,6 +98,7 @@ export class Operations {
       rest = [...rest, ...cells];
     }
     f = functionOf(f);
+    if (f === 'add' && this.#outcomes.isValue(ADD_RESULT)) f = 'add-and-get';
     if (!Array.isArray(value) && !this.#names.isGiven('key')) this.keyCandidates.see(f, key, fields);
     const [expected, replacement] = [EXPECTED, REPLACEMENT].map((pattern) =>
       rest.find(({ path }) => pattern.test(path.slice(path.lastIndexOf('.') + 1))),
@@ -130,7 +136,7 @@ export class Operations {
     }
     const isPlain = outcome.isAssumed || !isRecord(fields.output);
     if (outcome.type === 'ok' && isPlain) outcome = { ...outcome, type: this.typeOfSuccess(fields, f) };
-    if (outcome.type === 'ok') this.#inspectResult(request, returned);
+    if (outcome.type === 'ok') this.#inspectResult(fields, request, returned);
     if (outcome.type !== 'ok' || WRITES.includes(f)) return { ...outcome, result: argument };
     if (outcome.isAbsent) return { ...outcome, result: null };
     if (!isRead(f)) return { ...outcome, result: returned ?? argument };
@@ -161,7 +167,13 @@ export class Operations {
     return meaning === 'fail' || meaning === 'info' ? meaning : 'ok';
   }
 
-  #inspectResult({ f, argument }: Request, returned: unknown): void {
+  #inspectResult({ value, names }: ResolvedRecord, { f, argument }: Request, returned: unknown): void {
+    if (isRead(f) && typeof (returned ?? value) === 'number') this.#withNumbers.add('read');
+    if (f === 'add' && typeof returned === 'number') {
+      this.#withNumbers.add('add');
+      if (this.#lessons.has('add-returns-numbers'))
+        this.#outcomes.choose(ADD_RESULT, { path: names.output!, value: returned }, ['value', 'ok']);
+    }
     const isData = Boolean(returned) && returned !== true && f !== 'cas';
     if (isData && (f === 'add' || (WRITES.includes(f) && returned !== argument))) this.#unchecked.add(f);
   }
@@ -179,7 +191,7 @@ export class Operations {
     if (typeof f === 'string' && output !== undefined) checkSuccess(f, request.argument, output);
     const { returned, cells } = this.#outputOf(fields, request);
     if (this.#outcomes.confirm(f, [...request.rest, ...cells]) && isRead(f)) return null;
-    this.#inspectResult(request, returned);
+    this.#inspectResult(fields, request, returned);
     if (request.isStructure) return WRITES.includes(f) ? request.argument : (returned ?? request.argument);
     if (returned === undefined) return value;
     if (this.#names.isGiven('output') || isRead(f))
@@ -257,6 +269,7 @@ export class Operations {
     for (const word of this.#returned)
       if (this.#written.has(word)) this.#lessons.learn('written-word', word as string);
     if (this.#hasTextResults && this.#returned.size > 0) this.#lessons.learn('text-results');
+    if (this.#withNumbers.size === 2) this.#lessons.learn('add-returns-numbers');
     if (this.#casNumbers.size === 2) this.#lessons.learn('cas-returns-values');
     for (const f of this.#withNull)
       if (this.#withResult.has(f)) this.#lessons.learn('sometimes-null', String(f));

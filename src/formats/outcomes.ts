@@ -41,6 +41,8 @@ export interface UnclearWord {
   readonly choice?: string;
   readonly line: number;
   readonly meanings: Set<OutcomeName>;
+  /** The meaning that takes the record at its word, if there is one. */
+  readonly literal?: OutcomeName | undefined;
 }
 
 interface Signal {
@@ -163,7 +165,7 @@ export class Outcomes {
 
   /**
    * The user's meaning of a word that has several. Without one it is the first, and the word is reported as
-   * unclear.
+   * unclear. The second is the literal one.
    */
   choose(word: string, cell: Cell, meanings: readonly [OutcomeName, OutcomeName]): OutcomeName {
     const given = this.#options.words.get(word);
@@ -177,6 +179,7 @@ export class Outcomes {
         choice,
         line: this.#options.line(),
         meanings: new Set(meanings),
+        literal: meanings[1],
       });
     return meanings[0];
   }
@@ -287,6 +290,7 @@ export class Outcomes {
       message: `${described(cell)}, which is ambiguous`,
       line: this.#options.line(),
       meanings: new Set(['info', 'fail']),
+      literal: meaningOfWord(word) === 'fail' ? 'fail' : undefined,
     };
     // In Go, `value, ok` says whether the key exists.
     if (isRead(f) && word === 'false') unclear.meanings.add('absent');

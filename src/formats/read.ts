@@ -96,6 +96,8 @@ export interface Reading {
   readonly read: ReadHistory;
   /** The options that select it; empty if the file has only one. */
   readonly choice: string;
+  /** No option of it departs from what the file says literally. */
+  readonly isLiteral: boolean;
   readonly clients: Clients;
   /** The position of the first operation without a key, if others have one. */
   readonly keylessAt: string | undefined;
@@ -103,7 +105,7 @@ export interface Reading {
 
 export interface Readings {
   readonly readings: readonly [Reading, ...Reading[]];
-  /** The error for a caller that needs one history, if none is the default. */
+  /** Why the file has several readings, if its outcomes or its order are in doubt. */
   readonly ambiguity?: BadInputError;
 }
 
@@ -113,18 +115,43 @@ export interface Readings {
  * file and line, or `no-such-file`.
  */
 export function readHistory(path: string | readonly string[], options: ReadOptions = {}): ReadHistory {
-  return new Files(path, options).read(options).read;
+  const files = new Files(path, options);
+  try {
+    return files.read(options).read;
+  } catch (thrown) {
+    if (!(thrown instanceof AmbiguityError)) throw thrown;
+    const { read, choice } = literalReading(readingsIn(files, options).readings, thrown);
+    return { ...read, notes: [...read.notes, ambiguityNote(thrown, choice)] };
+  }
+}
+
+/** The reading for a caller that needs one history. Throws `ambiguity` if none is literal. */
+export function literalReading<T extends { readonly isLiteral?: boolean }>(
+  readings: readonly T[],
+  ambiguity: BadInputError,
+): T {
+  const literal = readings.find(({ isLiteral }) => isLiteral);
+  if (literal === undefined) throw ambiguity;
+  return literal;
+}
+
+export function ambiguityNote({ message }: BadInputError, choice: string): string {
+  return `${message}; it is read as with ${choice}`;
 }
 
 /** Like `readHistory`, but returns every plausible reading of an ambiguous file. */
 export function readingsOf(path: string | readonly string[], options: ReadOptions): Readings {
-  const files = new Files(path, options);
+  return readingsIn(new Files(path, options), options);
+}
+
+function readingsIn(files: Files, options: ReadOptions): Readings {
   let ambiguity: BadInputError | undefined;
-  const expanded = (given: ReadOptions, choices: readonly string[]): Reading[] => {
-    const branch = (more: ReadOptions, choice: string) =>
-      expanded({ ...given, ...more }, [...choices, choice]);
+  const expanded = (given: ReadOptions, choices: readonly string[], isLiteral: boolean): Reading[] => {
+    const branch = (more: ReadOptions, choice: string, isItLiteral = false) =>
+      expanded({ ...given, ...more }, [...choices, choice], isLiteral && isItLiteral);
     try {
-      const { mayHaveTuples, keyCandidate, ...reading } = files.read(given);
+      const { mayHaveTuples, keyCandidate, ...read } = files.read(given);
+      const reading = { ...read, isLiteral };
       if (keyCandidate !== undefined && !mayHaveTuples) {
         const { name, mapping } = keyCandidate;
         const keyed = orNone(() =>
@@ -140,13 +167,13 @@ export function readingsOf(path: string | readonly string[], options: ReadOption
       if (!(thrown instanceof AmbiguityError) || choices.length === CHOICES_MAX) throw thrown;
       ambiguity ??= thrown;
       try {
-        return thrown.branches.flatMap(([more, choice]) => branch(more, choice));
+        return thrown.branches.flatMap((each) => branch(...each));
       } catch (inner) {
         throw inner instanceof BadInputError ? thrown : inner;
       }
     }
   };
-  const readings = expanded(options, []) as [Reading, ...Reading[]];
+  const readings = expanded(options, [], true) as [Reading, ...Reading[]];
   return { readings, ...(ambiguity && { ambiguity }) };
 }
 
@@ -165,7 +192,7 @@ const CHOICES_MAX = 3;
 
 /** A rejection that each of several options would avoid. */
 class AmbiguityError extends BadInputError {
-  readonly branches: readonly (readonly [options: ReadOptions, choice: string])[];
+  readonly branches: readonly (readonly [options: ReadOptions, choice: string, isLiteral?: boolean])[];
 
   constructor(message: string, branches: AmbiguityError['branches']) {
     super('malformed-history', message);
@@ -199,7 +226,7 @@ class Files {
 
   read(
     options: ReadOptions,
-  ): Omit<Reading, 'choice'> & Pick<RecordedHistory, 'mayHaveTuples' | 'keyCandidate'> {
+  ): Omit<Reading, 'choice' | 'isLiteral'> & Pick<RecordedHistory, 'mayHaveTuples' | 'keyCandidate'> {
     const lessons = new Lessons();
     let pass = this.#pass(options, lessons);
     while (pass === undefined) pass = this.#pass(options, lessons);
@@ -215,6 +242,7 @@ class Files {
         [...meanings].map((each) => [
           { outcomes: { ...options.outcomes, [word]: each } },
           `--outcomes ${word}=${each}`,
+          each === unclear.literal,
         ]),
       );
     }

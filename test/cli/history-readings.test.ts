@@ -166,6 +166,47 @@ describe('the option that decides', () => {
   });
 });
 
+describe('the number that an add returns', () => {
+  const counted = (...results) =>
+    calls(...results.map((result) => ({ op: 'add', value: 1, result })), { op: 'read', value: 2 });
+
+  it('is checked as the new total', async () => {
+    expect(await check(counted(1, 2))).toMatchObject({ valid: true });
+    expect(await check(counted(1, 2), '--checker counter')).toMatchObject({ valid: true });
+    expect(await check(counted(1, 1), '--outcomes addresult=value')).toMatchObject({ valid: false });
+  });
+
+  it('leaves the verdict open if it may be a lost update or an acknowledgement', async () => {
+    const { valid, reasons } = await check(counted(1, 1));
+    expect([valid, reasons[0]]).toEqual([
+      'unknown',
+      expect.stringContaining('VALID with --outcomes addresult=ok'),
+    ]);
+    expect(await check(counted(1, 1), '--outcomes addresult=ok')).toMatchObject({ valid: true });
+  });
+
+  it('is no total if reads return sets', async () => {
+    const adds = [5, 6].map((value) => ({ op: 'add', value, result: 1 }));
+    expect(await check(calls(...adds, { op: 'read', value: [5, 6] }))).toMatchObject({ valid: true });
+  });
+});
+
+describe('a caller that needs one reading', () => {
+  it.each([
+    [[put('a'), get('', { result: 'a' }), get('', { result: 'pending' })], 'ok', 'pending=value'],
+    [[put(1), { op: 'cas', value: [2, 3], result: 0 }], 'ok', 'result0=ok'],
+    [[put(1, { status: 'fail', error: 'deadline exceeded' })], 'fail', 'fail=fail'],
+  ])('gets the literal one, with a note: %j', (records, type, choice) => {
+    const { history, notes } = texts.read(calls(...records));
+    expect(history.typeAt(history.length - 1)).toBe(type);
+    expect(notes.at(-1)).toContain(`it is read as with --outcomes ${choice}`);
+  });
+
+  it('gets none for a word that names no outcome', () => {
+    expect(() => texts.read(calls(put(1, { status: 'failed' })))).toThrow('which is ambiguous');
+  });
+});
+
 describe('a file', () => {
   it('has a note on results that are not checked', () => {
     const { notes } = texts.read(calls(put(1, { result: 7 }), { op: 'add', value: 1, result: 1 }));
