@@ -65,10 +65,9 @@ export const SETTINGS = {
     sampled: ['lazy', 'eager'],
   },
   itemEpoch: {
-    doc: 'the ring epoch of a message that waited for an fsync; when-sent is unsafe, and only replays old runs',
+    doc: 'the ring epoch of a message that waited for an fsync',
     default: 'when-queued',
-    formerDefault: 'when-sent',
-    choices: ['when-queued', 'when-sent'],
+    retired: true,
   },
   keyNames: {
     doc:

@@ -111,28 +111,7 @@ it('a leader may step down before its removal is committed, but only if it has l
 });
 
 const KV = { target: 'kv', nodes: 5, recoveryS: 10 };
-const KV_SETTINGS = { blockBytes: 128, prefetchKeys: 0, keyNames: 'colliding', itemEpoch: 'when-sent' };
-
-it('a kv item that waits for an fsync keeps its ring epoch, or it would violate watermarks', async () => {
-  const settings = { ...KV_SETTINGS, sweepChanges: 2 };
-  const options = {
-    ...{ ...KV, workload: 'staleness', nemeses: ['disk-slow', 'membership', 'pause'], triggers: ['any'] },
-    ...{ concurrency: '5', rate: 120, timeLimitS: 5, recoveryRate: 25, opTimeoutS: 3, seed: 323 },
-  };
-  expect(await violations({ ...options, settings })).toEqual(['watermarks']);
-  const [epochs, restamped] = [new Map(), []];
-  patch('shared/outbox Outbox add', (add, to, queued, position) => {
-    epochs.set(queued.item, queued.epoch);
-    add(to, queued, position);
-  });
-  patch('../src/sim/sim-env SimEnv send', (send, to, message) => {
-    if (message.kind === 'eventual')
-      restamped.push(...message.items.filter((item) => epochs.get(item) !== message.epoch));
-    send(to, message);
-  });
-  expect(await violations({ ...options, settings: { ...settings, itemEpoch: 'when-queued' } })).toEqual([]);
-  expect(restamped).toEqual([]);
-});
+const KV_SETTINGS = { blockBytes: 128, prefetchKeys: 0, keyNames: 'colliding' };
 
 it('a kv node that learns of its rejoin right after a restart may start empty', async () => {
   const options = {

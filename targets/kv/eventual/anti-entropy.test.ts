@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import { Reader } from '../../../src/index.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
 import kv from '../index.ts';
+import { eachRecord } from './records.ts';
 
 it('hands off more hints than fit in one anti-entropy round, to an owner that has even more keys', async () => {
   const settings = { quorums: 'sloppy', replicas: 2, antiEntropyKeys: 8 };
@@ -44,4 +46,33 @@ it('does not report unsynced data during anti-entropy', async () => {
   process.start(['n3']);
   await sim.advance(5000);
   expect(sim.status('n3').keys).toBe(2);
+});
+
+it('sends only the keys that a peer lacks, and none once it has them', async () => {
+  const repaired = [];
+  const program = (env) => {
+    const node = kv.program(env);
+    const onMessage = (from, message) => {
+      for (const { kind, records } of message.kind === 'eventual' ? message.items : [])
+        if (kind === 'repair-data') eachRecord(new Reader(records), (key) => repaired.push(key));
+      node.onMessage(from, message);
+    };
+    return { onStart: () => node.onStart(), onTurnEnd: () => node.onTurnEnd(), onMessage };
+  };
+  const settings = { backlogBytes: 1, antiEntropyMs: 500 };
+  const sim = new TestCluster({ ...kv, program, invariants: undefined }, { workload: 'siblings', settings });
+  await sim.advance(1000);
+  const invoke = sim.client('n1');
+  for (let i = 0; i < 50; i++) await invoke('write', `k${i}`, { value: i });
+  await sim.advance(2000);
+  repaired.length = 0;
+  sim.cluster.faults.process.kill(['n3']);
+  await sim.advance(1000);
+  await invoke('write', 'missed', { value: 1 });
+  await sim.advance(2000);
+  sim.cluster.faults.process.start(['n3']);
+  await sim.advance(2000);
+  expect([...new Set(repaired.splice(0))]).toEqual([expect.stringContaining('missed')]);
+  await sim.advance(2000);
+  expect(repaired).toEqual([]);
 });

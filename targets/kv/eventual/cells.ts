@@ -3,6 +3,7 @@
  * one record. Size classes are at most an eighth apart, and a released cell goes on the free list of its
  * class, as in memcached. Pages are never freed.
  */
+import { assert } from '../../../src/index.ts';
 import type { RecordView } from './records.ts';
 
 /** Offsets of the 32-bit header fields. */
@@ -49,6 +50,7 @@ export class Cells {
     const size = sizeFor(length);
     const free = this.#free.get(size) ?? NO_CELL;
     if (free !== NO_CELL) {
+      assert(this.get(free, FIELD.length) === 0, 'a cell on a free list is in use');
       this.#free.set(size, this.get(free, FIELD.next));
       return free;
     }
@@ -69,7 +71,10 @@ export class Cells {
   }
 
   release(cell: number): void {
-    const size = sizeFor(this.get(cell, FIELD.length));
+    const length = this.get(cell, FIELD.length);
+    assert(length > 0, 'a cell is released twice');
+    this.set(cell, FIELD.length, 0);
+    const size = sizeFor(length);
     this.set(cell, FIELD.next, this.#free.get(size) ?? NO_CELL);
     this.#free.set(size, cell);
   }

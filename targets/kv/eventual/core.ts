@@ -215,12 +215,11 @@ export class ReplicaCore implements StorageOwner {
    * new owner that it has writes that were never sent to it.
    */
   #sendByEpoch(to: NodeId, queued: readonly QueuedItem[]): void {
-    const isRestamped = this.env.settings.itemEpoch === 'when-sent';
     let items: PeerItem[] = [];
     queued.forEach(({ item, epoch }, i) => {
       items.push(item);
-      if (i + 1 < queued.length && (isRestamped || queued[i + 1]!.epoch === epoch)) return;
-      this.env.send(to, { kind: 'eventual', epoch: isRestamped ? this.ring.epoch : epoch, items });
+      if (i + 1 < queued.length && queued[i + 1]!.epoch === epoch) return;
+      this.env.send(to, { kind: 'eventual', epoch, items });
       items = [];
     });
   }

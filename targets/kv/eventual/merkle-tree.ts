@@ -12,7 +12,7 @@ const LEAF_BITS = 8;
 export const PARTITIONS = 1 << PARTITION_BITS;
 export const LEAVES = 1 << LEAF_BITS;
 /** A leaf of this many chains is worth prefetching. */
-export const PREFETCH_CHAINS_MIN = 8;
+const PREFETCH_CHAINS_MIN = 8;
 
 /** A 64-bit digest or sum of digests, in two halves. */
 export interface Sum {
@@ -46,11 +46,6 @@ export class MerkleTree {
   constructor(cells: Cells, loadFactor: number) {
     this.#loadFactor = loadFactor;
     this.#cells = cells;
-  }
-
-  /** For invariants. */
-  get chainCount(): number {
-    return this.#chains.length;
   }
 
   #tableOf(leaf: number): Int32Array {

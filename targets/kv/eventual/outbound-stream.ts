@@ -5,7 +5,7 @@
  * If the backlog exceeds its limit, the stream breaks. A new one starts when the peer returns, and
  * anti-entropy fills the gap.
  */
-import { Writer } from '../../../src/index.ts';
+import { assert, Writer } from '../../../src/index.ts';
 import type { Batch } from './messages.ts';
 
 export class OutboundStream {
@@ -49,6 +49,7 @@ export class OutboundStream {
   seal(to: number): Batch | null {
     if (this.records.length === 0) return null;
     const { start, sealed: from } = this;
+    assert(to > from, 'a batch must advance its stream');
     const batch: Batch = { kind: 'batch', start, from, to, records: this.records.bytesCopy() };
     this.records.clear();
     this.sealed = to;
@@ -66,6 +67,7 @@ export class OutboundStream {
       this.#unackedBytes -= this.#unacked[count++]!.records.length;
     }
     this.#unacked.splice(0, count);
+    assert((this.#unacked.length === 0) === (this.#unackedBytes === 0), 'the backlog is miscounted');
   }
 
   /** True if the write is durable on the peer. */

@@ -36,7 +36,6 @@ export interface ReplicaParts {
   readonly streams: Streams;
   readonly reads: Reads;
   readonly staleness: BoundedStaleness;
-  readonly tombstoneGc: TombstoneGc;
 }
 
 export class Replica {
@@ -72,13 +71,7 @@ export class Replica {
     );
     this.#antiEntropy = new parts.AntiEntropy(core, streams);
     this.#handoff = new parts.Handoff(core, streams, this.#antiEntropy);
-    this.#parts = {
-      core,
-      streams,
-      reads: this.#reads,
-      staleness: this.#staleness,
-      tombstoneGc: this.tombstoneGc,
-    };
+    this.#parts = { core, streams, reads: this.#reads, staleness: this.#staleness };
   }
 
   // ---- events -----------------------------------------------------------------------------------

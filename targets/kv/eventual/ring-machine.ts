@@ -5,7 +5,7 @@
  *   join:   joining → member, once it has all of its partitions
  *   leave:  leaving → emptying, once the new owners are ready → removed, once all its data is handed off
  */
-import { type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
+import { assert, type Capture, type Codec, Reader, Writer, wholeCapture, wire } from '../../../src/index.ts';
 import type { StateMachine } from '../../raft/system.ts';
 import type { Member, Phase, RingState } from './ring.ts';
 import { Ring, type RingOptions, ringState } from './ring.ts';
@@ -63,7 +63,8 @@ export class RingMachine implements StateMachine {
       );
     if (f === 'leave' && isStable && phase === 'member' && members.length > 1)
       return this.#completeIfReady(changed(state, withPhase(members, node, 'leaving')));
-    if (f === 'ready' && !state.ready.includes(node))
+    const isMoving = members.some((each) => each.phase === 'joining' || each.phase === 'leaving');
+    if (f === 'ready' && isMoving && !state.ready.includes(node))
       return this.#completeIfReady({ ...state, ready: [...state.ready, node] });
     if (f === 'empty' && phase === 'emptying')
       return changed(
@@ -117,6 +118,8 @@ function withPhase(members: readonly Member[], node: number, phase: Phase): Memb
 }
 
 function changed(state: RingState, members: readonly Member[]): RingState {
+  assert(members.filter(({ phase }) => phase !== 'member').length <= 1, 'members change one at a time');
+  assert(members.length > 0, 'the last member cannot leave');
   const nextReplicaId = Math.max(state.nextReplicaId, ...members.map(({ replicaId }) => replicaId + 1));
   return { epoch: state.epoch + 1, members, ready: [], nextReplicaId };
 }

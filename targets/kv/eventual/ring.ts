@@ -55,7 +55,7 @@ export const ringState: Codec<RingState> = record({
 });
 
 /** Virtual nodes per member. More of them balance the load more evenly. */
-export const VNODES = 64;
+const VNODES = 64;
 
 export interface RingOptions {
   readonly nodes: readonly NodeId[];

@@ -16,7 +16,7 @@ import type { ReplicaCore, Requester } from './core.ts';
 import type { Streams } from './streams.ts';
 
 /** How long a read waits for this node to catch up. After that, the client should try another node. */
-export const WAIT_MS = 200;
+const WAIT_MS = 200;
 
 interface WaitingRead {
   readonly requester: Requester;

@@ -106,3 +106,13 @@ it('returns packed states that are unaffected by later writes and encode like pl
   wire.list(keyState).encode(packed, to);
   expect(wire.list(keyState).decode(new Reader(to.bytesView()))).toEqual(states);
 });
+
+it('needs memory in proportion to its keys, however often they are replaced', () => {
+  const store = new Store();
+  for (let round = 1; round <= 10; round++) {
+    for (let i = 0; i < 1000; i++) set(store, `k${round} ${i}`, stateOf(round, 100));
+    for (let i = 0; i < 500; i++) store.remove(`k${round} ${i}`, round);
+    for (let partition = 0; partition < PARTITIONS; partition++) store.drop(partition, round);
+  }
+  expect(store.bytes).toBeLessThan(4 * 1000 * 100);
+});

@@ -5,7 +5,7 @@
  *
  * Keys are stored as encoded records in slab-allocated cells, so they add no garbage collection work.
  */
-import { Reader, Writer } from '../../../src/index.ts';
+import { assert, Reader, Writer } from '../../../src/index.ts';
 import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
 import { Cells, FIELD, NO_CELL } from './cells.ts';
 import { type KeyState, readState, UNWRITTEN } from './key-state.ts';
@@ -51,11 +51,6 @@ export class Store {
   /** Memory allocated for keys and values. */
   get bytes(): number {
     return this.#cells.bytes;
-  }
-
-  /** For invariants. */
-  inspect(): { readonly cells: Cells; readonly trees: readonly (MerkleTree | undefined)[] } {
-    return { cells: this.#cells, trees: this.#trees };
   }
 
   // ---- single keys ------------------------------------------------------------------------------
@@ -251,6 +246,7 @@ export class Store {
     this.#trees[partition] = undefined;
     for (const key of this.tombstones.keys())
       if (this.partitionOf(key) === partition) this.tombstones.delete(key);
+    assert(this.tombstones.size <= this.size, 'every tombstone is a key of the store');
     this.#moves++;
     this.#removals.push({ position, key: '', partition });
   }

@@ -2,14 +2,15 @@
  * Only durable data leaves a replica, it acknowledges only durable data, and a restart recovers all of that.
  */
 import { covers, type VersionVector } from '../../shared/version-vector.ts';
-import type { KeyState } from '../eventual/key-state.ts';
-import type { PeerItem } from '../eventual/messages.ts';
+import type { PeerItem, ReadRepair, RepairData, ReplicaRead } from '../eventual/messages.ts';
 import type { Disk } from './ground-truth.ts';
 import { formatState } from './key-mirror.ts';
 import { eachVersion, type ObservedReplica, type ReplicaCheck } from './observed-replica.ts';
 
 export class DurabilityCheck implements ReplicaCheck {
   readonly #replica: ObservedReplica;
+  /** Peers' requests, by sender and id. A read's repair has the id of the read. */
+  readonly #unanswered = new Map<string, ReplicaRead | ReadRepair | RepairData>();
 
   constructor(replica: ObservedReplica) {
     this.#replica = replica;
@@ -51,37 +52,22 @@ export class DurabilityCheck implements ReplicaCheck {
   }
 
   onItem(from: number, item: PeerItem): void {
-    const replica = this.#replica;
-    if (item.kind === 'read') {
-      const known = replica.isStoreUnchanged ? replica.stateOf(item.key) : null;
-      replica.expect(from, `a reply to its read of ${item.key}`, (sent) => {
-        if (sent.kind !== 'read-reply' || sent.id !== item.id) return false;
-        this.#requireDurable('revealed', item.key, sent.state.seen);
-        if (known !== null && !replica.isRingChanging) this.#checkRead(known, item.seen, sent.state);
-        return true;
-      });
-    } else if (item.kind === 'read-repair' || item.kind === 'repair-data') {
-      replica.expect(from, `an acknowledgement of its ${item.kind}`, (sent) => {
-        const isAck =
-          item.kind === 'read-repair'
-            ? sent.kind === 'read-repair-ack' && sent.id === item.id
-            : sent.kind === 'repair-ack' && sent.packet === item.packet;
-        if (isAck) eachVersion(item.records, (key, seen) => this.#requireDurable('acknowledged', key, seen));
-        return isAck;
-      });
-    }
+    if (item.kind === 'read' || item.kind === 'read-repair') this.#unanswered.set(`${from} ${item.id}`, item);
+    else if (item.kind === 'repair-data') this.#unanswered.set(`${from} ${item.packet}`, item);
   }
 
-  /** A reply carries the values exactly if the coordinator may lack one. */
-  #checkRead(known: KeyState, theirs: VersionVector, sent: KeyState): void {
-    const count = covers(theirs, known.seen) ? 0 : known.siblings.length;
-    if (covers(known.seen, sent.seen) && covers(sent.seen, known.seen) && sent.siblings.length !== count)
-      this.#replica.fail('peer-replies', `answered a read at [${theirs}] with ${formatState(sent)}`);
-  }
-
-  onSendItem(_to: number, item: PeerItem): void {
+  onSendItem(to: number, item: PeerItem): void {
     if ('records' in item)
       eachVersion(item.records, (key, seen) => this.#requireDurable('revealed', key, seen));
+    if (item.kind !== 'read-reply' && item.kind !== 'read-repair-ack' && item.kind !== 'repair-ack') return;
+    const name = `${to} ${item.kind === 'repair-ack' ? item.packet : item.id}`;
+    const request = this.#unanswered.get(name);
+    if (item.kind === 'read-reply') {
+      if (request?.kind !== 'read') return;
+      this.#requireDurable('revealed', request.key, item.state.seen);
+    } else if (request !== undefined && request.kind !== 'read')
+      eachVersion(request.records, (key, seen) => this.#requireDurable('acknowledged', key, seen));
+    this.#unanswered.delete(name);
   }
 
   #requireDurable(did: 'revealed' | 'acknowledged', key: string, seen: VersionVector): void {

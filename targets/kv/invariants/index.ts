@@ -6,33 +6,24 @@ import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { KvNode } from '../node.ts';
 import { shardCount } from '../strong/shards.ts';
-import { AntiEntropyCheck } from './anti-entropy.ts';
-import { CheckpointsCheck } from './checkpoints.ts';
 import { convergence } from './convergence.ts';
 import { DurabilityCheck } from './durability.ts';
 import { HandoffCheck } from './handoff.ts';
-import { MemoryCheck } from './memory.ts';
 import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
-import { adminClient, nodeStatus } from './operators.ts';
-import { PrefetchCheck } from './prefetch.ts';
+import { QuorumsCheck } from './quorums.ts';
 import { sessionTokens, uniqueDots } from './replies.ts';
-import { RequestsCheck } from './requests.ts';
 import { ringChanges } from './ring.ts';
 import { StalenessCheck } from './staleness.ts';
-import { StreamsCheck } from './streams.ts';
 import { TombstoneGcCheck } from './tombstone-gc.ts';
+import { WatermarksCheck } from './watermarks.ts';
 
 const CHECKS: readonly CheckClass[] = [
   DurabilityCheck,
-  StreamsCheck,
-  AntiEntropyCheck,
+  WatermarksCheck,
   TombstoneGcCheck,
   HandoffCheck,
   StalenessCheck,
-  RequestsCheck,
-  CheckpointsCheck,
-  MemoryCheck,
-  PrefetchCheck,
+  QuorumsCheck,
 ];
 
 export function invariants(cluster: Cluster): Monitor[] {
@@ -49,8 +40,6 @@ export function invariants(cluster: Cluster): Monitor[] {
     ...eventual,
     replicaChecks(cluster, CHECKS),
     clientRules(cluster),
-    adminClient(cluster),
-    nodeStatus(cluster),
     drained(cluster, (node) => node.replica.backlog()),
   ];
 }

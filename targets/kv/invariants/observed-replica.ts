@@ -1,7 +1,7 @@
 /**
  * One start of a replica, as its checks see it: its messages item by item, and a copy of its keys. Streams,
- * read repair and anti-entropy hide each other's failures, so each has a check of its own, which compares
- * what the component claims with the ground truth.
+ * read repair and anti-entropy hide each other's failures, so the checks compare what each of them claims
+ * with the ground truth.
  */
 import {
   type InvariantMonitor,
@@ -10,17 +10,15 @@ import {
   Reader,
   type RunningNode,
 } from '../../../src/index.ts';
-import { DueMessages } from '../../shared/due-messages.ts';
 import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
 import type { ReplicaCore } from '../eventual/core.ts';
-import { type KeyState, skipState, UNWRITTEN } from '../eventual/key-state.ts';
+import { type KeyState, skipState } from '../eventual/key-state.ts';
 import type { PeerItem } from '../eventual/messages.ts';
 import type { ReplicaParts } from '../eventual/replica.ts';
 import type { Ring } from '../eventual/ring.ts';
 import type { Message } from '../messages.ts';
 import type { KvNode } from '../node.ts';
 import type { Reply, Request } from '../requests.ts';
-import { FAILURE_TIMEOUT_MS } from '../settings.ts';
 import { GroundTruth } from './ground-truth.ts';
 import { KeyMirror } from './key-mirror.ts';
 
@@ -31,7 +29,7 @@ export type Monitor = InvariantMonitor<KvNode, Message>;
 export interface ReplicaCheck {
   /** Before the replica handles a message, for each item of its own ring epoch. */
   onItem?(from: number, item: PeerItem): void;
-  onRequest?(client: NodeId, request: Request, isForwarded: boolean): void;
+  onRequest?(client: NodeId, request: Request): void;
   onSendItem?(to: number, item: PeerItem): void;
   onSendOther?(message: Message): void;
   onReply?(client: NodeId, reply: Reply): void;
@@ -70,11 +68,7 @@ export class ObservedReplica {
   adoptedEpoch = 0;
   /** True while the replica handles a message from a peer. */
   isPeerTurn = false;
-  /** False once an item of the current message may have changed the store. */
-  isStoreUnchanged = true;
   readonly #checks: readonly ReplicaCheck[];
-  readonly #due = new DueMessages<PeerItem>();
-  readonly #contactMs: number[];
   /** The keys of the quorum reads in flight, by id. */
   readonly #readKeys = new Map<number, string>();
   #hasActed = true;
@@ -93,7 +87,6 @@ export class ObservedReplica {
     this.parts = node.program.replica.parts!;
     this.core = this.parts.core;
     this.ring = this.core.ring;
-    this.#contactMs = cluster.nodes.map(() => Number.NEGATIVE_INFINITY);
     this.keys = new KeyMirror(this, node.diskLosses, (key, before, after) => {
       for (const check of this.#checks) check.onKeyChanged?.(key, before, after);
     });
@@ -108,39 +101,24 @@ export class ObservedReplica {
     return this.cluster.nodes[node]!.id;
   }
 
-  /** What the failure detector should say. */
-  isReachable(node: number): boolean {
-    return node === this.core.self || this.nowMs - this.#contactMs[node]! <= FAILURE_TIMEOUT_MS;
-  }
-
   /** The key's version vector at the end of the last turn. */
   seenOf(key: string): VersionVector {
     return this.keys.get(key)?.state.seen ?? NOTHING_SEEN;
-  }
-
-  stateOf(key: string): KeyState {
-    return this.keys.get(key)?.state ?? UNWRITTEN;
   }
 
   fail(invariant: string, what: string): void {
     this.cluster.fail({ invariant, message: `${this.id} ${what}`, nodes: [this.id] });
   }
 
-  /** The replica must send such an item once the current turn is durable. */
-  expect(to: number, what: string, matches: (item: PeerItem) => boolean): void {
-    this.#due.expect(this.nameOf(to), what, matches);
-  }
-
   onMessage(from: NodeId, message: Message): void {
-    if (message.kind === 'requests')
-      for (const request of message.items) this.#onRequest(from, request, false);
+    if (message.kind === 'requests') for (const request of message.items) this.#onRequest(from, request);
     else if (message.kind === 'eventual')
       this.#onItems(this.core.env.nodes.indexOf(from), message.epoch, message.items);
   }
 
-  #onRequest(client: NodeId, request: Request, isForwarded: boolean): void {
+  #onRequest(client: NodeId, request: Request): void {
     this.#hasActed = true;
-    for (const check of this.#checks) check.onRequest?.(client, request, isForwarded);
+    for (const check of this.#checks) check.onRequest?.(client, request);
     if (request.f !== 'get') this.#touch(request.key);
   }
 
@@ -148,12 +126,10 @@ export class ObservedReplica {
     this.#hasActed = true;
     this.isPeerTurn = true;
     let ownEpoch = this.ring.epoch;
-    if (epoch === ownEpoch) this.#contactMs[from] = this.nowMs;
-    if (epoch < ownEpoch) this.expect(from, 'its newer ring', ({ kind }) => kind === 'ring-update');
     for (const item of items) {
       if (item.kind === 'ring-update' && ownEpoch > 0) ownEpoch = Math.max(ownEpoch, item.ring.epoch);
       this.adoptedEpoch = ownEpoch;
-      if (item.kind === 'forward') this.#onRequest(item.client, item.request, true);
+      if (item.kind === 'forward') this.#onRequest(item.client, item.request);
       else if (epoch === ownEpoch || item.kind === 'forward-reply') this.#onItem(from, item);
     }
   }
@@ -165,14 +141,12 @@ export class ObservedReplica {
 
   #onItem(from: number, item: PeerItem): void {
     for (const check of this.#checks) check.onItem?.(from, item);
-    if (item.kind === 'gc-vote') this.isStoreUnchanged = false;
-    else if (item.kind === 'read-reply') this.#touch(this.#readKeys.get(item.id));
+    if (item.kind === 'read-reply') this.#touch(this.#readKeys.get(item.id));
     else if ('records' in item && item.kind !== 'gc-proposal')
       eachVersion(item.records, (key) => this.#touch(key));
   }
 
   #touch(key: string | undefined): void {
-    this.isStoreUnchanged = false;
     if (key !== undefined) this.keys.disk.touched.add(key);
   }
 
@@ -185,7 +159,6 @@ export class ObservedReplica {
     else {
       const peer = this.core.env.nodes.indexOf(to);
       for (const item of message.items) {
-        this.#due.onSend(to, item);
         if (item.kind === 'read') this.#readKeys.set(item.id, item.key);
         if (item.kind === 'forward-reply') this.#onReply(item.client, item.reply);
         else for (const check of this.#checks) check.onSendItem?.(peer, item);
@@ -211,16 +184,11 @@ export class ObservedReplica {
     this.#catchUp();
     this.keys.update();
     for (const check of this.#checks) check.afterTurn?.();
-    if (this.ring.epoch < this.adoptedEpoch)
-      this.fail('ring-changes', `ignored the ring of epoch ${this.adoptedEpoch}`);
-    const overdue = this.#due.overdue(journal);
-    if (overdue !== null) this.fail('peer-replies', overdue);
     if (this.#readKeys.size > 0 && this.parts.reads.pendingCount === 0) this.#readKeys.clear();
     this.#position = journal.position;
     this.#durable = journal.durable;
     this.#hasActed = false;
     this.isPeerTurn = false;
-    this.isStoreUnchanged = true;
   }
 
   eventually(): void {

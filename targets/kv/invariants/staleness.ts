@@ -1,6 +1,5 @@
-/** A replica never overestimates how fresh it is, and serves a bounded read locally exactly when it may. */
+/** A replica never overestimates how fresh it is, and a bounded read returns only what a majority has. */
 import type { NodeId } from '../../../src/index.ts';
-import { covers } from '../../shared/version-vector.ts';
 import type { PeerItem } from '../eventual/messages.ts';
 import type { Reply, Request } from '../requests.ts';
 import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
@@ -14,8 +13,6 @@ export class StalenessCheck implements ReplicaCheck {
   readonly #caughtUpMs: number[];
   /** The peer whose heartbeat the current turn handles, and the latest write that it reported. */
   #heartbeat: { readonly from: number; readonly latest: number } | null = null;
-  /** The bounded reads of the current turn that have not been raised to quorum reads. */
-  #reads: { readonly request: Request; readonly ageMs: number; readonly isOnQuorum: boolean }[] = [];
   /** By client, its bounded read that the replica coordinates. */
   readonly #pending = new Map<NodeId, Request>();
 
@@ -31,30 +28,14 @@ export class StalenessCheck implements ReplicaCheck {
 
   onRingChanged(): void {
     if (!this.#replica.isPeerTurn) this.#caughtUpMs.fill(Number.NEGATIVE_INFINITY);
-    this.#reads = [];
     this.#pending.clear();
   }
 
   onRequest(client: NodeId, request: Request): void {
-    const { core, ring, parts, nowMs, isStoreUnchanged } = this.#replica;
+    const { core, ring } = this.#replica;
     if (request.f !== 'get' || request.staleMs === null || request.session !== null) return;
-    const partition = core.store.partitionOf(request.key);
-    const peers = ring.ownersOf(partition).filter((owner) => owner !== core.self);
-    if (!ring.coordinatorsOf(partition).includes(core.self) || peers.length === 0) return;
-    this.#pending.set(client, request);
-    // Earlier items of the message change what the replica knows.
-    if (!isStoreUnchanged || this.#heartbeat !== null) return;
-    const ageMs = nowMs - Math.min(...peers.map((owner) => parts.staleness.freshMs(owner)));
-    const isOnQuorum = core.store.isOnQuorum(request.key);
-    this.#reads.push({ request, ageMs, isOnQuorum });
-  }
-
-  onSendItem(_to: number, item: PeerItem): void {
-    if (item.kind !== 'read' || this.#reads.length === 0) return;
-    const index = this.#reads.findIndex(({ request }) => request.key === item.key);
-    const [read] = index < 0 ? [] : this.#reads.splice(index, 1);
-    if (read?.isOnQuorum && 2 * read.ageMs < read.request.staleMs! && !this.#replica.isPeerTurn)
-      this.#fail(`read ${item.key} from a quorum, although its own state was fresh`);
+    if (ring.coordinatorsOf(core.store.partitionOf(request.key)).includes(core.self))
+      this.#pending.set(client, request);
   }
 
   onReply(client: NodeId, { id, status, state }: Reply): void {
@@ -68,24 +49,15 @@ export class StalenessCheck implements ReplicaCheck {
     const owners = ring.ownersOf(core.store.partitionOf(key));
     if (2 * owners.filter((owner) => truth.hasStored(owner, key, state.seen)).length <= owners.length)
       this.#fail(`returned ${key} at [${state.seen}], which only a minority has`);
-    if (covers(state.seen, core.store.seenOf(key)) && !core.store.isOnQuorum(key))
-      this.#fail(`forgot that a quorum has its state of ${key}`);
   }
 
   afterTurn(): void {
+    if (this.#heartbeat === null) return;
     const { parts, nowMs, core } = this.#replica;
-    if (this.#heartbeat !== null) {
-      const { from, latest } = this.#heartbeat;
-      if (parts.streams.inbound[from]!.watermark >= latest) this.#caughtUpMs[from] = nowMs;
-      this.#heartbeat = null;
-      for (const peer of core.others) this.#checkFreshness(peer);
-    }
-    if (this.#reads.length === 0) return;
-    for (const { request, ageMs, isOnQuorum } of this.#reads.splice(0))
-      if (ageMs > request.staleMs! || !isOnQuorum)
-        this.#fail(
-          `read ${request.key} locally, ${isOnQuorum ? `${Math.round(ageMs)} ms stale` : 'unknown to a quorum'}`,
-        );
+    const { from, latest } = this.#heartbeat;
+    if (parts.streams.inbound[from]!.watermark >= latest) this.#caughtUpMs[from] = nowMs;
+    this.#heartbeat = null;
+    for (const peer of core.others) this.#checkFreshness(peer);
   }
 
   #checkFreshness(peer: number): void {
