@@ -34,7 +34,8 @@ describe.each(COMMITS)('%s', (commit) => {
             { target, seed: 1, settings: { [name]: value } },
             catalog,
           );
-          expect(settings[name]?.value, name).toBe(value);
+          const declared = found.plugin.settings[name];
+          expect(settings[name]?.value, name).toBe(declared?.retired ? declared.default : value);
         }
       }
     },
