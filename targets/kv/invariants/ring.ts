@@ -1,4 +1,4 @@
-/** All nodes agree on each ring, a node leaves only once the shards can spare it, and Raft follows the ring. */
+/** Nodes agree on each ring, a node leaves only once the shards can spare it, and Raft follows the ring. */
 import type { NodeId, RunningNode } from '../../../src/index.ts';
 import type { RaftGroup } from '../../raft/system.ts';
 import type { Ring } from '../eventual/ring.ts';
