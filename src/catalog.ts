@@ -9,7 +9,6 @@ import { fileURLToPath } from 'node:url';
 import type * as Compose from './catalog/compose.ts';
 import { importOwn, importUser } from './catalog/module.ts';
 import { currentPath } from './catalog/moved-paths.ts';
-import { PRELOADED } from './catalog/preloaded.ts';
 import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
@@ -108,6 +107,12 @@ export class Catalog {
    */
   readonly #folders = new Map<string, Map<string, string>>();
   readonly #kinds = new Map<Kind, Promise<unknown[]>>();
+  readonly #checkers: readonly CheckerPlugin[];
+
+  /** `checkers`: bundled ones that are loaded already, and are not imported again. */
+  constructor(checkers: readonly CheckerPlugin[] = []) {
+    this.#checkers = checkers;
+  }
 
   /** Names of a kind, sorted. */
   names(kind: Exclude<Kind, 'bug'>): string[] {
@@ -129,7 +134,7 @@ export class Catalog {
     const file = known.get(name);
     if (file === undefined)
       throw new BadInputError('unknown-name', unknownName(kind, name, [...known.keys()]));
-    const preloaded = PRELOADED.get(nameInPackage(file));
+    const preloaded = kind === 'checker' ? this.#checkers.find((each) => each.name === name) : undefined;
     const plugin = (preloaded ?? (await importOwn(file)).default) as Kinds[K] | undefined;
     assert(plugin?.name === name, `the default export of ${file} must have the name "${name}"`);
     return {

@@ -62,3 +62,8 @@ declare module 'd3-node' {
     createSVG(width?: number, height?: number, attrs?: Readonly<Record<string, string>>): Selection;
   }
 }
+
+/** Its bundle, by `imports` in package.json. */
+declare module '#d3-node' {
+  export { D3Node } from 'd3-node';
+}

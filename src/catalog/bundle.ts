@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from 'esbuild';
-import { ROOT } from '../deployments/linux/paths.ts';
+import { ROOT } from '../deployments/linux/package-root.ts';
 
 export interface BundleOptions {
   readonly outfile: string;

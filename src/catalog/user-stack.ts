@@ -4,7 +4,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { messageOf } from '../core/errors.ts';
 import { formatFrame, framesOf, type StackFrame } from '../core/stack.ts';
-import { ROOT } from '../deployments/linux/paths.ts';
+import { ROOT } from '../deployments/linux/package-root.ts';
 
 const OWN_DIRECTORIES = ['src', 'dist/src'].map((name) => path.join(ROOT, name, path.sep));
 const SUMMARY_FRAMES_MAX = 3;

@@ -3,6 +3,7 @@
  * keep startup fast.
  */
 
+import type { Catalog } from '../catalog.ts';
 import type { Case } from '../text/results/case.ts';
 import type { Interrupt } from './interrupt.ts';
 import type { OptionSpecs, Options } from './option.ts';
@@ -12,6 +13,8 @@ import type { Terminal } from './terminal.ts';
 export interface Session {
   readonly terminal: Terminal;
   readonly interrupt: Interrupt;
+  /** Default: a new one. */
+  readonly catalog?: Catalog;
 }
 
 /** The result of a command. It prints its text itself; the JSON is printed for `--json`. */

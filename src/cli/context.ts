@@ -7,7 +7,7 @@ import { RunProgress } from './progress/run-progress.ts';
 import { SeedProgress } from './progress/seed-progress.ts';
 import { shrinkProgress } from './progress/shrink-progress.ts';
 
-export function contextOf({ terminal, interrupt }: Session): Context {
+export function contextOf({ terminal, interrupt, catalog = new Catalog() }: Session): Context {
   const { signal } = interrupt;
   const observer: Observer = {
     note: (message) => terminal.note(message),
@@ -20,7 +20,7 @@ export function contextOf({ terminal, interrupt }: Session): Context {
     trackShrinking: (budgetMs, replays) => shrinkProgress(budgetMs, replays, terminal),
   };
   return {
-    catalog: new Catalog(),
+    catalog,
     signal,
     observer,
     onForcedExit: (cleanup) => interrupt.onForcedExit(cleanup),

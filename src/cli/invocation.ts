@@ -11,18 +11,26 @@ import { COMMANDS } from './commands.ts';
 import { withConfig } from './config-file.ts';
 import { helpOf, overview } from './help.ts';
 import { errorJson, JSON_VERSION } from './json.ts';
+import type { Parsed } from './parse.ts';
 import { Results } from './results.ts';
 
 const HELP_COLUMNS = 100;
 
+export type Parser = (argv: readonly string[]) => Promise<Parsed>;
+
+/** Loaded late: help and version need no parser. */
+const parseLazily: Parser = async (argv) => (await import('./parse.ts')).parse(argv);
+
 export class Invocation {
   readonly #argv: readonly string[];
   readonly #session: Session;
+  readonly #parse: Parser;
   readonly #results: Results;
 
-  constructor(argv: readonly string[], session: Session) {
+  constructor(argv: readonly string[], session: Session, parse = parseLazily) {
     this.#argv = argv;
     this.#session = session;
+    this.#parse = parse;
     this.#results = new Results(argv, session.terminal);
   }
 
@@ -67,9 +75,7 @@ export class Invocation {
       terminal.note(overview(columns));
       return EXIT.badArguments;
     }
-    // Loaded late: help and version need no parser.
-    const { parse } = await import('./parse.ts');
-    const { spec, options: given } = await parse(this.#argv);
+    const { spec, options: given } = await this.#parse(this.#argv);
     const options = await withConfig(given, spec);
     this.#results.open(options.list('results') ?? []);
     const command = await spec.load();

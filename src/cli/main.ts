@@ -3,7 +3,7 @@ import { isTrapped } from '../catalog/error-trap.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
 import { Interrupt } from './interrupt.ts';
-import { Invocation } from './invocation.ts';
+import { Invocation, type Parser } from './invocation.ts';
 import { onTermination } from './signals.ts';
 import { Terminal } from './terminal.ts';
 
@@ -11,11 +11,11 @@ import { Terminal } from './terminal.ts';
 const CLEANUP_MS = 3000;
 
 /** Runs faultline with the arguments of the command line, and ends the process. */
-export async function main(argv: readonly string[]): Promise<never> {
+export async function main(argv: readonly string[], parse?: Parser): Promise<never> {
   const { stdout, stderr, env } = process;
   const terminal = new Terminal({ json: argv.includes('--json'), stdout, stderr, env });
   const interrupt = new Interrupt();
-  const invocation = new Invocation(argv, { terminal, interrupt });
+  const invocation = new Invocation(argv, { terminal, interrupt }, parse);
 
   const onEarlyExit = (code: number) => {
     const message = `the code under test ended the process (exit code ${code}) before there was a verdict`;

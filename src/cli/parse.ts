@@ -3,7 +3,7 @@
  * nearest name and never a page of help.
  */
 import { existsSync } from 'node:fs';
-import yargs from 'yargs';
+import yargs from '#yargs';
 import { isYamlFile } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';

@@ -105,8 +105,9 @@ function misplacedImport(source: Source, { specifier, line }: Import): Violation
   return violation(`imports ${specifier}`, `It has one home, ${library.home.source}; go through that`);
 }
 
+/** `#NAME` is the bundle of a library. */
 function packageOf(specifier: string): string {
-  const parts = specifier.split('/');
+  const parts = specifier.replace(/^#/, '').split('/');
   return specifier.startsWith('@') ? parts.slice(0, 2).join('/') : parts[0]!;
 }
 

@@ -44,6 +44,14 @@ describe('the bundle', () => {
     expect(/(\w+) [\w$]+=Buffer\.from\(.#jepsen\.history\.Op/.exec(code)?.[1]).toBe('const');
   });
 
+  it('has no module that finds files relative to its own place', () => {
+    const code = readFileSync(path.join(COMMAND, '../../bundle/standalone.js'), 'utf8');
+    const relative = [...code.matchAll(/new URL\(.(\.[^`'"]*).,import\.meta\.url/g)].map(([, url]) => url);
+    // The catalog's root, which is `dist` from both places.
+    expect(relative).toEqual(['..']);
+    expect(code).not.toMatch(/import\.meta\.(dir|file)name(?!")/);
+  });
+
   it('holds the libraries of a report', async () => {
     const files = await loadedBy(['check', STALE, '--debug'], 1);
     expect(files.filter((url) => /\/bundle\/(yargs|d3-node)\.js$/.test(url))).toHaveLength(2);

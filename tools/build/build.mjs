@@ -13,15 +13,7 @@ import { fileURLToPath } from 'node:url';
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const CONFIG = 'tsconfig.build.json';
 const BUNDLER = 'tools/build/bundle.mjs';
-const SETTINGS = [
-  CONFIG,
-  BUNDLER,
-  'tools/build/bundle-libraries.mjs',
-  'tools/build/chart-dom.mjs',
-  'tsconfig.json',
-  'package.json',
-  'package-lock.json',
-];
+const SETTINGS = [CONFIG, 'tools/build', 'tsconfig.json', 'package.json', 'package-lock.json'];
 const STAMP = '.cache/build-stamp.json';
 const BUILD_INFO = '.cache/build.tsbuildinfo';
 const NOT_COMPILED = /\.test\.ts$|[\\/]testing[\\/]/;

@@ -1,8 +1,8 @@
 /**
- * The drawing surface: d3 over an in-memory DOM, loaded only to render a report. In the build that DOM is
- * `tools/build/chart-dom.mjs`, which supports only the methods that `Selection` declares.
+ * The drawing surface: d3 over an in-memory DOM, loaded only to render a report. That DOM is
+ * `tools/build/substitutes/chart-dom.mjs`, which supports only the methods that `Selection` declares.
  */
-import type { D3, Selection } from 'd3-node';
+import type { D3, D3Node, Selection } from 'd3-node';
 
 export interface Pad {
   readonly d3: D3;
@@ -11,8 +11,11 @@ export interface Pad {
 }
 
 export async function openPad(): Promise<Pad> {
-  const { D3Node } = await import('d3-node');
-  const page = new D3Node();
+  const { D3Node } = await import('#d3-node');
+  return padOn(new D3Node());
+}
+
+export function padOn(page: D3Node): Pad {
   return {
     d3: page.d3,
     draw({ height, label }, fill) {

@@ -3,24 +3,19 @@
  * process runs from source, as it does in tests.
  */
 import { existsSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FaultlineError } from '../../core/errors.ts';
+import { ROOT } from './package-root.ts';
 
-/** The package directory. */
-export const ROOT = packageRoot(dirname(fileURLToPath(import.meta.url)));
+export { ROOT };
+
 const DIST = join(ROOT, 'dist');
 
 export const HOST_PATH = compiledPath(fileURLToPath(new URL('../../host.ts', import.meta.url)));
 export const WATCHDOG_PATH = compiledPath(fileURLToPath(new URL('./cleanup-watchdog.ts', import.meta.url)));
 export const AGENT_PATH = compiledPath(fileURLToPath(new URL('./agent.ts', import.meta.url)));
 export const REAPER_PATH = compiledPath(fileURLToPath(new URL('./reaper.ts', import.meta.url)));
-
-/** The nearest directory with a package.json, above both `src` and `dist`. */
-function packageRoot(directory: string): string {
-  if (existsSync(join(directory, 'package.json')) || dirname(directory) === directory) return directory;
-  return packageRoot(dirname(directory));
-}
 
 /** The compiled path of one of our source files. The argument may already be under `dist`. */
 export function compiledPath(source: string): string {

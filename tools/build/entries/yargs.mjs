@@ -1,0 +1,2 @@
+/** `#yargs` */
+export { default } from 'yargs';
