@@ -1,7 +1,8 @@
 /**
  * `npm run mutants`: how many bugs does a soak find that knows nothing about them? Each planted bug or mutant
- * gets `soak TARGET --workload all` with default options and a fixed CPU budget. Results are stored as they
- * come, so an interrupted benchmark resumes. docs/performance.md has the method and the figures.
+ * gets `soak TARGET --workload all` with default options and a fixed CPU budget, once with the target's
+ * invariants and once without. Results are stored as they come, so an interrupted benchmark resumes.
+ * docs/performance.md has the method and the figures.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -26,6 +27,7 @@ const USAGE = `usage: npm run mutants -- [options]
   --only TARGETS     a comma-separated list (default: all)
   --budget S         CPU seconds for each (default: 60)
   --search NAME      guided or random (default: guided)
+  --invariants MODE  on, off (history checkers alone) or both (default: both)
   --first-seed N     (default: 0)
   --release DIR      a built checkout of 0.1.0; only mutants that it has too are sampled
   --measure-release  measure that checkout instead of this one
@@ -60,6 +62,7 @@ function parseOptions() {
       only: text(targets.join()),
       budget: text('60'),
       search: text('guided'),
+      invariants: text('both'),
       'first-seed': text('0'),
       release: { type: 'string' },
       'measure-release': { type: 'boolean', default: false },
@@ -71,7 +74,10 @@ function parseOptions() {
   const release = values.release === undefined ? null : path.resolve(values.release, 'dist');
   if (release === null ? values['measure-release'] : !existsSync(path.join(release, 'src/soak.js')))
     throw new BadInputError('bad-option', '--release must name a built checkout of 0.1.0');
+  const mode = oneOf('mode of invariants', values.invariants, ['on', 'off', 'both']);
   return {
+    // 0.1.0 has no invariants.
+    modes: values['measure-release'] ? [false] : mode === 'both' ? [true, false] : [mode === 'on'],
     half: oneOf('half', values.half, HALVES),
     mutants: numberOf('mutants', values.mutants),
     skip: numberOf('skip', values.skip),
@@ -89,6 +95,13 @@ function parseOptions() {
 
 type Options = ReturnType<typeof parseOptions>;
 
+interface Trial {
+  readonly subject: Subject;
+  readonly invariants: boolean;
+}
+
+const labelOf = (invariants: boolean) => (invariants ? 'with invariants' : 'history only');
+
 class Benchmark {
   readonly #options: Options;
   readonly #results: Record<string, HuntResult>;
@@ -99,31 +112,33 @@ class Benchmark {
     this.#results = existsSync(options.file) ? JSON.parse(readFileSync(options.file, 'utf8')) : {};
   }
 
-  #keyOf({ id }: Subject): string {
+  #keyOf({ subject, invariants }: Trial): string {
     const { dist, search, firstSeed } = this.#options;
-    return `${dist === DIST ? search : 'release'} from seed ${firstSeed}: ${id}`;
+    return `${dist === DIST ? search : 'release'} from seed ${firstSeed}, ${labelOf(invariants)}: ${subject.id}`;
   }
 
   /** Undefined unless it was found, or searched for at least the whole budget. */
-  resultOf(subject: Subject): HuntResult | undefined {
-    const result = this.#results[this.#keyOf(subject)];
+  resultOf(trial: Trial): HuntResult | undefined {
+    const result = this.#results[this.#keyOf(trial)];
     return result && (result.foundBy !== null || result.cpuS >= this.#options.budgetS) ? result : undefined;
   }
 
   async measure(subjects: readonly Subject[]): Promise<void> {
-    const { search, firstSeed, budgetS, minutes } = this.#options;
-    const open = subjects.filter((each) => this.resultOf(each) === undefined);
+    const { search, firstSeed, budgetS, minutes, modes } = this.#options;
+    const open = subjects
+      .flatMap((subject) => modes.map((invariants) => ({ subject, invariants })))
+      .filter((trial) => this.resultOf(trial) === undefined);
     const hasTime = () => this.#usedS < minutes * 60;
     if (open.length === 0 || !hasTime()) return;
-    const mutants = open.flatMap(({ mutant }) => mutant ?? []);
+    const mutants = [...new Set(open.flatMap(({ subject }) => subject.mutant ?? []))];
     const copy = mutants.length === 0 ? null : projectWith(mutants, this.#options.dist);
     const dist = copy === null ? this.#options.dist : path.join(copy, 'dist');
     try {
-      for (const [index, subject] of open.entries()) {
+      for (const { subject, invariants } of open) {
         if (!hasTime()) break;
         const { target, bug = null } = subject;
-        const mutant = copy === null ? null : index;
-        await this.#hunt(subject, { dist, search, firstSeed, budgetS, target, bug, mutant });
+        const mutant = subject.mutant === undefined ? null : mutants.indexOf(subject.mutant);
+        await this.#hunt(subject, { dist, search, firstSeed, budgetS, target, bug, mutant, invariants });
       }
     } finally {
       if (copy !== null) rmSync(copy, { recursive: true, force: true });
@@ -146,7 +161,7 @@ class Benchmark {
       await pool.run({
         jobs: [hunt],
         inOrder: (result) => {
-          this.#store(subject, result);
+          this.#store({ subject, invariants: hunt.invariants }, result);
           return false;
         },
       });
@@ -155,12 +170,13 @@ class Benchmark {
     }
   }
 
-  #store(subject: Subject, result: HuntResult): void {
+  #store(trial: Trial, result: HuntResult): void {
     const { file, budgetS } = this.#options;
     const outcome = isFound(result, budgetS) ? result.foundBy : 'MISSED';
-    console.log(`${subject.id}: ${outcome}, ${result.cpuS.toFixed(1)} s, ${result.seeds} seeds`);
+    const what = `${trial.subject.id}, ${labelOf(trial.invariants)}`;
+    console.log(`${what}: ${outcome}, ${result.cpuS.toFixed(1)} s, ${result.seeds} seeds`);
     this.#usedS += result.cpuS;
-    this.#results[this.#keyOf(subject)] = result;
+    this.#results[this.#keyOf(trial)] = result;
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, `${JSON.stringify(this.#results, null, 2)}\n`);
   }
@@ -176,16 +192,17 @@ async function main(options: Options): Promise<void> {
     await benchmark.measure(own);
     subjects.push(...own);
   }
-  const measured = subjects.flatMap((subject) => {
-    const result = benchmark.resultOf(subject);
-    return result === undefined ? [] : [{ subject, result }];
-  });
   const reasons = JSON.parse(readFileSync(EQUIVALENT_MUTANTS, 'utf8')) as Record<string, string>;
-  console.log(summaryLines(measured, budgetS, reasons).join('\n'));
-  if (measured.length < subjects.length)
-    console.log(
-      `INCOMPLETE: ${subjects.length - measured.length} of ${subjects.length} remain; run again to resume`,
-    );
+  for (const invariants of options.modes) {
+    const measured = subjects.flatMap((subject) => {
+      const result = benchmark.resultOf({ subject, invariants });
+      return result === undefined ? [] : [{ subject, result }];
+    });
+    console.log(`${labelOf(invariants)}: ${summaryLines(measured, budgetS, reasons).join('\n')}`);
+    const remaining = subjects.length - measured.length;
+    if (remaining > 0)
+      console.log(`INCOMPLETE: ${remaining} of ${subjects.length} remain; run again to resume`);
+  }
 }
 
 let options: Options | undefined;

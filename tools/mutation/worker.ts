@@ -20,6 +20,8 @@ export interface Hunt {
   readonly bug: string | null;
   /** The number of the mutant to switch on. */
   readonly mutant: number | null;
+  /** False to check the history alone. */
+  readonly invariants: boolean;
   readonly search: soaks.Search;
   readonly firstSeed: number;
   readonly budgetS: number;
@@ -43,7 +45,9 @@ type OnSeed = (result: SeedResult) => boolean;
 
 const load = (dist: string, file: string) => import(pathToFileURL(path.join(dist, 'src', file)).href);
 
-async function soakCurrent({ dist, target, bug, search, firstSeed }: Hunt, onSeed: OnSeed): Promise<void> {
+async function soakCurrent(hunt: Hunt, onSeed: OnSeed): Promise<void> {
+  const { dist, target, bug, invariants, search, firstSeed } = hunt;
+  const input = { target, bug, workload: 'all', ...(!invariants && { invariants }) };
   const { quietContext } = (await load(dist, 'engine/context.js')) as typeof contexts;
   const { soak } = (await load(dist, 'engine/soak.js')) as typeof soaks;
   const stop = new AbortController();
@@ -52,7 +56,7 @@ async function soakCurrent({ dist, target, bug, search, firstSeed }: Hunt, onSee
   const add = (result: unknown) => result !== null && onSeed(result as SeedResult) && stop.abort();
   await soak(
     {
-      ...{ input: { target, bug, workload: 'all' }, open: 'sampled', search, firstSeed, seeds: 1e9 },
+      ...{ input, open: 'sampled', search, firstSeed, seeds: 1e9 },
       ...{ workers: 0, keepGoing: false, recording: { runsDir: '', report: false } },
     },
     { ...context, observer: { ...context.observer, trackSeeds: () => ({ add, end() {} }) } },
