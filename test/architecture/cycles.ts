@@ -34,21 +34,27 @@ function graphOf(edges: readonly Edge[]): Graph {
   return graph;
 }
 
-/** The sorted strongly connected components; a file that imports itself counts as one. */
+/** The sorted strongly connected components, by Tarjan's algorithm; a file that imports itself counts. */
 function components(edges: readonly Edge[]): string[][] {
   const graph = graphOf(edges);
-  const reach = new Map([...graph.keys()].map((file) => [file, reachable(graph, file)]));
-  const found = new Map<string, string[]>();
-  for (const [file, others] of reach) {
-    const mutual = [...others].filter((other) => reach.get(other)?.has(file)).sort();
-    if (mutual.length > 0) found.set(mutual.join(), mutual);
+  const found: string[][] = [];
+  const stack: string[] = [];
+  /** A file's position on the stack; infinite once its component is complete. */
+  const positions = new Map<string, number>();
+  /** Returns the lowest position that the file reaches. */
+  function visit(file: string): number {
+    const known = positions.get(file);
+    if (known !== undefined) return known;
+    const position = stack.push(file) - 1;
+    positions.set(file, position);
+    const imported = graph.get(file) ?? [];
+    const lowest = Math.min(position, ...imported.map(visit));
+    if (lowest < position) return lowest;
+    const files = stack.splice(position);
+    for (const each of files) positions.set(each, Infinity);
+    if (files.length > 1 || imported.includes(file)) found.push(files.sort());
+    return Infinity;
   }
-  return [...found.values()];
-}
-
-/** The files that this one imports, directly or transitively. */
-function reachable(graph: Graph, file: string): Set<string> {
-  const seen = new Set(graph.get(file) ?? []);
-  for (const each of seen) for (const next of graph.get(each) ?? []) seen.add(next);
-  return seen;
+  for (const file of graph.keys()) visit(file);
+  return found;
 }

@@ -82,18 +82,21 @@ function isNamed(source: Source, project: Project): boolean {
   const [directory, file] = source.path.split('/').slice(-2);
   const name =
     file === undefined || !file.startsWith('index.') ? (file ?? directory!) : `${directory}/${file}`;
-  return project.all.some(
-    (other) => other !== source && (other.text.includes(name) || readsDirectoryOf(source, other)),
-  );
+  if (isDirectoryRead(source, project)) return true;
+  // Whatever names a file is usually near it, and reading all other texts is slow.
+  const top = `${source.path.split('/')[0]}/`;
+  const names = (other: Source) => other !== source && other.text.includes(name);
+  return project.all.some((other) => other.path.startsWith(top) && names(other)) || project.all.some(names);
 }
 
-/** Code in an ancestor directory that names this directory. */
-function readsDirectoryOf(source: Source, reader: Source): boolean {
+/** Whether code in an ancestor directory names this directory. */
+function isDirectoryRead(source: Source, project: Project): boolean {
   const directories = source.path.split('/').slice(0, -1);
   const directory = directories.pop();
-  if (directory === undefined || directories.length === 0 || !reader.isCode) return false;
-  return (
-    reader.path.startsWith(`${directories.join('/')}/`) &&
-    new RegExp(`['"\`/]${directory}['"\`/]`).test(reader.text)
+  if (directory === undefined || directories.length === 0) return false;
+  const parent = `${directories.join('/')}/`;
+  const mention = new RegExp(`['"\`/]${directory}['"\`/]`);
+  return project.code.some(
+    (reader) => reader !== source && reader.path.startsWith(parent) && mention.test(reader.text),
   );
 }

@@ -3,7 +3,7 @@
  * none, starts fast. Node's built-in modules are restricted to the layers that do I/O; programs and pure code
  * use `Env`.
  */
-import { edgesOf, type Import, importsOf } from './imports.ts';
+import { edgesFrom, type Import, importsOf } from './imports.ts';
 import { IN_PODS } from './layers.ts';
 import type { Project, Source, Violation } from './project.ts';
 
@@ -113,9 +113,9 @@ function packageOf(specifier: string): string {
 
 /** The files and everything that they import statically, directly or not. */
 function loadedBy(project: Project, files: readonly string[]): Source[] {
-  const edges = edgesOf(project).filter(({ kind }) => kind === 'value');
   const loaded = new Set(files.flatMap((file) => project.sources.get(file) ?? []));
-  for (const source of loaded) for (const edge of edges) if (edge.from === source) loaded.add(edge.to);
+  for (const source of loaded)
+    for (const { kind, to } of edgesFrom(source, project)) if (kind === 'value') loaded.add(to);
   return [...loaded];
 }
 

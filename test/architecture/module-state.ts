@@ -62,6 +62,7 @@ function isStateless(init: Node): boolean {
 }
 
 function mutableStatics(source: Source): Violation[] {
+  if (!source.text.includes('static')) return [];
   const found: Violation[] = [];
   walk(source.program, (node) => {
     if (node.type !== 'PropertyDefinition' || node.static !== true || isConstant(node)) return;

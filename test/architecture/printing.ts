@@ -9,10 +9,13 @@ import { propertyOf } from './syntax.ts';
 const PRODUCT = /^(src|targets|workloads|checkers|nemeses|reports)\//;
 const MAY_PRINT = /^src\/(cli|host)[./]|-(worker|process)\.ts$|\/(worker|cleanup-watchdog|agent|reaper)\.ts$/;
 const OF_PROCESS: ReadonlySet<string> = new Set(['stdout', 'stderr', 'exit', 'exitCode', 'abort']);
+/** Scope analysis is slow, and few files have one of these words. */
+const NAMES = new RegExp(`\\b(${['console', ...OF_PROCESS].join('|')})\\b`);
 
 export function printing(project: Project): Violation[] {
   return project.code
     .filter(({ isTest, path }) => !isTest && PRODUCT.test(path) && !MAY_PRINT.test(path))
+    .filter(({ text }) => NAMES.test(text))
     .flatMap((source) =>
       globalReferences(source.program)
         .filter(prints)

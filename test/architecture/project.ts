@@ -60,17 +60,25 @@ export class Source {
   }
 
   lineAt(offset: number): number {
-    return this.text.slice(0, offset).split('\n').length;
+    let line = 1;
+    for (let at = this.text.indexOf('\n'); at >= 0 && at < offset; at = this.text.indexOf('\n', at + 1))
+      line++;
+    return line;
   }
 }
 
 export class Project {
   readonly sources: ReadonlyMap<string, Source>;
+  readonly all: readonly Source[];
+  /** The TypeScript and JavaScript files. */
+  readonly code: readonly Source[];
   /** Binary files, such as images, are listed but never read. */
   readonly binaries: readonly string[];
 
   constructor(sources: Iterable<Source>, binaries: readonly string[] = []) {
     this.sources = new Map([...sources].map((source) => [source.path, source]));
+    this.all = [...this.sources.values()];
+    this.code = this.all.filter((source) => source.isCode);
     this.binaries = binaries;
   }
 
@@ -87,15 +95,6 @@ export class Project {
       texts.map((file) => new Source(file, readFileSync(path.join(root, file), 'utf8'))),
       files.filter((file) => BINARY.test(file)),
     );
-  }
-
-  get all(): readonly Source[] {
-    return [...this.sources.values()];
-  }
-
-  /** The TypeScript and JavaScript files. */
-  get code(): readonly Source[] {
-    return this.all.filter((source) => source.isCode);
   }
 
   has(file: string): boolean {
