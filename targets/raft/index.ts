@@ -5,7 +5,6 @@ import { drained } from '../shared/drained.ts';
 import { bankBalances } from '../shared/invariants/bank.ts';
 import { clientRules } from '../shared/invariants/clients.ts';
 import { RaftInvariants } from './invariants/index.ts';
-import { protocolRules } from './invariants/protocol/index.ts';
 import { sessionRenewal } from './invariants/session-renewal.ts';
 import { StoreModel } from './invariants/store/index.ts';
 import type { Message } from './messages.ts';
@@ -21,7 +20,6 @@ const raft: Target<Message> = {
       stateOf: (server) => server.replicatedState(),
       digestOf: (server) => server.digest(),
     }),
-    protocolRules(cluster),
     new StoreModel(cluster),
     sessionRenewal(cluster),
     clientRules(cluster),

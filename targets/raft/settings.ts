@@ -97,9 +97,7 @@ export const CLIENT_SETTINGS = {
   dequeueChoices: {
     doc: 'how many of the first values a queue client may choose from after a conflict',
     default: 64,
-    formerDefault: 1,
-    sampled: [64, 1],
-    min: 1,
+    retired: true,
   },
   requests: {
     doc:

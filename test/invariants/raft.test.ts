@@ -1,4 +1,4 @@
-/** The protocol rules and the store model of `raft`: each reports a method that has been broken. */
+/** The invariants and inline assertions of `raft`: each reports a method that has been broken. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
 
@@ -12,22 +12,30 @@ const RUNS = {
     settings: { snapshotEntries: 16, trailingEntries: 0 },
     ...during(fault('kill', ['leader']), { ...fault('kill', ['follower']), atS: 0.6, forS: 0.2 }),
   },
-  busy: {
-    concurrency: 30,
-    settings: { pendingEntries: 1, requests: 'varied' },
-    ...during(fault('pause', ['n3'])),
+  wipe: {
+    settings: { snapshotEntries: 16, trailingEntries: 0, blockBytes: 128 },
+    ...during(fault('lost-disk', ['n3'])),
   },
-  wipe: { settings: { snapshotEntries: 16, trailingEntries: 0 }, ...during(fault('lost-disk', ['n3'])) },
+  isolated: {
+    concurrency: 30,
+    timeLimitS: 4,
+    settings: { snapshotEntries: 16, trailingEntries: 0, reads: 'round' },
+    ...during({ ...fault('partition', ['leader']), forS: 2 }),
+  },
   lock: { workload: 'lock', ...during(fault('kill', ['leader'])) },
 };
 
-async function violations(run: keyof typeof RUNS): Promise<string[]> {
+async function anomalies(run: keyof typeof RUNS) {
   const scenario = await compiled.resolveScenario({
     ...{ target: 'raft', workload: 'register', nodes: 3, rate: 100, timeLimitS: 2, recoveryS: 1, seed: 1 },
     ...RUNS[run],
   });
   const { results } = await compiled.run({ scenario });
-  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+  return results.flatMap((result) => result.anomalies);
+}
+
+async function violations(run: keyof typeof RUNS): Promise<string[]> {
+  return (await anomalies(run)).map(({ type }) => type);
 }
 
 function prototypeOf(file: string, type: string) {
@@ -39,15 +47,7 @@ it.each(Object.keys(RUNS) as (keyof typeof RUNS)[])('finds nothing in the %s run
 });
 
 it.each([
-  ['voting', 'plain', 'consensus/election Elections isUpToDate', false],
-  ['campaign', 'plain', 'consensus/core RaftCore resetElectionTimer', undefined],
-  ['append-entries', 'plain', 'consensus/follower Follower onSynced', undefined],
-  ['admission', 'wipe', 'consensus/admission Admission needsAdmissionBy', false],
-  ['leader-duties', 'plain', 'consensus/tracker ProgressTracker isQuorumActive', false],
-  ['flow-control', 'plain', 'consensus/replication Replication onRejected', undefined],
-  ['read-index', 'plain', 'consensus/reads Reads isLeadershipConfirmed', true],
-  ['log-bounds', 'plain', 'consensus/core RaftCore compactTo', undefined],
-  ['leadership-transfer', 'busy', 'consensus/group RaftGroup transferLeadership', false],
+  ['replica-convergence', 'plain', 'consensus/replication Replication onRejected', undefined],
   [
     'membership',
     'plain',
@@ -61,9 +61,20 @@ it.each([
   expect(await violations(run)).toContain(invariant);
 });
 
-it('reports backpressure if the leader miscounts its pending entries', async () => {
-  vi.spyOn(prototypeOf('consensus/group', 'RaftGroup'), 'pendingCount', 'get').mockReturnValue(0);
-  expect(await violations('busy')).toContain('backpressure');
+it.each([
+  ['a quorum confirms each read', 'consensus/reads Reads isLeadershipConfirmed', true],
+  ['reads wait only on a leader', 'consensus/reads Reads onLeadershipLost', undefined],
+] as const)('asserts that %s, which fails if %s returns %j', async (promise, method, result) => {
+  const [file, type, name] = method.split(' ');
+  vi.spyOn(prototypeOf(file, type), name).mockReturnValue(result);
+  expect((await anomalies('isolated')).map(({ message }) => message).join()).toContain(promise);
+});
+
+it('asserts the order of the indexes if a snapshot does not replace the log', async () => {
+  vi.spyOn(prototypeOf('consensus/core', 'RaftCore'), 'resetLog').mockReturnValue(undefined);
+  expect((await anomalies('wipe')).map(({ message }) => message).join()).toContain(
+    'commit index <= last index',
+  );
 });
 
 it('reports lease-expiry if the leader shortens the TTL', async () => {

@@ -89,27 +89,6 @@ it('a retried backup leaves no timer behind', async () => {
   expect(await violations(options)).toEqual([]);
 });
 
-it('a leader may step down before its removal is committed, but only if it has lost its quorum', async () => {
-  const options = {
-    ...{ target: 'raft', settings: { partBytes: 64, prefetchKeys: 0 }, nodes: 5, concurrency: '10' },
-    ...{ nemeses: ['clock', 'disk-full', 'membership', 'partition'], nemesisIntervalS: 1.2, opTimeoutS: 3 },
-    ...{ timeLimitS: 20, recoveryS: 10, seed: 290, forks: [{ atNs: 16.217e9, seed: 496 }] },
-  };
-  const uncommitted = [];
-  patch('raft/invariants/protocol/leader LeaderRules onResigned', (check, after) => {
-    if (!after.members.voters.includes(after.id)) uncommitted.push(after.membersIndex > after.commitIndex);
-    check(after);
-  });
-  expect(await violations(options)).toEqual([]);
-  expect(uncommitted).toContain(true);
-  vi.restoreAllMocks();
-  patch('raft/invariants/protocol/leader LeaderRules onResigned', (check, after) =>
-    check({ ...after, commitIndex: 0 }),
-  );
-  const withQuorum = { target: 'raft', nemeses: ['membership'], nemesisTargets: ['leader'] };
-  expect(await violations(withQuorum)).toEqual(['leader-duties']);
-});
-
 const KV = { target: 'kv', nodes: 5, recoveryS: 10 };
 const KV_SETTINGS = { blockBytes: 128, prefetchKeys: 0, keyNames: 'colliding' };
 

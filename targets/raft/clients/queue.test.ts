@@ -5,8 +5,8 @@ import raft from '../index.ts';
 const CLIENTS = 30;
 
 /** The log entries that it takes for all clients to dequeue one value each, at the same time. */
-async function entriesToDequeue(dequeueChoices: number): Promise<number> {
-  const test = new TestCluster(raft, { workload: 'queue', settings: { dequeueChoices } });
+async function entriesToDequeue(): Promise<number> {
+  const test = new TestCluster(raft, { workload: 'queue' });
   const clients = Array.from({ length: CLIENTS }, (_, i) => test.cluster.client(i, 'n1'));
   const invokeAll = async (f: string) => {
     const values: unknown[] = [];
@@ -22,5 +22,7 @@ async function entriesToDequeue(dequeueChoices: number): Promise<number> {
 }
 
 it('spreads competing dequeues over the first values', async () => {
-  expect(await entriesToDequeue(64)).toBeLessThan(0.6 * (await entriesToDequeue(1)));
+  // If all competed for the first value, each round would have one winner.
+  const withOneWinner = (CLIENTS * (CLIENTS + 1)) / 2;
+  expect(await entriesToDequeue()).toBeLessThan(0.6 * withOneWinner);
 });

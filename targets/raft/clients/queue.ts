@@ -9,13 +9,14 @@ import { commandStep, OK, ok, queryStep, type Step, storeClient } from './store-
 
 const PREFIX = 'queue/';
 const WIDENING = 4;
+const CHOICES_MAX = 64;
 
 function take(env: Env<Message>, limit: number): Step {
   return queryStep([{ f: 'range', prefix: PREFIX, limit }], ({ results }) => {
     const { items } = results[0]!;
     if (items.length === 0) return { type: 'fail', error: 'empty' };
     const { key, created, value } = items.length === 1 ? items[0]! : env.random.pick(items);
-    const wider = Math.min(WIDENING * limit, Math.floor(Number(env.settings.dequeueChoices)));
+    const wider = Math.min(WIDENING * limit, CHOICES_MAX);
     return commandStep(
       { if: [{ key, what: 'created', is: '=', to: created }], do: [{ f: 'delete', key }] },
       ({ succeeded }) => (succeeded ? ok(value) : take(env, wider)),

@@ -68,6 +68,7 @@ export class Applier {
    * be large after a restart.
    */
   #apply(): void {
+    this.core.assert(!this.isInstalling, 'nothing is applied while a snapshot is installed');
     const end = Math.min(this.core.commitIndex, this.appliedIndex + this.core.config.applyEntries);
     while (this.appliedIndex < end) this.applyNext();
     this.#isApplyScheduled = !this.hasAppliedAll;
@@ -117,6 +118,8 @@ export class Applier {
 
   /** Saves the state as of `index` in the background, while later entries are applied. */
   protected takeSnapshot(index: number): void {
+    this.core.assert(index === this.appliedIndex, 'a snapshot is taken at the applied index');
+    this.core.assert(index > this.snapshot.index, 'a snapshot is newer than the previous one');
     const snapshot = { index, term: this.core.log.termAt(index), members: this.core.members.at(index) };
     const capture = this.core.machine.capture(index, this.checkpoints.since);
     this.#bytesSinceSnapshot = 0;
@@ -140,6 +143,7 @@ export class Applier {
 
   /** Records that the state machine has been restored from this snapshot. */
   resetToSnapshot(snapshot: Snapshot): void {
+    this.core.assert(snapshot.index >= this.core.commitIndex, 'the commit index never decreases');
     this.snapshot = snapshot;
     this.core.commitIndex = snapshot.index;
     this.appliedIndex = snapshot.index;

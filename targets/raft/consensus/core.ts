@@ -50,7 +50,7 @@ export interface CoreEvents {
   onHeartbeatTimer(): void;
   onCandidateTimer(): void;
   onElectionTimeout(): void;
-  /** A safety property (paper, figure 3) is violated, and continuing could corrupt data. */
+  /** An assertion has failed, and continuing could corrupt data. */
   onInvariantViolated(reason: string): void;
 }
 
@@ -98,6 +98,11 @@ export class RaftCore implements WalOwner {
     return new Wal(env, { segmentBytes: this.config.segmentBytes, owner: this });
   }
 
+  /** `promise` is a constant. Where the values matter, test the condition and call `invariantViolated`. */
+  assert(holds: boolean, promise: string): void {
+    if (!holds) this.invariantViolated(promise);
+  }
+
   invariantViolated(reason: string): void {
     this.#events.onInvariantViolated(reason);
   }
@@ -132,10 +137,18 @@ export class RaftCore implements WalOwner {
 
   enterTerm(term: number, vote: NodeId): void {
     if (term <= this.term) this.invariantViolated(`term ${term} would be entered after term ${this.term}`);
+    this.assert(vote === '' || this.state === 'candidate', 'only a candidate starts a term with a vote');
     this.term = term;
     this.vote = vote;
     this.leader = '';
     this.#events.onNewTerm();
+    this.saveHardState();
+  }
+
+  castVote(candidate: NodeId): void {
+    this.assert(this.vote === '', 'a node votes at most once per term');
+    this.assert(this.state === 'follower' || this.state === 'pre-candidate', 'a candidate votes for itself');
+    this.vote = candidate;
     this.saveHardState();
   }
 
@@ -156,10 +169,7 @@ export class RaftCore implements WalOwner {
     this.becomeFollower();
     this.leader = leader;
     // A node that lost its disk may already have voted in this term. This prevents a second vote.
-    if (this.vote === '') {
-      this.vote = leader;
-      this.saveHardState();
-    }
+    if (this.vote === '') this.castVote(leader);
     this.leaderContactMs = this.env.monotonic();
     this.#electionDeadlineMs = this.leaderContactMs + this.#timeoutMs;
   }
@@ -187,6 +197,8 @@ export class RaftCore implements WalOwner {
     const { lastTerm } = this.log;
     if (entry.term < lastTerm)
       this.invariantViolated(`an entry of term ${entry.term} would follow one of term ${lastTerm}`);
+    if (this.state === 'leader') this.assert(entry.term === this.term, 'a leader appends in its own term');
+    else this.assert(this.state === 'follower', 'a candidate does not change its log');
     this.log.append(entry);
     this.wal.putEntry(this.log.lastIndex, entry);
     if (this.members.append(this.log.lastIndex, entry)) this.#events.onMembersChanged();
@@ -195,18 +207,22 @@ export class RaftCore implements WalOwner {
   truncateAfter(index: number): void {
     if (index < this.commitIndex)
       this.invariantViolated(`the log would be cut at ${index}, below commit index ${this.commitIndex}`);
+    this.assert(this.state === 'follower', 'only a follower truncates its log');
     this.log.truncateAfter(index);
     if (this.members.truncateAfter(index)) this.#events.onMembersChanged();
     this.wal.truncated(index);
   }
 
   compactTo(index: number): void {
+    this.assert(index <= this.commitIndex, 'only committed entries are compacted');
     this.log.compactTo(index);
     this.members.compactTo(index);
   }
 
   /** Discards the whole log in favour of a snapshot. */
   resetLog({ index, term, members }: Snapshot): void {
+    this.assert(this.state !== 'leader', 'a leader never discards its log');
+    this.assert(index === this.commitIndex, 'a log is replaced by a snapshot of all committed entries');
     this.log.reset(index, term);
     this.members.reset(index, members);
     this.#events.onMembersChanged();

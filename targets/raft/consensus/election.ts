@@ -37,6 +37,8 @@ export class Elections {
   // ---- campaigning ------------------------------------------------------------------------------
 
   onElectionTimeout(): void {
+    this.core.assert(this.core.state !== 'leader', 'a leader has no election timeout');
+    this.core.assert(this.core.isVoter, 'only a voter starts a pre-vote');
     this.core.state = 'pre-candidate';
     this.core.leader = '';
     this.#isLeadershipTransfer = false;
@@ -53,6 +55,10 @@ export class Elections {
   }
 
   #campaign(): void {
+    this.core.assert(
+      this.core.state === (this.#isLeadershipTransfer ? 'follower' : 'pre-candidate'),
+      'a campaign follows a pre-vote or a TimeoutNow',
+    );
     this.core.state = 'candidate';
     this.core.enterTerm(this.core.term + 1, this.core.env.id);
     this.core.env.log({ name: 'became-candidate', term: this.core.term });
@@ -81,6 +87,10 @@ export class Elections {
   #requestVotes(): void {
     const { lastIndex, lastTerm } = this.core.log;
     const preVote = this.core.state === 'pre-candidate';
+    if (!preVote) {
+      this.core.assert(this.core.state === 'candidate', 'only a candidate requests votes');
+      this.core.assert(this.core.wal.hardStateDurable, 'a candidate syncs its own vote first');
+    }
     const term = preVote ? this.core.term + 1 : this.core.term;
     const leadershipTransfer = this.#isLeadershipTransfer;
     const bootstrap = !this.core.isBootstrapped;
@@ -130,10 +140,10 @@ export class Elections {
 
   onVoteRequest(from: NodeId, request: VoteRequest): void {
     const granted = request.preVote ? this.#grantsPreVote(from, request) : this.#grantsVote(from, request);
+    this.core.assert(!granted || this.core.state !== 'leader', 'a leader grants no vote');
     if (granted && !request.preVote && request.bootstrap) this.#bootstrapVoteTerm = request.term;
     if (granted && !request.preVote && this.core.vote !== from) {
-      this.core.vote = from;
-      this.core.saveHardState();
+      this.core.castVote(from);
       this.core.resetElectionTimer();
       this.core.env.log({ name: 'voted', term: this.core.term, for: from });
     }

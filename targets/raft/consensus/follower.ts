@@ -97,6 +97,7 @@ export class Follower {
   /** The logs match up to the message's last entry. A stale tail may follow it, so commit no further. */
   #onMatched({ prevIndex, entries, commitIndex, round }: Append): void {
     const last = prevIndex + entries.length;
+    this.core.assert(last <= this.core.log.lastIndex, 'an accepted append is in the log');
     if (last > this.matchedIndex) this.matchedIndex = last;
     this.applier.advanceCommit(Math.min(commitIndex, last));
     const isNewRound = round > this.#round;
@@ -108,6 +109,7 @@ export class Follower {
 
   /** The log matches the leader's up to the snapshot's index, which this node has committed. */
   onSnapshotCovered(index: number): void {
+    this.core.assert(index <= this.core.commitIndex, 'a snapshot is skipped only if it is committed here');
     this.matchedIndex = Math.max(this.matchedIndex, index);
     this.#acknowledge();
   }
@@ -124,6 +126,8 @@ export class Follower {
   }
 
   #acknowledge(): void {
+    this.core.assert(this.core.state === 'follower', 'only a follower acknowledges');
+    this.core.assert(this.matchedIndex <= this.core.log.lastIndex, 'only entries of the log are matched');
     this.core.sendWhenDurable(this.core.leader, {
       kind: 'append-reply',
       term: this.core.term,

@@ -6,7 +6,7 @@
 import { assert, type CheckpointSource, type Env, type NodeId } from '../../../src/index.ts';
 import { Admission } from './admission.ts';
 import { type Applied, Applier } from './apply.ts';
-import { type CoreEvents, type GroupOptions, RaftCore, type RaftState } from './core.ts';
+import { type CoreEvents, type GroupOptions, RaftCore } from './core.ts';
 import { Elections } from './election.ts';
 import { ENTRY } from './entry.ts';
 import { Follower } from './follower.ts';
@@ -27,17 +27,12 @@ export interface MemberState {
   readonly id: NodeId;
   readonly group: RaftGroup;
   readonly isLeader: boolean;
-  readonly state: RaftState;
-  readonly leader: NodeId;
-  readonly isBootstrapped: boolean;
   /** The latest configuration in the log, and the index of its entry. */
   readonly members: Members;
   readonly membersIndex: number;
   readonly term: number;
   readonly vote: NodeId;
   readonly isHardStateDurable: boolean;
-  readonly baseIndex: number;
-  readonly lastIndex: number;
   readonly durableIndex: number;
   /** A follower's log is known to match its leader's up to here. */
   readonly matchIndex: number;
@@ -45,8 +40,6 @@ export interface MemberState {
   readonly commitIndex: number;
   /** Null while the state machine is being replaced by a snapshot. */
   readonly appliedIndex: number | null;
-  readonly isInstalling: boolean;
-  readonly pendingReads: number;
 }
 
 /** The components that planted bugs replace. */
@@ -196,7 +189,11 @@ export class RaftGroup {
         this.#snapshotSender.onReply(from, message);
         return;
       case 'timeout-now':
-        if (message.term === this.#core.term && this.#core.state === 'follower')
+        if (
+          message.term === this.#core.term &&
+          this.#core.state === 'follower' &&
+          !this.#applier.isInstalling
+        )
           this.#elections.onTimeoutNow();
         return;
     }
@@ -208,12 +205,30 @@ export class RaftGroup {
     this.#reads.flush();
     this.#replication.flush();
     this.#core.wal.flush();
+    if (this.#core.state !== 'starting') this.#assertConsistent();
+  }
+
+  /** What holds between any two turns. */
+  #assertConsistent(): void {
+    const core = this.#core;
+    const { state, commitIndex } = core;
+    const { baseIndex, lastIndex } = core.log;
+    const { snapshot, appliedIndex, isInstalling } = this.#applier;
+    core.assert(baseIndex <= snapshot.index, 'a snapshot covers the compacted entries');
+    core.assert(snapshot.index <= appliedIndex, 'snapshot index <= applied index');
+    core.assert(appliedIndex <= commitIndex, 'applied index <= commit index');
+    core.assert(commitIndex <= lastIndex, 'commit index <= last index');
+    core.assert(core.wal.durableIndex <= lastIndex, 'durable index <= last index');
+    core.assert(state === 'follower' || !isInstalling, 'only a follower installs a snapshot');
+    if (state === 'leader') core.assert(core.vote === core.env.id, 'a leader has voted for itself');
+    else core.assert(this.#reads.pendingCount === 0, 'reads wait only on a leader');
   }
 
   // ---- requests ---------------------------------------------------------------------------------
 
-  /** Appends a command. `GroupOwner.onApplied` is called if it commits. */
+  /** On the leader: appends a command. `GroupOwner.onApplied` is called if it commits. */
   propose(command: Uint8Array): void {
+    this.#core.assert(this.isLeader, 'only a leader proposes');
     this.#core.appendEntry({ term: this.#core.term, kind: ENTRY.command, data: command });
   }
 
@@ -294,23 +309,16 @@ export class RaftGroup {
       id: this.#core.env.id,
       group: this,
       isLeader: this.isLeader,
-      state: this.#core.state,
-      leader: this.#core.leader,
-      isBootstrapped: this.#core.isBootstrapped,
       members: this.#core.members.latest,
       membersIndex: this.#core.members.latestIndex,
       term: this.#core.term,
       vote: this.#core.vote,
       isHardStateDurable: this.#core.wal.hardStateDurable,
-      baseIndex: this.log.baseIndex,
-      lastIndex: this.log.lastIndex,
       durableIndex: this.#core.wal.durableIndex,
       matchIndex: this.#follower.matchIndex,
       snapshotIndex: this.#applier.snapshot.index,
       commitIndex: this.#core.commitIndex,
       appliedIndex: this.#applier.mayApply() ? this.#applier.appliedIndex : null,
-      isInstalling: this.#applier.isInstalling,
-      pendingReads: this.#reads.pendingCount,
     };
   }
 

@@ -50,10 +50,8 @@ export class Log {
     const cached = this.#cachedPage;
     if (cached !== null && index >= cached.first && index <= cached.last && index > this.#baseIndex)
       return cached;
-    assert(
-      index > this.#baseIndex && index <= this.#lastIndex,
-      `no entry ${index}: the log has ${this.#baseIndex + 1} to ${this.#lastIndex}`,
-    );
+    if (!(index > this.#baseIndex && index <= this.#lastIndex))
+      assert(false, `no entry ${index}: the log has ${this.#baseIndex + 1} to ${this.#lastIndex}`);
     let low = 0;
     let high = this.#pages.length - 1;
     while (low < high) {

@@ -23,6 +23,12 @@ export function isVoter({ voters, outgoing }: Members, node: NodeId): boolean {
   return voters.includes(node) || outgoing.includes(node);
 }
 
+/** Whether every quorum of `next` overlaps every quorum of `old`, by the rules of joint consensus. */
+export function maySucceed(next: Members, old: Members): boolean {
+  if (isJoint(old) && isJoint(next)) return false;
+  return (isJoint(next) ? next.outgoing : next.voters).join() === old.voters.join();
+}
+
 /** All voters and learners, without duplicates. */
 export function allMembers({ voters, outgoing, learners }: Members): readonly NodeId[] {
   return [...new Set([...voters, ...outgoing, ...learners])];

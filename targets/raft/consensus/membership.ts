@@ -8,7 +8,7 @@
  */
 import type { NodeId } from '../../../src/index.ts';
 import type { RaftCore } from './core.ts';
-import { isJoint, type Members, membersEntry } from './members.ts';
+import { isJoint, type Members, maySucceed, membersEntry } from './members.ts';
 import type { Replication } from './replication.ts';
 import type { ProgressTracker } from './tracker.ts';
 import type { LeadershipTransfer } from './transfer.ts';
@@ -142,6 +142,11 @@ export class Membership {
   #propose(members: Members): void {
     const { voters, outgoing, learners } = members;
     if (voters.length === 0) this.#core.invariantViolated('a configuration would have no voters');
+    const { latest, latestIndex } = this.#core.members;
+    this.#core.assert(latestIndex <= this.#core.commitIndex, 'one configuration is uncommitted at a time');
+    this.#core.assert(this.#replication.hasCommittedInTerm(), 'a leader commits before it reconfigures');
+    this.#core.assert(maySucceed(members, latest), 'voters change only through a joint configuration');
+    this.#core.assert(!learners.some((each) => voters.includes(each)), 'no learner is a voter');
     const text = [voters, outgoing, learners].map((nodes) => nodes.join(',')).join('/');
     this.#core.env.log({ name: 'members-changed', term: this.#core.term, members: text });
     this.#core.appendEntry(membersEntry(this.#core.term, members));
@@ -149,6 +154,7 @@ export class Membership {
 
   /** A removed leader steps down once its removal is committed (paper, section 6). */
   #stepDownAfterRemoval(): void {
+    this.#core.assert(!this.#core.isVoter, 'a leader leaves only after its removal');
     this.#transfer.handOverNow();
     const change = this.#change;
     this.#change = null;

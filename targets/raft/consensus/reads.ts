@@ -13,7 +13,7 @@ import type { RaftCore } from './core.ts';
 import type { Replication } from './replication.ts';
 import type { ProgressTracker } from './tracker.ts';
 
-/** Called with true when the state machine can be read, or with false if leadership was lost. */
+/** Called with true when the state machine can be read, or with false if this node does not lead. */
 export type ReadDone = (isReadable: boolean) => void;
 
 interface Round {
@@ -52,7 +52,8 @@ export class Reads {
 
   /** Calls back once the state machine reflects everything committed before this call. */
   read(done: ReadDone): void {
-    if (this.#hasLease() && this.#applier.hasAppliedAll) done(true);
+    if (this.core.state !== 'leader') done(false);
+    else if (this.#hasLease() && this.#applier.hasAppliedAll) done(true);
     else this.#waiting.push(done);
   }
 
@@ -69,6 +70,10 @@ export class Reads {
     this.#confirming = this.#waiting;
     this.#waiting = [];
     this.#readIndex = this.core.commitIndex;
+    this.core.assert(
+      this.core.log.termAt(this.#readIndex) === this.core.term,
+      'the read index is an entry of the current term',
+    );
     this.#tracker.startHeartbeatRound();
     this.#readRound = this.#tracker.round;
     this.onRoundConfirmed();
@@ -82,6 +87,8 @@ export class Reads {
     this.#extendLease();
     if (this.#confirming.length === 0 || !this.isLeadershipConfirmed(this.#readRound)) return;
     if (this.#applier.appliedIndex < this.#readIndex) return;
+    this.core.assert(this.core.state === 'leader', 'only a leader serves reads');
+    this.core.assert(this.#tracker.confirmedRound() >= this.#readRound, 'a quorum confirms each read');
     const reads = this.#confirming;
     this.#confirming = [];
     for (const done of reads) done(true);

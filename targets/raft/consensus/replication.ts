@@ -42,6 +42,9 @@ export class Replication {
   }
 
   onElected(): void {
+    this.core.assert(this.core.state === 'candidate', 'only a candidate is elected');
+    this.core.assert(this.core.wal.hardStateDurable, 'a leader has synced its term');
+    this.core.assert(this.core.log.lastTerm < this.core.term, 'a new leader has no entry of its term');
     this.core.state = 'leader';
     this.core.leader = this.core.env.id;
     this.core.env.log({ name: 'became-leader', term: this.core.term });
@@ -89,6 +92,11 @@ export class Replication {
 
   /** Sends the entries or snapshot that the follower needs, subject to flow control. */
   #sendTo(to: Progress, sendIfEmpty: boolean): void {
+    // A leader that commits its own removal steps down in mid-turn, and still finishes that turn.
+    this.core.assert(this.core.state === 'leader' || !this.core.isVoter, 'only a leader replicates');
+    this.core.assert(to.match < to.next, 'match < next');
+    this.core.assert(to.next <= this.core.log.lastIndex + 1, 'next <= lastIndex + 1');
+    this.core.assert((to.mode === 'snapshot') === (to.source !== null), 'only a transfer holds a snapshot');
     if (to.mode !== 'snapshot' && to.next <= this.core.log.baseIndex) this.#options.snapshots.start(to);
     else if (to.mode === 'snapshot') {
       if (sendIfEmpty) this.#sendAppend(to, { prevIndex: 0, count: 0 });
@@ -104,6 +112,8 @@ export class Replication {
     while (to.next <= this.core.log.lastIndex) {
       const count = this.core.log.countWithin(to.next, { entries: batchEntries, bytes: batchBytes });
       if (to.mode === 'probe' ? to.probing >= 0 : !this.#hasInflightCapacity(to, count)) break;
+      this.core.assert(count > 0 && count <= batchEntries, 'a batch has 1 to batchEntries entries');
+      this.core.assert(to.mode !== 'probe' || to.inflight.length === 0, 'one probe is in flight at a time');
       this.#sendAppend(to, { prevIndex: to.next - 1, count });
       if (to.mode === 'probe') to.probing = to.next - 1;
       to.next += count;
@@ -180,6 +190,8 @@ export class Replication {
   #tryCommit(): void {
     const index = this.tracker.quorumIndex();
     if (index > this.core.commitIndex && this.isCommittable(index)) {
+      this.core.assert(this.core.state === 'leader', 'only a leader commits by counting replicas');
+      this.core.assert(index >= this.termStartIndex, 'a leader commits through an entry of its own term');
       // Tell all members immediately that bootstrap is complete.
       if (!this.core.isBootstrapped) this.tracker.isHeartbeatDue = true;
       this.#options.applier.advanceCommit(index);

@@ -51,6 +51,7 @@ export class SnapshotReceiver {
   }
 
   #adopt(incoming: IncomingCheckpoint): void {
+    this.#core.assert(!this.#applier.isInstalling, 'one snapshot is installed at a time');
     this.#incoming = null;
     this.#applier.isInstalling = true;
     this.#applier.checkpoints.adopt(incoming, (isAdopted) => {

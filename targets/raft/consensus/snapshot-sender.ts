@@ -22,6 +22,7 @@ export class SnapshotSender {
   }
 
   start(to: Progress): void {
+    this.#core.assert(to.next <= this.#applier.snapshot.index, 'a snapshot replaces compacted entries');
     this.#core.env.log({ name: 'snapshot-sent', to: to.id, index: this.#applier.snapshot.index });
     to.becomeSnapshot(this.#applier.checkpoints.open());
     this.#sendChunks(to);

@@ -94,6 +94,7 @@ export class ProgressTracker {
 
   /** Schedules a heartbeat to all members. Their replies confirm that this node is still the leader. */
   startHeartbeatRound(): void {
+    this.core.assert(this.core.state === 'leader', 'only a leader starts a heartbeat round');
     this.#round++;
     this.isHeartbeatDue = true;
     this.#onRoundStarted(this.#round);
@@ -109,6 +110,7 @@ export class ProgressTracker {
 
   /** The highest index that is durable on a quorum. During bootstrap, the quorum is every voter. */
   quorumIndex(): number {
+    this.core.assert(this.#voterSets.length > 0, 'a quorum needs voters');
     this.#self.match = this.core.wal.durableIndex;
     return this.core.isBootstrapped ? this.#quorumValue('match') : this.#lowestMatch();
   }

@@ -55,6 +55,7 @@ export class LeadershipTransfer {
   #trySendTimeoutNow(transferee: Progress): void {
     if (!this.isInProgress || transferee.match < this.#core.log.lastIndex) return;
     this.#reads.disableLease();
+    this.#core.assert(this.#core.state === 'leader', 'only a leader hands over');
     this.#core.env.log({ name: 'handed-over', term: this.#core.term, to: transferee.id });
     this.#core.env.send(transferee.id, { kind: 'timeout-now', term: this.#core.term });
   }

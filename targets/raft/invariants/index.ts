@@ -4,6 +4,7 @@ import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../
 import type { MemberState, RaftGroup } from '../consensus/group.ts';
 import type { PeerMessage } from '../consensus/messages.ts';
 import type { Message } from '../messages.ts';
+import { Configurations } from './configurations.ts';
 import { Convergence } from './convergence.ts';
 import { Durability } from './durability.ts';
 import type { GroupView } from './group-view.ts';
@@ -37,6 +38,7 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
   readonly #view: GroupView;
   readonly #log: LogSafety;
   readonly #lease: LeaseSafety;
+  readonly #configurations: Configurations;
   readonly #convergence: Convergence;
   readonly #records = new Map<NodeId, NodeRecord>();
   /** By applied index, the first state that was seen there. */
@@ -60,6 +62,7 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
     };
     this.#log = new LogSafety(this.#view);
     this.#lease = new LeaseSafety(this.#view);
+    this.#configurations = new Configurations(this.#view);
     this.#convergence = new Convergence(this.#view, (id) => embedded.digestOf?.(nodes.get(id)!.program!));
   }
 
@@ -79,6 +82,7 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
       this.#lease.checkQuorum();
     } else this.#compare(member, before);
     record.durability.afterTurn(member);
+    this.#configurations.afterTurn(member, before);
     if (member.appliedIndex !== before?.appliedIndex) this.#checkState(node, member);
   }
 

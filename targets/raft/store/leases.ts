@@ -62,7 +62,7 @@ export class Leases {
   /** Keep-alive. Does not change the replicated state. */
   renew(lease: number): void {
     const ttlMs = this.ttlMsOf(lease);
-    if (ttlMs === null) throw new TransactionAborted('no-lease');
+    if (ttlMs === null) throw TransactionAborted.of('no-lease');
     this.clock?.onRenewed(lease, ttlMs);
   }
 

@@ -146,8 +146,8 @@ export class Operations {
   /** 0 means the current revision. */
   #revisionOf(request: RequestReader): number {
     const revision = request.varint();
-    if (revision > this.#versions.revision) throw new TransactionAborted('future');
-    if (revision !== 0 && revision < this.#versions.compacted) throw new TransactionAborted('compacted');
+    if (revision > this.#versions.revision) throw TransactionAborted.of('future');
+    if (revision !== 0 && revision < this.#versions.compacted) throw TransactionAborted.of('compacted');
     return revision;
   }
 
@@ -163,7 +163,7 @@ export class Operations {
   #leaseOf(code: number): number {
     if (code === 0) return 0;
     const lease = code === 1 ? this.#granted : code - 1;
-    if (lease === 0 || !this.#leases.has(lease)) throw new TransactionAborted('no-lease');
+    if (lease === 0 || !this.#leases.has(lease)) throw TransactionAborted.of('no-lease');
     return lease;
   }
 
@@ -198,7 +198,7 @@ export class Operations {
       length = readListHead(this.#reader.reset(bytes, start, end));
       rest = this.#written.set(bytes, this.#reader.offset, end);
     }
-    if (length === null) throw new TransactionAborted('not-a-list');
+    if (length === null) throw TransactionAborted.of('not-a-list');
     writeListHead(length + 1, this.#writer.clear());
     this.#writer.raw(rest.bytes, rest.start, rest.end).raw(element.bytes, element.start, element.end);
     this.#putWritten(key);
@@ -209,8 +209,7 @@ export class Operations {
     const key = request.key(this.#key);
     const amount = this.#decoded(request.sized(this.#operand));
     const number = this.#hasValue(key) ? this.#decoded(this.#version.value) : 0;
-    if (typeof number !== 'number' || typeof amount !== 'number')
-      throw new TransactionAborted('not-a-number');
+    if (typeof number !== 'number' || typeof amount !== 'number') throw TransactionAborted.of('not-a-number');
     writeValue(number + amount, this.#writer.clear());
     this.#putWritten(key);
     this.#versions.reader.find(key, this.#found);
@@ -233,7 +232,7 @@ export class Operations {
   }
 
   #revoke(lease: number): void {
-    if (!this.#leases.has(lease)) throw new TransactionAborted('no-lease');
+    if (!this.#leases.has(lease)) throw TransactionAborted.of('no-lease');
     const count = this.#leases.revoke(lease, DELETED_MAX);
     this.#end(count, this.#leases.has(lease));
   }

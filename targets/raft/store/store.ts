@@ -130,7 +130,7 @@ export class Store implements StateMachine {
   /** The response carries the revision to resume from. */
   #readChanges(request: RequestReader): Writer {
     const from = request.varint();
-    if (from < this.feed.first) throw new TransactionAborted('compacted');
+    if (from < this.feed.first) throw TransactionAborted.of('compacted');
     const next = this.feed.read(from, request.range(this.#range), this.#results);
     return this.#success(next);
   }

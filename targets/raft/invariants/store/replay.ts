@@ -6,12 +6,13 @@ import type { SessionRequest } from '../../sessions.ts';
 import { sessionsMaxOf, storeConfigOf } from '../../settings.ts';
 import { REQUEST, type StoreResponse, type Transaction } from '../../store/protocol.ts';
 import { splitBatch } from '../../store/responses.ts';
-import { FAST_CLOCK } from '../protocol/turn.ts';
 import { readTransaction } from './decode.ts';
 import { ReferenceStore } from './reference-store.ts';
 
 /** Below this many changes, no operation reaches the store's limit on deleted keys. */
 const CHANGES_MAX = 5000;
+/** No node's clock measures an interval as longer than this factor of virtual time. */
+const FAST_CLOCK = 1.02;
 
 export interface Command {
   readonly index: number;
