@@ -134,17 +134,17 @@ export class TransactionAborted extends Error {
   override readonly name = 'TransactionAborted';
   readonly status: Exclude<Status, 'ok'>;
 
-  static readonly #instances = new Map<Status, TransactionAborted>();
-
-  private constructor(status: Exclude<Status, 'ok'>) {
+  constructor(status: Exclude<Status, 'ok'>) {
     super(status);
     this.status = status;
   }
 
   /** Instances are shared, because capturing a stack trace costs more than a whole transaction. */
   static of(status: Exclude<Status, 'ok'>): TransactionAborted {
-    const instances = TransactionAborted.#instances;
-    if (!instances.has(status)) instances.set(status, new TransactionAborted(status));
-    return instances.get(status)!;
+    return ABORTS.get(status)!;
   }
 }
+
+const ABORTS: ReadonlyMap<Status, TransactionAborted> = new Map(
+  STATUSES.filter((status) => status !== 'ok').map((status) => [status, new TransactionAborted(status)]),
+);
