@@ -17,7 +17,7 @@ const FRAMES_MAX = 12;
 const IDLE_CPU_MS_MAX = STALL_PROBE_MS / 25;
 /** The frames of the probe end with the first; those of the simulator start with the second. */
 const PROBE_FRAME = /^<anonymous>:\d+:\d+$/;
-const SIMULATOR_FRAME = /[\\/](env[\\/]sim[\\/]world|deployments[\\/]sim[\\/]time)\.[jt]s|node:internal/;
+const SIMULATOR_FRAME = /[\\/](sim[\\/]world|deployments[\\/]sim[\\/]time)\.[jt]s|node:internal/;
 
 /** The watchdog whose run last executed code. Several runs may share a process. */
 let active: Watchdog | null = null;
