@@ -12,12 +12,18 @@ import {
 } from '../src/index.ts';
 import { unknownResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
-import { FAILING_NS_MAX, REQUESTS_MIN, seconds, spansBound, witnessOf } from './lib/outage-evidence.ts';
+import {
+  DEFAULT_BOUND_MS,
+  FAILING_NS_MAX,
+  REQUESTS_MIN,
+  seconds,
+  spansBound,
+  witnessOf,
+} from './lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './lib/requests.ts';
 import { counted, msOf } from './lib/wording.ts';
 
 const NAME = 'partial-outages';
-const DEFAULT_BOUND_MS = 10_000;
 /** The system answered on purpose. */
 const ANSWERS: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
 

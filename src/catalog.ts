@@ -21,7 +21,8 @@ import type { Scenario } from './core/scenario.ts';
 import type { CheckerPlugin } from './core/verdict/checker.ts';
 import type { Workload } from './core/workload.ts';
 import type { Deployment } from './deployments/deployment.ts';
-import { type AnyTarget, type ServerTarget, withRolesResolved } from './target/server-target.ts';
+import { type LoadedTarget, withKind } from './target/kinds.ts';
+import { type LoadedComposeTarget, type ServerTarget, withRolesResolved } from './target/server-target.ts';
 import type { Bug, Target } from './target/target.ts';
 import type { ReportPlugin } from './views/report.ts';
 import type { SitePlugin } from './views/site.ts';
@@ -31,8 +32,8 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 
 interface Kinds {
-  target: Target;
-  server: ServerTarget;
+  target: LoadedTarget<'env'>;
+  server: LoadedTarget<'server'>;
   workload: Workload;
   nemesis: Nemesis;
   checker: CheckerPlugin;
@@ -93,13 +94,20 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
+/** A target gets its kind; other plug-ins are used as they are. */
+function loaded<K extends Kind>(kind: K, plugin: unknown): Kinds[K] {
+  if (kind === 'target') return withKind('env', plugin as Target) as Kinds[K];
+  if (kind === 'server') return withKind('server', withRolesResolved(plugin as ServerTarget)) as Kinds[K];
+  return plugin as Kinds[K];
+}
+
 /** Whether a plug-in's name is the path of a user's module. */
 export function isPath(name: string): boolean {
   return name.startsWith('.') || name.includes('/') || /\.([cm]?[jt]s|ya?ml)$/.test(name);
 }
 
 export class Catalog {
-  readonly #composeTargets = new Map<string, Promise<ServerTarget>>();
+  readonly #composeTargets = new Map<string, Promise<LoadedComposeTarget>>();
   readonly #userModules = new Map<string, Promise<Record<string, unknown>>>();
   /**
    * Cached directory listings. A run looks up about ten parts, which would take as long as a short run
@@ -135,20 +143,18 @@ export class Catalog {
     if (file === undefined)
       throw new BadInputError('unknown-name', unknownName(kind, name, [...known.keys()]));
     const preloaded = kind === 'checker' ? this.#checkers.find((each) => each.name === name) : undefined;
-    const plugin = (preloaded ?? (await importOwn(file)).default) as Kinds[K] | undefined;
+    const plugin = (preloaded ?? (await importOwn(file)).default) as { name: string } | undefined;
     assert(plugin?.name === name, `the default export of ${file} must have the name "${name}"`);
-    return {
-      plugin: (kind === 'server' ? withRolesResolved(plugin as ServerTarget) : plugin) as Kinds[K],
-      file,
-    };
+    return { plugin: loaded(kind, plugin), file };
   }
 
   /** Finds a bundled target, a bundled external server, or a user's target. */
-  async target(name: string): Promise<Found<AnyTarget>> {
+  async target(name: string): Promise<Found<LoadedTarget>> {
     const command = maelstromCommandOf(name);
     if (command !== undefined) {
       const { loadMaelstromTarget } = await import('./catalog/maelstrom.ts');
-      return { plugin: await loadMaelstromTarget(name, command), file: path.resolve(command.program) };
+      const plugin = withKind('maelstrom', await loadMaelstromTarget(name, command));
+      return { plugin, file: path.resolve(command.program) };
     }
     if (isPath(name)) {
       const files = filesIn(name).map((each) => currentPath(path.resolve(each)));
@@ -185,12 +191,12 @@ export class Catalog {
   /** Loading a Compose target runs Compose, so it is done once. */
   async #compose(
     files: readonly string[],
-    load: (compose: typeof Compose) => Promise<ServerTarget>,
-  ): Promise<Found<ServerTarget>> {
+    load: (compose: typeof Compose) => Promise<LoadedComposeTarget>,
+  ): Promise<Found<LoadedTarget<'compose'>>> {
     const key = JSON.stringify(files);
-    const loaded = this.#composeTargets.get(key) ?? import('./catalog/compose.ts').then(load);
-    this.#composeTargets.set(key, loaded);
-    return { plugin: await loaded, file: files[0]! };
+    const target = this.#composeTargets.get(key) ?? import('./catalog/compose.ts').then(load);
+    this.#composeTargets.set(key, target);
+    return { plugin: withKind('compose', await target), file: files[0]! };
   }
 
   async all<K extends Exclude<Kind, 'bug'>>(kind: K): Promise<Kinds[K][]> {
@@ -206,9 +212,9 @@ export class Catalog {
     const plugin = (await this.#imported(file)).default;
     const problem = shapeProblem(kind, plugin);
     if (problem !== undefined) throw new BadInputError('module-failed', `the module ${file}: ${problem}`);
-    if (kind === 'server') return { plugin: checkedServer(plugin as ServerTarget, file) as Kinds[K], file };
+    if (kind === 'server') return { plugin: loaded(kind, checkedServer(plugin as ServerTarget, file)), file };
     if (kind === 'workload') return { plugin: checkedWorkload(plugin as Workload, file) as Kinds[K], file };
-    return { plugin: plugin as Kinds[K], file };
+    return { plugin: loaded(kind, plugin), file };
   }
 
   #entries(folder: string): Map<string, string> {
@@ -225,11 +231,11 @@ export class Catalog {
   }
 
   /** Names of a target's deliberate bugs. */
-  bugNames(target: Found<AnyTarget>): string[] {
+  bugNames(target: Found<LoadedTarget>): string[] {
     return [...this.#entries(this.#bugDirectory(target)).keys()];
   }
 
-  async findBug(target: Found<AnyTarget>, name: string): Promise<Found<Bug>> {
+  async findBug(target: Found<LoadedTarget>, name: string): Promise<Found<Bug>> {
     if (isPath(name)) return this.#fromPath('bug', path.resolve(name));
     const known = this.#entries(this.#bugDirectory(target));
     const file = known.get(name);
@@ -247,7 +253,7 @@ export class Catalog {
     return { plugin, file };
   }
 
-  #bugDirectory(target: Found<AnyTarget>): string {
+  #bugDirectory(target: Found<LoadedTarget>): string {
     return path.join(path.dirname(target.file), 'bugs');
   }
 }

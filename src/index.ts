@@ -162,7 +162,7 @@ export {
   seedBits,
   TimeKeyedRandom,
 } from './core/random.ts';
-export { loadMsOf, nodeIds, type QuietWindows, type Scenario } from './core/scenario.ts';
+export { isSimulated, loadMsOf, nodeIds, type QuietWindows, type Scenario } from './core/scenario.ts';
 export {
   type ChosenSetting,
   type ChosenSettings,
@@ -285,18 +285,11 @@ export {
   type AnyTarget,
   type ClientCommand,
   type CommandLine,
-  clientNodesOf,
   type Installation,
-  installationOf,
-  isComposeTarget,
-  isMaelstromTarget,
-  isServerTarget,
   type LoadedComposeTarget,
-  layoutOf,
   type MultiRoleTarget,
   type NodeDefinition,
   type NodeLayout,
-  programTarget,
   type RestartPolicy,
   type ServerAddress,
   type ServerClient,
@@ -305,10 +298,19 @@ export {
   type ServerNode,
   type ServerRole,
   type ServerTarget,
-  serverTarget,
   withRolesResolved,
 } from './target/server-target.ts';
 export type { Bug, ClientFactory, ClientProgram, FailpointOrder, Placed, Target } from './target/target.ts';
+export {
+  clientNodesOf,
+  installationOf,
+  isComposeTarget,
+  isMaelstromTarget,
+  isServerTarget,
+  layoutOf,
+  programTarget,
+  serverTarget,
+} from './target/unloaded.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
 export type {
   Cause,

@@ -30,14 +30,13 @@ import type { CheckResult } from './core/verdict/verdict.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
-import { clientErrorResults } from './run/client-errors.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
-import { partialOutageResults } from './run/partial-outages.ts';
+import { freeCheckResults } from './run/free-checks.ts';
 import { scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
-import { isServerTarget } from './target/server-target.ts';
+import { traitsOf } from './target/kinds.ts';
 
 /** Records a run as it happens. */
 export interface Recorder {
@@ -115,7 +114,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   const evidence: RunEvidence = {
     historyLines: history.length,
     logLines: logs.length === 0 ? 0 : logLines,
-    isExternal: isServerTarget(parts.target.plugin),
+    isExternal: traitsOf(parts.target.plugin).isExternal,
     nemeses: parts.nemeses.map(({ name }) => name),
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
@@ -130,8 +129,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   if (isCheckable(evidence, counts)) {
     const checkers = [...parts.checkers, ...(cluster.checkers ?? [])];
     results.push(...runCheckers(checkers, { ...input, logs: readsLogs ? logs : undefined }));
-    results.push(...(await clientErrorResults(scenario, input, catalog)));
-    results.push(...(await partialOutageResults({ scenario, evidence, results }, input, catalog)));
+    results.push(...(await freeCheckResults({ scenario, evidence, results }, input, catalog)));
   }
   // A server that exits before it is ready may only be misconfigured.
   if (end.notReady === undefined && !end.isAborted) {
@@ -153,7 +151,7 @@ interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted'> {
 async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution> {
   const { cluster, parts } = stage;
   const asClient = <T>(fn: () => T): T =>
-    isServerTarget(parts.target.plugin) ? withClientAssertions(cluster.time, onLog, fn) : fn();
+    traitsOf(parts.target.plugin).isExternal ? withClientAssertions(cluster.time, onLog, fn) : fn();
   try {
     const notReady = await asClient(() => getReady(cluster, parts));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
@@ -182,7 +180,7 @@ async function getReady(cluster: Cluster, { target }: Parts): Promise<string | u
     const isItsDoing =
       error instanceof FaultlineError &&
       ['node-died', 'start-timeout', 'nondeterminism'].includes(error.code);
-    if (isServerTarget(target.plugin) && isItsDoing) return error.message;
+    if (traitsOf(target.plugin).isExternal && isItsDoing) return error.message;
     throw error;
   }
 }
@@ -308,7 +306,7 @@ async function afterLoad({ request, parts, cluster, userErrors }: Stage): Promis
     const nodes = await cluster.health?.();
     if (nodes === undefined) return [];
     const result = healthResult(nodes, endNs);
-    return result.valid === true && !isServerTarget(parts.target.plugin) ? [] : [result];
+    return result.valid === true && !traitsOf(parts.target.plugin).isExternal ? [] : [result];
   } catch (error) {
     if (isStandstill(error)) return [standstillResult(error)];
     if (userErrors.accept(error)) return [];

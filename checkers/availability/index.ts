@@ -12,13 +12,12 @@ import type {
 } from '../../src/index.ts';
 import { configurable } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
-import { type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
+import { DEFAULT_BOUND_MS, type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../lib/requests.ts';
 import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
 import { stallAtEnd, stallsIn } from './stalls.ts';
 
 const NAME = 'availability';
-const DEFAULT_BOUND_MS = 10_000;
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {

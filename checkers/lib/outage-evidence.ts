@@ -2,6 +2,8 @@
 import type { Anomaly, CheckResult } from '../../src/index.ts';
 import { NS_PER_MS, type Request } from './requests.ts';
 
+/** How long an outage may last while no fault is active. */
+export const DEFAULT_BOUND_MS = 10_000;
 /** A function must have been invoked this often before its silence counts. */
 export const REQUESTS_MIN = 3;
 /** The part of the bound that the history must cover: a run stops its load at about the end of the bound. */

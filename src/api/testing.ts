@@ -6,7 +6,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import { terminalText } from '../core/escaping/terminal-text.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
@@ -81,7 +81,7 @@ async function execute(
   range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds'>,
 ): Promise<TestOutcome> {
   const input = { ...options, target: nameOf(target), bug: bug === null ? null : nameOf(bug) };
-  const recording = { runsDir, report: (input.on ?? DEFAULTS.on) === DEFAULTS.on };
+  const recording = { runsDir, report: isSimulated({ on: input.on ?? DEFAULTS.on }) };
   const notes: string[] = [];
   const context = quietContext(signal, (note) => notes.push(note));
   const soaked = await soakSeeds({ input, ...range, workers: 0, keepGoing: false, recording }, context);

@@ -1,7 +1,7 @@
 /** `faultline test`: runs one scenario, or a shrunk run from its file. */
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Observer } from '../engine/context.ts';
 import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
@@ -41,7 +41,7 @@ export const test: Command = async (options, session) => {
 };
 
 function isShortSimulation({ on, rate, timeLimitS }: Scenario): boolean {
-  return on === 'sim' && rate * timeLimitS <= SHORT_RUN_OPS;
+  return isSimulated({ on }) && rate * timeLimitS <= SHORT_RUN_OPS;
 }
 
 /** Runs the seeds and builds the outcome. `observer.runStored` must print each run. */

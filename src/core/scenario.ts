@@ -86,3 +86,11 @@ export function nodeIds(count: number): NodeId[] {
 export function loadMsOf({ timeLimitS, recoveryS, nemeses }: Scenario): number {
   return (timeLimitS + (nemeses.length === 0 ? 0 : recoveryS)) * 1000;
 }
+
+/** The name of the deterministic deployment. */
+export const SIMULATOR = 'sim';
+
+/** For callers that have only a scenario or its summary. A deployment is asked for `deterministic`. */
+export function isSimulated({ on }: Pick<Scenario, 'on'>): boolean {
+  return on === SIMULATOR;
+}

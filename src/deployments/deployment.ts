@@ -13,11 +13,11 @@ import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
-import type { AnyTarget, ServerTarget } from '../target/server-target.ts';
+import type { LoadedTarget } from '../target/kinds.ts';
 import type { Bug } from '../target/target.ts';
 
 export interface ClusterSpec {
-  readonly target: AnyTarget;
+  readonly target: LoadedTarget;
   /** Module that a node of another process loads to find the target again. */
   readonly targetPath: string;
   /** Bundles a user's module into one file, which any Node can load. */
@@ -83,7 +83,7 @@ export interface Deployment {
   /** Its capabilities for external servers. Omitted if it cannot run them. */
   readonly serverCapabilities?: readonly Capability[];
   /** The reason why it cannot run this server, if it runs only some. */
-  whyNotServer?(target: ServerTarget): string | undefined;
+  whyNotServer?(target: LoadedTarget<'server' | 'compose'>): string | undefined;
   /** The default number of operations per second. */
   readonly defaultRate: number;
   /** The default number of client threads per node. */

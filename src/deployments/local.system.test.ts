@@ -17,6 +17,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { bundleWhole } from '../catalog/module.ts';
 import type { Client } from '../core/client.ts';
 import type { LogLine } from '../core/cluster.ts';
+import { withKind } from '../target/kinds.ts';
 import type { Target } from '../target/target.ts';
 import type { ClusterSpec } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
@@ -49,7 +50,7 @@ afterEach(async () => {
 
 function spec(): ClusterSpec {
   return {
-    target: echo,
+    target: withKind('env', echo),
     targetPath: ECHO,
     bundle: bundleWhole,
     settings: {},
@@ -318,8 +319,8 @@ describe('when the control process is killed', () => {
     const { default: local } = await import(process.env.LOCAL);
     const { default: echo } = await import(process.env.ECHO);
     const { bundleWhole: bundle } = await import(process.env.MODULE);
-    const cluster = await local.start({ target: echo, targetPath: process.env.ECHO_PATH, workload: 'echo',
-      nodes: ['n1', 'n2', 'n3'], concurrency: 3, seed: 1, needs: [], bundle,
+    const cluster = await local.start({ target: { ...echo, kind: 'env' }, targetPath: process.env.ECHO_PATH,
+      workload: 'echo', nodes: ['n1', 'n2', 'n3'], concurrency: 3, seed: 1, needs: [], bundle,
       runDir: process.env.RUN_DIR, onLog: () => {} });
     await cluster.ready();
     await cluster.faults.process.pause(['n2']);

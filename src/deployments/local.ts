@@ -3,7 +3,7 @@
  * Needs no privileges or setup.
  */
 
-import { isMaelstromTarget, isServerTarget } from '../target/server-target.ts';
+import { isServer } from '../target/kinds.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
@@ -32,12 +32,12 @@ const local: Deployment = {
   available,
   async start(spec) {
     checkBuilt();
-    if (isMaelstromTarget(spec.target)) {
+    if (spec.target.kind === 'maelstrom') {
       const { LocalMaelstromCluster } = await import('./maelstrom/local-cluster.ts');
       return LocalMaelstromCluster.start(spec, spec.target);
     }
     return RealCluster.start(spec, (backend) =>
-      isServerTarget(backend.target) ? LocalServerBackend.open(backend) : LocalBackend.open(backend),
+      isServer(backend.target) ? LocalServerBackend.open(backend) : LocalBackend.open(backend),
     );
   },
 };

@@ -4,8 +4,9 @@
  */
 
 import type { Capability } from '../core/cluster.ts';
+import { SIMULATOR } from '../core/scenario.ts';
+import { isServer } from '../target/kinds.ts';
 import type { MaelstromTarget } from '../target/maelstrom-target.ts';
-import { isMaelstromTarget, isServerTarget } from '../target/server-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import { whyNotSimulated } from './sim/server-support.ts';
@@ -24,7 +25,7 @@ const CAPABILITIES: readonly Capability[] = [
 ];
 
 const sim: Deployment = {
-  name: 'sim',
+  name: SIMULATOR,
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
   capabilities: CAPABILITIES,
   serverCapabilities: [...CAPABILITIES, 'disk.loss'],
@@ -35,8 +36,8 @@ const sim: Deployment = {
   available: () => ({ available: true }),
   runsMaelstromNodes: true,
   start(spec) {
-    if (isMaelstromTarget(spec.target)) return startMaelstromNodes(spec, spec.target);
-    return isServerTarget(spec.target) ? startServers(spec) : new SimCluster(spec);
+    if (spec.target.kind === 'maelstrom') return startMaelstromNodes(spec, spec.target);
+    return isServer(spec.target) ? startServers(spec) : new SimCluster(spec);
   },
 };
 

@@ -16,8 +16,7 @@ import type { CheckResult } from '../core/verdict/verdict.ts';
 import { countOutcomes, isCheckable, runCheckers } from '../run/analysis.ts';
 import { assertionResults } from '../run/assertions.ts';
 import { checkersOf } from '../run/checkers.ts';
-import { clientErrorResults } from '../run/client-errors.ts';
-import { partialOutageResults } from '../run/partial-outages.ts';
+import { freeCheckResults } from '../run/free-checks.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import { type RunRecord, verdictOfRun } from '../run/verdict.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -33,10 +32,11 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const evidence = evidenceOf(stored);
   const faults = faultsOf(history, await nemesesOf(scenario, catalog));
   const input = { history, faults, logs };
-  const fresh = isCheckable(evidence, countOutcomes(history))
-    ? [...runCheckers(checkers, input), ...(await clientErrorResults(scenario, input, catalog))]
-    : [];
-  fresh.push(...(await partialOutageResults({ scenario, evidence, results: fresh }, input, catalog)));
+  const fresh: CheckResult[] = [];
+  if (isCheckable(evidence, countOutcomes(history))) {
+    fresh.push(...runCheckers(checkers, input));
+    fresh.push(...(await freeCheckResults({ scenario, evidence, results: fresh }, input, catalog)));
+  }
   fresh.push(...(await assertionResults(fresh, input, catalog)));
   const recorded = result?.results ?? [];
   const recordedOf = ({ checker }: CheckResult) => recorded.find((each) => each.checker === checker);

@@ -3,12 +3,11 @@ import { quietContext } from './context.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
 
 const invariants = () => [];
-const command = () => ({ run: [] });
 
 it.each([
-  [{ command, invariants }, false, 1],
-  [{ command, invariants }, true, 0],
-  [{ command }, false, 0],
+  [{ kind: 'server', invariants }, false, 1],
+  [{ kind: 'server', invariants }, true, 0],
+  [{ kind: 'server' }, false, 0],
 ])("notes that a real deployment skips a server's invariants (%#)", async (plugin, deterministic, count) => {
   const notes = [];
   const catalog = { target: () => ({ plugin }), find: () => ({ plugin: { deterministic } }) };

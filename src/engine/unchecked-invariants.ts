@@ -1,6 +1,6 @@
 /** A server target runs as real processes by default, which would silently skip its invariants. */
 import type { Scenario } from '../core/scenario.ts';
-import { isServerTarget } from '../target/server-target.ts';
+import { traitsOf } from '../target/kinds.ts';
 import type { Context } from './context.ts';
 
 export async function noteUncheckedInvariants(
@@ -9,7 +9,7 @@ export async function noteUncheckedInvariants(
 ): Promise<void> {
   if (invariants === false) return;
   const { plugin } = await catalog.target(target);
-  if (!isServerTarget(plugin) || plugin.invariants === undefined) return;
+  if (!traitsOf(plugin).isExternal || plugin.invariants === undefined) return;
   if (!(await catalog.find('deployment', on)).plugin.deterministic)
     observer.note(`faultline: the target's invariants are not checked on ${on}; they need --on sim`);
 }

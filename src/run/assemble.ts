@@ -14,14 +14,15 @@ import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { locateProgram } from '../deployments/maelstrom/program.ts';
-import { type AnyTarget, isMaelstromTarget, isServerTarget, layoutOf } from '../target/server-target.ts';
+import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
+import { layoutOf } from '../target/server-target.ts';
 import type { Bug } from '../target/target.ts';
 import { checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { eligibleNodesOf } from './node-targets.ts';
 
 export interface Parts {
-  readonly target: Found<AnyTarget>;
+  readonly target: Found<LoadedTarget>;
   readonly bug: Found<Bug> | null;
   readonly workload: Workload;
   readonly workloadOptions: WorkloadOptions;
@@ -56,7 +57,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   const { available, reason } = await deployment.available(scenario.hosts);
   if (!available)
     throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
-  if (isMaelstromTarget(target.plugin)) locateProgram(target.plugin.maelstrom);
+  if (target.plugin.kind === 'maelstrom') locateProgram(target.plugin.maelstrom);
   const workloadOptions = workloadOptionsOf(scenario);
   return {
     target,
@@ -69,7 +70,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     deployment,
     checkers: await checkersOf(scenario, catalog),
     hasUserCode:
-      isServerTarget(target.plugin) ||
+      traitsOf(target.plugin).isExternal ||
       [scenario.target, scenario.workload, scenario.bug ?? '', ...scenario.nemeses].some(isPath),
   };
 }

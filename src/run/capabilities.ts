@@ -5,20 +5,15 @@ import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import {
-  type AnyTarget,
-  isComposeTarget,
-  isMaelstromTarget,
-  isServerTarget,
-} from '../target/server-target.ts';
+import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 
 export interface TargetDeployment {
-  readonly target: AnyTarget;
+  readonly target: LoadedTarget;
   readonly deployment: Deployment;
 }
 
 export function capabilitiesOf({ target, deployment }: TargetDeployment): readonly Capability[] {
-  if (isServerTarget(target))
+  if (isServer(target))
     return (deployment.serverCapabilities ?? [])
       .filter(
         (each) =>
@@ -33,13 +28,13 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
 
 /** Not every deployment can run every external server. */
 export function checkDeployment({ target, deployment }: TargetDeployment): void {
-  if (isMaelstromTarget(target)) checkMaelstromDeployment(target.maelstrom, deployment);
-  if (isComposeTarget(target) && deployment.runsComposeFiles !== true)
+  if (target.kind === 'maelstrom') checkMaelstromDeployment(target.maelstrom, deployment);
+  if (target.kind === 'compose' && deployment.runsComposeFiles !== true)
     throw new BadInputError(
       'no-capability',
       `"${target.name}" is a Compose project, which the deployment "${deployment.name}" cannot run; omit --on`,
     );
-  if (!isServerTarget(target)) return;
+  if (!isServer(target)) return;
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
   const why = reason === undefined ? '' : ` (${reason})`;
@@ -73,7 +68,7 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
   const lacking = nemesis.needs.filter((need) => !known.includes(need));
   if (lacking.length === 0) return;
   if (
-    isServerTarget(target) &&
+    isServer(target) &&
     lacking.every((need) => need === 'clock.skew' && deployment.serverCapabilities?.includes(need))
   )
     throw new BadInputError(
@@ -87,7 +82,7 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
       need.startsWith('failpoint.') ? `whose nodes can fail on demand (${need})` : OF_TARGETS[need],
     )
     .find((each) => each !== undefined);
-  const what = isServerTarget(target) ? ` to a server like ${target.name}` : '';
+  const what = traitsOf(target).isExternal ? ` to a server like ${target.name}` : '';
   const message =
     reason !== undefined
       ? `the nemesis "${nemesis.name}" needs a target ${reason}, and those of "${target.name}" cannot; leave it out`

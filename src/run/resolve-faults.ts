@@ -8,7 +8,8 @@ import { unknownName } from '../core/nearest.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
 import type { Settings } from '../core/setting.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { type AnyTarget, layoutOf } from '../target/server-target.ts';
+import type { LoadedTarget } from '../target/kinds.ts';
+import { layoutOf } from '../target/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { tooFewNodes } from './cluster-size.ts';
 import { nodeSelectors, nodesNamed } from './node-targets.ts';
@@ -21,7 +22,7 @@ export const DEFAULT_QUIET: QuietWindows = { lengthS: 10, everyS: 60 };
 /** What the faults must fit. */
 export interface FaultSetting {
   readonly catalog: Catalog;
-  readonly target: AnyTarget;
+  readonly target: LoadedTarget;
   readonly deployment: Deployment;
   readonly nodes: number;
   /** They may name the nodes. */

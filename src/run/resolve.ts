@@ -9,22 +9,16 @@ import type { Hosts } from '../core/hosts.ts';
 import { SCENARIO_RANGES as RANGES, type Range } from '../core/limits.ts';
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
-import { nodeIds, type Scenario } from '../core/scenario.ts';
+import { nodeIds, type Scenario, SIMULATOR } from '../core/scenario.ts';
 import type { Settings } from '../core/setting.ts';
 import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
+import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { resolveSettings } from '../target/resolve-settings.ts';
-import {
-  type AnyTarget,
-  clientNodesOf,
-  isComposeTarget,
-  isMaelstromTarget,
-  isServerTarget,
-  layoutOf,
-} from '../target/server-target.ts';
-import { checkDeployment } from './capabilities.ts';
+import { clientNodesOf, layoutOf } from '../target/server-target.ts';
+import { checkDeployment, type TargetDeployment } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';
 import { resolveSearch } from './resolve-search.ts';
@@ -39,7 +33,7 @@ export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings'>> 
 };
 
 export const DEFAULTS = {
-  on: 'sim',
+  on: SIMULATOR,
   timeLimitS: 60,
   recoveryS: 10,
   opTimeoutS: 5,
@@ -48,33 +42,34 @@ export const DEFAULTS = {
   keyCount: 0,
 } as const;
 
-/** A target's default deployment, and its default load if that differs from the deployment's. */
-interface TargetDefaults {
-  readonly on: string;
-  readonly threadsPerNode?: number;
-  readonly rate?: number;
-  /** A cap on the deployment's default rate. */
-  readonly rateMax?: number | undefined;
+/** Where a target runs without `--on`. */
+export function defaultDeploymentOf(target: LoadedTarget): string {
+  // The simulator runs only those Maelstrom nodes that are Node programs.
+  if (target.kind === 'maelstrom' && !isNodeProgram(target.maelstrom)) return 'local';
+  return traitsOf(target).defaultDeployment;
+}
+
+interface Load {
+  readonly threadsPerNode: number;
+  readonly rate: number;
   /** Operations may run for the whole load, and this many seconds longer. */
   readonly overtimeS?: number;
 }
 
-/** External servers are slower than programs on `Env`, and need less load to show anomalies. */
-export function targetDefaults(
-  target: AnyTarget,
-  workload = Object.keys(target.clients)[0],
-  on?: string,
-): TargetDefaults {
-  if (isMaelstromTarget(target))
-    return { on: isNodeProgram(target.maelstrom) ? DEFAULTS.on : 'local', threadsPerNode: 1, rate: 5 };
+function defaultLoadOf({ target, deployment }: TargetDeployment, workload: string): Load {
   // A test command is a process, and may be a whole test suite.
-  if (isComposeTarget(target))
-    return workload === TEST_COMMANDS
-      ? { on: 'compose', threadsPerNode: 2, rate: 5, overtimeS: 60 }
-      : { on: 'compose' };
-  if (!isServerTarget(target)) return { on: DEFAULTS.on, rateMax: target.defaultRateMax?.[workload ?? ''] };
-  // In the simulator, the time that a run takes is proportional to its load.
-  return { on: 'local', threadsPerNode: 5, rate: on === DEFAULTS.on ? 100 : 1000 };
+  if (target.kind === 'compose' && workload === TEST_COMMANDS)
+    return { threadsPerNode: 2, rate: 5, overtimeS: 60 };
+  const {
+    threadsPerNode = deployment.defaultThreadsPerNode,
+    rate = deployment.defaultRate,
+    simulatedRate = rate,
+  } = traitsOf(target).defaultLoad;
+  const rateMax = target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined;
+  return {
+    threadsPerNode,
+    rate: Math.min(deployment.deterministic ? simulatedRate : rate, rateMax ?? Infinity),
+  };
 }
 
 /** The number of nemeses above which each one fires less often. */
@@ -111,7 +106,7 @@ type WorkloadChoice = Pick<Scenario, 'target' | 'workload' | 'isWorkloadInTarget
  */
 async function chooseWorkload(
   input: ScenarioInput,
-  target: AnyTarget,
+  target: LoadedTarget,
   catalog: Catalog,
 ): Promise<WorkloadChoice> {
   const served = Object.keys(target.clients);
@@ -135,8 +130,8 @@ async function chooseWorkload(
 /** The complete scenario. Throws `BadInputError`. */
 export async function resolveScenario(input: ScenarioInput, catalog = new Catalog()): Promise<Scenario> {
   const target = await catalog.target(input.target);
-  const defaults = targetDefaults(target.plugin, input.workload, input.on);
-  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaults.on);
+  const defaultOn = defaultDeploymentOf(target.plugin);
+  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultOn);
   checkDeployment({ target: target.plugin, deployment });
   checkHosts(input.hosts, deployment);
   const nodes = checked(
@@ -157,17 +152,18 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     timeLimitS,
   });
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
-  const isSimulated = deployment.name === 'sim';
+  const isSimulated = deployment.deterministic === true;
   const settings = resolveSettings(target.plugin, {
     given: input.settings ?? {},
     seed,
     isSimulated,
     workload: (await catalog.workload(workload)).name,
   });
-  if (isMaelstromTarget(target.plugin))
+  if (target.plugin.kind === 'maelstrom')
     target.plugin.checkSettings(settingValues(settings), workload.workload);
   const nemesisIntervalS = input.nemesisIntervalS ?? defaultIntervalS(faults.nemeses);
   const recoveryS = checked('recovery', input.recoveryS ?? DEFAULTS.recoveryS, RANGES.recoveryS);
+  const defaults = defaultLoadOf({ target: target.plugin, deployment }, workload.workload);
   const opTimeoutS =
     defaults.overtimeS === undefined
       ? DEFAULTS.opTimeoutS
@@ -182,21 +178,17 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     nemesisTargets: input.nemesisTargets ?? [],
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,
-    ...(isSimulated && defaults.on !== DEFAULTS.on && { isRealByDefault: true }),
+    ...(isSimulated && defaultOn !== deployment.name && { isRealByDefault: true }),
     bug: input.bug ?? null,
     settings,
     nodes,
     ...naming,
     ...(input.hosts === undefined ? {} : { hosts: input.hosts }),
     concurrency: parseConcurrency(
-      input.concurrency ?? `${defaults.threadsPerNode ?? deployment.defaultThreadsPerNode}n`,
+      input.concurrency ?? `${defaults.threadsPerNode}n`,
       naming.clientNodes?.length ?? nodes,
     ),
-    rate: checked(
-      'rate',
-      input.rate ?? defaults.rate ?? Math.min(deployment.defaultRate, defaults.rateMax ?? Infinity),
-      RANGES.rate,
-    ),
+    rate: checked('rate', input.rate ?? defaults.rate, RANGES.rate),
     ...(input.recoveryRate !== undefined && {
       recoveryRate: checked('recovery-rate', input.recoveryRate, RANGES.rate),
     }),
@@ -213,7 +205,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
 
 /** The scenario's fields for a target that names its nodes. Such a target also fixes their number. */
 function nodeNaming(
-  target: AnyTarget,
+  target: LoadedTarget,
   count: number,
   settings?: Settings,
 ): Pick<Scenario, 'nodeNames' | 'clientNodes'> {
@@ -248,7 +240,7 @@ async function consistencyModels(
 
 async function checkBug(
   name: string | null | undefined,
-  target: Found<AnyTarget>,
+  target: Found<LoadedTarget>,
   catalog: Catalog,
 ): Promise<void> {
   if (name !== null && name !== undefined) await catalog.findBug(target, name);

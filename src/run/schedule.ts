@@ -20,7 +20,7 @@ import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { isServerTarget } from '../target/server-target.ts';
+import { traitsOf } from '../target/kinds.ts';
 import type { Parts } from './assemble.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { type Round, roundsOf } from './rounds.ts';
@@ -48,7 +48,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
-    waitsForHeals: parts.deployment.deterministic !== true || isServerTarget(parts.target.plugin),
+    waitsForHeals: parts.deployment.deterministic !== true || traitsOf(parts.target.plugin).isExternal,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
     makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, nowNs),

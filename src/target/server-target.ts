@@ -11,7 +11,7 @@ import { nodeIds } from '../core/scenario.ts';
 import type { Setting, Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
-import type { MaelstromTarget } from './maelstrom-target.ts';
+import { isServer, type LoadedTarget } from './kinds.ts';
 import type { Target } from './target.ts';
 
 /** A node's name and, if the target has roles, its role. */
@@ -167,22 +167,22 @@ export interface LoadedComposeTarget extends ServerTarget {
   readonly stack: unknown;
 }
 
-/** A program on `Env`, or an external server. */
+/** The definition of a program on `Env` or of an external server, loaded or not. */
 export type AnyTarget = Target | ServerTarget;
 
 /** The nodes of a run, in order. `count` applies only to a target without roles. */
-export function layoutOf(target: AnyTarget, count: number, settings?: Settings): readonly NodeLayout[] {
-  if (isMaelstromTarget(target)) return target.nodeNames(count, settings).map((id) => ({ id }));
-  if (isComposeTarget(target)) return target.layout;
-  if (!isServerTarget(target) || target.roles === undefined) return nodeIds(count).map((id) => ({ id }));
+export function layoutOf(target: LoadedTarget, count: number, settings?: Settings): readonly NodeLayout[] {
+  if (target.kind === 'maelstrom') return target.nodeNames(count, settings).map((id) => ({ id }));
+  if (target.kind === 'compose') return target.layout;
+  if (target.kind === 'env' || target.roles === undefined) return nodeIds(count).map((id) => ({ id }));
   return Object.entries(target.roles).flatMap(([role, { count = 1 }]) =>
     Array.from({ length: count }, (_, i) => ({ id: `${role}-${i + 1}`, role })),
   );
 }
 
 /** The nodes that clients connect to. */
-export function clientNodesOf(target: AnyTarget, count: number): NodeId[] {
-  const wanted = isServerTarget(target) ? target.clientRole : undefined;
+export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
+  const wanted = isServer(target) ? target.clientRole : undefined;
   return layoutOf(target, count).flatMap(({ id, role }) =>
     wanted === undefined || role === wanted ? id : [],
   );
@@ -200,34 +200,19 @@ export function withRolesResolved(target: ServerTarget | MultiRoleTarget): Serve
   };
 }
 
-/** Whether the target is an external server. */
-export function isServerTarget(target: AnyTarget): target is ServerTarget {
-  return 'command' in target;
-}
-
-/** Whether the target is a program that speaks Maelstrom's protocol. */
-export function isMaelstromTarget(target: AnyTarget): target is MaelstromTarget {
-  return 'maelstrom' in target;
-}
-
-/** Whether the target runs a Compose file. */
-export function isComposeTarget(target: AnyTarget): target is LoadedComposeTarget {
-  return 'stack' in target && 'layout' in target;
-}
-
 /** What must be installed for a target; nothing for a program on `Env`. */
-export function installationOf(target: AnyTarget): Installation {
-  return (isServerTarget(target) && target.install) || {};
+export function installationOf(target: LoadedTarget): Installation {
+  return (isServer(target) && target.install) || {};
 }
 
 /** Narrows a target that is known to be a server. */
-export function serverTarget(target: AnyTarget): ServerTarget {
-  assert(isServerTarget(target), `${target.name} is a program on Env, not an external server`);
+export function serverTarget(target: LoadedTarget): LoadedTarget<'server' | 'compose'> {
+  assert(isServer(target), `${target.name} is a program on Env, not an external server`);
   return target;
 }
 
 /** Narrows a target that is known to be a program on `Env`. */
-export function programTarget(target: AnyTarget): Target {
-  assert(!isServerTarget(target), `${target.name} is an external server, not a program on Env`);
+export function programTarget(target: LoadedTarget): Target {
+  assert(!isServer(target), `${target.name} is an external server, not a program on Env`);
   return target;
 }

@@ -4,7 +4,7 @@
  */
 
 import { quoted } from '../core/escaping/shell-word.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { isFinding } from '../core/verdict/reason.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
@@ -123,10 +123,9 @@ export function activityLines(result: RunResult): string[] {
   const total = ok + fail + info;
   const rate = grouped(total / Math.max(durationMs / 1000, 0.001));
   const counts = `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}; ${rate} ops/s`;
-  const time =
-    scenario.on === 'sim'
-      ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`
-      : `${duration(durationMs)} on ${scenario.on}`;
+  const time = isSimulated(scenario)
+    ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`
+    : `${duration(durationMs)} on ${scenario.on}`;
   const faults = faultSummaries(result.faults);
   return [
     labelled('operations', counts),
@@ -143,7 +142,7 @@ export function nextStepLines({ dir, result, report, replayed }: RecordedRun): s
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
     : `NOT the same: ${replayed?.difference}`;
-  const canExplain = result.valid === false && on === 'sim' && file === undefined;
+  const canExplain = result.valid === false && isSimulated({ on }) && file === undefined;
   return [
     labelled('run', path),
     ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),

@@ -1,5 +1,6 @@
 /** The console text and the JSON of a soak. */
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
+import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   alwaysSilent,
@@ -32,7 +33,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const silent = alwaysSilent(results);
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
-  const time = `${duration(ownMs)} ${on === 'sim' ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
+  const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   return [
     ...(failure === null ? [] : [...runLines(failure, paint), '']),

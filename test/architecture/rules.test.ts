@@ -12,6 +12,7 @@ import { lockFile } from './lock-file.ts';
 import { printing } from './printing.ts';
 import { formatViolation, Project, type Rule } from './project.ts';
 import { quotes } from './quotes.ts';
+import { targetKinds } from './target-kinds.ts';
 import { brokenLinks, machineTexts } from './texts.ts';
 
 type Files = Readonly<Record<string, string>>;
@@ -198,6 +199,25 @@ describe('comments', () => {
     );
     expectViolation(comments, { 'src/a.ts': '// biome-ignore lint/x: because of the reason' }, 'src/a.ts:1');
     expect(violationsOf(comments, { 'src/a.ts': `#!/usr/bin/env node\n${opening}` })).toEqual([]);
+  });
+});
+
+describe('target kinds', () => {
+  it.each([
+    ["if (scenario.on === 'sim') wait();", 'src/run/a.ts:1 compares'],
+    ['const isReal = deployment.name !== SIMULATOR;', 'src/run/a.ts:1 compares'],
+    ['\nif (isServerTarget(target)) wait();', 'src/run/a.ts:2 infers'],
+    ["if ('stack' in spec.target) wait();", 'src/run/a.ts:1 infers'],
+  ])('reject %s', (text, words) => expectViolation(targetKinds, { 'src/run/a.ts': text }, words));
+
+  it('accept traits, narrowing, and the functions that releases exported', () => {
+    const files = {
+      'src/run/a.ts':
+        "if (traitsOf(target).isExternal || target.kind === 'env' || isSimulated(scenario)) wait();",
+      'src/target/unloaded.ts': "const isServer = 'command' in target;",
+      'src/core/scenario.ts': 'const is = on === SIMULATOR;',
+    };
+    expect(violationsOf(targetKinds, files)).toEqual([]);
   });
 });
 

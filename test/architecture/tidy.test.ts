@@ -16,6 +16,7 @@ import { nondeterminism } from './nondeterminism.ts';
 import { printing } from './printing.ts';
 import { formatViolation, Project, type Rule } from './project.ts';
 import { quotes } from './quotes.ts';
+import { targetKinds } from './target-kinds.ts';
 import { brokenLinks, machineTexts } from './texts.ts';
 
 const project = Project.read(fileURLToPath(new URL('../..', import.meta.url)));
@@ -27,6 +28,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   'programs and pure code are deterministic': nondeterminism,
   'modules keep no state': moduleState,
   'only the command prints and exits': printing,
+  'targets are told apart by kind, and deployments by capability': targetKinds,
   'lines are short': lineLength,
   'files state their purpose': comments,
   'every file is used': deadFiles,

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { bundleWhole } from '../../src/catalog/module.ts';
 import type { ClusterSpec, Deployment } from '../../src/deployments/deployment.ts';
 import type { Capability, Client, Cluster, NodeId, Target } from '../../src/index.ts';
+import { withKind } from '../../src/target/kinds.ts';
 
 /** Plain JavaScript, which a node's process can load too. */
 const ECHO = fileURLToPath(new URL('../fixtures/echo/index.mjs', import.meta.url));
@@ -36,7 +37,7 @@ export class EchoCluster {
   static async start(deployment: Deployment, needs: readonly Capability[]): Promise<EchoCluster> {
     const runDir = mkdtempSync(join(tmpdir(), 'faultline-conformance-'));
     const spec: ClusterSpec = {
-      target: echo,
+      target: withKind('env', echo),
       targetPath: ECHO,
       bundle: bundleWhole,
       settings: {},

@@ -13,6 +13,7 @@ import netns from '../../src/deployments/netns.ts';
 import { clients, History, Interpreter, nodeIds, repeat, timeLimit } from '../../src/index.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { RunWriter } from '../../src/store/run-writer.ts';
+import { withKind } from '../../src/target/kinds.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import noop from './shared/noop.ts';
 
@@ -33,7 +34,7 @@ async function once(deployment: Deployment, workload: string): Promise<Sample> {
   const scenario = await resolveScenario({ target: 'raft', on: deployment.name });
   const writer = RunWriter.create({ scenario, runsDir, startedAt: new Date() });
   const cluster = await deployment.start({
-    target: noop,
+    target: withKind('env', noop),
     targetPath: MODULE,
     bundle: bundleWhole,
     settings: {},

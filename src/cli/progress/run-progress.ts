@@ -1,7 +1,7 @@
 /** The progress line of a run. */
 
 import type { FaultRecord } from '../../core/faults/faults.ts';
-import { loadMsOf, type Scenario } from '../../core/scenario.ts';
+import { isSimulated, loadMsOf, type Scenario } from '../../core/scenario.ts';
 import type { RunTracker } from '../../engine/context.ts';
 import type { Progress } from '../../run.ts';
 import { duration, grouped, plural } from '../../text/format.ts';
@@ -69,7 +69,7 @@ export class RunProgress implements RunTracker {
     const wallMs = performance.now() - this.#loadStartMs;
     const { ok, fail, info } = progress.counts();
     const opsPerSecond = this.#rate({ runMs, ops: ok + fail + info });
-    const leftMs = on === 'sim' ? (wallMs / Math.max(runMs, 1)) * (totalMs - runMs) : totalMs - runMs;
+    const leftMs = isSimulated({ on }) ? (wallMs / Math.max(runMs, 1)) * (totalMs - runMs) : totalMs - runMs;
     return [
       `${on} ${(runMs / 1000).toFixed(1)}/${(totalMs / 1000).toFixed(0)} s`,
       `${grouped(opsPerSecond)} ops/s`,

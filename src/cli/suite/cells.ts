@@ -9,13 +9,13 @@ import { BadInputError, messageOf } from '../../core/errors.ts';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { SUITE_CELLS_MAX } from '../../core/limits.ts';
 import { unknownName } from '../../core/nearest.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { isSimulated, type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { areFaultsDrawn, swarm } from '../../engine/seeds/swarm.ts';
 import type { Cell } from '../../engine/suite/unit.ts';
 import { assemble } from '../../run/assemble.ts';
 import { checkDeployment } from '../../run/capabilities.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
-import { DEFAULTS, resolveScenario, targetDefaults } from '../../run/resolve.ts';
+import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
 import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
 import { authorizeModules } from '../../store/scenario-modules.ts';
 import { grouped } from '../../text/format.ts';
@@ -64,7 +64,7 @@ async function regression({ text }: GivenRegression, catalog: Catalog, notes: Se
   const work = isReproductionFile(text)
     ? fromFile(text, notes)
     : { scenario: await fromCommand(text, catalog) };
-  if (work.scenario.on !== 'sim')
+  if (!isSimulated(work.scenario))
     throw new BadInputError(
       'bad-suite',
       'a regression is a simulated run; real ones do not come out the same',
@@ -124,12 +124,12 @@ async function matrix(test: GivenTest, before: number, night: string, catalog: C
 /** The simulator, where failures replay and shrink. A target that it cannot run has the default of `test`. */
 async function defaultDeployment(name: string, catalog: Catalog): Promise<string> {
   const { plugin: target } = await catalog.target(name);
-  const { plugin: deployment } = await catalog.find('deployment', DEFAULTS.on);
+  const { plugin: deployment } = await catalog.find('deployment', SIMULATOR);
   try {
     checkDeployment({ target, deployment });
-    return DEFAULTS.on;
+    return SIMULATOR;
   } catch (thrown) {
-    if (thrown instanceof BadInputError) return targetDefaults(target).on;
+    if (thrown instanceof BadInputError) return defaultDeploymentOf(target);
     throw thrown;
   }
 }
@@ -167,7 +167,7 @@ async function cellOf(
   const planted = input.bug === undefined || input.bug === null ? '' : ` with bug ${input.bug}`;
   const faults = nemesis === DRAWN ? 'drawn faults' : nemesis === 'none' ? 'no faults' : nemesis;
   const row = `${target} ${workload}${planted}`;
-  const column = `${test.name === null ? '' : `${test.name}: `}${faults}${on === 'sim' ? '' : ` on ${on}`}`;
+  const column = `${test.name === null ? '' : `${test.name}: `}${faults}${isSimulated({ on }) ? '' : ` on ${on}`}`;
   const id = row + SEPARATOR + column;
   const work = { input, firstSeed: firstSeedOf(night, id) };
   const first = await swarm(input, work.firstSeed, catalog);

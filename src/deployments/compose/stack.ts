@@ -1,6 +1,6 @@
 /** What loading a Compose target has found out, and the deployment needs to start it. */
 import { BadInputError } from '../../core/errors.ts';
-import { type AnyTarget, isComposeTarget, type LoadedComposeTarget } from '../../target/server-target.ts';
+import type { LoadedTarget } from '../../target/kinds.ts';
 import type { ComposeProgram } from './cli.ts';
 import type { ComposeModel, Replica } from './model.ts';
 
@@ -16,8 +16,8 @@ export interface Stack {
   readonly replicas: readonly Replica[];
 }
 
-export function composeTarget(target: AnyTarget): LoadedComposeTarget & { readonly stack: Stack } {
-  if (isComposeTarget(target)) return target as LoadedComposeTarget & { readonly stack: Stack };
+export function composeTarget(target: LoadedTarget): LoadedTarget<'compose'> & { readonly stack: Stack } {
+  if (target.kind === 'compose') return target as LoadedTarget<'compose'> & { readonly stack: Stack };
   const message = `the deployment "compose" runs Compose files, and "${target.name}" names none; use --on docker`;
   throw new BadInputError('no-capability', message);
 }

@@ -3,7 +3,8 @@
  * can execute concurrently.
  */
 import { FaultlineError } from '../../core/errors.ts';
-import { installationOf, isServerTarget, layoutOf, type ServerRole } from '../../target/server-target.ts';
+import { isServer } from '../../target/kinds.ts';
+import { installationOf, layoutOf, type ServerRole } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import type { Machines } from '../linux/machine.ts';
@@ -82,7 +83,7 @@ async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: nu
   const built = new Map<string | undefined, string>();
   const nodes: { image: string; port: number }[] = [];
   for (const node of layoutOf(target, spec.nodes.length)) {
-    const { image: base, ports = [] }: Partial<ServerRole> = isServerTarget(target)
+    const { image: base, ports = [] }: Partial<ServerRole> = isServer(target)
       ? definitionOf(target, node)
       : { ports: [programPort] };
     const install = { ...installationOf(target), ...(base === undefined ? {} : { image: base }) };

@@ -8,7 +8,8 @@ import type { Capability, Faults } from '../../core/cluster.ts';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
-import { isServerTarget, type ServerNode } from '../../target/server-target.ts';
+import { isServer } from '../../target/kinds.ts';
+import type { ServerNode } from '../../target/server-target.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
 import { AgentNetFaults } from './agent-net.ts';
@@ -60,7 +61,7 @@ export class AgentBackend implements NodeBackend {
     this.#spec = spec;
     this.#machines = machines;
     this.nodes = new Map(nodes.map((node) => [node.id, node]));
-    if (isServerTarget(spec.target)) this.servers = serverNodes(spec, machines.all);
+    if (isServer(spec.target)) this.servers = serverNodes(spec, machines.all);
     const has = (prefix: string) => spec.needs.some((need) => need.startsWith(prefix));
     this.faults = {
       ...(has('net.') ? { net: new AgentNetFaults(this.nodes) } : {}),
@@ -78,7 +79,7 @@ export class AgentBackend implements NodeBackend {
         return new AgentNode({
           machine,
           streams,
-          spec: isServerTarget(spec.target)
+          spec: isServer(spec.target)
             ? specOfServer(spec, machine, machines)
             : hostSpec(spec, machine, options),
           events: spec.events,
@@ -92,7 +93,7 @@ export class AgentBackend implements NodeBackend {
       await Promise.all(nodes.map((node) => node.agent.call('prepare', setup(spec, node.id, options))));
       const { runDir, target } = spec;
       // External servers do not serve faultline's metrics.
-      if (isServerTarget(target)) return backend;
+      if (isServer(target)) return backend;
       writeScrapeTargets({ runDir, target: target.name, machines: machines.all, port: options.port + 1 });
       return backend;
     } catch (error) {
@@ -129,7 +130,7 @@ export class AgentBackend implements NodeBackend {
 function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackendOptions): AgentSetup {
   const { directory, user } = machines.all.find((machine) => machine.node === node)!;
   const hosts = Object.fromEntries(machines.all.map((machine) => [machine.node, machine.host]));
-  const server = isServerTarget(spec.target) && serverNodes(spec, machines.all).find(({ id }) => id === node);
+  const server = isServer(spec.target) && serverNodes(spec, machines.all).find(({ id }) => id === node);
   return {
     node,
     directory,
@@ -138,9 +139,9 @@ function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackend
     hosts,
     port,
     ...(server && { serverPorts: portsOf(spec, server) }),
-    dropsAllTraffic: isServerTarget(spec.target),
+    dropsAllTraffic: isServer(spec.target),
     seed: spec.seed,
-    modules: isServerTarget(spec.target) ? [] : userModules(spec),
+    modules: isServer(spec.target) ? [] : userModules(spec),
   };
 }
 

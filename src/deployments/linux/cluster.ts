@@ -13,7 +13,8 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
-import { clientNodesOf, isServerTarget } from '../../target/server-target.ts';
+import { isServer } from '../../target/kinds.ts';
+import { clientNodesOf } from '../../target/server-target.ts';
 import type { ClientFactory } from '../../target/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ownFaults } from '../members/member-faults.ts';
@@ -48,9 +49,7 @@ export class RealCluster implements Cluster {
   private constructor(spec: ClusterSpec, backend: NodeBackend, state: RunState) {
     const nodeOf = (id: NodeId) => node(backend, id);
     this.nodes = spec.nodes;
-    this.clientNodes = isServerTarget(spec.target)
-      ? clientNodesOf(spec.target, spec.nodes.length)
-      : spec.nodes;
+    this.clientNodes = isServer(spec.target) ? clientNodesOf(spec.target, spec.nodes.length) : spec.nodes;
     this.time = state.time;
     this.exits = state.exits;
     this.#backend = backend;
@@ -66,7 +65,7 @@ export class RealCluster implements Cluster {
       ...backend.faults,
       process: new NodeProcessFaults(nodeOf, supervisor),
       ...provenClockFaults(spec.target, backend),
-      ...(isServerTarget(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
+      ...(isServer(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };
     this.faults = supervisor === undefined ? faults : supervisedFaults(faults, () => supervisor);
     this.#clientHost = {
@@ -89,7 +88,7 @@ export class RealCluster implements Cluster {
     const state = new RunState(spec);
     try {
       const { token, events, runDir } = state;
-      const files = isServerTarget(spec.target)
+      const files = isServer(spec.target)
         ? await installDirectoryOf(spec.target, runDir)
         : await loadableModules(spec, runDir);
       return new RealCluster(spec, await openBackend({ ...spec, ...files, token, events, runDir }), state);
@@ -112,7 +111,7 @@ export class RealCluster implements Cluster {
   client(process: number, node: NodeId): Client {
     const { target, workload } = this.#clientHost.spec;
     if (this.#servers !== null) return this.#servers.client(`c${process}`, node);
-    assert(!isServerTarget(target), 'servers have clients of their own');
+    assert(!isServer(target), 'servers have clients of their own');
     const factory = target.clients[workload];
     assert(factory !== undefined, `target ${target.name} has no client for workload ${workload}`);
     return this.#open(`c${process}`, factory, node);
@@ -169,7 +168,7 @@ function node(backend: NodeBackend, id: NodeId): ManagedNode {
 
 function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState): ServerAccess | null {
   const { target, workload } = spec;
-  if (!isServerTarget(target)) return null;
+  if (!isServer(target)) return null;
   assert(backend.servers !== undefined, 'this backend cannot run external servers');
   const access = new ServerAccess({
     target,

@@ -37,7 +37,7 @@ class Stage {
       }),
     };
     this.cluster = new SimCluster({
-      target,
+      target: { ...target, kind: 'env' },
       targetPath: '',
       bundle: async () => {},
       settings: {},

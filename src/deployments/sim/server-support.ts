@@ -6,11 +6,12 @@ import { checkCommand } from '../../runtimes/node/launch/check.ts';
 import { NotInProjectError } from '../../runtimes/node/launch/launch.ts';
 import { LaunchError } from '../../runtimes/node/launch/node-command.ts';
 import { addressOf } from '../../runtimes/node/net/addresses.ts';
-import { layoutOf, type ServerTarget } from '../../target/server-target.ts';
+import type { LoadedTarget } from '../../target/kinds.ts';
+import { layoutOf } from '../../target/server-target.ts';
 import { ENVIRONMENT } from './server.ts';
 
 /** The reason why it cannot, if any. */
-export function whyNotSimulated(target: ServerTarget): string | undefined {
+export function whyNotSimulated(target: LoadedTarget<'server' | 'compose'>): string | undefined {
   const { from } = target.install ?? {};
   const installFolder = from === undefined ? '' : path.resolve(from);
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { assert, BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
-import { isServerTarget } from '../../target/server-target.ts';
+import { isServer } from '../../target/kinds.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import type { AgentStreams, Machine, Machines } from '../linux/machine.ts';
 import { LEASE_MS } from '../linux/protocol.ts';
@@ -135,7 +135,7 @@ async function installServer({ all }: HostSet, spec: BackendSpec): Promise<strin
 /** External servers advertise their addresses to clients, which a tunnel cannot translate. */
 function checkDirect({ all }: HostSet, { target }: BackendSpec): void {
   const proxied = all.find(({ connection }) => connection.reachedAt === undefined);
-  if (proxied === undefined || !isServerTarget(target)) return;
+  if (proxied === undefined || !isServer(target)) return;
   const message =
     `clients of ${target.name} connect to its hosts directly, but ${proxied.connection.name.host} is reached ` +
     'through --jump-host, ProxyJump or ProxyCommand; run faultline on the jump host';

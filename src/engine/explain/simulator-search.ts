@@ -2,7 +2,7 @@
 
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { assemble } from '../../run/assemble.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type SeedResult, totalsOf } from '../../views/seed.ts';
@@ -79,7 +79,7 @@ function simulatedInput(scenario: Scenario): ScenarioInput {
   const { target, workload, nemeses, bug } = scenario;
   // Settings may depend on the names of the nodes.
   const nodes = scenario.nodeNames === undefined ? {} : { nodes: scenario.nodes };
-  return { target, workload, nemeses, bug, ...nodes, settings: givenSettings(scenario), on: 'sim' };
+  return { target, workload, nemeses, bug, ...nodes, settings: givenSettings(scenario), on: SIMULATOR };
 }
 
 /** Whether the simulator supports the target and its faults. */

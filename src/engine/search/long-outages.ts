@@ -4,7 +4,7 @@
  */
 
 import type { ScenarioInput } from '../../run/resolve.ts';
-import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
+import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 
 type Pace = Required<Pick<ScenarioInput, 'nemesisIntervalS' | 'timeLimitS' | 'recoveryS' | 'rate'>>;
 
@@ -39,10 +39,10 @@ const NODE_PROGRAMS: readonly Series[] = [
 ];
 
 /** Undefined for most seeds. */
-export function longOutages(target: AnyTarget, seed: number): LongOutages | undefined {
-  // Maelstrom's workloads assume its own pace of faults.
-  if (isMaelstromTarget(target)) return undefined;
-  for (const { first, every, paces, areStalls } of isServerTarget(target) ? NODE_PROGRAMS : ENV_PROGRAMS) {
+export function longOutages(target: LoadedTarget, seed: number): LongOutages | undefined {
+  const { hasOwnPace, isExternal } = traitsOf(target);
+  if (hasOwnPace) return undefined;
+  for (const { first, every, paces, areStalls } of isExternal ? NODE_PROGRAMS : ENV_PROGRAMS) {
     const round = (seed - first) / every;
     if (round >= 0 && Number.isInteger(round)) return { pace: paces[round % paces.length]!, areStalls };
   }

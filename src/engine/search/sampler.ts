@@ -7,12 +7,12 @@ import type { Catalog } from '../../catalog.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { ANY_TRIGGER } from '../../core/faults/trigger.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
-import { type AnyTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
+import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import { longOutages } from './long-outages.ts';
 import { mixNemeses, stallNemeses } from './nemesis-mix.ts';
@@ -35,8 +35,6 @@ const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY,
 const CALM_LOADS = [LIGHT, MODERATE, BUSY];
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = 25;
-/** A Node program with its sockets and files costs many times more per operation than one on `Env`. */
-const SERVER_RATE_MAX = 400;
 /** Triggered faults are brief and end the regular ones early, so the other seeds supply the long outages. */
 const TRIGGERED_RATIO = 0.5;
 /** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
@@ -92,23 +90,23 @@ export async function sampleScenario(
  */
 async function withoutFaults(
   scenario: Scenario,
-  target: AnyTarget,
+  target: LoadedTarget,
   catalog: Catalog,
 ): Promise<Scenario | undefined> {
   const isBundled = !scenario.isWorkloadInTarget && catalog.names('workload').includes(scenario.workload);
   // A user's client may lack a function, and a server may not be set up for it.
-  const isStrict = isBundled && !isServerTarget(target) && catalog.names('target').includes(scenario.target);
+  const isStrict = isBundled && catalog.names('target').includes(scenario.target);
   const strict = isStrict && { checkerOptions: { 'answered.strict': true, ...scenario.checkerOptions } };
   const faultFree = { ...scenario, nemeses: [], nemesisTargets: [], ...strict };
   if ((await checkersOf(scenario, catalog)).some((each) => each.needsFaultFreeRuns)) return faultFree;
-  if (isMaelstromTarget(target)) return undefined;
+  if (!traitsOf(target).mustRespond) return undefined;
   if (!isBundled) return catalog.names('target').includes(scenario.target) ? undefined : faultFree;
   return { ...faultFree, extraCheckers: [...(scenario.extraCheckers ?? []), 'answered'] };
 }
 
 /** The nemeses that `all` leaves out, because they cannot be combined with another. */
-async function rivalsIn(target: AnyTarget, catalog: Catalog): Promise<readonly Nemesis[]> {
-  const { plugin: deployment } = await catalog.find('deployment', 'sim');
+async function rivalsIn(target: LoadedTarget, catalog: Catalog): Promise<readonly Nemesis[]> {
+  const { plugin: deployment } = await catalog.find('deployment', SIMULATOR);
   const supported = await supportedNemeses({ target, deployment, catalog });
   return supported.filter((each) => rivalOf(each, supported) !== undefined);
 }
@@ -129,12 +127,12 @@ function areOpen(...options: readonly unknown[]): boolean {
 
 function sampleLoad(
   loads: readonly Load[],
-  { target, workload }: { target: AnyTarget; workload: string },
+  { target, workload }: { target: LoadedTarget; workload: string },
   random: Random,
 ): Partial<ScenarioInput> {
-  // Their cost grows faster than their load, so the swarm has special rates for them.
-  if (isMaelstromTarget(target)) return {};
-  const rateMax = isServerTarget(target) ? SERVER_RATE_MAX : (target.defaultRateMax?.[workload] ?? Infinity);
+  const { hasOwnPace, sampledRateMax } = traitsOf(target);
+  if (hasOwnPace) return {};
+  const rateMax = (target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined) ?? sampledRateMax;
   const { rate, timeLimitS, threads } = random.pick(
     loads.filter((each) => each === LIGHT || each.rate <= rateMax),
   );

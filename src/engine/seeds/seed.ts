@@ -3,7 +3,7 @@ import type { Catalog } from '../../catalog.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
-import { failingOnErrors } from '../../run/client-errors.ts';
+import { failingOnErrors } from '../../run/free-checks.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';

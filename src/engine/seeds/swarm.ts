@@ -12,7 +12,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { tooFewNodes } from '../../run/cluster-size.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
-import { isComposeTarget, isMaelstromTarget, isServerTarget } from '../../target/server-target.ts';
+import { traitsOf } from '../../target/kinds.ts';
 
 /** Default seconds of load with faults in each seed. */
 export const SOAK_TIME_LIMIT_S = 20;
@@ -36,11 +36,11 @@ export async function swarm(
   const random = new KeyedRandom(seed, 'swarm').at(0);
   const { plugin: target } = await catalog.target(input.target);
   const nodeCount = target.nodeCount;
-  const hasRoles = isComposeTarget(target) || (isServerTarget(target) && target.roles !== undefined);
+  const hasRoles = target.kind === 'compose' || (target.kind === 'server' && target.roles !== undefined);
   const served = Object.keys(target.clients);
   const workload =
     input.workload === ALL ? new KeyedRandom(seed, 'workload').at(0).pick(served) : input.workload;
-  const slowestOpS = isServerTarget(target) ? 0 : (target.slowestOpS?.[workload ?? served[0]!] ?? 0);
+  const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload ?? served[0]!] ?? 0) : 0;
   const sampled: ScenarioInput = {
     target: input.target,
     // In a small cluster every node counts: some chains of faults are only likely there.
@@ -51,7 +51,7 @@ export async function swarm(
     concurrency: random.pick(['1n', '2n', '3n']),
     opTimeoutS: Math.max(random.pick([1, 3, 5]), slowestOpS),
     ...(areFaultsDrawn(input) ? { nemeses: ['all'] } : {}),
-    ...(isMaelstromTarget(target) && maelstromSample({ nodes: nodeCount, ...input }, random)),
+    ...(target.kind === 'maelstrom' && maelstromSample({ nodes: nodeCount, ...input }, random)),
   };
   // The rate and the timeout of test commands, which are whole processes, keep their defaults.
   const { rate: _rate, opTimeoutS: _timeout, ...unpaced } = sampled;
@@ -120,10 +120,9 @@ async function narrowed(
  * rot unless the user says so, by naming the nemesis.
  */
 async function worthSampling({ target, nemeses, nodes }: Scenario, catalog: Catalog): Promise<Nemesis[]> {
-  const isServer = isServerTarget((await catalog.target(target)).plugin);
+  const { optInFaults } = traitsOf((await catalog.target(target)).plugin);
   const isPointless = (need: Capability) =>
-    (nodes === 1 && (need.startsWith('net.') || need === 'membership')) ||
-    (isServer && need === 'disk.corrupt');
+    (nodes === 1 && (need.startsWith('net.') || need === 'membership')) || optInFaults.includes(need);
   const found = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
   return found.map(({ plugin }) => plugin).filter(({ needs }) => !needs.some(isPointless));
 }

@@ -56,7 +56,7 @@ export class SimGroup {
       return this.#client;
     };
     this.cluster = new SimCluster({
-      target: { ...raft, clients: { test: client } },
+      target: { ...raft, kind: 'env', clients: { test: client } },
       targetPath: '',
       bundle: () => Promise.reject(),
       settings: this.settings,

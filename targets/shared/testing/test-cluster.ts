@@ -25,7 +25,7 @@ export class TestCluster {
 
   constructor(target: Target, { nodes = 3, workload, seed = 1, settings = {} }: TestClusterOptions) {
     this.cluster = new SimCluster({
-      target,
+      target: { ...target, kind: 'env' },
       targetPath: '',
       bundle: async () => {},
       settings: { ...settingsInForce(target.settings), ...withSettingAliases(target.settings, settings) },

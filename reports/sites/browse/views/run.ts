@@ -1,5 +1,5 @@
 /** The page of one run: progress or verdict, reproduce command, files, and links to related runs. */
-import type { RunProgress, RunResult, SitePage } from '../../../../src/index.ts';
+import { isSimulated, type RunProgress, type RunResult, type SitePage } from '../../../../src/index.ts';
 import {
   capitalised,
   countText,
@@ -66,7 +66,7 @@ function metricsOf({ run, result }: Extract<SitePage, { kind: 'run' }>) {
     { name: 'p99 latency', value: timeText(latencyMs?.p99 ?? null) },
     { name: 'longest recovery', value: timeText(recoveryMs) },
     { name: 'faults', value: countText(result?.faults.length ?? 0) },
-    { name: run.on === 'sim' ? 'simulated' : 'duration', value: timeText(durationMs) },
+    { name: isSimulated(run) ? 'simulated' : 'duration', value: timeText(durationMs) },
     { name: 'wall time', value: timeText(wallMs) },
   ];
 }

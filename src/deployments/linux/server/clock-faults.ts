@@ -6,7 +6,8 @@ import type { ClockFaults, Effect, Faults, Strobe } from '../../../core/cluster.
 import { messageOf } from '../../../core/errors.ts';
 import type { MaybePromise } from '../../../core/maybe-promise.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { type AnyTarget, isServerTarget, type ServerNode } from '../../../target/server-target.ts';
+import { isServer, type LoadedTarget } from '../../../target/kinds.ts';
+import type { ServerNode } from '../../../target/server-target.ts';
 import { withTimeout } from '../../server/timeout.ts';
 import type { NodeBackend } from '../backend.ts';
 
@@ -24,9 +25,9 @@ export interface ServerClockOptions {
 }
 
 /** Replaces the backend's clock faults if the target is an external server. */
-export function provenClockFaults(target: AnyTarget, backend: NodeBackend): Pick<Faults, 'clock'> {
+export function provenClockFaults(target: LoadedTarget, backend: NodeBackend): Pick<Faults, 'clock'> {
   const injector = backend.faults.clock;
-  if (!isServerTarget(target) || target.readClock === undefined || injector === undefined) return {};
+  if (!isServer(target) || target.readClock === undefined || injector === undefined) return {};
   const runningNodes = () => backend.servers!.filter(({ id }) => backend.nodes.get(id)!.view.state === 'up');
   return {
     clock: new ServerClockFaults({ injector, runningNodes, readClock: (node) => target.readClock!(node) }),

@@ -1,6 +1,7 @@
 /** The nodes of a server target on the machines of a run: their addresses and specifications. */
 import type { NodeId } from '../../../core/node.ts';
-import { isServerTarget, layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
+import { isServer } from '../../../target/kinds.ts';
+import { layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
 import { definitionOf, lifeCycleOf } from '../../server/definition.ts';
 import type { BackendSpec } from '../backend.ts';
 import type { CleanupRegistry } from '../cleanup-registry.ts';
@@ -44,7 +45,7 @@ export function portsOf({ target }: BackendSpec, node: ServerNode): readonly num
 
 /** Has the watchdog and `heal` kill the daemons of servers that run on this machine. */
 export function registerDaemons(spec: BackendSpec, cleanup: CleanupRegistry): void {
-  if (!isServerTarget(spec.target)) return;
+  if (!isServer(spec.target)) return;
   for (const id of spec.nodes) cleanup.willMake({ kind: 'marked-processes', marker: markerOf(spec, id) });
 }
 

@@ -1,7 +1,7 @@
 /** Connects the supervisor of servers to real processes and real time. */
 import type { Recovery } from '../../../core/cluster.ts';
 import type { RealTime } from '../../../env/real/real-time.ts';
-import { isComposeTarget, serverTarget } from '../../../target/server-target.ts';
+import { serverTarget } from '../../../target/server-target.ts';
 import type { ClusterSpec } from '../../deployment.ts';
 import { lifeCycleOf } from '../../server/definition.ts';
 import { Supervisor } from '../../server/supervisor.ts';
@@ -21,10 +21,10 @@ export function realSupervisor(
   return new Supervisor({
     nodes: backend.servers!,
     clock: REAL_CLOCK,
-    hasSingleDeadline: isComposeTarget(target),
+    hasSingleDeadline: target.kind === 'compose',
     lifeCycleOf(node) {
       const lifeCycle = lifeCycleOf(target, node);
-      if (!isComposeTarget(target)) return lifeCycle;
+      if (target.kind !== 'compose') return lifeCycle;
       // The Compose file has the order and the restart policies, and one setting limits the whole start.
       const readyTimeoutS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
       return { ...lifeCycle, readyTimeoutS, after: backend.nodes.get(node.id)!.after ?? [], restart: 'no' };
