@@ -25,6 +25,12 @@ it('a requested nemesis must take effect in at least one seed', () => {
   expect(reasonsOf([seed(['kill'], ['kill'])])).toHaveLength(2);
 });
 
+it("so must a user's nemesis, which the scenario lists by its path", () => {
+  const missed = seed(['kill', './mine.ts'], ['mine']);
+  expect(reasonsOf([missed, missed])).toEqual([never('mine')]);
+  expect(reasonsOf([missed, seed(['kill', './mine.ts'])])).toEqual([]);
+});
+
 it('a sampled nemesis may miss now and then, but not always', () => {
   const missed = seed(['clock'], ['clock']);
   expect(verdictOf({ results: [seed(['kill']), missed], planned: 2 })).toMatchObject({

@@ -16,7 +16,7 @@
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
 import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/reason.ts';
 import { plural } from '../text/format.ts';
-import { alwaysSilent, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
+import { neverEffective, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
 
 /** A sampled nemesis that had no effect in this many seeds does not work on the target. */
 export const SAMPLED_ATTEMPTS_MAX = 10;
@@ -49,12 +49,11 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
   const invalid = results.find(({ valid }) => valid === false);
   if (invalid !== undefined) return { ...reasoned(causesOf(invalid)), gaps: [], skippedSeeds };
   const counted = results.filter((result) => !skipped.has(result));
-  const silent = alwaysSilent(results);
   const idle = neverEffective(results)
     .filter(
-      (name) => !isSampled || (attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX && !silent.includes(name)),
+      ({ name, isSilent }) => !isSampled || (attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX && !isSilent),
     )
-    .map((name) => `the nemesis "${name}" had no proven effect in any seed`);
+    .map(({ name }) => `the nemesis "${name}" had no proven effect in any seed`);
   const hasNoEffect = ({ scenario, idleNemeses }: CheckedSeed) =>
     idleNemeses.length === scenario.nemeses.length;
   if (
@@ -116,14 +115,6 @@ function unmetAssertions({ results, campaign }: SeedSet): string[] {
     .filter(({ status }) => status === 'unmet')
     .filter(({ kind, message }) => own.some((each) => each.kind === kind && each.message === message))
     .map((each) => `no seed met the assertion ${each.kind} "${each.message}": ${assertionOutcome(each)}`);
-}
-
-/** Nemeses that had no effect in any of the seeds that include them. */
-function neverEffective(results: readonly CheckedSeed[]): string[] {
-  const effective = new Set(
-    results.flatMap(({ scenario, idleNemeses }) => scenario.nemeses.filter((n) => !idleNemeses.includes(n))),
-  );
-  return [...new Set(results.flatMap(({ scenario }) => scenario.nemeses))].filter((n) => !effective.has(n));
 }
 
 function neverTriggered(results: readonly CheckedSeed[]): string[] {

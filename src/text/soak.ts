@@ -3,7 +3,7 @@ import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
-  alwaysSilent,
+  neverEffective,
   type SeedResult,
   type SeedTotals,
   type SoakResult,
@@ -30,7 +30,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { counts, faults, ownMs } = totals;
   const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
-  const silent = alwaysSilent(results);
+  const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;

@@ -133,13 +133,22 @@ export interface SoakResult extends SeedsVerdict {
   readonly wallMs: number;
 }
 
-/** The nemeses that took effect in no seed, because their links had no traffic. */
-export function alwaysSilent(results: readonly Omit<SeedResult, 'anomalies'>[]): string[] {
+export interface IneffectiveNemesis {
+  readonly name: string;
+  /** It worked in some seed, but on links without traffic. */
+  readonly isSilent: boolean;
+}
+
+/** The nemeses that had no effect in any of the seeds that include them. */
+export function neverEffective(results: readonly Omit<SeedResult, 'anomalies'>[]): IneffectiveNemesis[] {
+  const listed = new Set(results.flatMap(({ scenario }) => scenario.nemeses));
+  // Scenarios list a user's nemesis by its path. Such a nemesis is never sampled, so every seed includes it.
   const hadEffect = (name: string): boolean =>
     results.some(
-      ({ scenario, idleNemeses }) => scenario.nemeses.includes(name) && !idleNemeses.includes(name),
+      ({ scenario, idleNemeses }) =>
+        (scenario.nemeses.includes(name) || !listed.has(name)) && !idleNemeses.includes(name),
     );
-  return [...new Set(results.flatMap(({ silentNemeses = [] }) => silentNemeses))].filter(
-    (name) => !hadEffect(name),
-  );
+  return [...new Set(results.flatMap(({ idleNemeses }) => idleNemeses))]
+    .filter((name) => !hadEffect(name))
+    .map((name) => ({ name, isSilent: results.some(({ silentNemeses }) => silentNemeses?.includes(name)) }));
 }
