@@ -17,7 +17,7 @@ interface Layer {
 }
 
 const ENV = ['core', 'env', 'target'];
-const DEPLOYMENTS = [...ENV, 'sim', 'node', 'maelstrom', 'real'];
+const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'node', 'maelstrom', 'real'];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -30,8 +30,10 @@ export const LAYERS: readonly Layer[] = [
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
   { name: 'views', files: /^src\/views\//, imports: ['core'] },
+  { name: 'kernel', files: /^src\/sim\/kernel\//, imports: ['core', 'sim'] },
   { name: 'sim', files: /^src\/sim\//, imports: ENV },
-  { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'real'] },
+  { name: 'runtimes', files: /^src\/runtimes\/[^/]+$/, imports: ['core', 'sim', 'kernel'] },
+  { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'kernel', 'runtimes', 'real'] },
   { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
   { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },

@@ -42,6 +42,8 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
 const LAYERS = [
   'env/real',
   'runtimes/node',
+  'runtimes/real-disk',
+  'runtimes/data-directory',
   'deployments',
   'store',
   'serve',
@@ -79,7 +81,23 @@ export function libraries(project: Project): Violation[] {
       .filter((each) => !each.specifier.startsWith('.') && each.kind !== 'url')
       .flatMap((each) => misplacedImport(source, each)),
   );
-  return [...misplaced, ...loadedAtStart(project), ...loadedOnNodes(project)];
+  return [
+    ...misplaced,
+    ...product.flatMap(nodeGlobals),
+    ...loadedAtStart(project),
+    ...loadedOnNodes(project),
+  ];
+}
+
+/** The kernel serves every runtime, so it may not use what Node provides without an import either. */
+function nodeGlobals(source: Source): Violation[] {
+  if (!source.path.startsWith('src/sim/kernel/')) return [];
+  return [...source.text.matchAll(/\b(Buffer|NodeJS)\b/g)].map(({ 0: name, index }) => ({
+    file: source.path,
+    line: source.lineAt(index),
+    problem: `uses ${name}`,
+    fix: 'The kernel takes and returns plain data, such as Uint8Array; convert it in the runtime',
+  }));
 }
 
 function isProduct(source: Source): boolean {

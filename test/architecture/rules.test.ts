@@ -41,6 +41,9 @@ describe('layers', () => {
     ['src/core/op.ts', '../env/env.ts', 'src/env/env.ts', 'core may not import env'],
     ['src/env/wire/x.ts', '../real/x.ts', 'src/env/real/x.ts', 'env may not import real'],
     ['src/sim/x.ts', '../env/real/x.ts', 'src/env/real/x.ts', 'sim may not import real'],
+    ['src/sim/kernel/x.ts', '../../runtimes/node/x.ts', 'src/runtimes/node/x.ts', 'may not import node'],
+    ['src/sim/kernel/x.ts', '../../env/env.ts', 'src/env/env.ts', 'kernel may not import env'],
+    ['src/sim/x.ts', './kernel/x.ts', 'src/sim/kernel/x.ts', 'sim may not import kernel'],
     ['src/store/x.ts', '../run.ts', 'src/run.ts', 'store may not import run'],
     ['src/rca/shrink.ts', '../run/verify.ts', 'src/run/verify.ts', 'rca may not import run'],
     ['src/run/analysis.ts', '../cli/main.ts', 'src/cli/main.ts', 'run may not import cli'],
@@ -139,6 +142,8 @@ describe('libraries', () => {
   it.each([
     ['src/core/op.ts', "import 'node:fs';", 'imports node:fs'],
     ['src/env/sim/x.ts', "import 'node:os';", 'imports node:os'],
+    ['src/sim/kernel/x.ts', "import type { Stats } from 'node:fs';", 'imports node:fs'],
+    ['src/sim/kernel/x.ts', 'export const x = Buffer.alloc(1);', 'uses Buffer'],
     ['targets/raft/node.ts', "import type { X } from 'node:net';", 'imports node:net'],
     ['src/store/x.ts', "const y = await import('yargs');", 'It has one home'],
     ['src/cli/x.ts', "import { D3Node } from 'd3-node';", 'It has one home'],

@@ -10,8 +10,11 @@ import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, it } from 'vitest';
 import { simFaults } from '../../src/deployments/sim/faults.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
-import { dataDirectory, seedDataDirectory } from '../../src/runtimes/node/fs/modules.ts';
+import { seedDataDirectory } from '../../src/runtimes/data-directory.ts';
 import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
+import { REAL_DISK } from '../../src/runtimes/real-disk.ts';
+import { dataDirectory } from '../../src/sim/kernel/fs/file-tree.ts';
+import { Kernel } from '../../src/sim/kernel/kernel.ts';
 import { SimWorld } from '../../src/sim/world.ts';
 
 const PRELUDE = `
@@ -41,7 +44,7 @@ class TwoNodes {
     onNodeEvent: (event) => event.kind === 'network' && this.recorded.push(`${event.node} ${event.text}`),
   });
   readonly faults = simFaults(this.world, { boot: () => {}, hasExited: () => false });
-  readonly #runtime = new NodeRuntime(this.world);
+  readonly #runtime = new NodeRuntime(new Kernel(this.world, REAL_DISK));
   readonly #time = new SimTime(this.world, this.#runtime.turns);
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-network-'));
   #scripts = 0;
@@ -49,7 +52,7 @@ class TwoNodes {
   constructor() {
     for (const node of this.world.nodes) seedDataDirectory(this.world.machine(node));
     cleanUps.push(() => {
-      this.#runtime.close();
+      this.#runtime.kernel.close();
       rmSync(this.#directory, { recursive: true });
     });
   }

@@ -7,8 +7,9 @@ import { ROOT } from '../../src/deployments/linux/paths.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
 import { resolveScenario, type ScenarioInput } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
-import { isListening } from '../../src/runtimes/node/net/modules.ts';
 import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
+import { REAL_DISK } from '../../src/runtimes/real-disk.ts';
+import { Kernel } from '../../src/sim/kernel/kernel.ts';
 import { SimWorld } from '../../src/sim/world.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 
@@ -38,7 +39,7 @@ async function speed(what: string, input: Omit<ScenarioInput, 'target'>): Promis
 /** From the start of a program until it listens. */
 async function restart(): Promise<Row> {
   const world = new SimWorld({ seed: 1, nodes: ['n1'] });
-  const runtime = new NodeRuntime(world);
+  const runtime = new NodeRuntime(new Kernel(world, REAL_DISK));
   const time = new SimTime(world, runtime.turns);
   const machine = world.machine('n1');
   const samples: number[] = [];
@@ -52,7 +53,7 @@ async function restart(): Promise<Row> {
       onStderr: (text) => console.error(text),
       onExit: () => {},
     });
-    await time.runUntil(() => isListening(world, machine, 80));
+    await time.runUntil(() => runtime.kernel.network.isListening(machine, 80));
     samples.push(performance.now() - startedMs);
     world.kill(machine);
   }

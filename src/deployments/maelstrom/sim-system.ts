@@ -7,10 +7,13 @@ import type { Faults } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
+import { seedDataDirectory } from '../../runtimes/data-directory.ts';
 import type { BridgeEnv, ProgramEvents } from '../../runtimes/maelstrom/node-bridge.ts';
 import { SERVICES } from '../../runtimes/maelstrom/services.ts';
-import { dataDirectory, seedDataDirectory } from '../../runtimes/node/fs/modules.ts';
 import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import { REAL_DISK } from '../../runtimes/real-disk.ts';
+import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
+import { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import { SimEnv } from '../../sim/sim-env.ts';
 import { Storage } from '../../sim/storage.ts';
@@ -43,7 +46,7 @@ export class MaelstromSystem implements SimSystem {
     this.#spec = spec;
     this.#target = target;
     this.#script = locateProgram(target.maelstrom);
-    this.#runtime = new NodeRuntime(world);
+    this.#runtime = new NodeRuntime(new Kernel(world, REAL_DISK));
     this.#session = new Session(spec, () => world.nowNs);
     this.guard = this.#runtime.turns;
     this.faults = { net: this.#session.network };
@@ -98,7 +101,7 @@ export class MaelstromSystem implements SimSystem {
   }
 
   close(): void {
-    this.#runtime.close();
+    this.#runtime.kernel.close();
   }
 
   #launch(process: Process, events: ProgramEvents): (text: string) => void {

@@ -5,7 +5,7 @@ import { settingsInForce } from '../../core/setting.ts';
 import { checkCommand } from '../../runtimes/node/launch/check.ts';
 import { NotInProjectError } from '../../runtimes/node/launch/launch.ts';
 import { LaunchError } from '../../runtimes/node/launch/node-command.ts';
-import { addressOf } from '../../runtimes/node/net/addresses.ts';
+import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
 import { ENVIRONMENT } from './server.ts';

@@ -11,10 +11,11 @@ import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
-import { FileTree } from '../../runtimes/node/fs/file-tree.ts';
-import { addressOf, isListening, lastRetransmissionNs } from '../../runtimes/node/net/modules.ts';
 import type { NodeProgram } from '../../runtimes/node/program.ts';
 import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import { REAL_DISK } from '../../runtimes/real-disk.ts';
+import { Kernel } from '../../sim/kernel/kernel.ts';
+import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import {
   clientNodesOf,
@@ -60,6 +61,7 @@ export class ServerSystem implements SimSystem {
   supervisor: Supervisor | undefined;
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
+  readonly #kernel: Kernel;
   readonly #runtime: NodeRuntime;
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
@@ -78,11 +80,12 @@ export class ServerSystem implements SimSystem {
       );
     this.#world = world;
     this.#spec = spec;
-    this.#runtime = new NodeRuntime(world);
+    this.#kernel = new Kernel(world, REAL_DISK);
+    this.#runtime = new NodeRuntime(this.#kernel);
     this.guard = this.#runtime.turns;
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
-    FileTree.of(world).expose(installFolder);
+    this.#kernel.files.expose(installFolder);
     this.#runtime.projects = [installFolder || path.dirname(spec.targetPath)];
     const machines = spec.nodes.map((node) => ({
       node,
@@ -115,7 +118,7 @@ export class ServerSystem implements SimSystem {
 
   /** A connection that backed off during a fault stays silent until its next retransmission. */
   #backoffEvidence(): { readonly retransmitsAtMs?: number } {
-    const timeNs = lastRetransmissionNs(this.#world);
+    const timeNs = this.#kernel.network.lastRetransmissionNs;
     return timeNs > this.#world.nowNs ? { retransmitsAtMs: Math.ceil(timeNs / 1e6) } : {};
   }
 
@@ -236,7 +239,7 @@ export class ServerSystem implements SimSystem {
   #driverOf(node: ServerNode, { port, startTimeoutS }: LifeCycle, clock: ControlClock): NodeDriver {
     const { id } = node;
     const machine = this.#world.machine(id);
-    const isOpen = (): boolean => port === undefined || isListening(this.#world, machine, port);
+    const isOpen = (): boolean => port === undefined || this.#kernel.network.isListening(machine, port);
     const start = async (): Promise<void> => {
       const deadlineMs = clock.monotonicMs() + startTimeoutS * 1000;
       const exitCount = this.#world.exits.length;
@@ -298,7 +301,7 @@ export class ServerSystem implements SimSystem {
   }
 
   close(): void {
-    this.#runtime.close();
+    this.#kernel.close();
   }
 }
 

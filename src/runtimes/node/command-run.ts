@@ -1,8 +1,7 @@
 /** Runs one command line on a machine: a Node program, or a script and the programs that it starts. */
 import type fs from 'node:fs';
-import { constants } from 'node:os';
+import { shellStatus } from '../../sim/kernel/signals.ts';
 import type { Process } from '../../sim/process.ts';
-import { FileTree } from './fs/file-tree.ts';
 import type { Job } from './launch/job.ts';
 import { jobOf } from './launch/launch.ts';
 import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './launch/node-command.ts';
@@ -51,7 +50,7 @@ export class CommandRun {
   #jobOf(words: readonly string[]): Job {
     const { environment, cwd, projects = [], onStdout, onStderr } = this.#spec;
     const shell = this.#first;
-    const tree = FileTree.of(shell.world);
+    const tree = shell.kernel.files;
     const disk = { ...shell.builtin<typeof fs>('fs'), expose: (path: string) => tree.expose(path) };
     for (const each of projects) tree.expose(each);
     const ifAlive = (write: (text: string) => void) => (text: string) => shell.isAlive && write(text);
@@ -76,7 +75,7 @@ export class CommandRun {
     else {
       const onExit: ProgramSpec['onExit'] = (exit) => {
         [this.#current, this.#lastExit] = [undefined, this.#explained(exit)];
-        shell.enter(() => this.#advance(job, statusOf(exit)));
+        shell.enter(() => this.#advance(job, shellStatus(exit)));
       };
       this.#current = this.#runtime.start(shell.process, { ...step.value, lineage: this.#lineage, onExit });
     }
@@ -86,7 +85,7 @@ export class CommandRun {
   #explained(exit: ProgramExit): ProgramExit {
     const lineage = this.#lineage;
     const last = this.#current === undefined ? this.#lastExit : undefined;
-    if (last?.signal != null && statusOf(last) === exit.code) return last;
+    if (last?.signal != null && shellStatus(last) === exit.code) return last;
     if ('error' in exit) lineage.crash = exit;
     else if (exit.code !== lineage.crash?.code) lineage.crash = undefined;
     return lineage.crash ?? exit;
@@ -101,8 +100,4 @@ function directCommand(words: readonly string[]): NodeCommand | undefined {
     // The job reports it.
     return undefined;
   }
-}
-
-function statusOf({ code, signal }: ProgramExit): number {
-  return code ?? 128 + constants.signals[signal as NodeJS.Signals];
 }

@@ -4,12 +4,11 @@
  */
 import type { Caller } from '../../env/log-cause.ts';
 import type { SimEvent } from '../../sim/event-queue.ts';
+import type { Kernel } from '../../sim/kernel/kernel.ts';
+import type { EndCause, Task } from '../../sim/kernel/task.ts';
 import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { PollRace } from './poll-race.ts';
-
-/** `exit`: the program ended by itself. `kill`: SIGKILL or a power failure. */
-export type EndCause = 'exit' | 'kill';
 
 /** An open resource that keeps the process from exiting while it is referenced, as a libuv handle does. */
 export interface Handle {
@@ -23,6 +22,8 @@ export interface NodeHost {
   readonly world: SimWorld;
   /** The incarnation of the node. A server and its `beside` programs share one. */
   readonly process: Process;
+  readonly kernel: Kernel;
+  readonly task: Task;
   readonly pid: number;
   /** False once the program has exited or was killed. From then on, no module may have any effect. */
   readonly isAlive: boolean;

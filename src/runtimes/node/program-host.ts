@@ -1,5 +1,6 @@
 /** What the runtime's own modules (`process`, timers, `module` and so on) need beyond a `NodeHost`. */
-import type { Entropy } from './entropy.ts';
+import type { Entropy } from '../../sim/kernel/entropy.ts';
+import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import type { Launch, Output } from './launch/job.ts';
 import type { Loader } from './loader/loader.ts';
 import type { LoaderHost } from './loader/module-files.ts';
@@ -27,10 +28,7 @@ export interface Lineage {
   crash?: ProgramExit | undefined;
 }
 
-export interface ProgramExit {
-  /** Null if a signal ended it. */
-  readonly code: number | null;
-  readonly signal: string | null;
+export interface ProgramExit extends ExitStatus {
   /** The uncaught error that ended it, if any. */
   readonly error?: unknown;
 }

@@ -7,17 +7,19 @@ import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import { BadInputError } from '../../core/errors.ts';
-import { hashString } from '../../core/random.ts';
 import type { Caller } from '../../env/log-cause.ts';
 import type { SimEvent } from '../../sim/event-queue.ts';
+import { Description } from '../../sim/kernel/descriptors.ts';
+import type { Entropy } from '../../sim/kernel/entropy.ts';
+import type { Kernel } from '../../sim/kernel/kernel.ts';
+import type { SignalAction } from '../../sim/kernel/signals.ts';
+import type { EndCause, Task, TaskProgram } from '../../sim/kernel/task.ts';
 import type { Process } from '../../sim/process.ts';
-import { KIND } from '../../sim/trace.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { createBuiltin } from './builtins.ts';
 import { CountedHandle } from './counted-handle.ts';
-import type { Entropy } from './entropy.ts';
 import { createGlobals } from './globals.ts';
-import type { EndCause, Handle } from './host.ts';
+import type { Handle } from './host.ts';
 import { LaunchError } from './launch/node-command.ts';
 import { startUp } from './launch/startup.ts';
 import { Loader } from './loader/loader.ts';
@@ -34,17 +36,16 @@ const CLOCK_READS_MAX = 1000;
 const BUSY_READ_NS = 10_000;
 /** Node's exit code for a top-level await that can never settle. */
 const UNSETTLED_AWAIT = 13;
-const SIGNALS_IGNORED: readonly string[] = ['SIGPIPE', 'SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGUSR1'];
+/** Node holds descriptors 3 to 16 for its event loop. */
+const OWN_DESCRIPTORS = 14;
+/** Node ignores the first, and starts its inspector on the second. */
+const SIGNALS_IGNORED: readonly string[] = ['SIGPIPE', 'SIGUSR1'];
 
-export interface ProgramIdentity {
-  readonly process: Process;
-  readonly pid: number;
-  readonly entropy: Entropy;
-}
-
-export class NodeProgram implements ProgramHost, Tenant {
+export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   readonly world: SimWorld;
   readonly process: Process;
+  readonly kernel: Kernel;
+  readonly task: Task;
   readonly pid: number;
   readonly entropy: Entropy;
   readonly spec: ProgramSpec;
@@ -52,35 +53,38 @@ export class NodeProgram implements ProgramHost, Tenant {
   readonly overlay: Overlay = [];
   readonly #runtime: NodeRuntime;
   readonly #builtins = new Map<string, object>();
-  readonly #endListeners: ((cause: EndCause) => void)[] = [];
   readonly #handles = { referenced: 0 };
   readonly #startedMs: number;
   /** Events that came due while the program was busy. */
   readonly #waiting: (() => void)[] = [];
   #globals: Record<PropertyKey, unknown> | undefined;
   #loader: Loader | undefined;
-  #cwd: string;
   #busyUntilNs = 0;
   #clockReads = 0;
   #hasAsyncContext = false;
   #isLoading = true;
   #isExiting = false;
   #exit: ProgramExit | null = null;
-  isAlive = true;
   mayCreateGlobals = false;
   timeZone: TimeZone = TimeZone.UTC;
 
-  constructor(runtime: NodeRuntime, identity: ProgramIdentity, spec: ProgramSpec) {
+  constructor(runtime: NodeRuntime, process: Process, spec: ProgramSpec) {
     this.#runtime = runtime;
     this.world = runtime.world;
-    this.process = identity.process;
-    this.pid = identity.pid;
-    this.entropy = identity.entropy;
+    this.process = process;
+    this.kernel = runtime.kernel;
+    this.task = runtime.kernel.spawn(process, this, spec.cwd);
+    for (let i = 0; i < OWN_DESCRIPTORS; i++) this.task.descriptors.install(new Description());
+    this.pid = this.task.pid;
+    this.entropy = this.task.entropy;
     this.spec = spec;
-    this.#cwd = spec.cwd;
     this.#startedMs = this.process.machine.clock.monotonicMs(this.world.nowNs);
     if (spec.isEmbedded === true) this.handle();
     else this.later(0, () => this.#main());
+  }
+
+  get isAlive(): boolean {
+    return this.task.isAlive;
   }
 
   get globals(): Record<PropertyKey, unknown> {
@@ -231,7 +235,7 @@ export class NodeProgram implements ProgramHost, Tenant {
   // ---- services ---------------------------------------------------------------------------------
 
   live(): boolean {
-    return this.isAlive && this.world.live(this.process);
+    return this.task.live();
   }
 
   builtin<T>(name: string): T {
@@ -244,18 +248,19 @@ export class NodeProgram implements ProgramHost, Tenant {
   }
 
   cwd(): string {
-    return this.#cwd;
+    return this.task.cwd;
   }
 
   chdir(directory: string): void {
-    this.#cwd = directory;
+    this.task.cwd = directory;
+  }
+
+  onOutput(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    this.builtin<NodeJS.Process>('process')[stream].write(Buffer.from(bytes));
   }
 
   record(kind: 'file' | 'network', text: string): void {
-    if (!this.isAlive) return;
-    const { machine } = this.process;
-    this.world.trace.add(this.world.nowNs, KIND.log, machine.index, hashString(text));
-    this.world.emit(machine, { kind, text });
+    this.task.record(kind, text);
   }
 
   unsupported(api: string): never {
@@ -368,39 +373,40 @@ export class NodeProgram implements ProgramHost, Tenant {
   }
 
   signal(pid: number, signal: string | 0): boolean {
-    const receiver = this.#runtime.programOf(pid);
+    const receiver = this.kernel.task(pid);
     if (receiver === undefined || signal === 0 || !this.isAlive) return receiver !== undefined;
     if (signal === 'SIGSTOP') this.unsupported('process.kill with SIGSTOP');
-    const isCaught = signal !== 'SIGKILL' && receiver.#emitter.listenerCount(signal) > 0;
-    if (!isCaught && SIGNALS_IGNORED.includes(signal)) return true;
-    if (!isCaught && receiver === this) {
+    receiver.signal(signal, this.task);
+    return true;
+  }
+
+  actionOf(signal: string): SignalAction | undefined {
+    if (this.#emitter.listenerCount(signal) > 0) return 'catch';
+    return SIGNALS_IGNORED.includes(signal) ? 'ignore' : undefined;
+  }
+
+  onSignal(signal: string, action: 'catch' | 'terminate', sender: Task): void {
+    if (action === 'terminate' && sender === this.task) {
       this.#endByItself({ code: null, signal });
       this.exit(0);
     }
-    const handle = receiver.handle();
-    receiver.later(0, () => {
+    const handle = this.handle();
+    this.later(0, () => {
       handle.close();
-      if (isCaught) receiver.#emitter.emit(signal, signal, constants.signals[signal as NodeJS.Signals]);
-      else receiver.#endByItself({ code: null, signal });
+      if (action === 'terminate') this.#endByItself({ code: null, signal });
+      else this.#emitter.emit(signal, signal, constants.signals[signal as NodeJS.Signals]);
     });
-    return true;
   }
 
   #endByItself(exit: ProgramExit): void {
     if (!this.isAlive) return;
     this.#checkAddons();
     this.#exit = exit;
-    this.end('exit');
+    // Code that is still on the stack runs on, without effect.
+    this.task.end('exit');
   }
 
   onEnd(fn: (cause: EndCause) => void): void {
-    this.#endListeners.push(fn);
-  }
-
-  /** Makes every simulated module inert. Code that is still on the stack runs on, without effect. */
-  end(cause: EndCause): void {
-    if (!this.isAlive) return;
-    this.isAlive = false;
-    for (const listener of this.#endListeners.splice(0)) listener(cause);
+    this.task.onEnd(fn);
   }
 }

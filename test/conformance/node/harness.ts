@@ -4,8 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { SimTime } from '../../../src/deployments/sim/time.ts';
-import { dataDirectory, seedDataDirectory } from '../../../src/runtimes/node/fs/modules.ts';
+import { seedDataDirectory } from '../../../src/runtimes/data-directory.ts';
 import { NodeRuntime } from '../../../src/runtimes/node/runtime.ts';
+import { REAL_DISK } from '../../../src/runtimes/real-disk.ts';
+import { dataDirectory } from '../../../src/sim/kernel/fs/file-tree.ts';
+import { Kernel } from '../../../src/sim/kernel/kernel.ts';
 import { SimWorld } from '../../../src/sim/world.ts';
 
 export interface Observed {
@@ -42,7 +45,7 @@ export async function launched(
   { environment = {}, projects = [], files = {}, seed = 1 },
 ) {
   const world = new SimWorld({ seed, nodes: ['n1'] });
-  const runtime = new NodeRuntime(world);
+  const runtime = new NodeRuntime(new Kernel(world, REAL_DISK));
   const output = { stdout: '', stderr: '' };
   let status: Observed['status'] | undefined;
   seedDataDirectory(world.machine('n1'), files);
@@ -66,7 +69,7 @@ export async function launched(
     if (error instanceof Error) error.message += `\nOutput so far:\n${output.stdout}${output.stderr}`;
     throw error;
   } finally {
-    runtime.close();
+    runtime.kernel.close();
   }
   return { ...output, status: status!, traceHash: world.trace.hash, elapsedMs: world.nowNs / 1e6 };
 }

@@ -1,7 +1,7 @@
 /** `node:os`: the same machine for every run. */
 import os from 'node:os';
+import { addressOf } from '../../../sim/kernel/net/addresses.ts';
 import type { NodeHost } from '../host.ts';
-import { addressOf } from '../net/addresses.ts';
 import { overriding } from './unsupported.ts';
 
 const MEMORY_BYTES = 8 * 2 ** 30;

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { format } from 'node:util';
+import { USER_ID } from '../../../sim/kernel/task.ts';
 import { addVariables } from '../launch/startup.ts';
 import type { ProgramHost } from '../program-host.ts';
 import { rejectingEach } from './unsupported.ts';
@@ -83,9 +84,9 @@ function simulatedProcess(host: ProgramHost): object {
     report: rejectingEach(host, 'process.report.', ['getReport', 'writeReport']),
     debugPort: 9229,
     sourceMapsEnabled: false,
-    getgroups: () => [1000],
+    getgroups: () => [USER_ID],
     umask: () => 0o022,
-    ...Object.fromEntries(['getuid', 'geteuid', 'getgid', 'getegid'].map((name) => [name, () => 1000])),
+    ...Object.fromEntries(['getuid', 'geteuid', 'getgid', 'getegid'].map((name) => [name, () => USER_ID])),
     setSourceMapsEnabled: () => {},
     getBuiltinModule: (name: string) =>
       process.getBuiltinModule('module').isBuiltin(name)

@@ -3,7 +3,7 @@
  * seeded. These are computed here instead, with a nonce or salt from the program's entropy.
  */
 import crypto, { type KeyObject } from 'node:crypto';
-import type { Entropy } from '../entropy.ts';
+import type { Entropy } from '../../../sim/kernel/entropy.ts';
 import type { ProgramHost } from '../program-host.ts';
 
 interface SignOptions {

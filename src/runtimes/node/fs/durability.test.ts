@@ -4,7 +4,7 @@ import type { FileStep } from '../../../core/cluster.ts';
 import type { NodeEvent } from '../../../core/node-event.ts';
 import { KeyedRandom } from '../../../core/random.ts';
 import { SimWorld, type WorldOptions } from '../../../sim/world.ts';
-import { seedDataDirectory } from './modules.ts';
+import { seedDataDirectory } from '../../data-directory.ts';
 import { type Program, runEvents, startProgram } from './testing/program.ts';
 
 type Fs = Program['fs'];

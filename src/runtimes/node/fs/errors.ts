@@ -1,47 +1,44 @@
 /** The errors of `node:fs`, with the codes, fields and messages that Node gives them on Linux. */
 import { inspect } from 'node:util';
+import { Errno, type ErrnoCode, errnoNumber } from '../../../sim/kernel/errno.ts';
 
-/** Fixed here, because the host's numbers and descriptions differ between platforms. */
-const SYSTEM_ERRORS = {
-  EPERM: [1, 'operation not permitted'],
-  ENOENT: [2, 'no such file or directory'],
-  EBADF: [9, 'bad file descriptor'],
-  EACCES: [13, 'permission denied'],
-  EBUSY: [16, 'resource busy or locked'],
-  EEXIST: [17, 'file already exists'],
-  EXDEV: [18, 'cross-device link not permitted'],
-  ENOTDIR: [20, 'not a directory'],
-  EISDIR: [21, 'illegal operation on a directory'],
-  EINVAL: [22, 'invalid argument'],
-  EFBIG: [27, 'file too large'],
-  ENOSPC: [28, 'no space left on device'],
-  ENAMETOOLONG: [36, 'name too long'],
-  ENOTEMPTY: [39, 'directory not empty'],
-  ELOOP: [40, 'too many symbolic links encountered'],
-} as const;
+/** Fixed here, because the host's descriptions differ between platforms. */
+const DESCRIPTIONS: Readonly<Partial<Record<ErrnoCode, string>>> = {
+  EPERM: 'operation not permitted',
+  ENOENT: 'no such file or directory',
+  EBADF: 'bad file descriptor',
+  EAGAIN: 'resource temporarily unavailable',
+  EACCES: 'permission denied',
+  EBUSY: 'resource busy or locked',
+  EEXIST: 'file already exists',
+  EXDEV: 'cross-device link not permitted',
+  ENOTDIR: 'not a directory',
+  EISDIR: 'illegal operation on a directory',
+  EINVAL: 'invalid argument',
+  EFBIG: 'file too large',
+  ENOSPC: 'no space left on device',
+  ESPIPE: 'invalid seek',
+  EPIPE: 'broken pipe',
+  ENAMETOOLONG: 'name too long',
+  ENOTEMPTY: 'directory not empty',
+  ELOOP: 'too many symbolic links encountered',
+};
 
-export type ErrorCode = keyof typeof SYSTEM_ERRORS;
+/** The system call's name and path arguments, for its error. */
+type Call = readonly [syscall: string, path?: string, dest?: string];
 
-/** A failed system call. It is thrown inside the file system, and becomes an `Error` at its boundary. */
-export class Errno {
-  readonly code: ErrorCode;
-
-  constructor(code: ErrorCode) {
-    this.code = code;
-  }
+export function orThrow<T>(result: T | Errno, ...call: Call): T {
+  if (result instanceof Errno) throw systemError(result.code, ...call);
+  return result;
 }
 
-export function fail(code: ErrorCode): never {
-  throw new Errno(code);
-}
-
-export function systemError(code: ErrorCode, syscall: string, path?: string, dest?: string): Error {
-  const [errno, description] = SYSTEM_ERRORS[code];
+export function systemError(code: ErrnoCode, syscall: string, path?: string, dest?: string): Error {
+  const description = DESCRIPTIONS[code] ?? 'socket error';
   const paths = (path === undefined ? '' : ` '${path}'`) + (dest === undefined ? '' : ` -> '${dest}'`);
   const error = new Error(`${code}: ${description}, ${syscall}${paths}`);
   return Object.assign(
     error,
-    { errno: -errno, code, syscall },
+    { errno: -errnoNumber(code), code, syscall },
     path === undefined ? {} : { path },
     dest === undefined ? {} : { dest },
   );

@@ -1,5 +1,7 @@
 /** The operations of `node:fs` on the content of files. Arguments are as the program passed them. */
 import { constants } from 'node:fs';
+import type { ErrnoCode } from '../../../sim/kernel/errno.ts';
+import { type DescriptorCalls, OPEN_FLAGS } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import {
   toBytes,
   toFd,
@@ -12,44 +14,64 @@ import {
   toTransfer,
   toViews,
 } from './arguments.ts';
-import type { DescriptorCalls } from './descriptor-calls.ts';
-import { codeOf, type ErrorCode, systemError, throwIfAborted } from './errors.ts';
+import { codeOf, orThrow, systemError, throwIfAborted } from './errors.ts';
 import { type Steps, step } from './steps.ts';
 
 const { COPYFILE_EXCL, O_CREAT, O_EXCL, O_RDONLY, O_RDWR, O_WRONLY } = constants;
+const FLAG_PAIRS = Object.entries(OPEN_FLAGS).map(
+  ([name, bits]) => [constants[name as keyof typeof OPEN_FLAGS], bits] as const,
+);
 const FILE_MODE = 0o666;
 /** `node:fs/promises` writes at most this much in one system call. */
 const PROMISE_WRITE_BYTES_MAX = 512 * 1024;
 
 export class FileOperations {
   readonly #calls: DescriptorCalls;
+  readonly #unsupported: (api: string) => never;
 
-  constructor(calls: DescriptorCalls) {
+  constructor(calls: DescriptorCalls, unsupported: (api: string) => never) {
     this.#calls = calls;
+    this.#unsupported = unsupported;
+  }
+
+  #open(path: string, flags: number, mode: number): number {
+    return orThrow(this.#calls.open(path, linuxFlags(flags), mode), 'open', path);
+  }
+
+  #read(fd: number, target: Uint8Array, position: number | null): number {
+    return orThrow(this.#calls.read(fd, target, position), 'read');
+  }
+
+  /** Everything from the current position on. */
+  #readRest(fd: number): Buffer {
+    const size = orThrow(this.#calls.remaining(fd), 'fstat');
+    const buffer =
+      typeof size === 'number' ? Buffer.alloc(size) : this.#unsupported(`reading all of /dev/${size}`);
+    this.#read(fd, buffer, null);
+    return buffer;
   }
 
   *open(path: unknown, flags?: unknown, mode?: unknown): Steps<number> {
     const args = [toPath(path), toFlags(flags, 'r'), toMode(mode, FILE_MODE)] as const;
-    return yield* step(() => this.#calls.open(...args));
+    return yield* step(() => this.#open(...args));
   }
 
   *close(fd: unknown): Steps<void> {
     const descriptor = toFd(fd);
-    yield* step(() => this.#calls.close(descriptor));
+    yield* step(() => orThrow(this.#calls.close(descriptor), 'close'));
   }
 
   *read(fd: unknown, buffer: unknown, ...rest: unknown[]): Steps<number> {
     const descriptor = toFd(fd);
     const { bytes, position } = toTransfer(buffer, rest);
-    return bytes.length === 0 ? 0 : yield* step(() => this.#calls.read(descriptor, bytes, position));
+    return bytes.length === 0 ? 0 : yield* step(() => this.#read(descriptor, bytes, position));
   }
 
   *readv(fd: unknown, buffers: unknown, position?: unknown): Steps<number> {
     const [descriptor, views, start] = [toFd(fd), toViews(buffers), toPosition(position)];
     yield;
     let total = 0;
-    for (const view of views)
-      total += this.#calls.read(descriptor, view, start === null ? null : start + total);
+    for (const view of views) total += this.#read(descriptor, view, start === null ? null : start + total);
     return total;
   }
 
@@ -67,7 +89,7 @@ export class FileOperations {
   }
 
   *#write(fd: number, bytes: Uint8Array, position: number | null): Steps<number> {
-    const count = yield* step(() => this.#calls.write(fd, bytes, position));
+    const count = yield* step(() => orThrow(this.#calls.write(fd, bytes, position), 'write'));
     if (this.#calls.isSynchronous(fd)) yield* this.#sync(fd, 'fsync');
     return count;
   }
@@ -92,14 +114,14 @@ export class FileOperations {
   }
 
   *#sync(fd: number, syscall: string): Steps<void> {
-    const sync = this.#calls.startSync(fd, syscall);
+    const sync = orThrow(this.#calls.startSync(fd, syscall), syscall);
     yield sync.durationNs;
     sync.complete();
   }
 
   *ftruncate(fd: unknown, length: unknown = 0): Steps<void> {
     const [descriptor, size] = [toFd(fd), toSize(length)];
-    yield* step(() => this.#calls.truncate(descriptor, size));
+    yield* step(() => orThrow(this.#calls.truncate(descriptor, size), 'ftruncate'));
   }
 
   *truncate(file: unknown, length: unknown = 0): Steps<void> {
@@ -110,7 +132,7 @@ export class FileOperations {
   *readFile(file: unknown, options?: unknown): Steps<string | Buffer> {
     const { encoding, flag, signal } = toOptions(options);
     const content = yield* this.#withFile(file, { flags: toFlags(flag, 'r'), signal }, (fd) =>
-      step(() => this.#calls.readRest(fd)),
+      step(() => this.#readRest(fd)),
     );
     throwIfAborted(signal);
     return encoding ? content.toString(encoding as BufferEncoding) : content;
@@ -153,18 +175,19 @@ export class FileOperations {
     const self = this;
     try {
       yield* this.#withFile(from, { flags: O_RDONLY }, function* (input) {
-        const stats = calls.stat(input);
-        const content = calls.readRest(input);
+        const stats = orThrow(calls.stat(input), 'fstat');
+        const content = self.#readRest(input);
         yield* self.#withFile(to, { flags: O_WRONLY | O_CREAT | exclusive }, function* (output) {
-          if (calls.stat(output).ino === stats.ino) return;
-          if (calls.stat(output).size > 0) calls.truncate(output, 0);
-          calls.setAttributes('fchmod', output, { mode: stats.mode & 0o7777 });
+          const { ino, size } = orThrow(calls.stat(output), 'fstat');
+          if (ino === stats.ino) return;
+          if (size > 0) orThrow(calls.truncate(output, 0), 'ftruncate');
+          orThrow(calls.setAttributes('fchmod', output, { mode: stats.mode & 0o7777 }), 'fchmod');
           yield* self.#writeAll(output, content);
         });
       });
     } catch (error) {
       const isSystemError = (error as { syscall?: string }).syscall !== undefined;
-      throw isSystemError ? systemError(codeOf(error) as ErrorCode, 'copyfile', from, to) : error;
+      throw isSystemError ? systemError(codeOf(error) as ErrnoCode, 'copyfile', from, to) : error;
     }
   }
 
@@ -178,13 +201,20 @@ export class FileOperations {
     yield;
     throwIfAborted(signal);
     if (typeof target === 'number') return yield* use(target);
-    const fd = this.#calls.open(target, flags, mode);
+    const fd = this.#open(target, flags, mode);
     try {
       return yield* use(fd);
     } finally {
       yield* this.close(fd);
     }
   }
+}
+
+/** Programs use the constants of the host, whose values differ between platforms. */
+function linuxFlags(flags: number): number {
+  let linux = 0;
+  for (const [own, bits] of FLAG_PAIRS) if ((flags & own) !== 0) linux |= bits;
+  return linux;
 }
 
 function toSize(length: unknown): number {

@@ -1,11 +1,12 @@
 /** The operations of `node:fs` that read or set the attributes of files. */
-import type { Stats } from 'node:fs';
+
+import type { DescriptorCalls } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import type { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
+import type { Stat } from '../../../sim/kernel/fs/stat.ts';
+import type { AttributeChange } from '../../../sim/kernel/fs/vfs.ts';
 import { toFd, toInteger, toMode, toOptions, toPath, toTimeMs } from './arguments.ts';
-import type { DescriptorCalls } from './descriptor-calls.ts';
-import { codeOf } from './errors.ts';
-import type { AttributeChange } from './kernel.ts';
-import type { PathCalls } from './path-calls.ts';
-import { toBigIntStats } from './stats.ts';
+import { codeOf, orThrow } from './errors.ts';
+import { statsOf, toBigIntStats } from './stats.ts';
 import { type Operation, type Steps, step } from './steps.ts';
 
 const EXT4_MAGIC = 0xef53;
@@ -22,7 +23,10 @@ export function metadataOperations(
     function* (path, options) {
       const [file, { bigint, throwIfNoEntry }] = [toPath(path), toOptions(options)];
       try {
-        return inUnits(yield* step(() => paths.stat(file, follow)), bigint);
+        return inUnits(
+          yield* step(() => orThrow(paths.stat(file, follow), follow ? 'stat' : 'lstat', file)),
+          bigint,
+        );
       } catch (error) {
         const isMissing = codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR';
         if (throwIfNoEntry === false && isMissing) return undefined;
@@ -34,8 +38,8 @@ export function metadataOperations(
       const target = syscall.startsWith('f') ? toFd(file) : toPath(file);
       const change = parse(...args);
       yield;
-      if (typeof target === 'number') descriptors.setAttributes(syscall, target, change);
-      else paths.setAttributes(syscall, target, change);
+      if (typeof target === 'number') orThrow(descriptors.setAttributes(syscall, target, change), syscall);
+      else orThrow(paths.setAttributes(syscall, target, change), syscall, target);
     };
   const times = (atime: unknown, mtime: unknown): AttributeChange => ({
     atimeMs: toTimeMs(atime, nowMs()),
@@ -46,18 +50,18 @@ export function metadataOperations(
     lstat: stat(false),
     *fstat(fd, options) {
       const [descriptor, { bigint }] = [toFd(fd), toOptions(options)];
-      return inUnits(yield* step(() => descriptors.stat(descriptor)), bigint);
+      return inUnits(yield* step(() => orThrow(descriptors.stat(descriptor), 'fstat')), bigint);
     },
     *statfs(path, options) {
       const [file, { bigint }] = [toPath(path), toOptions(options)];
-      const free = (yield* step(() => paths.isFull(file))) ? 0 : BLOCK_COUNT / 2;
+      const free = (yield* step(() => orThrow(paths.isFull(file), 'statfs', file))) ? 0 : BLOCK_COUNT / 2;
       const blocks = { type: EXT4_MAGIC, bsize: BLOCK_BYTES, blocks: BLOCK_COUNT, bfree: free, bavail: free };
       const fields = Object.entries({ ...blocks, files: BLOCK_COUNT, ffree: BLOCK_COUNT / 2 });
       return Object.fromEntries(fields.map(([name, value]) => [name, bigint ? BigInt(value) : value]));
     },
     *access(path, mode) {
       const [file, bits] = [toPath(path), toInteger(mode ?? 0, 'mode', 0, 7)];
-      yield* step(() => paths.access(file, bits));
+      yield* step(() => orThrow(paths.access(file, bits), 'access', file));
     },
     chmod: setter('chmod', permissions),
     fchmod: setter('fchmod', permissions),
@@ -70,8 +74,8 @@ export function metadataOperations(
   };
 }
 
-function inUnits(stats: Stats, bigint: boolean | undefined): object {
-  return bigint === true ? toBigIntStats(stats) : stats;
+function inUnits(stat: Stat, bigint: boolean | undefined): object {
+  return bigint === true ? toBigIntStats(statsOf(stat)) : statsOf(stat);
 }
 
 function permissions(mode: unknown): AttributeChange {

@@ -1,10 +1,10 @@
 /** The operations of `node:fs` on names and directories. The recursive ones take one step per entry. */
 import type { Dirent, Stats } from 'node:fs';
 import { posix } from 'node:path';
+import { type Listed, type PathCalls, TEMPLATE } from '../../../sim/kernel/fs/path-calls.ts';
 import { encodeName, type Options, toMode, toOptions, toPath } from './arguments.ts';
-import { codeOf, pathError } from './errors.ts';
-import type { Listed, PathCalls } from './path-calls.ts';
-import { direntOf } from './stats.ts';
+import { codeOf, orThrow, pathError } from './errors.ts';
+import { direntOf, statsOf } from './stats.ts';
 import { type Steps, step } from './steps.ts';
 
 const DIRECTORY_MODE = 0o777;
@@ -30,27 +30,27 @@ export class NameOperations {
 
   *rename(oldPath: unknown, newPath: unknown): Steps<void> {
     const [from, to] = [toPath(oldPath, 'oldPath'), toPath(newPath, 'newPath')];
-    yield* step(() => this.#calls.rename(from, to));
+    yield* step(() => orThrow(this.#calls.rename(from, to), 'rename', from, to));
   }
 
   *link(existingPath: unknown, newPath: unknown): Steps<void> {
     const [from, to] = [toPath(existingPath, 'existingPath'), toPath(newPath, 'newPath')];
-    yield* step(() => this.#calls.link(from, to));
+    yield* step(() => orThrow(this.#calls.link(from, to), 'link', from, to));
   }
 
   *symlink(target: unknown, path: unknown): Steps<void> {
     const [text, link] = [toPath(target, 'target'), toPath(path)];
-    yield* step(() => this.#calls.symlink(text, link));
+    yield* step(() => orThrow(this.#calls.symlink(text, link), 'symlink', text, link));
   }
 
   *unlink(path: unknown): Steps<void> {
     const file = toPath(path);
-    yield* step(() => this.#calls.unlink(file));
+    yield* step(() => orThrow(this.#calls.unlink(file), 'unlink', file));
   }
 
   *readlink(path: unknown, options?: unknown): Steps<string | Buffer> {
     const [link, format] = [toPath(path), toOptions(options)];
-    return encodeName(yield* step(() => this.#calls.readlink(link)), format);
+    return encodeName(yield* step(() => orThrow(this.#calls.readlink(link), 'readlink', link)), format);
   }
 
   /** Node's own implementation, which removes `..` first and names the missing component in its error. */
@@ -61,20 +61,23 @@ export class NameOperations {
     let resolved = '/';
     for (const name of file.split('/').filter((each) => each !== '')) {
       const next = posix.join(resolved, name);
-      const isLink = this.#calls.stat(next, false).isSymbolicLink();
-      resolved = isLink ? this.#calls.realpath(next, ['stat', next]) : next;
+      const isLink = this.#stat(next, false).isSymbolicLink();
+      resolved = isLink ? orThrow(this.#calls.realpath(next), 'stat', next) : next;
     }
     return encodeName(resolved, format);
   }
 
   *realpathNative(path: unknown, options?: unknown): Steps<string | Buffer> {
     const [file, format] = [toPath(path), toOptions(options)];
-    return encodeName(yield* step(() => this.#calls.realpath(file, ['realpath', file])), format);
+    return encodeName(yield* step(() => orThrow(this.#calls.realpath(file), 'realpath', file)), format);
   }
 
   *mkdtemp(prefix: unknown, options?: unknown): Steps<string | Buffer> {
     const [start, format] = [toPath(prefix, 'prefix'), toOptions(options)];
-    return encodeName(yield* step(() => this.#calls.mkdtemp(start)), format);
+    return encodeName(
+      yield* step(() => orThrow(this.#calls.mkdtemp(start), 'mkdtemp', start + TEMPLATE)),
+      format,
+    );
   }
 
   /** With `recursive`, returns the first directory that it created. */
@@ -85,16 +88,16 @@ export class NameOperations {
     const bits = toMode(mode, DIRECTORY_MODE);
     yield;
     if (recursive === true) return this.#mkdirAll(directory, bits);
-    this.#calls.mkdir(directory, bits);
+    orThrow(this.#calls.mkdir(directory, bits), 'mkdir', directory);
     return undefined;
   }
 
   #mkdirAll(path: string, mode: number): string | undefined {
     try {
-      this.#calls.mkdir(path, mode);
+      orThrow(this.#calls.mkdir(path, mode), 'mkdir', path);
       return path;
     } catch (error) {
-      if (codeOf(error) === 'EEXIST' && this.#calls.stat(path, true, 'mkdir').isDirectory()) return undefined;
+      if (codeOf(error) === 'EEXIST' && this.#stat(path, true, 'mkdir').isDirectory()) return undefined;
       const parent = posix.dirname(path);
       if (codeOf(error) !== 'ENOENT' || path === '' || this.#lstat(parent) !== undefined) throw error;
       const first = this.#mkdirAll(parent, mode);
@@ -121,7 +124,7 @@ export class NameOperations {
     const queue = [''];
     for (const relative of queue) {
       const parentPath = relative === '' ? path : posix.join(path, relative);
-      for (const listed of yield* step(() => this.#calls.list(parentPath, syscall))) {
+      for (const listed of yield* step(() => orThrow(this.#calls.list(parentPath), syscall, parentPath))) {
         const relativePath = posix.join(relative, listed.name);
         found.push({ ...listed, parentPath, relativePath });
         if (recursive === true && listed.type === 'directory') queue.push(relativePath);
@@ -133,15 +136,15 @@ export class NameOperations {
   *rmdir(path: unknown, options?: unknown): Steps<void> {
     const [directory, { recursive }] = [toPath(path), toOptions(options)];
     yield;
-    if (recursive === true && this.#calls.stat(directory, false).isDirectory())
+    if (recursive === true && this.#stat(directory, false).isDirectory())
       yield* this.#removeAll(directory, true);
-    else this.#calls.rmdir(directory);
+    else orThrow(this.#calls.rmdir(directory), 'rmdir', directory);
   }
 
   *rm(path: unknown, options?: unknown): Steps<void> {
     const [file, { force, recursive }] = [toPath(path), toOptions(options)];
     yield;
-    const stats = force === true ? this.#lstat(file) : this.#calls.stat(file, false);
+    const stats = force === true ? this.#lstat(file) : this.#stat(file, false);
     if (stats === undefined) return;
     if (stats.isDirectory() && recursive !== true)
       throw pathError('ERR_FS_EISDIR', 'Path is a directory', 'rm', file);
@@ -151,19 +154,23 @@ export class NameOperations {
   /** Entries that another program removes first are not an error. */
   *#removeAll(path: string, isDirectory: boolean): Steps<void> {
     try {
-      if (!isDirectory) return yield* step(() => this.#calls.unlink(path));
-      for (const { name, type } of yield* step(() => this.#calls.list(path)))
+      if (!isDirectory) return yield* step(() => orThrow(this.#calls.unlink(path), 'unlink', path));
+      for (const { name, type } of yield* step(() => orThrow(this.#calls.list(path), 'scandir', path)))
         yield* this.#removeAll(`${path}/${name}`, type === 'directory');
-      yield* step(() => this.#calls.rmdir(path));
+      yield* step(() => orThrow(this.#calls.rmdir(path), 'rmdir', path));
     } catch (error) {
       if (codeOf(error) !== 'ENOENT') throw error;
     }
   }
 
+  #stat(path: string, follow: boolean, syscall = 'lstat'): Stats {
+    return statsOf(orThrow(this.#calls.stat(path, follow), syscall, path));
+  }
+
   /** Undefined if the path does not exist. */
   #lstat(path: string): Stats | undefined {
     try {
-      return this.#calls.stat(path, false);
+      return this.#stat(path, false);
     } catch (error) {
       if (codeOf(error) === 'ENOENT') return undefined;
       throw error;

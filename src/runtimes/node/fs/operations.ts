@@ -1,14 +1,15 @@
 /** All file operations of one program, by the names that they have in `node:fs`. */
+
+import { DescriptorCalls } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
+import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import type { NodeHost } from '../host.ts';
 import { toPath } from './arguments.ts';
 import { copyTree } from './copy-tree.ts';
-import { DescriptorCalls } from './descriptor-calls.ts';
 import { Dir } from './dir.ts';
 import { FileOperations } from './file-operations.ts';
-import type { Kernel } from './kernel.ts';
 import { metadataOperations } from './metadata-operations.ts';
 import { NameOperations } from './name-operations.ts';
-import { PathCalls } from './path-calls.ts';
 import { type Operation, StepRunner } from './steps.ts';
 
 const ON_FILES = [
@@ -29,17 +30,17 @@ export interface Operations {
   readonly writeFileInChunks: Operation;
 }
 
-export function createOperations(kernel: Kernel): Operations {
-  const { host } = kernel;
+export function createOperations(host: NodeHost, vfs: Vfs): Operations {
+  const unsupported = (api: string): never => host.unsupported(api);
   const runner = new StepRunner(host);
-  const paths = new PathCalls(kernel);
-  const descriptors = new DescriptorCalls(kernel);
-  const files = new FileOperations(descriptors);
+  const paths = new PathCalls(vfs);
+  const descriptors = new DescriptorCalls(vfs);
+  const files = new FileOperations(descriptors, unsupported);
   const names = new NameOperations(paths, () => host.cwd());
   const metadata = metadataOperations(paths, descriptors, () => host.wallMs());
   const byName: Record<string, Operation> = {
     ...metadata,
-    cp: copyTree({ files, names, metadata, unsupported: (api) => host.unsupported(api) }),
+    cp: copyTree({ files, names, metadata, unsupported }),
     *opendir(path, options) {
       return new Dir(runner, toPath(path), yield* names.dirents(path, options, 'opendir'));
     },

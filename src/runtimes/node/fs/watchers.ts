@@ -2,12 +2,14 @@
 import { EventEmitter, on } from 'node:events';
 import type { Stats } from 'node:fs';
 import { posix } from 'node:path';
-import type { Handle } from '../host.ts';
+import { Errno } from '../../../sim/kernel/errno.ts';
+import type { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
+import { EMPTY_STAT } from '../../../sim/kernel/fs/stat.ts';
+import type { Handle, NodeHost } from '../host.ts';
 import { encodeName, type Options, toOptions, toPath } from './arguments.ts';
 import type { FsFunction } from './callback-api.ts';
-import { codeOf, invalidType, throwIfAborted } from './errors.ts';
-import type { Kernel } from './kernel.ts';
-import { emptyStats, statsOf, toBigIntStats } from './stats.ts';
+import { invalidType, orThrow, throwIfAborted } from './errors.ts';
+import { statsOf, toBigIntStats } from './stats.ts';
 
 const DELIVERY_NS = 50_000;
 const POLL_INTERVAL_MS = 5007;
@@ -24,9 +26,9 @@ class Watch extends EventEmitter {
   readonly #process: NodeJS.Process;
   isClosed = false;
 
-  constructor({ host, process }: Kernel, { persistent }: WatchOptions) {
+  constructor(host: NodeHost, { persistent }: WatchOptions) {
     super();
-    this.#process = process;
+    this.#process = host.builtin('process');
     this.#handle = host.handle();
     if (persistent === false) this.#handle.unref();
   }
@@ -49,14 +51,11 @@ class Watch extends EventEmitter {
   }
 }
 
-function watch(kernel: Kernel, file: unknown, options: WatchOptions): Watch {
-  const { host, tree } = kernel;
+function watch(host: NodeHost, paths: PathCalls, file: unknown, options: WatchOptions): Watch {
   const path = toPath(file, 'filename');
   if (options.recursive === true) host.unsupported('fs.watch with "recursive"');
-  const { entry } = kernel.query(['watch', path], () => kernel.find(path, true));
-  const watcher = new Watch(kernel, options);
   let undelivered: { readonly text: string } | null = null;
-  const stop = tree.watch(entry, (event, name) => {
+  const watching = paths.watch(path, (event, name) => {
     if (!host.isAlive || watcher.isClosed) return stop();
     const queued = { text: `${event} ${name}` };
     // inotify merges an event with an identical one at the end of its queue.
@@ -68,23 +67,25 @@ function watch(kernel: Kernel, file: unknown, options: WatchOptions): Watch {
     };
     host.later(DELIVERY_NS, deliver, 'disk');
   });
+  const stop: () => void = orThrow(watching, 'watch', path);
+  const watcher = new Watch(host, options);
   if (options.signal?.aborted === true) watcher.close();
   options.signal?.addEventListener('abort', () => watcher.close(), { once: true });
   return watcher;
 }
 
-export function watchFunction(kernel: Kernel): FsFunction {
+export function watchFunction(host: NodeHost, paths: PathCalls): FsFunction {
   return (file, options, listener = options) => {
-    const watcher = watch(kernel, file, toOptions(options));
+    const watcher = watch(host, paths, file, toOptions(options));
     return typeof listener === 'function' ? watcher.on('change', listener as FsFunction) : watcher;
   };
 }
 
-export function watchIterator(kernel: Kernel): FsFunction {
+export function watchIterator(host: NodeHost, paths: PathCalls): FsFunction {
   return async function* (file, options) {
     const { signal, ...rest } = toOptions(options);
     throwIfAborted(signal);
-    const watcher = watch(kernel, file, rest);
+    const watcher = watch(host, paths, file, rest);
     try {
       for await (const [eventType, filename] of on(watcher, 'change', { signal }))
         yield { eventType, filename };
@@ -94,15 +95,15 @@ export function watchIterator(kernel: Kernel): FsFunction {
   };
 }
 
-export function pollingApi(kernel: Kernel): Record<string, FsFunction> {
+export function pollingApi(host: NodeHost, paths: PathCalls): Record<string, FsFunction> {
   const watchers = new Map<string, Watch>();
-  const keyOf = (file: unknown) => posix.resolve(kernel.host.cwd(), toPath(file, 'filename'));
+  const keyOf = (file: unknown) => posix.resolve(host.cwd(), toPath(file, 'filename'));
   return {
     watchFile(file, options, listener) {
       const hasOptions = typeof options === 'object' && options !== null;
       const [path, callback] = [keyOf(file), hasOptions ? listener : options];
       if (typeof callback !== 'function') throw invalidType('listener', 'of type function', callback);
-      const watcher = watchers.get(path) ?? poll(kernel, path, hasOptions ? options : {});
+      const watcher = watchers.get(path) ?? poll(host, paths, path, hasOptions ? options : {});
       watchers.set(path, watcher);
       return watcher.on('change', callback as FsFunction);
     },
@@ -118,17 +119,17 @@ export function pollingApi(kernel: Kernel): Record<string, FsFunction> {
   };
 }
 
-function poll(kernel: Kernel, path: string, options: WatchOptions): Watch {
-  const watcher = new Watch(kernel, options);
+function poll(host: NodeHost, paths: PathCalls, path: string, options: WatchOptions): Watch {
+  const watcher = new Watch(host, options);
   const intervalMs = Math.max(1, options.interval ?? POLL_INTERVAL_MS);
   const inUnits = (stats: Stats) => (options.bigint === true ? toBigIntStats(stats) : stats);
   /** The result of the previous poll, and the last one at which the file existed. */
   let previous: Stats | undefined;
-  let lastSeen = emptyStats();
+  let lastSeen = statsOf(EMPTY_STAT);
   const check = () => {
     if (watcher.isClosed) return;
-    kernel.host.later(kernel.host.process.machine.clock.toTrueNs(intervalMs), check, 'disk');
-    const [current, before, reported] = [statOrEmpty(kernel, path), previous, lastSeen];
+    host.later(host.process.machine.clock.toTrueNs(intervalMs), check, 'disk');
+    const [current, before, reported] = [statOrEmpty(paths, path), previous, lastSeen];
     const exists = current.ino !== 0;
     previous = current;
     if (exists) lastSeen = current;
@@ -136,15 +137,12 @@ function poll(kernel: Kernel, path: string, options: WatchOptions): Watch {
       before === undefined ? !exists : COMPARED.some((name) => current[name] !== before[name]);
     if (hasChanged) watcher.emit('change', inUnits(current), inUnits(reported));
   };
-  kernel.host.later(DELIVERY_NS, check, 'disk');
+  host.later(DELIVERY_NS, check, 'disk');
   return watcher;
 }
 
-function statOrEmpty(kernel: Kernel, path: string): Stats {
-  try {
-    return kernel.query(['stat', path], () => statsOf(kernel, kernel.find(path, true)));
-  } catch (error) {
-    if (codeOf(error) === undefined) throw error;
-    return emptyStats();
-  }
+/** A file that does not exist has zeros. */
+function statOrEmpty(paths: PathCalls, path: string): Stats {
+  const stat = paths.stat(path, true);
+  return statsOf(stat instanceof Errno ? EMPTY_STAT : stat);
 }

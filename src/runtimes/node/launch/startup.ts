@@ -2,7 +2,6 @@
 import type fs from 'node:fs';
 import path from 'node:path';
 import { parseEnv } from 'node:util';
-import { FileTree } from '../fs/file-tree.ts';
 import { urlOf } from '../loader/module-id.ts';
 import { type ImportKind, STARTUP } from '../loader/sources.ts';
 import type { ProgramHost } from '../program-host.ts';
@@ -13,7 +12,7 @@ export function startUp(host: ProgramHost): string[] {
   const { command, cwd, projects = [] } = host.spec;
   const { loader } = host;
   const directories = [cwd, ...projects];
-  for (const each of projects) FileTree.of(host.world).expose(each);
+  for (const each of projects) host.kernel.files.expose(each);
   const process = host.builtin<NodeJS.Process>('process');
   const texts = (command.envFiles ?? []).map(({ file, isOptional }) => {
     const { existsSync, readFileSync } = host.builtin<typeof fs>('fs');
@@ -44,7 +43,7 @@ export function startUp(host: ProgramHost): string[] {
     throw new LaunchError(`there is no script ${command.script} ${where}`);
   }
   loader.setMain(main);
-  FileTree.of(host.world).expose(main);
+  host.kernel.files.expose(main);
   process.argv[1] = scripts.find((each) => find([each], [cwd], 'require') === main)!;
 
   const preloaded = (kind: ImportKind) => (specifier: string) => {

@@ -6,7 +6,7 @@ import type fs from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../../../core/errors.ts';
-import { dataDirectory } from '../fs/modules.ts';
+import { dataDirectory } from '../../../sim/kernel/fs/file-tree.ts';
 import type { NodeHost } from '../host.ts';
 import type { Launch } from '../launch/job.ts';
 import { hookOf } from '../launch/node-command.ts';

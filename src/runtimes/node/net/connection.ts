@@ -2,11 +2,14 @@
  * A program's side of a stream socket, in the role of libuv: it turns changes in the kernel into events of
  * the program, one callback per event. `net.Socket` and `fetch` are built on it.
  */
+
+import { Errno } from '../../../sim/kernel/errno.ts';
+import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import { ByteQueue } from '../../../sim/kernel/net/byte-queue.ts';
+import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import type { Handle } from '../host.ts';
-import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import { systemError } from './errors.ts';
-import type { OpenSocket, ProgramNetwork } from './program-network.ts';
-import { Endpoint } from './tcp.ts';
+import type { ProgramNetwork } from './program-network.ts';
 
 export interface ConnectionListener {
   onConnect(): void;
@@ -22,12 +25,13 @@ export type WriteCallback = (error?: Error | null) => void;
 export const READ_BYTES_MAX = 64 * 1024;
 const UNREACHABLE_NS = 1_000_000;
 
-export class Connection implements OpenSocket {
-  endpoint: Endpoint | null = null;
+export class Connection {
+  socket: StreamSocket | null = null;
   readBytesMax = READ_BYTES_MAX;
   readonly #network: ProgramNetwork;
   readonly #listener: ConnectionListener;
   readonly #handle: Handle;
+  #fd = -1;
   #shown: SocketAddress | undefined;
   #isConnecting = false;
   #hasConnectedAgain = false;
@@ -38,6 +42,8 @@ export class Connection implements OpenSocket {
   #isPollPending = false;
   /** Written, but still in the program's `SendQueue`. */
   #queuedBytes = 0;
+  /** Written, but beyond the send buffer, so it is lost if the program ends. */
+  readonly #unaccepted = new ByteQueue();
   /** The callback of a write that waits for room in the send buffer. */
   #blockedWrite: WriteCallback | null = null;
 
@@ -52,21 +58,21 @@ export class Connection implements OpenSocket {
   connect(to: SocketAddress, shown = to, localPort = 0): void {
     const network = this.#network;
     if (this.#isClosed || !network.host.live()) return;
-    if (this.endpoint !== null) {
+    if (this.socket !== null) {
       this.#connectAgain(shown);
       return;
     }
-    const remote = to.port === UNIX_PORT ? to : { address: destinationOf(to.address), port: to.port };
-    const peer = to.port === UNIX_PORT ? network.kernel : network.kernel.route(remote.address);
-    if (peer === undefined) {
+    const socket = new StreamSocket(network.stack);
+    const failure = socket.connect(to, localPort);
+    if (failure !== undefined) {
       network.reportUnknownHost(to.address);
-      const error = systemError('connect', 'EHOSTUNREACH', shown);
+      const error = systemError('connect', failure.code, shown);
       network.defer(() => this.#isClosed || this.#listener.onError(error), UNREACHABLE_NS);
       return;
     }
     this.#isConnecting = true;
     this.#shown = shown;
-    this.adopt(Endpoint.connect(network.kernel, peer, remote, localPort));
+    this.adopt(socket, network.host.task.descriptors.install(socket));
   }
 
   /** The socket stays on its connection. Linux reports the success of a TCP connect once more. */
@@ -84,14 +90,16 @@ export class Connection implements OpenSocket {
 
   /** What the kernel has yet to accept of a write that waits. */
   get writeQueueBytes(): number {
-    return this.#blockedWrite === null ? 0 : this.#queuedBytes + this.endpoint!.unacceptedBytes;
+    return this.#blockedWrite === null ? 0 : this.#queuedBytes + this.#unaccepted.length;
   }
 
-  adopt(endpoint: Endpoint): void {
-    this.endpoint = endpoint;
-    endpoint.onChange = () => this.#update();
-    if (this.#network.host.isAlive) this.#network.sockets.add(this);
-    else endpoint.close();
+  adopt(socket: StreamSocket, fd: number): void {
+    this.socket = socket;
+    this.#fd = fd;
+    socket.watch(() => {
+      this.#fillSendBuffer(socket);
+      this.#update();
+    });
     this.#update();
   }
 
@@ -109,26 +117,41 @@ export class Connection implements OpenSocket {
   /** Calls back at once if the send buffer has room. The caller must not modify `data` afterwards. */
   write(data: Buffer, done: WriteCallback): void {
     if (!this.#network.host.live()) return;
-    const endpoint = this.endpoint!;
-    if (endpoint.error !== null) {
-      done(systemError('write', endpoint.error));
+    const socket = this.socket!;
+    if (socket.error !== null) {
+      done(systemError('write', socket.error));
       return;
     }
     this.#queuedBytes += data.length;
     this.#network.sends.submit(() => {
       this.#queuedBytes -= data.length;
-      if (endpoint.error === null) endpoint.write(data);
+      this.#unaccepted.push(data);
+      this.#fillSendBuffer(socket);
       if (this.#blockedWrite !== null) this.#update();
     });
-    if (endpoint.hasRoomFor(this.#queuedBytes)) done();
+    if (this.#fitsSendBuffer(socket)) done();
     else {
       this.#blockedWrite = done;
       this.#update();
     }
   }
 
+  #fitsSendBuffer(socket: StreamSocket): boolean {
+    return this.#queuedBytes + this.#unaccepted.length <= socket.roomBytes;
+  }
+
+  /** The kernel may ask for more before `send` returns, so the bytes leave the queue first. */
+  #fillSendBuffer(socket: StreamSocket): void {
+    if (socket.error !== null) this.#unaccepted.clear();
+    const count = Math.min(this.#unaccepted.length, socket.roomBytes);
+    if (count === 0 || !socket.isWritable) return;
+    const data = this.#unaccepted.peek(count);
+    this.#unaccepted.drop(count);
+    socket.send(data);
+  }
+
   shutdown(): void {
-    if (this.#network.host.live()) this.#network.sends.submit(() => this.endpoint!.shutdown());
+    if (this.#network.host.live()) this.#network.sends.submit(() => this.socket!.shutdown());
   }
 
   /** Returns the callback of a write that was still waiting. */
@@ -136,25 +159,20 @@ export class Connection implements OpenSocket {
     if (this.#isClosed || !this.#network.host.live()) return null;
     this.#isClosed = true;
     this.#handle.close();
-    this.#network.sockets.delete(this);
-    this.#network.sends.submit(() => this.#closeEndpoint(how), { isClose: true });
+    this.#network.sends.submit(() => this.#closeSocket(how), { isClose: true });
     return this.#blockedWrite;
   }
 
-  release(): void {
-    this.#isClosed = true;
-    this.#closeEndpoint('close');
-  }
-
-  #closeEndpoint(how: 'close' | 'abort'): void {
-    this.endpoint?.discardUnaccepted();
-    this.endpoint?.[how]();
+  #closeSocket(how: 'close' | 'abort'): void {
+    if (this.socket === null) return;
+    this.socket.resetsOnClose = how === 'abort';
+    this.#network.host.task.descriptors.close(this.#fd);
   }
 
   /** As in libuv, only a socket that waits for something keeps its program alive. */
   #update(): void {
     if (this.#isClosed) return;
-    const isReceiving = this.#isReading && !this.#hasEnded && this.endpoint !== null;
+    const isReceiving = this.#isReading && !this.#hasEnded && this.socket !== null;
     if (this.#isConnecting || this.#blockedWrite !== null || (isReceiving && this.#isReferenced))
       this.#handle.ref();
     else this.#handle.unref();
@@ -163,47 +181,43 @@ export class Connection implements OpenSocket {
     this.#network.host.later(0, this.#poll);
   }
 
-  #nextStep(): 'connect' | 'write' | 'read' | 'end' | null {
-    const endpoint = this.endpoint;
-    if (endpoint === null || this.#isClosed) return null;
-    const hasFailed = endpoint.error !== null;
-    if (this.#isConnecting) return endpoint.isEstablished || hasFailed ? 'connect' : null;
-    if (this.#isReading && !this.#hasEnded) {
-      if (endpoint.readableBytes > 0) return 'read';
-      if (endpoint.hasFin || hasFailed) return 'end';
-    }
-    return this.#blockedWrite !== null && endpoint.hasRoomFor(this.#queuedBytes) ? 'write' : null;
+  #nextStep(): 'connect' | 'write' | 'read' | null {
+    const { socket } = this;
+    if (socket === null || this.#isClosed) return null;
+    if (this.#isConnecting) return socket.isEstablished || socket.error !== null ? 'connect' : null;
+    if (this.#isReading && !this.#hasEnded && socket.isReadable) return 'read';
+    return this.#blockedWrite !== null && this.#fitsSendBuffer(socket) ? 'write' : null;
   }
 
   readonly #poll = (): void => {
     try {
-      this.#takeStep(this.endpoint!);
+      this.#takeStep(this.socket!);
     } finally {
       this.#isPollPending = false;
       this.#update();
     }
   };
 
-  #takeStep(endpoint: Endpoint): void {
+  #takeStep(socket: StreamSocket): void {
     const listener = this.#listener;
-    const { error } = endpoint;
+    const { error } = socket;
     switch (this.#nextStep()) {
       case 'connect':
         this.#isConnecting = false;
-        if (endpoint.isEstablished) listener.onConnect();
+        if (socket.isEstablished) listener.onConnect();
         else {
-          const isStale = error === 'ENOENT' && this.#network.socketFiles.exists(endpoint.remote.address);
+          const isStale = error === 'ENOENT' && this.#network.socketFiles.exists(socket.remote!.address);
           listener.onError(systemError('connect', isStale ? 'ECONNREFUSED' : error!, this.#shown));
         }
         break;
-      case 'read':
-        listener.onData(endpoint.read(this.readBytesMax));
+      case 'read': {
+        const data = socket.receive(this.readBytesMax);
+        this.#hasEnded = data instanceof Errno || data.length === 0;
+        if (data instanceof Errno) listener.onError(systemError('read', data.code));
+        else if (this.#hasEnded) listener.onEnd();
+        else listener.onData(Buffer.from(data.buffer, data.byteOffset, data.length));
         break;
-      case 'end':
-        this.#hasEnded = true;
-        if (endpoint.hasFin) listener.onEnd();
-        else listener.onError(systemError('read', error!));
-        break;
+      }
       case 'write': {
         const done = this.#blockedWrite!;
         this.#blockedWrite = null;

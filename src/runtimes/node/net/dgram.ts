@@ -1,21 +1,16 @@
-/** One program's `node:dgram`. Datagrams may be lost, duplicated and reordered. */
+/** One program's `node:dgram`. */
 import { EventEmitter } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { hashBytes } from '../../../core/random.ts';
+import { Errno } from '../../../sim/kernel/errno.ts';
+import { LOOPBACK, type SocketAddress } from '../../../sim/kernel/net/addresses.ts';
+import { DatagramSocket } from '../../../sim/kernel/net/datagram-socket.ts';
 import type { Handle, NodeHost } from '../host.ts';
-import { destinationOf, familyOf, LOOPBACK, MAPPED_PREFIX, type SocketAddress } from './addresses.ts';
 import { codedError, dnsError, invalidType, systemError, validPort } from './errors.ts';
-import type { Kernel } from './kernel.ts';
-import { type OpenSocket, ProgramNetwork } from './program-network.ts';
+import { ProgramNetwork } from './program-network.ts';
 import { addressInfo } from './socket.ts';
 
 type SendCallback = (error: Error | null, bytes?: number) => void;
 type SocketOptions = { readonly type?: unknown; readonly signal?: AbortSignal };
-
-const DATAGRAM_BYTES_MAX = 65_507;
-const HEADER_BYTES = 28;
-/** Linux's default. Datagrams that exceed it while the program is paused are dropped. */
-const BUFFER_BYTES = 212_992;
 
 function bytesOf(message: unknown): Buffer {
   if (typeof message === 'string') return Buffer.from(message);
@@ -23,30 +18,17 @@ function bytesOf(message: unknown): Buffer {
   throw invalidType('buffer', 'of type string or an instance of Buffer, TypedArray, or DataView', message);
 }
 
-function transmit(kernel: Kernel, peer: Kernel, data: Buffer, fromPort: number, to: SocketAddress): void {
-  const from = { address: kernel.sourceFor(to.address), port: fromPort };
-  kernel.transmit(peer, {
-    digest: hashBytes(data, 0, data.length),
-    bytes: HEADER_BYTES + data.length,
-    notBeforeNs: 0,
-    describe: () => ({ kind: 'udp', port: to.port, bytes: data.length }),
-    arrive: () => peer.udp.find(to)?.receive(data, from),
-  });
-}
-
 class UdpSocket extends EventEmitter {
   readonly type: 'udp4' | 'udp6';
   readonly #network: ProgramNetwork;
-  readonly #open: OpenSocket = { release: () => this.#network.kernel.udp.unbind(this.#local!) };
+  readonly #socket: DatagramSocket;
+  /** As in libuv, it gets its descriptor when it is bound. */
+  #fd: number | null = null;
   #state: 'unbound' | 'binding' | 'bound' | 'closed' = 'unbound';
   #handle: Handle | null = null;
   #isReferenced = true;
-  #local: SocketAddress | null = null;
-  #remote: SocketAddress | null = null;
-  #queuedBytes = 0;
   /** Calls that wait for the socket to be bound. */
   #waiting: (() => void)[] = [];
-  #bufferBytes = { receive: BUFFER_BYTES, send: BUFFER_BYTES };
 
   constructor(network: ProgramNetwork, options: SocketOptions | string, onMessage?: () => void) {
     super();
@@ -59,6 +41,8 @@ class UdpSocket extends EventEmitter {
       );
     this.type = type;
     this.#network = network;
+    this.#socket = new DatagramSocket(network.stack, type === 'udp4' ? 'IPv4' : 'IPv6');
+    this.#socket.watch(() => network.host.later(0, () => this.#receive()));
     if (typeof onMessage === 'function') this.on('message', onMessage);
     signal?.addEventListener('abort', () => this.#state === 'closed' || this.close(), { once: true });
   }
@@ -91,60 +75,46 @@ class UdpSocket extends EventEmitter {
   }
 
   #bindTo(at: SocketAddress): Error | null {
-    const { kernel, host, sockets } = this.#network;
-    const bound = kernel.udp.bind(at, () => ({ receive: (data, from) => this.#receive(data, from) }));
-    if (typeof bound === 'string') return systemError('bind', bound, at);
+    const { host } = this.#network;
+    const bound = this.#socket.bind(at);
+    if (bound instanceof Errno) return systemError('bind', bound.code, at);
     if (at.port !== 0) host.onListen?.();
-    this.#local = bound;
+    this.#fd = host.task.descriptors.install(this.#socket);
     this.#handle = host.handle();
     if (!this.#isReferenced) this.#handle.unref();
-    sockets.add(this.#open);
     return null;
   }
 
-  #receive(data: Buffer, from: SocketAddress): void {
-    const remote = this.#remote;
-    if (remote !== null && (destinationOf(remote.address) !== from.address || remote.port !== from.port))
-      return;
-    if (this.#queuedBytes + data.length > this.#bufferBytes.receive) return;
-    this.#queuedBytes += data.length;
-    const isMapped = this.type === 'udp6' && familyOf(from.address) === 'IPv4';
-    const sender = addressInfo(isMapped ? { ...from, address: MAPPED_PREFIX + from.address } : from);
-    this.#network.host.later(0, () => {
-      this.#queuedBytes -= data.length;
-      if (this.#state === 'bound')
-        this.emit('message', Buffer.from(new Uint8Array(data).buffer), { ...sender, size: data.length });
-    });
+  #receive(): void {
+    const datagram = this.#socket.receive();
+    if (datagram instanceof Errno || this.#state !== 'bound') return;
+    const { data, from } = datagram;
+    const sender = { ...addressInfo(from), size: data.length };
+    this.emit('message', Buffer.from(new Uint8Array(data).buffer), sender);
   }
 
   /** `(message, [offset, length], [port], [address], [callback])` */
   send(message: unknown, ...args: unknown[]): void {
     const callback = typeof args.at(-1) === 'function' ? (args.pop() as SendCallback) : undefined;
     let data = Buffer.concat((Array.isArray(message) ? message : [message]).map(bytesOf));
-    if (typeof args[1] === 'number' && (this.#remote !== null || args[2] !== undefined)) {
+    if (typeof args[1] === 'number' && (this.#socket.remote !== null || args[2] !== undefined)) {
       const [offset, length] = args.splice(0, 2) as [number, number];
       data = data.subarray(offset, offset + length);
     }
-    if (this.#remote !== null && args.some(Boolean)) throw alreadyConnected();
-    const port = this.#remote?.port ?? validPort(args[0], 'Port', 1);
-    this.#resolve(this.#remote?.address ?? (args[1] as string | undefined), callback, (address) => {
+    if (this.#socket.remote !== null && args.some(Boolean)) throw alreadyConnected();
+    const port = this.#socket.remote?.port ?? validPort(args[0], 'Port', 1);
+    this.#resolve(this.#socket.remote?.address ?? (args[1] as string | undefined), callback, (address) => {
       const error = this.#sendTo(data, { address, port });
       if (callback !== undefined) process.nextTick(callback, error, error === null ? data.length : undefined);
     });
   }
 
   #sendTo(data: Buffer, to: SocketAddress): Error | null {
-    if (data.length > DATAGRAM_BYTES_MAX) return systemError('send', 'EMSGSIZE', to);
-    const { kernel, host, sends } = this.#network;
-    const address = destinationOf(to.address);
-    const peer = kernel.route(address);
-    if (peer === undefined) {
-      this.#network.reportUnknownHost(to.address);
-      return systemError('send', 'EHOSTUNREACH', to);
-    }
-    const { port } = this.#local!;
-    if (host.live()) sends.submit(() => transmit(kernel, peer, data, port, { address, port: to.port }));
-    return null;
+    const { host, sends } = this.#network;
+    const sent = this.#socket.send(data, to, (leave) => host.live() && sends.submit(leave));
+    if (!(sent instanceof Errno)) return null;
+    if (sent.code === 'EHOSTUNREACH') this.#network.reportUnknownHost(to.address);
+    return systemError('send', sent.code, to);
   }
 
   /** Binds the socket if necessary, and resolves the peer's name. */
@@ -169,9 +139,9 @@ class UdpSocket extends EventEmitter {
   connect(port: unknown, ...args: unknown[]): void {
     const callback = typeof args.at(-1) === 'function' ? (args.pop() as SendCallback) : undefined;
     const remotePort = validPort(port, 'Port', 1);
-    if (this.#remote !== null) throw alreadyConnected();
+    if (this.#socket.remote !== null) throw alreadyConnected();
     this.#resolve(args[0] as string | undefined, callback, (address) => {
-      this.#remote = { address, port: remotePort };
+      this.#socket.remote = { address, port: remotePort };
       if (callback !== undefined) this.once('connect', callback);
       this.emit('connect');
     });
@@ -179,7 +149,7 @@ class UdpSocket extends EventEmitter {
 
   disconnect(): void {
     this.remoteAddress();
-    this.#remote = null;
+    this.#socket.remote = null;
   }
 
   close(callback?: () => void): this {
@@ -191,7 +161,8 @@ class UdpSocket extends EventEmitter {
     }
     this.#state = 'closed';
     this.#handle?.close();
-    if (this.#network.host.live() && this.#network.sockets.delete(this.#open)) this.#open.release();
+    const { host } = this.#network;
+    if (host.live() && this.#fd !== null) host.task.descriptors.close(this.#fd);
     process.nextTick(() => this.emit('close'));
     return this;
   }
@@ -202,14 +173,14 @@ class UdpSocket extends EventEmitter {
 
   address(): Partial<AddressInfo> {
     this.#assertRunning();
-    if (this.#local === null) throw systemError('getsockname', 'EBADF');
-    return addressInfo(this.#local);
+    if (this.#socket.local === null) throw systemError('getsockname', 'EBADF');
+    return addressInfo(this.#socket.local);
   }
 
   remoteAddress(): Partial<AddressInfo> {
     this.#assertRunning();
-    if (this.#remote === null) throw codedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected');
-    return addressInfo(this.#remote);
+    if (this.#socket.remote === null) throw codedError('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected');
+    return addressInfo(this.#socket.remote);
   }
 
   ref(): this {
@@ -225,20 +196,20 @@ class UdpSocket extends EventEmitter {
   }
 
   getRecvBufferSize(): number {
-    return this.#bufferBytes.receive;
+    return this.#socket.bufferBytes.receive;
   }
 
   /** Linux doubles the requested size. */
   setRecvBufferSize(bytes: number): void {
-    this.#bufferBytes.receive = 2 * bytes;
+    this.#socket.bufferBytes.receive = 2 * bytes;
   }
 
   getSendBufferSize(): number {
-    return this.#bufferBytes.send;
+    return this.#socket.bufferBytes.send;
   }
 
   setSendBufferSize(bytes: number): void {
-    this.#bufferBytes.send = 2 * bytes;
+    this.#socket.bufferBytes.send = 2 * bytes;
   }
 
   getSendQueueSize(): number {

@@ -2,8 +2,8 @@
 import real, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
+import { LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
 import type { NodeHost } from '../host.ts';
-import { LOOPBACK } from './addresses.ts';
 import { dnsError, invalidType } from './errors.ts';
 import { ProgramNetwork } from './program-network.ts';
 

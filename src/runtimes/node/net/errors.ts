@@ -1,46 +1,25 @@
 /** Errors with the codes, fields and messages that Node gives them on Linux. */
 import { inspect } from 'node:util';
-import { type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { type ErrnoCode, errnoNumber } from '../../../sim/kernel/errno.ts';
+import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 
-const ERRNOS = {
-  ENOENT: -2,
-  EBADF: -9,
-  EACCES: -13,
-  EINVAL: -22,
-  EPIPE: -32,
-  EMSGSIZE: -90,
-  EADDRINUSE: -98,
-  EADDRNOTAVAIL: -99,
-  ECONNRESET: -104,
-  EISCONN: -106,
-  ETIMEDOUT: -110,
-  ECONNREFUSED: -111,
-  EHOSTUNREACH: -113,
-  EALREADY: -114,
-  ECANCELED: -125,
-} as const;
-
-export type Errno = keyof typeof ERRNOS;
-
-const LISTEN_REASONS = {
+const LISTEN_REASONS: Readonly<Partial<Record<ErrnoCode, string>>> = {
   EACCES: 'permission denied',
   EADDRINUSE: 'address already in use',
   EADDRNOTAVAIL: 'address not available',
-} as const;
-
-export type BindErrno = keyof typeof LISTEN_REASONS;
+};
 
 /** `read ECONNRESET`, or with an address `connect ECONNREFUSED 10.0.0.1:80`. */
-export function systemError(syscall: string, code: Errno, at?: SocketAddress): Error {
+export function systemError(syscall: string, code: ErrnoCode, at?: SocketAddress): Error {
   return withFields(`${syscall} ${code}`, syscall, code, at);
 }
 
-export function listenError(code: BindErrno, at: SocketAddress): Error {
+export function listenError(code: ErrnoCode, at: SocketAddress): Error {
   return withFields(`listen ${code}: ${LISTEN_REASONS[code]}`, 'listen', code, at);
 }
 
-function withFields(text: string, syscall: string, code: Errno, at?: SocketAddress): Error {
-  const fields = { errno: ERRNOS[code], code, syscall };
+function withFields(text: string, syscall: string, code: ErrnoCode, at?: SocketAddress): Error {
+  const fields = { errno: -errnoNumber(code), code, syscall };
   if (at === undefined) return Object.assign(new Error(text), fields);
   const { address, port } = at;
   if (port === UNIX_PORT || port === 0)

@@ -1,4 +1,4 @@
-/** The network modules of a simulated Node program, and what a deployment needs to know about its network. */
+/** The network modules of a simulated Node program. */
 import type { BuiltinFactory } from '../host.ts';
 import { createDgram } from './dgram.ts';
 import { createDns } from './dns.ts';
@@ -6,9 +6,6 @@ import { createFetchGlobals } from './fetch/fetch.ts';
 import { createHttp } from './http.ts';
 import { createNet } from './net.ts';
 import { createHttp2, createHttps, createTls } from './unsupported.ts';
-
-export { addressOf } from './addresses.ts';
-export { isListening, lastRetransmissionNs } from './kernel.ts';
 
 /** By module name. `fetch` is not a module: it holds the globals that use the network. */
 export const NET_MODULES: Record<string, BuiltinFactory> = {

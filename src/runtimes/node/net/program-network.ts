@@ -1,24 +1,19 @@
-/** What the network modules of one program share: its kernel, its open sockets and name resolution. */
+/** What the network modules of one program share: its network stack, its send queue and name resolution. */
 import { isIP } from 'node:net';
-import { SocketFiles } from '../fs/socket-files.ts';
+import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
+import { addressOf, LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
+import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
+import { vfsOf } from '../fs/vfs.ts';
 import type { NodeHost } from '../host.ts';
-import { addressOf, LOOPBACK } from './addresses.ts';
-import { Kernel } from './kernel.ts';
 import { SendQueue } from './send-queue.ts';
-
-/** A socket that the kernel closes when its program ends. */
-export interface OpenSocket {
-  release(): void;
-}
 
 const LOOKUP_NS = 50_000;
 const NETWORKS = new WeakMap<NodeHost, ProgramNetwork>();
 
 export class ProgramNetwork {
   readonly host: NodeHost;
-  readonly kernel: Kernel;
+  readonly stack: NetworkStack;
   readonly sends: SendQueue;
-  readonly sockets = new Set<OpenSocket>();
   readonly #reportedHosts = new Set<string>();
 
   static of(host: NodeHost): ProgramNetwork {
@@ -28,21 +23,17 @@ export class ProgramNetwork {
 
   private constructor(host: NodeHost) {
     this.host = host;
-    this.kernel = Kernel.of(host.world, host.process.machine);
+    this.stack = host.kernel.network.stackOf(host.process.machine);
     this.sends = new SendQueue(host);
-    host.onEnd((cause) => {
-      this.sends.end(cause);
-      for (const socket of this.sockets) socket.release();
-      this.sockets.clear();
-    });
+    host.onEnd((cause) => this.sends.end(cause));
   }
 
   get socketFiles(): SocketFiles {
-    return new SocketFiles(this.host);
+    return new SocketFiles(vfsOf(this.host));
   }
 
   monotonicMs(): number {
-    return this.kernel.machine.clock.monotonicMs(this.host.world.nowNs);
+    return this.stack.machine.clock.monotonicMs(this.host.world.nowNs);
   }
 
   /** Completes a request in a later event, and keeps the program alive until then. */
@@ -61,7 +52,7 @@ export class ProgramNetwork {
 
   /** The host name of an address. */
   nameOf(address: string): string | undefined {
-    return address === LOOPBACK || address === '::1' ? 'localhost' : this.kernel.route(address)?.machine.id;
+    return address === LOOPBACK || address === '::1' ? 'localhost' : this.stack.route(address)?.machine.id;
   }
 
   #resolve(name: string): string | undefined {
@@ -69,7 +60,7 @@ export class ProgramNetwork {
     const wanted = name.toLowerCase().replace(/\.$/, '');
     if (wanted === 'localhost') return LOOPBACK;
     const { world } = this.host;
-    if (wanted === this.kernel.machine.id.toLowerCase()) return this.kernel.address;
+    if (wanted === this.stack.machine.id.toLowerCase()) return this.stack.address;
     const node = world.nodes.find((id) => id.toLowerCase() === wanted);
     if (node !== undefined) return addressOf(world.machine(node));
     this.reportUnknownHost(name);

@@ -2,7 +2,8 @@
  * Holds back what a program sends while it is blocked. A turn runs at one instant, but a reply that follows
  * `fsyncSync` must leave only when the sync has ended. Otherwise no crash could fall between the two.
  */
-import type { EndCause, NodeHost } from '../host.ts';
+import type { EndCause } from '../../../sim/kernel/task.ts';
+import type { NodeHost } from '../host.ts';
 
 interface Entry {
   readonly dueNs: number;

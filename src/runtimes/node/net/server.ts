@@ -1,10 +1,12 @@
 /** `net.Server`: a listening socket of the simulated kernel. */
 import { EventEmitter } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { Errno } from '../../../sim/kernel/errno.ts';
+import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import type { Handle } from '../host.ts';
-import { type SocketAddress, UNIX_PORT } from './addresses.ts';
 import { codedError, dnsError, invalidType, listenError, validPort } from './errors.ts';
-import type { OpenSocket, ProgramNetwork } from './program-network.ts';
+import type { ProgramNetwork } from './program-network.ts';
 import {
   addressInfo,
   normalizeArguments,
@@ -13,7 +15,6 @@ import {
   STATE,
   unixAddress,
 } from './socket.ts';
-import type { Acceptor, Endpoint } from './tcp.ts';
 
 export interface ServerOptions extends SocketOptions {
   readonly pauseOnConnect?: boolean;
@@ -28,48 +29,39 @@ interface ListenOptions {
 }
 
 /** Takes connections from the kernel and gives them to the program, one per event. */
-class Listener implements Acceptor, OpenSocket {
-  readonly isDualStack: boolean;
+class Listener {
   readonly handle: Handle;
   /** As `server.address()` reports it. */
   readonly shown: SocketAddress;
   readonly #network: ProgramNetwork;
   readonly #bound: SocketAddress;
-  readonly #onConnection: (endpoint: Endpoint) => void;
-  readonly #backlog = new Set<Endpoint>();
+  readonly #fd: number;
 
   constructor(
     network: ProgramNetwork,
-    bound: SocketAddress,
+    socket: StreamSocket,
     shown: SocketAddress,
-    onConnection: (endpoint: Endpoint) => void,
+    onConnection: (accepted: StreamSocket) => void,
   ) {
+    const { host } = network;
     this.#network = network;
-    this.#bound = bound;
+    this.#bound = socket.local!;
     this.shown = shown;
-    this.isDualStack = bound.address === '::';
-    this.#onConnection = onConnection;
-    this.handle = network.host.handle();
-    network.sockets.add(this);
-  }
-
-  accept(endpoint: Endpoint): void {
-    this.#backlog.add(endpoint);
-    this.#network.host.later(0, () => this.#backlog.delete(endpoint) && this.#onConnection(endpoint));
+    this.handle = host.handle();
+    this.#fd = host.task.descriptors.install(socket);
+    const accept = (): void => {
+      const accepted = socket.accept();
+      if (!(accepted instanceof Errno)) onConnection(accepted);
+    };
+    socket.watch(() => host.later(0, accept));
   }
 
   close(): void {
-    if (!this.#network.host.live()) return;
+    const { host } = this.#network;
+    if (!host.live()) return;
     this.handle.close();
-    this.#network.sockets.delete(this);
-    this.release();
+    host.task.descriptors.close(this.#fd);
     if (isFile(this.#bound)) this.#network.socketFiles.remove(this.#bound.address);
-  }
-
-  release(): void {
-    this.#network.kernel.listeners.unbind(this.#bound);
-    for (const endpoint of this.#backlog) endpoint.abort();
-    this.#backlog.clear();
   }
 }
 
@@ -182,28 +174,27 @@ function bind(server: Server, at: SocketAddress, unixName?: SocketAddress): void
   if (!network.host.live()) return;
   network.host.onListen?.();
   const fileError = isFile(at) ? network.socketFiles.create(at.address) : undefined;
-  const bound =
-    fileError ??
-    network.kernel.listeners.bind(at, (address) => {
-      state.listener = new Listener(network, address, unixName ?? address, (each) =>
-        onConnection(server, each),
-      );
-      return state.listener;
-    });
-  if (typeof bound === 'string') {
-    const error = listenError(bound, unixName ?? at);
+  const socket = new StreamSocket(network.stack);
+  const bound = fileError ?? socket.listen(at);
+  if (bound instanceof Errno) {
+    // libuv reports a missing directory as `EACCES`.
+    const code = bound === fileError && bound.code !== 'EADDRINUSE' ? 'EACCES' : bound.code;
+    const error = listenError(code, unixName ?? at);
     process.nextTick(() => server.emit('error', error));
     return;
   }
+  state.listener = new Listener(network, socket, unixName ?? bound, (each) => onConnection(server, each));
   if (!state.isReferenced) server.unref();
   process.nextTick(() => server.listening && server.emit('listening'));
 }
 
-function onConnection(server: Server, endpoint: Endpoint): void {
+function onConnection(server: Server, accepted: StreamSocket): void {
   const { network, options } = server[STATE];
+  const { descriptors } = network.host.task;
+  const fd = descriptors.install(accepted);
   if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
-    const [local, remote] = [addressInfo(endpoint.local), addressInfo(endpoint.remote)];
-    endpoint.close();
+    const [local, remote] = [addressInfo(accepted.local), addressInfo(accepted.remote)];
+    descriptors.close(fd);
     server.emit('drop', {
       localAddress: local.address,
       localPort: local.port,
@@ -218,7 +209,7 @@ function onConnection(server: Server, endpoint: Endpoint): void {
   const net = network.host.builtin<{ Socket: new (options: object) => Socket }>('net');
   const socket = new net.Socket({ allowHalfOpen, highWaterMark, keepAlive, keepAliveInitialDelay });
   socket.server = server;
-  socket[STATE].accept(endpoint, pauseOnConnect);
+  socket[STATE].accept(accepted, fd, pauseOnConnect);
   socket[STATE].onDestroy = () => {
     server._connections--;
     closeIfDrained(server);

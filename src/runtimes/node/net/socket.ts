@@ -3,12 +3,12 @@ import type { LookupAddress } from 'node:dns';
 import { type AddressInfo, isIP, type LookupFunction, type OnReadOpts } from 'node:net';
 import { posix } from 'node:path';
 import { Duplex, type DuplexOptions } from 'node:stream';
-import { familyOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { familyOf, type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import type { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import { Connection, type ConnectionListener, type WriteCallback } from './connection.ts';
 import { codedError, invalidType, systemError, validPort } from './errors.ts';
 import { IdleTimer } from './idle-timer.ts';
 import type { ProgramNetwork } from './program-network.ts';
-import type { Endpoint } from './tcp.ts';
 
 export interface SocketOptions extends DuplexOptions {
   readonly fd?: number;
@@ -92,9 +92,9 @@ class SocketState implements ConnectionListener {
     return this.connection;
   }
 
-  accept(endpoint: Endpoint, isPaused: boolean): void {
-    this.open().adopt(endpoint);
-    endpoint.setKeepAlive(this.keepAliveMs);
+  accept(accepted: StreamSocket, fd: number, isPaused: boolean): void {
+    this.open().adopt(accepted, fd);
+    accepted.setKeepAlive(this.keepAliveMs);
     if (isPaused) Object.assign(this.socket, { readableFlowing: false });
     else this.socket.read(0);
   }
@@ -103,7 +103,7 @@ class SocketState implements ConnectionListener {
     const { socket } = this;
     socket.connecting = false;
     this.timer.touch();
-    this.connection!.endpoint!.setKeepAlive(this.keepAliveMs);
+    this.connection!.socket!.setKeepAlive(this.keepAliveMs);
     socket.emit('connect');
     socket.emit('ready');
     if (!socket.isPaused()) socket.read(0);
@@ -280,7 +280,7 @@ export abstract class Socket extends Duplex {
     const state = this[STATE];
     const wholeSecondsMs = Math.floor(initialDelayMs / 1000) * 1000;
     const idleMs = isEnabled ? wholeSecondsMs || state.keepAliveMs || KEEP_ALIVE_DEFAULT_MS : 0;
-    if (idleMs !== state.keepAliveMs && !this.pending) state.connection!.endpoint!.setKeepAlive(idleMs);
+    if (idleMs !== state.keepAliveMs && !this.pending) state.connection!.socket!.setKeepAlive(idleMs);
     state.keepAliveMs = idleMs;
     return this;
   }
@@ -298,12 +298,12 @@ export abstract class Socket extends Duplex {
   }
 
   address(): Partial<AddressInfo> {
-    return addressInfo(this[STATE].connection?.endpoint?.local);
+    return addressInfo(this[STATE].connection?.socket?.local);
   }
 
   _getpeername(): Partial<AddressInfo> {
     const state = this[STATE];
-    if (!this.pending) state.peer ??= state.connection!.endpoint?.remote;
+    if (!this.pending) state.peer ??= state.connection!.socket?.remote;
     return addressInfo(state.peer);
   }
 

@@ -2,10 +2,13 @@
 import type fs from 'node:fs';
 import { FaultlineError } from '../../../../core/errors.ts';
 import type { NodeId } from '../../../../core/node.ts';
+import { dataDirectory } from '../../../../sim/kernel/fs/file-tree.ts';
+import { Kernel } from '../../../../sim/kernel/kernel.ts';
 import type { SimWorld } from '../../../../sim/world.ts';
+import { REAL_DISK } from '../../../real-disk.ts';
 import type { NodeHost } from '../../host.ts';
 import { PollRace } from '../../poll-race.ts';
-import { dataDirectory, FS_MODULES } from '../modules.ts';
+import { FS_MODULES } from '../modules.ts';
 
 export interface Program {
   readonly fs: typeof fs;
@@ -16,17 +19,32 @@ export interface Program {
   openHandles: number;
 }
 
+const KERNELS = new WeakMap<SimWorld, Kernel>();
+
 /** Starts a new incarnation of the node, which must be down. */
 export function startProgram(world: SimWorld, node: NodeId, script = '/opt/app/main.js'): Program {
   const machine = world.machine(node);
   const process = world.spawn(machine);
-  const stream = (name: string) => ({ write: (bytes: Buffer) => program.output.push(`${name}: ${bytes}`) });
-  const modules: Record<string, unknown> = {
-    process: { argv: ['node', script], stdout: stream('stdout'), stderr: stream('stderr') },
-  };
+  const kernel = KERNELS.get(world) ?? new Kernel(world, REAL_DISK);
+  KERNELS.set(world, kernel);
+  const wallMs = () => machine.clock.wallMs(world.nowNs);
+  const task = kernel.spawn(
+    process,
+    {
+      wallMs,
+      onOutput: (stream, bytes) => void program.output.push(`${stream}: ${Buffer.from(bytes)}`),
+      actionOf: () => undefined,
+      onSignal() {},
+    },
+    dataDirectory(node),
+  );
+  task.record = (_, text) => void program.records.push(text);
+  const modules: Record<string, unknown> = { process: { argv: ['node', script] } };
   const host: Partial<NodeHost> = {
     world,
     process,
+    kernel,
+    task,
     get isAlive() {
       return process.alive;
     },
@@ -42,8 +60,7 @@ export function startProgram(world: SimWorld, node: NodeId, script = '/opt/app/m
     },
     builtin: <T>(name: string) => modules[name] as T,
     cwd: () => dataDirectory(node),
-    wallMs: () => machine.clock.wallMs(world.nowNs),
-    record: (_, text) => void program.records.push(text),
+    wallMs,
     unsupported: (api) => {
       throw new FaultlineError('unsupported', `${api} is not simulated`);
     },

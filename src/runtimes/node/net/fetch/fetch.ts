@@ -139,7 +139,7 @@ export function createFetchGlobals(host: NodeHost): FetchGlobals {
     inheritFromResponse();
     if (init?.integrity) host.unsupported('the integrity option of the global fetch');
     const via = (init?.dispatcher as Dispatcher | undefined) ?? defaultRoute ?? pool;
-    let request = requestOf(input, init ?? {}, network.kernel.random);
+    let request = requestOf(input, init ?? {}, network.stack.random);
     if (request.body !== null && 'isBuffered' in request.body)
       request = { ...request, body: { bytes: await buffer(request.body.open()) } };
     for (let redirects = 0; ; redirects++) {

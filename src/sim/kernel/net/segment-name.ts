@@ -6,8 +6,8 @@ const REQUEST_LINE = /^(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) (\/[!->@-~]*)(?:
 const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/;
 
 /** `PUT /x` or `HTTP 200` if the data starts an HTTP message, otherwise `tcp data`. */
-export function nameOfData(data: Buffer): { readonly kind: string; readonly query?: string } {
-  const start = data.toString('latin1', 0, SNIFFED_BYTES);
+export function nameOfData(data: Uint8Array): { readonly kind: string; readonly query?: string } {
+  const start = String.fromCharCode(...data.subarray(0, SNIFFED_BYTES));
   const status = STATUS_LINE.exec(start);
   if (status !== null) return { kind: `HTTP ${status[1]}` };
   const [, method, path, query] = REQUEST_LINE.exec(start) ?? [];

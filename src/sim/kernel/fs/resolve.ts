@@ -1,11 +1,12 @@
 /** Path resolution as Linux does it: one component at a time, through symbolic links and mounts. */
-import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
-import type { Slot } from '../../../sim/storage.ts';
-import { fail } from './errors.ts';
+import { Directory, type Entry, Symlink } from '../../directory.ts';
+import type { Slot } from '../../storage.ts';
+import { fail } from '../errno.ts';
 import type { FileTree, Volume } from './file-tree.ts';
 
 const SYMLINKS_MAX = 40;
 const NAME_BYTES_MAX = 255;
+const UTF8_BYTES_PER_UNIT_MAX = 3;
 
 /** Where a path leads. Its last component may not exist. */
 export interface Location extends Slot {
@@ -40,7 +41,8 @@ export function resolve(tree: FileTree, path: string, follow: boolean): Location
   for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
     if (name === '..' && steps.length > 1) steps.pop();
     if (name === '.' || name === '..') continue;
-    if (Buffer.byteLength(name) > NAME_BYTES_MAX) fail('ENAMETOOLONG');
+    if (name.length * UTF8_BYTES_PER_UNIT_MAX > NAME_BYTES_MAX && byteLength(name) > NAME_BYTES_MAX)
+      fail('ENAMETOOLONG');
     const { directory, path: above, volume: outer } = steps.at(-1)!;
     const entry = tree.lookUp(directory, name);
     const isLast = remaining.length === 0;
@@ -60,6 +62,10 @@ export function resolve(tree: FileTree, path: string, follow: boolean): Location
   const { directory, path: here, volume } = steps.pop()!;
   const unnamed = { directory, name: '.', entry: directory, hasTrailingSlash, isUnnamed: true };
   return { ...unnamed, volume, path: here || '/', ancestors: ancestors() };
+}
+
+export function byteLength(text: string): number {
+  return new TextEncoder().encode(text).length;
 }
 
 /** Last component first. */

@@ -4,13 +4,13 @@
  * lost segment. Flow control is by credit, which the receiver returns as its program reads.
  */
 import { hashBytes, hashString } from '../../../core/random.ts';
-import type { SimEvent } from '../../../sim/event-queue.ts';
-import { LOST } from '../../../sim/network.ts';
+import type { SimEvent } from '../../event-queue.ts';
+import { LOST } from '../../network.ts';
+import type { ErrnoCode } from '../errno.ts';
 import { MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import { ByteQueue } from './byte-queue.ts';
-import type { Errno } from './errors.ts';
-import type { Kernel, KernelPacket } from './kernel.ts';
 import { nameOfData } from './segment-name.ts';
+import type { KernelPacket, NetworkStack } from './stack.ts';
 
 /** A listening socket. */
 export interface Acceptor {
@@ -31,7 +31,7 @@ const SPLIT_RATIO = 0.1;
 const HANDSHAKE_BACKOFF = { firstMs: 1000, retries: 6 } as const;
 const DATA_BACKOFF = { firstMs: 200, retries: 15 } as const;
 const BACKOFF_MS_MAX = 120_000;
-/** As libuv configures them. */
+/** Shorter than the defaults of Linux, as libuv configures them. */
 const KEEP_ALIVE = { intervalMs: 1000, probes: 10 } as const;
 
 type SegmentType = 'SYN' | 'SYN-ACK' | 'data' | 'window update' | 'FIN' | 'RST';
@@ -39,17 +39,17 @@ type SegmentType = 'SYN' | 'SYN-ACK' | 'data' | 'window update' | 'FIN' | 'RST';
 class Segment implements KernelPacket {
   readonly sender: Endpoint;
   readonly type: SegmentType;
-  readonly data: Buffer | null;
+  readonly data: Uint8Array | null;
   readonly notBeforeNs: number;
   readonly digest: number;
   readonly bytes: number;
   /** The bytes that a window update allows. */
   credit = 0;
   /** The data before it was split, which names the segment. */
-  unsplit: Buffer | null;
+  unsplit: Uint8Array | null;
   #hasArrived = false;
 
-  constructor(sender: Endpoint, type: SegmentType, data: Buffer | null, notBeforeNs: number) {
+  constructor(sender: Endpoint, type: SegmentType, data: Uint8Array | null, notBeforeNs: number) {
     this.sender = sender;
     this.type = type;
     this.data = data;
@@ -86,10 +86,10 @@ export class Endpoint {
   /** The peer will send no more data. */
   hasFin = false;
   /** Why the connection has failed. Data that arrived earlier can still be read. */
-  error: Errno | null = null;
+  error: ErrnoCode | null = null;
 
-  readonly #kernel: Kernel;
-  readonly #peerKernel: Kernel;
+  readonly #stack: NetworkStack;
+  readonly #peerStack: NetworkStack;
   #peer: Endpoint | null = null;
   readonly #received = new ByteQueue();
   readonly #unsent = new ByteQueue();
@@ -102,59 +102,67 @@ export class Endpoint {
   #lastArrivalNs = 0;
   #retransmission: SimEvent | null = null;
   #losses = 0;
+  #isFlushing = false;
   /** No program holds this end any more. */
   #isClosed = false;
   #keepAlive: SimEvent | null = null;
   #lastReceivedNs = 0;
 
-  static connect(kernel: Kernel, peerKernel: Kernel, remote: SocketAddress, localPort = 0): Endpoint {
+  static connect(
+    stack: NetworkStack,
+    peerStack: NetworkStack,
+    remote: SocketAddress,
+    localPort = 0,
+  ): Endpoint {
     const local =
       remote.port === UNIX_PORT
         ? remote
-        : { address: kernel.sourceFor(remote.address), port: localPort || kernel.listeners.ephemeralPort() };
-    const endpoint = new Endpoint(kernel, peerKernel, local, remote);
+        : { address: stack.sourceFor(remote.address), port: localPort || stack.listeners.ephemeralPort() };
+    const endpoint = new Endpoint(stack, peerStack, local, remote);
     endpoint.#sendControl('SYN');
     return endpoint;
   }
 
-  private constructor(kernel: Kernel, peerKernel: Kernel, local: SocketAddress, remote: SocketAddress) {
-    this.#kernel = kernel;
-    this.#peerKernel = peerKernel;
+  private constructor(
+    stack: NetworkStack,
+    peerStack: NetworkStack,
+    local: SocketAddress,
+    remote: SocketAddress,
+  ) {
+    this.#stack = stack;
+    this.#peerStack = peerStack;
     this.local = local;
     this.remote = remote;
   }
 
-  // ---- system calls -----------------------------------------------------------------------------
+  // ---- calls of its socket ----------------------------------------------------------------------
 
   get readableBytes(): number {
     return this.#received.length;
   }
 
-  /** Whether all that was written, and this much more, fits into the send buffer. */
-  hasRoomFor(bytes: number): boolean {
-    return this.#unsent.length + bytes <= BUFFER_BYTES;
+  /** The free space in the send buffer. */
+  get roomBytes(): number {
+    return BUFFER_BYTES - this.#unsent.length;
   }
 
-  /** Written, but beyond the send buffer: the kernel has not accepted it, so it is still in the program. */
-  get unacceptedBytes(): number {
-    return Math.max(0, this.#unsent.length - BUFFER_BYTES);
+  get isShutDown(): boolean {
+    return this.#fin !== 'none';
   }
 
-  discardUnaccepted(): void {
-    this.#unsent.truncate(BUFFER_BYTES);
-  }
-
-  read(bytesMax: number): Buffer {
+  read(bytesMax: number): Uint8Array {
     const data = this.#received.take(Math.min(bytesMax, this.#received.length));
     this.#creditOwed += data.length;
     if (this.#creditOwed >= BUFFER_BYTES / 2) this.#flush();
     return data;
   }
 
-  /** The caller must not modify `data` afterwards. */
-  write(data: Buffer): void {
-    this.#unsent.push(data);
+  /** Returns how much fitted into the send buffer. The caller must not modify `data` afterwards. */
+  write(data: Uint8Array): number {
+    const count = Math.min(data.length, this.roomBytes);
+    this.#unsent.push(count === data.length ? data : data.subarray(0, count));
     this.#flush();
+    return count;
   }
 
   shutdown(): void {
@@ -182,7 +190,7 @@ export class Endpoint {
   /** Probes the peer after `idleMs` without a segment from it; 0 turns that off. */
   setKeepAlive(idleMs: number): void {
     this.#keepAlive?.cancel();
-    this.#keepAlive = idleMs > 0 ? this.#kernel.after(idleMs, () => this.#probe(idleMs, 0)) : null;
+    this.#keepAlive = idleMs > 0 ? this.#stack.after(idleMs, () => this.#probe(idleMs, 0)) : null;
   }
 
   #release(): void {
@@ -206,11 +214,18 @@ export class Endpoint {
   }
 
   #flush(): void {
-    while (this.#retransmission === null) {
-      const segment = this.#nextSegment();
-      if (segment === null) return;
-      if (this.#transmit(segment)) this.#onSent(segment);
-      else this.#onLost(segment.type);
+    // A writer may refill the send buffer between two segments.
+    if (this.#isFlushing) return;
+    this.#isFlushing = true;
+    try {
+      while (this.#retransmission === null) {
+        const segment = this.#nextSegment();
+        if (segment === null) return;
+        if (this.#transmit(segment)) this.#onSent(segment);
+        else this.#onLost(segment.type);
+      }
+    } finally {
+      this.#isFlushing = false;
     }
   }
 
@@ -223,19 +238,19 @@ export class Endpoint {
     const size = Math.min(this.#unsent.length, this.#credit, this.#segmentBytes);
     if (size === 0) return null;
     const data = this.#unsent.peek(size);
-    const { random } = this.#kernel;
+    const { random } = this.#stack;
     if (size === 1 || !random.chance(SPLIT_RATIO)) return this.#segment('data', data);
     return Object.assign(this.#segment('data', data.subarray(0, 1 + random.int(size - 1))), {
       unsplit: data,
     });
   }
 
-  #segment(type: SegmentType, data: Buffer | null = null): Segment {
+  #segment(type: SegmentType, data: Uint8Array | null = null): Segment {
     return new Segment(this, type, data, this.#lastArrivalNs);
   }
 
   #transmit(segment: Segment): boolean {
-    const arrivalNs = this.#kernel.transmit(this.#peerKernel, segment);
+    const arrivalNs = this.#stack.transmit(this.#peerStack, segment);
     if (arrivalNs !== LOST) this.#lastArrivalNs = arrivalNs;
     return arrivalNs !== LOST;
   }
@@ -247,9 +262,11 @@ export class Endpoint {
     if (type === 'FIN') this.#fin = 'sent';
     else if (type === 'SYN-ACK') this.#enterBacklog();
     else if (data !== null) {
+      const wasFull = this.roomBytes === 0;
       this.#unsent.drop(data.length);
       this.#credit -= data.length;
       this.#segmentBytes = Math.min(this.#segmentBytes * 2, SEGMENT_BYTES_MAX);
+      if (wasFull) this.onChange?.();
     }
   }
 
@@ -257,9 +274,9 @@ export class Endpoint {
     const { firstMs, retries } = this.isEstablished ? DATA_BACKOFF : HANDSHAKE_BACKOFF;
     const waitMs = Math.min(firstMs * (1 << this.#losses), BACKOFF_MS_MAX);
     this.#segmentBytes = SEGMENT_BYTES_MIN;
-    this.#kernel.backingOff.add(this);
-    this.#retransmission = this.#kernel.after(waitMs, () => {
-      this.#kernel.backingOff.delete(this);
+    this.#stack.backingOff.add(this);
+    this.#retransmission = this.#stack.after(waitMs, () => {
+      this.#stack.backingOff.delete(this);
       this.#retransmission = null;
       if (this.#losses++ < retries) {
         this.#flush();
@@ -273,25 +290,25 @@ export class Endpoint {
   }
 
   #probe(idleMs: number, failures: number): void {
-    const quietMs = (this.#kernel.world.nowNs - this.#lastReceivedNs) / 1e6;
+    const quietMs = (this.#stack.world.nowNs - this.#lastReceivedNs) / 1e6;
     const next = (delayMs: number, count: number) => {
-      this.#keepAlive = this.#kernel.after(delayMs, () => this.#probe(idleMs, count));
+      this.#keepAlive = this.#stack.after(delayMs, () => this.#probe(idleMs, count));
     };
     // With data in flight, the retransmission timeout applies instead.
     if (!this.isEstablished || this.#retransmission !== null) next(idleMs, 0);
     else if (quietMs < idleMs) next(idleMs - quietMs, 0);
     else if (failures === KEEP_ALIVE.probes) this.#fail('ETIMEDOUT');
-    else if (!this.#kernel.probe(this.#peerKernel)) next(KEEP_ALIVE.intervalMs, failures + 1);
+    else if (!this.#stack.probe(this.#peerStack)) next(KEEP_ALIVE.intervalMs, failures + 1);
     else if (this.#peer!.error !== null) this.#onReset();
     else next(idleMs, 0);
   }
 
-  #fail(error: Errno): void {
+  #fail(error: ErrnoCode): void {
     this.error ??= error;
     this.#control = null;
     this.#unsent.clear();
     this.#retransmission?.cancel();
-    this.#kernel.backingOff.delete(this);
+    this.#stack.backingOff.delete(this);
     this.#retransmission = null;
     this.setKeepAlive(0);
     this.onChange?.();
@@ -307,15 +324,15 @@ export class Endpoint {
 
   #createPeer(): void {
     if (this.#isClosed) return;
-    const peer = new Endpoint(this.#peerKernel, this.#kernel, this.remote, this.local);
+    const peer = new Endpoint(this.#peerStack, this.#stack, this.remote, this.local);
     this.#peer = peer;
     peer.#peer = this;
-    peer.#sendControl(this.#peerKernel.listeners.find(this.remote) === undefined ? 'RST' : 'SYN-ACK');
+    peer.#sendControl(this.#peerStack.listeners.find(this.remote) === undefined ? 'RST' : 'SYN-ACK');
   }
 
   #enterBacklog(): void {
     this.isEstablished = true;
-    const listener = this.#kernel.listeners.find(this.local);
+    const listener = this.#stack.listeners.find(this.local);
     if (listener === undefined) {
       this.abort();
       return;
@@ -328,7 +345,7 @@ export class Endpoint {
   }
 
   #receive({ type, data, credit }: Segment): void {
-    this.#lastReceivedNs = this.#kernel.world.nowNs;
+    this.#lastReceivedNs = this.#stack.world.nowNs;
     if (type === 'RST') this.#onReset();
     else if (this.error !== null || (this.#isClosed && data !== null)) {
       if (this.#control === 'RST' || this.#peer!.error !== null) return;

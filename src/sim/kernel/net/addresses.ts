@@ -1,5 +1,5 @@
 /** The addresses of the simulated network: one IPv4 address per machine, and loopback. */
-import type { Machine } from '../../../sim/process.ts';
+import type { Machine } from '../../process.ts';
 
 export interface SocketAddress {
   /** An IP address, or the path of a Unix socket. */

@@ -3,29 +3,31 @@ import { describe, expect, it } from 'vitest';
 import type { SentMessage } from '../../../core/sent-message.ts';
 import { messageKind } from '../../../core/sent-message.ts';
 import type { WhatIf } from '../../../core/what-if.ts';
-import { SimWorld } from '../../../sim/world.ts';
-import { isListening, Kernel } from './kernel.ts';
+import { SimWorld } from '../../world.ts';
+import { Network, type NetworkStack } from './stack.ts';
 import { Endpoint } from './tcp.ts';
 
 const PORT = 80;
 
-/** Two kernels, of which the second listens. */
+/** Two machines, of which the second listens. */
 class Pair {
   readonly world: SimWorld;
+  readonly network: Network;
   readonly sent: SentMessage[] = [];
   readonly accepted: Endpoint[] = [];
-  readonly #kernels: readonly [Kernel, Kernel];
+  readonly #stacks: readonly [NetworkStack, NetworkStack];
 
   constructor(seed = 1, whatIf?: WhatIf) {
     const world = new SimWorld({ seed, nodes: ['n1', 'n2'], whatIf, onSend: (each) => this.sent.push(each) });
     this.world = world;
-    this.#kernels = [Kernel.of(world, world.machine('n1')), Kernel.of(world, world.machine('n2'))];
+    this.network = new Network(world);
+    this.#stacks = [this.network.stackOf(world.machine('n1')), this.network.stackOf(world.machine('n2'))];
     const acceptor = { isDualStack: false, accept: (endpoint: Endpoint) => this.accepted.push(endpoint) };
-    this.#kernels[1].listeners.bind({ address: '0.0.0.0', port: PORT }, () => acceptor);
+    this.#stacks[1].listeners.bind({ address: '0.0.0.0', port: PORT }, acceptor);
   }
 
   get links() {
-    const [a, b] = this.#kernels;
+    const [a, b] = this.#stacks;
     return [this.world.link(a.machine, b.machine), this.world.link(b.machine, a.machine)] as const;
   }
 
@@ -34,7 +36,7 @@ class Pair {
   }
 
   connect(port = PORT): Endpoint {
-    return Endpoint.connect(...this.#kernels, { address: '10.0.0.2', port });
+    return Endpoint.connect(...this.#stacks, { address: '10.0.0.2', port });
   }
 
   established(): [Endpoint, Endpoint] {
@@ -96,8 +98,8 @@ describe('simulated TCP', () => {
         if (each === 'wait') pair.runFor(1);
         else if (typeof each === 'string') pair[each]();
         else {
-          written.push(Buffer.alloc(each, `write ${written.length};`));
-          client.write(written.at(-1)!);
+          const data = Buffer.alloc(each, `write ${written.length};`);
+          written.push(data.subarray(0, client.write(data)));
         }
       }
       client.close();
@@ -123,12 +125,13 @@ describe('simulated TCP', () => {
   it('stops a writer whose peer does not read, until it reads', () => {
     const pair = new Pair();
     const [client, server] = pair.established();
-    client.write(Buffer.alloc(600 * 1024));
+    const accepted = [1, 2, 3].map(() => client.write(Buffer.alloc(300 * 1024)));
     pair.settle();
-    expect([client.hasRoomFor(0), server.readableBytes]).toEqual([false, 256 * 1024]);
+    expect(accepted).toEqual([256 * 1024, 256 * 1024, 0]);
+    expect([client.roomBytes, server.readableBytes]).toEqual([0, 256 * 1024]);
     server.read(Number.POSITIVE_INFINITY);
     pair.settle();
-    expect(client.hasRoomFor(0)).toBe(true);
+    expect(client.roomBytes).toBe(256 * 1024);
   });
 
   it('refuses a connection to a port without a listener', () => {
@@ -136,7 +139,7 @@ describe('simulated TCP', () => {
     const client = pair.connect(81);
     pair.settle();
     expect(client.error).toBe('ECONNREFUSED');
-    const listening = [80, 81].map((port) => isListening(pair.world, pair.world.machine('n2'), port));
+    const listening = [80, 81].map((port) => pair.network.isListening(pair.world.machine('n2'), port));
     expect(listening).toEqual([true, false]);
   });
 

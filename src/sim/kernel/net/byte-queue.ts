@@ -1,17 +1,17 @@
 /** A FIFO of bytes: the send or receive buffer of a connection. */
 export class ByteQueue {
-  #chunks: Buffer[] = [];
+  #chunks: Uint8Array[] = [];
   #head = 0;
   length = 0;
 
-  push(chunk: Buffer): void {
+  push(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     this.#chunks.push(chunk);
     this.length += chunk.length;
   }
 
   /** The first `count` bytes, which may share memory with the queue. */
-  peek(count: number): Buffer {
+  peek(count: number): Uint8Array {
     const first = this.#chunks[this.#head]!;
     if (first.length === count) return first;
     return first.length > count ? first.subarray(0, count) : this.#copy(count);
@@ -20,7 +20,7 @@ export class ByteQueue {
   /**
    * Removes the first `count` bytes and returns them in their own memory, as a socket read does.
    */
-  take(count: number): Buffer {
+  take(count: number): Uint8Array {
     const bytes = this.#copy(count);
     this.drop(count);
     return bytes;
@@ -40,21 +40,17 @@ export class ByteQueue {
     }
   }
 
-  /** Keeps only the first `count` bytes. */
-  truncate(count: number): void {
-    if (this.length <= count) return;
-    const kept = this.#copy(count);
-    this.clear();
-    this.push(kept);
-  }
-
   clear(): void {
     this.drop(this.length);
   }
 
-  #copy(count: number): Buffer {
-    const bytes = Buffer.allocUnsafeSlow(count);
-    for (let at = 0, i = this.#head; at < count; i++) at += this.#chunks[i]!.copy(bytes, at);
+  #copy(count: number): Uint8Array {
+    const bytes = new Uint8Array(count);
+    for (let at = 0, i = this.#head; at < count; i++) {
+      const chunk = this.#chunks[i]!;
+      bytes.set(chunk.length > count - at ? chunk.subarray(0, count - at) : chunk, at);
+      at += chunk.length;
+    }
     return bytes;
   }
 }

@@ -1,6 +1,6 @@
-/** The source of `Math.random` and of all cryptographic randomness in a program. */
+/** The source of all randomness that the programs of one machine can read. */
 import type { Random } from '../../core/random.ts';
-import type { SimWorld } from '../../sim/world.ts';
+import type { SimWorld } from '../world.ts';
 
 /**
  * A keyed stream has 32 bits of state, so it would repeat a UUID within about 100,000. Taking successive

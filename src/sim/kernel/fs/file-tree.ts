@@ -1,16 +1,15 @@
 /**
- * The file tree that all Node programs of one simulated world see. Each node's disk is mounted at
+ * The file tree that all programs of one simulated world see. Each node's disk is mounted at
  * `/data/NODE`. Everything else is one shared volume, into which real files are copied when they are first
  * looked up, so that programs can read and even change them without touching the real disk.
  */
-import { posix } from 'node:path';
 import type { NodeId } from '../../../core/node.ts';
-import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
-import { Inode } from '../../../sim/inode.ts';
-import { Clock, type Machine } from '../../../sim/process.ts';
-import { type Slot, Storage } from '../../../sim/storage.ts';
-import type { SimWorld } from '../../../sim/world.ts';
-import { realContent, realEntry, realNames, realPath } from './real-disk.ts';
+import { Directory, type Entry, Symlink } from '../../directory.ts';
+import { Inode } from '../../inode.ts';
+import { Clock, type Machine } from '../../process.ts';
+import { type Slot, Storage } from '../../storage.ts';
+import type { SimWorld } from '../../world.ts';
+import { fail } from '../errno.ts';
 
 export const TMP_DIRECTORY = '/tmp';
 const DATA_ROOT = '/data';
@@ -63,10 +62,26 @@ interface Backing {
 /** `name` is that of an entry in the watched directory, or null for the watched entry itself. */
 export type Watcher = (event: 'rename' | 'change', name: string | null) => void;
 
-const TREES = new WeakMap<SimWorld, FileTree>();
+export type LowerEntry =
+  | { readonly type: 'directory' }
+  | { readonly type: 'file'; readonly size: number; readonly isExecutable: boolean }
+  | { readonly type: 'symlink'; readonly target: string };
+
+/** The real disk, which is only read. Paths are absolute. */
+export interface LowerLayer {
+  entry(path: string): LowerEntry | undefined;
+  /** Sorted. */
+  names(directory: string): readonly string[];
+  /** Undefined if it cannot be read. */
+  content(file: string): Uint8Array | undefined;
+  /** Without symbolic links; the path itself if it does not exist. */
+  realPath(path: string): string;
+}
 
 export class FileTree {
   readonly shared: Volume = { storage: new Storage(), machine: null, deviceNumber: 1 };
+  readonly devices = new Map<Device, Inode>();
+  readonly #lower: LowerLayer;
   readonly #mounts = new Map<Entry, Volume>();
   readonly #backings = new Map<Directory, Backing>();
   readonly #visible = new Map<string, Set<string>>();
@@ -74,13 +89,8 @@ export class FileTree {
   readonly #watchers = new WeakMap<Entry, Set<Watcher>>();
   #inoCount = 0;
 
-  static of(world: SimWorld): FileTree {
-    const tree = TREES.get(world) ?? new FileTree(world);
-    TREES.set(world, tree);
-    return tree;
-  }
-
-  private constructor(world: SimWorld) {
+  constructor(world: SimWorld, lower: LowerLayer) {
+    this.#lower = lower;
     const { root } = this.shared.storage;
     this.#back(root, '/');
     for (const path of MASKED) {
@@ -89,8 +99,11 @@ export class FileTree {
     }
     const top = (path: string) => root.entries.get(path.slice(1)) as Directory;
     this.attributes(top(TMP_DIRECTORY)).mode = 0o1777;
-    for (const device of DEVICES)
-      Object.assign(this.attributes(this.#place(top('/dev'), device, new Inode())), { device, mode: 0o666 });
+    for (const device of DEVICES) {
+      const inode = this.#place(top('/dev'), device, new Inode());
+      Object.assign(this.attributes(inode), { device, mode: 0o666 });
+      this.devices.set(device, inode);
+    }
     for (const [i, node] of world.nodes.entries()) {
       const machine = world.machine(node);
       const storage = machine.storage!;
@@ -110,7 +123,7 @@ export class FileTree {
 
   /** Keeps a real file visible, with everything around it, although it is in a masked directory. */
   expose(path: string): void {
-    for (const each of [path, realPath(path)]) {
+    for (const each of [path, this.#lower.realPath(path)]) {
       const [, top, name] = each.split('/');
       if (name !== undefined) this.#visible.get(`/${top}`)?.add(name);
     }
@@ -157,7 +170,7 @@ export class FileTree {
   names(directory: Directory): string[] {
     const backing = this.#backings.get(directory);
     if (backing !== undefined)
-      for (const name of backing.visible ?? realNames(backing.path)) this.lookUp(directory, name);
+      for (const name of backing.visible ?? this.#lower.names(backing.path)) this.lookUp(directory, name);
     return [...directory.entries.keys()].sort();
   }
 
@@ -165,7 +178,7 @@ export class FileTree {
   load(inode: Inode): void {
     const attributes = this.attributes(inode);
     if (attributes.unread === null) return;
-    inode.write(0, realContent(attributes.unread.path));
+    inode.write(0, this.#lower.content(attributes.unread.path) ?? fail('EACCES'));
     inode.syncUpTo(inode.mark);
     attributes.unread = null;
   }
@@ -175,8 +188,8 @@ export class FileTree {
     if (backing === undefined || backing.seen.has(name) || backing.visible?.has(name) === false)
       return undefined;
     backing.seen.add(name);
-    const path = posix.join(backing.path, name);
-    const real = realEntry(path);
+    const path = backing.path === '/' ? `/${name}` : `${backing.path}/${name}`;
+    const real = this.#lower.entry(path);
     if (real === undefined) return undefined;
     if (real.type === 'directory') return this.#back(this.#place(directory, name, new Directory()), path);
     if (real.type === 'symlink') {

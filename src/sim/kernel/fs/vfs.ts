@@ -1,64 +1,52 @@
 /**
- * What all system calls of one program have in common: the check that it is alive, error reporting, crash
- * points, timestamps and the trace.
+ * The file tree as one task sees it, and what all of its file system calls have in common: the check that it
+ * is alive, crash points, timestamps and the trace.
  */
 import type { FileStep } from '../../../core/cluster.ts';
 import type { Random } from '../../../core/random.ts';
-import { Directory, type Entry } from '../../../sim/directory.ts';
-import type { Slot } from '../../../sim/storage.ts';
-import type { NodeHost } from '../host.ts';
-import { Errno, fail, systemError } from './errors.ts';
-import { type Attributes, dataDirectory, FileTree, type Volume } from './file-tree.ts';
+import { Directory, type Entry } from '../../directory.ts';
+import type { Slot } from '../../storage.ts';
+import { attempt, type Errno, fail } from '../errno.ts';
+import type { Task } from '../task.ts';
+import { type Attributes, dataDirectory, type FileTree, type Volume } from './file-tree.ts';
 import { type Found, type Location, resolve } from './resolve.ts';
 
 const UMASK = 0o022;
 
-/** Unwinds a synchronous call of a program that has ended. No result would be true. */
-export class ProgramEndedError extends Error {
+/** Unwinds a synchronous call of a task that has ended. No result would be true. */
+export class TaskEndedError extends Error {
   constructor() {
     super('the simulated process has ended');
   }
 }
 
-/** The system call's name and path arguments, for its error. */
-export type Call = readonly [syscall: string, path?: string, dest?: string];
-
 export type AttributeChange = Partial<Pick<Attributes, 'mode' | 'uid' | 'gid' | 'atimeMs' | 'mtimeMs'>>;
 
-export class Kernel {
-  readonly host: NodeHost;
+export class Vfs {
+  readonly task: Task;
   readonly tree: FileTree;
   readonly #dataPrefix: string;
 
-  constructor(host: NodeHost) {
-    this.host = host;
-    this.tree = FileTree.of(host.world);
-    this.#dataPrefix = `${dataDirectory(host.process.machine.id)}/`;
-    for (const path of [this.process.argv[1], host.cwd()]) if (path !== undefined) this.tree.expose(path);
-  }
-
-  get process(): NodeJS.Process {
-    return this.host.builtin<NodeJS.Process>('process');
+  constructor(tree: FileTree, task: Task) {
+    this.task = task;
+    this.tree = tree;
+    this.#dataPrefix = `${dataDirectory(task.process.machine.id)}/`;
   }
 
   get random(): Random {
-    return this.host.process.machine.random;
+    return this.task.process.machine.random;
   }
 
   /** A system call without an effect on the world. */
-  query<T>(call: Call, body: () => T): T {
-    if (!this.host.isAlive) throw new ProgramEndedError();
-    try {
-      return body();
-    } catch (error) {
-      throw error instanceof Errno ? systemError(error.code, ...call) : error;
-    }
+  query<T>(body: () => T): T | Errno {
+    if (!this.task.isAlive) throw new TaskEndedError();
+    return attempt(body);
   }
 
   /** A system call with an effect. A pending kill may happen just before it. */
-  change<T>(call: Call, body: () => T): T {
-    this.host.live();
-    const result = this.query(call, body);
+  change<T>(body: () => T): T | Errno {
+    this.task.live();
+    const result = this.query(body);
     const { storage } = this.tree.shared;
     storage.namesSynced(storage.nameChangeCount);
     return result;
@@ -66,7 +54,7 @@ export class Kernel {
 
   locate(path: string, follow: boolean): Location {
     if (path === '') fail('ENOENT');
-    const location = resolve(this.tree, path.startsWith('/') ? path : `${this.host.cwd()}/${path}`, follow);
+    const location = resolve(this.tree, path.startsWith('/') ? path : `${this.task.cwd}/${path}`, follow);
     const { entry, directory, name, isUnnamed } = location;
     // It may have got this name from `seedDataDirectory`, or got it back in a power failure.
     if (entry !== undefined && !isUnnamed) this.tree.attributes(entry).slot = { directory, name };
@@ -87,7 +75,7 @@ export class Kernel {
   /** Gives a new entry its name, mode and times. */
   create<T extends Entry>(location: Location, entry: T, mode: number): T {
     location.volume.storage.link(location, entry);
-    const nowMs = this.host.wallMs();
+    const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
     Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~UMASK });
     this.nameChanged(location);
@@ -96,7 +84,7 @@ export class Kernel {
 
   /** The name was created, replaced or removed. */
   nameChanged({ directory, name }: Slot): void {
-    const nowMs = this.host.wallMs();
+    const nowMs = this.task.program.wallMs();
     Object.assign(this.tree.attributes(directory), { mtimeMs: nowMs, ctimeMs: nowMs });
     const entry = directory.entries.get(name);
     if (entry !== undefined) this.tree.attributes(entry).slot = { directory, name };
@@ -105,7 +93,9 @@ export class Kernel {
 
   /** The content or the attributes changed. */
   entryChanged(entry: Entry, change: AttributeChange): void {
-    const { slot } = Object.assign(this.tree.attributes(entry), change, { ctimeMs: this.host.wallMs() });
+    const { slot } = Object.assign(this.tree.attributes(entry), change, {
+      ctimeMs: this.task.program.wallMs(),
+    });
     if (slot?.directory.entries.get(slot.name) === entry)
       this.tree.notify(slot.directory, 'change', slot.name);
     this.tree.notify(entry, 'change', null);
@@ -120,15 +110,15 @@ export class Kernel {
   /** If the power fails here, the operation does not happen. */
   crashPoint(step: FileStep, { volume, path }: { readonly volume: Volume; readonly path: string }): void {
     if (volume.machine === null || !volume.storage.failsBefore(step, this.label(path))) return;
-    this.host.world.crash(volume.machine);
-    if (!this.host.isAlive) throw new ProgramEndedError();
+    this.task.world.crash(volume.machine);
+    if (!this.task.isAlive) throw new TaskEndedError();
   }
 
   record(action: string, ...paths: string[]): void {
-    this.host.record('file', `${action} ${paths.map((path) => this.label(path)).join(' to ')}`);
+    this.task.record('file', `${action} ${paths.map((path) => this.label(path)).join(' to ')}`);
   }
 
-  /** Paths in the program's own data directory are shown relative to it. */
+  /** Paths in the task's own data directory are shown relative to it. */
   label(path: string): string {
     if (path.startsWith(this.#dataPrefix)) return path.slice(this.#dataPrefix.length);
     return `${path}/` === this.#dataPrefix ? '.' : path;

@@ -1,0 +1,235 @@
+/** Open files, and the system calls that take descriptors. */
+import { Directory, Symlink } from '../../directory.ts';
+import { Inode } from '../../inode.ts';
+import { Channel, Description, type DescriptorTable } from '../descriptors.ts';
+import { type Errno, fail, type Outcome } from '../errno.ts';
+import type { Device, FileTree, Volume } from './file-tree.ts';
+import type { Location } from './resolve.ts';
+import { anonymousStat, type Stat, statOf } from './stat.ts';
+import type { AttributeChange, Vfs } from './vfs.ts';
+
+/** The flags of `open` that have an effect, as on Linux x86-64. `O_SYNC` includes `O_DSYNC`. */
+export const OPEN_FLAGS = {
+  O_WRONLY: 0o1,
+  O_RDWR: 0o2,
+  O_CREAT: 0o100,
+  O_EXCL: 0o200,
+  O_TRUNC: 0o1000,
+  O_APPEND: 0o2000,
+  O_DSYNC: 0o10000,
+  O_DIRECTORY: 0o200000,
+  O_NOFOLLOW: 0o400000,
+  O_SYNC: 0o4010000,
+} as const;
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = OPEN_FLAGS;
+/** Files are held in memory, holes included. */
+const FILE_BYTES_MAX = 1 << 30;
+
+class OpenFile extends Description {
+  readonly entry: Inode | Directory;
+  readonly volume: Volume;
+  /** At the time it was opened. */
+  readonly path: string;
+  readonly flags: number;
+  position = 0;
+
+  constructor(entry: Inode | Directory, volume: Volume, path: string, flags: number) {
+    super();
+    this.entry = entry;
+    this.volume = volume;
+    this.path = path;
+    this.flags = flags;
+  }
+}
+
+export function openStandardStreams(tree: FileTree, table: DescriptorTable): void {
+  for (const name of ['stdin', 'stdout', 'stderr'] as const)
+    table.install(new OpenFile(tree.devices.get(name)!, tree.shared, `/dev/${name}`, O_RDWR));
+}
+
+/** A sync in flight. It covers what was written before it started. */
+export interface PendingSync {
+  readonly durationNs: number;
+  complete(): void;
+}
+
+export class DescriptorCalls {
+  readonly #vfs: Vfs;
+  readonly #table: DescriptorTable;
+
+  constructor(vfs: Vfs) {
+    this.#vfs = vfs;
+    this.#table = vfs.task.descriptors;
+  }
+
+  open(path: string, flags: number, mode: number): number | Errno {
+    const vfs = this.#vfs;
+    const open = () => {
+      if ((flags & O_CREAT) !== 0 && path.endsWith('/') && !vfs.locateName(path).isUnnamed) fail('EISDIR');
+      const isExclusive = (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0;
+      const location = vfs.locate(path, !isExclusive && (flags & O_NOFOLLOW) === 0);
+      if (isExclusive && location.entry !== undefined) fail('EEXIST');
+      const entry = location.entry ?? this.#create(location, flags, mode);
+      if (entry instanceof Symlink) fail('ELOOP');
+      const file = new OpenFile(entry, location.volume, location.path, flags);
+      if (entry instanceof Directory) {
+        if ((flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0) fail('EISDIR');
+      } else {
+        if ((flags & O_DIRECTORY) !== 0) fail('ENOTDIR');
+        vfs.tree.load(entry);
+        if ((flags & O_TRUNC) !== 0 && location.entry !== undefined) this.#resize(file, entry, 0);
+      }
+      return this.#table.install(file);
+    };
+    return (flags & (O_CREAT | O_TRUNC)) === 0 ? vfs.query(open) : vfs.change(open);
+  }
+
+  #create(location: Location, flags: number, mode: number): Inode {
+    if ((flags & O_CREAT) === 0) fail('ENOENT');
+    const inode = this.#vfs.create(location, new Inode(), mode);
+    this.#vfs.record('create', location.path);
+    return inode;
+  }
+
+  #description(fd: number): Description {
+    return this.#table.get(fd) ?? fail('EBADF');
+  }
+
+  #file(fd: number): OpenFile {
+    const description = this.#description(fd);
+    return description instanceof OpenFile ? description : fail('EINVAL');
+  }
+
+  close(fd: number): Outcome {
+    return this.#vfs.query(() => this.#table.close(fd));
+  }
+
+  stat(fd: number): Stat | Errno {
+    return this.#vfs.query(() => {
+      const file = this.#description(fd);
+      return file instanceof OpenFile ? statOf(this.#vfs.tree, file) : anonymousStat(file instanceof Channel);
+    });
+  }
+
+  /** A null position is the file's own, which then advances. */
+  read(fd: number, target: Uint8Array, position: number | null): number | Errno {
+    return this.#vfs.query(() => {
+      const description = this.#description(fd);
+      if (description instanceof Channel)
+        return position === null ? description.read(target) : fail('ESPIPE');
+      const file = this.#file(fd);
+      if ((file.flags & O_WRONLY) !== 0) fail('EBADF');
+      if (file.entry instanceof Directory) fail('EISDIR');
+      const { device } = this.#vfs.tree.attributes(file.entry);
+      if (device !== null) return this.#readDevice(device, target);
+      const count = file.entry.read(position ?? file.position, target);
+      if (position === null) file.position += count;
+      return count;
+    });
+  }
+
+  /** The bytes from the current position to the end, or the name of a device whose data never ends. */
+  remaining(fd: number): number | Device | Errno {
+    return this.#vfs.query(() => {
+      const { entry, position } = this.#file(fd);
+      const { device } = this.#vfs.tree.attributes(entry);
+      if (device === 'zero' || device?.endsWith('random')) return device;
+      return entry instanceof Inode ? Math.max(0, entry.size - position) : 0;
+    });
+  }
+
+  #readDevice(device: Device, target: Uint8Array): number {
+    if (device === 'zero') return target.fill(0).length;
+    if (device !== 'random' && device !== 'urandom') return 0;
+    for (let i = 0; i < target.length; i++) target[i] = this.#vfs.random.int(256);
+    return target.length;
+  }
+
+  /** A full disk accepts what fits, and fails only if that is nothing. */
+  write(fd: number, bytes: Uint8Array, position: number | null): number | Errno {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const description = this.#description(fd);
+      if (description instanceof Channel)
+        return position === null ? description.write(bytes) : fail('ESPIPE');
+      const file = this.#file(fd);
+      const { entry, volume, flags } = file;
+      if ((flags & (O_WRONLY | O_RDWR)) === 0 || entry instanceof Directory) fail('EBADF');
+      const { device } = vfs.tree.attributes(entry);
+      if (device === 'stdout' || device === 'stderr') vfs.task.program.onOutput(device, bytes);
+      if (device !== null || bytes.length === 0) return bytes.length;
+      // On Linux, O_APPEND overrides an explicit position.
+      const offset = (flags & O_APPEND) !== 0 ? entry.size : (position ?? file.position);
+      if (offset + bytes.length > FILE_BYTES_MAX) fail('EFBIG');
+      const count = volume.storage.roomWhileFilling(entry, offset + bytes.length, vfs.random) - offset;
+      if (count <= 0) fail('ENOSPC');
+      entry.write(offset, bytes.subarray(0, count), count === bytes.length);
+      if (position === null) file.position = offset + count;
+      this.#changed('write', file, entry);
+      return count;
+    });
+  }
+
+  truncate(fd: number, size: number): Outcome {
+    return this.#vfs.change(() => {
+      const file = this.#file(fd);
+      if ((file.flags & (O_WRONLY | O_RDWR)) === 0 || file.entry instanceof Directory) fail('EINVAL');
+      if (size > FILE_BYTES_MAX) fail('EFBIG');
+      this.#resize(file, file.entry, size);
+    });
+  }
+
+  #resize(file: OpenFile, inode: Inode, size: number): void {
+    if (this.#vfs.tree.attributes(inode).device !== null) return;
+    this.#vfs.crashPoint('truncate', file);
+    inode.resize(size);
+    this.#changed('truncate', file, inode);
+  }
+
+  #changed(action: string, { volume, path }: OpenFile, inode: Inode): void {
+    // The shared volume never loses power, so it needs no undo log.
+    if (volume.machine === null) inode.syncUpTo(inode.mark);
+    this.#vfs.entryChanged(inode, { mtimeMs: this.#vfs.task.program.wallMs() });
+    this.#vfs.record(action, path);
+  }
+
+  /** Whether every write is followed by a sync. */
+  isSynchronous(fd: number): boolean {
+    const file = this.#table.get(fd);
+    return file instanceof OpenFile && (file.flags & O_SYNC) !== 0;
+  }
+
+  /** Syncs a file's content or a directory's names; neither implies the other. */
+  startSync(fd: number, syscall: string): PendingSync | Errno {
+    const vfs = this.#vfs;
+    const { world } = vfs.task;
+    return vfs.change(() => {
+      const file = this.#file(fd);
+      const { entry, path } = file;
+      const { storage, machine } = file.volume;
+      if (vfs.tree.attributes(entry).device !== null) fail('EINVAL');
+      vfs.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
+      const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
+      const complete = () => {
+        const hadChanges = entry instanceof Inode ? entry.syncUpTo(mark) : storage.syncDirectory(entry, mark);
+        vfs.record(syscall, path);
+        if (!hadChanges || machine === null) return;
+        world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? vfs.label(path) : null });
+      };
+      return {
+        durationNs: storage.syncNs(vfs.random, world.conditions),
+        complete: () => vfs.query(complete),
+      };
+    });
+  }
+
+  /** `fchmod`, `fchown` and `futime`. */
+  setAttributes(syscall: string, fd: number, change: AttributeChange): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const { entry, path } = this.#file(fd);
+      vfs.entryChanged(entry, change);
+      vfs.record(syscall, path);
+    });
+  }
+}

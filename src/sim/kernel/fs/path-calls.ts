@@ -1,0 +1,196 @@
+/** The system calls that take paths. Each is atomic, and fails with the error that Linux gives. */
+import { Directory, Symlink } from '../../directory.ts';
+import { type Errno, fail, type Outcome } from '../errno.ts';
+import type { Watcher } from './file-tree.ts';
+import type { Location } from './resolve.ts';
+import { type EntryType, type Stat, statOf, typeOf } from './stat.ts';
+import type { AttributeChange, Vfs } from './vfs.ts';
+
+const NAME_CHARACTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
+export const TEMPLATE = 'XXXXXX';
+const X_OK = 1;
+
+export interface Listed {
+  readonly name: string;
+  readonly type: EntryType;
+}
+
+export class PathCalls {
+  readonly #vfs: Vfs;
+
+  constructor(vfs: Vfs) {
+    this.#vfs = vfs;
+  }
+
+  stat(path: string, follow: boolean): Stat | Errno {
+    const vfs = this.#vfs;
+    return vfs.query(() => statOf(vfs.tree, vfs.find(path, follow)));
+  }
+
+  /** Permissions are those of root: only execution can be denied. */
+  access(path: string, mode: number): Outcome {
+    const vfs = this.#vfs;
+    return vfs.query(() => {
+      const { entry } = vfs.find(path, true);
+      const isExecutable = entry instanceof Directory || (vfs.tree.attributes(entry).mode & 0o111) !== 0;
+      if ((mode & X_OK) !== 0 && !isExecutable) fail('EACCES');
+    });
+  }
+
+  /** Whether the disk that holds the path is full. */
+  isFull(path: string): boolean | Errno {
+    return this.#vfs.query(() => this.#vfs.find(path, true).volume.storage.isFull);
+  }
+
+  realpath(path: string): string | Errno {
+    return this.#vfs.query(() => this.#vfs.find(path, true).path);
+  }
+
+  readlink(path: string): string | Errno {
+    return this.#vfs.query(() => {
+      const { entry } = this.#vfs.find(path, false);
+      return entry instanceof Symlink ? entry.target : fail('EINVAL');
+    });
+  }
+
+  list(path: string): Listed[] | Errno {
+    const vfs = this.#vfs;
+    return vfs.query(() => {
+      const { entry } = vfs.find(path, true);
+      if (!(entry instanceof Directory)) fail('ENOTDIR');
+      return vfs.tree
+        .names(entry)
+        .map((name) => ({ name, type: typeOf(vfs.tree, entry.entries.get(name)!) }));
+    });
+  }
+
+  /** Returns a function that stops watching. */
+  watch(path: string, watcher: Watcher): (() => void) | Errno {
+    return this.#vfs.query(() => this.#vfs.tree.watch(this.#vfs.find(path, true).entry, watcher));
+  }
+
+  mkdir(path: string, mode: number): Outcome {
+    return this.#vfs.change(() => this.#makeDirectory(path, mode));
+  }
+
+  mkdtemp(prefix: string): string | Errno {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      for (;;) {
+        const path = prefix + TEMPLATE.replace(/X/g, () => vfs.random.pick([...NAME_CHARACTERS]));
+        if (vfs.locate(path, false).entry !== undefined) continue;
+        this.#makeDirectory(path, 0o700);
+        return path;
+      }
+    });
+  }
+
+  #makeDirectory(path: string, mode: number): void {
+    const location = this.#vfs.locateName(path);
+    if (location.entry !== undefined) fail('EEXIST');
+    const { storage } = location.volume;
+    // A directory needs a block. An empty file or a link does not.
+    if (storage.isFull) {
+      storage.refusedWrites++;
+      fail('ENOSPC');
+    }
+    this.#vfs.create(location, new Directory(), mode);
+    this.#vfs.record('mkdir', location.path);
+  }
+
+  symlink(target: string, path: string): Outcome {
+    return this.#vfs.change(() => {
+      if (target === '') fail('ENOENT');
+      const location = this.#vacant(path);
+      this.#vfs.tree.attributes(this.#vfs.create(location, new Symlink(target), 0)).mode = 0o777;
+      this.#vfs.record('symlink', location.path);
+    });
+  }
+
+  link(existing: string, path: string): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const from = vfs.find(existing, false);
+      const to = this.#vacant(path);
+      if (from.volume !== to.volume) fail('EXDEV');
+      if (from.entry instanceof Directory) fail('EPERM');
+      to.volume.storage.link(to, from.entry);
+      vfs.nameChanged(to);
+      vfs.record('link', from.path, to.path);
+    });
+  }
+
+  #vacant(path: string): Location {
+    const location = this.#vfs.locateName(path);
+    if (location.entry !== undefined) fail('EEXIST');
+    return location.hasTrailingSlash ? fail('ENOENT') : location;
+  }
+
+  unlink(path: string): Outcome {
+    return this.#vfs.change(() => {
+      const found = this.#vfs.locateName(path);
+      if (found.entry === undefined) fail('ENOENT');
+      if (found.entry instanceof Directory) fail('EISDIR');
+      if (found.hasTrailingSlash) fail('ENOTDIR');
+      this.#remove('unlink', found);
+    });
+  }
+
+  rmdir(path: string): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const found = vfs.locateName(path);
+      if (found.entry === undefined) fail('ENOENT');
+      if (!(found.entry instanceof Directory)) fail('ENOTDIR');
+      if (found.isUnnamed) fail(/\.\.\/*$/.test(path) ? 'ENOTEMPTY' : 'EINVAL');
+      if (vfs.tree.mountedAt(found.entry) !== undefined) fail('EBUSY');
+      if (vfs.tree.names(found.entry).length > 0) fail('ENOTEMPTY');
+      this.#remove('rmdir', found);
+    });
+  }
+
+  #remove(syscall: string, location: Location): void {
+    this.#vfs.crashPoint('remove', location);
+    location.volume.storage.unlink(location);
+    this.#vfs.unlinked(location.entry!);
+    this.#vfs.nameChanged(location);
+    this.#vfs.record(syscall, location.path);
+  }
+
+  rename(oldPath: string, newPath: string): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const from = vfs.locateName(oldPath);
+      const to = vfs.locateName(newPath);
+      for (const each of [from, to]) if (each.isUnnamed || vfs.tree.mountedAt(each.entry)) fail('EBUSY');
+      if (from.volume !== to.volume) fail('EXDEV');
+      if (from.entry === undefined) fail('ENOENT');
+      const isDirectory = from.entry instanceof Directory;
+      if (!isDirectory && (from.hasTrailingSlash || to.hasTrailingSlash)) fail('ENOTDIR');
+      if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL');
+      if (from.ancestors.includes(to.entry as Directory)) fail('ENOTEMPTY');
+      if (from.entry === to.entry) return;
+      if (to.entry instanceof Directory) {
+        if (!isDirectory) fail('EISDIR');
+        if (vfs.tree.names(to.entry).length > 0) fail('ENOTEMPTY');
+      } else if (isDirectory && to.entry !== undefined) fail('ENOTDIR');
+      vfs.crashPoint('rename', to);
+      to.volume.storage.move(from, to);
+      vfs.nameChanged(from);
+      vfs.nameChanged(to);
+      vfs.tree.notify(from.entry, 'rename', null);
+      if (to.entry !== undefined) vfs.unlinked(to.entry);
+      vfs.record('rename', from.path, to.path);
+    });
+  }
+
+  /** `chmod`, `chown` and `utime`, and with an `l` in front their forms that do not follow a link. */
+  setAttributes(syscall: string, path: string, change: AttributeChange): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const found = vfs.find(path, !syscall.startsWith('l'));
+      vfs.entryChanged(found.entry, change);
+      vfs.record(syscall, found.path);
+    });
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * The names of listening Unix sockets in the file tree. A killed program leaves its own behind, as on Linux.
+ */
+
+import type { Entry } from '../../directory.ts';
+import { Inode } from '../../inode.ts';
+import { attempt, Errno } from '../errno.ts';
+import { PathCalls } from './path-calls.ts';
+import type { Vfs } from './vfs.ts';
+
+export class SocketFiles {
+  readonly #vfs: Vfs;
+
+  constructor(vfs: Vfs) {
+    this.#vfs = vfs;
+  }
+
+  /** The part of `bind` that concerns the file tree. */
+  create(path: string): Errno | undefined {
+    const vfs = this.#vfs;
+    const location = attempt(() => vfs.locate(path, false));
+    if (location instanceof Errno) return location;
+    if (location.entry !== undefined) return this.exists(path) ? new Errno('EADDRINUSE') : undefined;
+    vfs.change(() => {
+      vfs.tree.attributes(vfs.create(location, new Inode(), 0o777)).socketOf = vfs.task.process.machine;
+    });
+    return undefined;
+  }
+
+  /** Machines share `/tmp`, but another machine's socket does not count. */
+  exists(path: string): boolean {
+    const entry = this.#entryAt(path);
+    const { task, tree } = this.#vfs;
+    return entry !== undefined && [null, task.process.machine].includes(tree.attributes(entry).socketOf);
+  }
+
+  remove(path: string): void {
+    const entry = this.#entryAt(path);
+    const { task, tree } = this.#vfs;
+    if (task.isAlive && entry !== undefined && tree.attributes(entry).socketOf === task.process.machine)
+      new PathCalls(this.#vfs).unlink(path);
+  }
+
+  #entryAt(path: string): Entry | undefined {
+    const location = attempt(() => this.#vfs.locate(path, false));
+    return location instanceof Errno ? undefined : location.entry;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * The operating system of all machines of one world: processes, descriptors, sockets and files. Runtimes turn
+ * its calls into the API that their programs expect. See docs/architecture.md.
+ */
+import type { Machine, Process } from '../process.ts';
+import type { SimWorld } from '../world.ts';
+import { Entropy } from './entropy.ts';
+import { openStandardStreams } from './fs/descriptor-calls.ts';
+import { FileTree, type LowerLayer } from './fs/file-tree.ts';
+import { Vfs } from './fs/vfs.ts';
+import { Network } from './net/stack.ts';
+import { Task, type TaskProgram } from './task.ts';
+
+/** Process ids are unique in the world, as they are when all nodes share a machine. */
+const PIDS_PER_MACHINE = 10_000;
+
+interface MachineState {
+  readonly entropy: Entropy;
+  starts: number;
+}
+
+export class Kernel {
+  readonly world: SimWorld;
+  readonly network: Network;
+  readonly files: FileTree;
+  readonly #tasks = new Map<number, Task>();
+  readonly #machines = new Map<Machine, MachineState>();
+
+  constructor(world: SimWorld, lower: LowerLayer) {
+    this.world = world;
+    this.network = new Network(world);
+    this.files = new FileTree(world, lower);
+  }
+
+  /** A new task with descriptors 0 to 2, which is killed when `process` ends. */
+  spawn(process: Process, program: TaskProgram, cwd: string): Task {
+    const { world } = this;
+    const { machine } = process;
+    const state = this.#machines.get(machine) ?? { entropy: new Entropy(world, machine.label), starts: 0 };
+    this.#machines.set(machine, state);
+    const pid = (machine.index + 1) * PIDS_PER_MACHINE + (state.starts++ % PIDS_PER_MACHINE);
+    const task = new Task({ world, process, pid, entropy: state.entropy }, program, cwd);
+    openStandardStreams(this.files, task.descriptors);
+    this.#tasks.set(pid, task);
+    task.onEnd(() => this.#tasks.delete(pid));
+    process.onEnd = () => {
+      for (const each of [...this.#tasks.values()]) if (each.process === process) each.end('kill');
+    };
+    return task;
+  }
+
+  /** Undefined once it has ended. */
+  task(pid: number): Task | undefined {
+    return this.#tasks.get(pid);
+  }
+
+  vfsOf(task: Task): Vfs {
+    return new Vfs(this.files, task);
+  }
+
+  /** Ends all tasks, so that nothing outside the world refers to their programs. */
+  close(): void {
+    for (const task of [...this.#tasks.values()]) task.end('kill');
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * The network stack of one simulated machine. It outlives the machine's programs and is never paused, so it
+ * refuses connections to a dead program, accepts them for a paused one, and still sends what a killed one
+ * had written.
+ */
+import type { NodeId } from '../../../core/node.ts';
+import type { Random } from '../../../core/random.ts';
+import type { SimEvent } from '../../event-queue.ts';
+import type { Packet } from '../../network.ts';
+import { type Machine, Process } from '../../process.ts';
+import type { SimWorld } from '../../world.ts';
+import { addressOf, isLoopback, type SocketAddress } from './addresses.ts';
+import { PortTable } from './port-table.ts';
+import type { Acceptor, Endpoint } from './tcp.ts';
+
+/** A packet that knows what happens when it arrives. No program code may run then. */
+export interface KernelPacket extends Packet {
+  arrive(): void;
+}
+
+export interface DatagramReceiver {
+  receive(data: Uint8Array, from: SocketAddress): void;
+}
+
+export class NetworkStack {
+  readonly world: SimWorld;
+  readonly machine: Machine;
+  readonly address: string;
+  readonly random: Random;
+  /** TCP ports and Unix socket paths. */
+  readonly listeners: PortTable<Acceptor>;
+  readonly udp: PortTable<DatagramReceiver>;
+  /** The endpoints that wait to retransmit a lost segment. */
+  readonly backingOff = new Set<Endpoint>();
+  /** Owns the kernel's events. It is not the machine's process, so no fault kills or pauses it. */
+  readonly #process: Process;
+  readonly #stacks: ReadonlyMap<string, NetworkStack>;
+
+  constructor(world: SimWorld, machine: Machine, stacks: ReadonlyMap<string, NetworkStack>) {
+    this.#stacks = stacks;
+    this.world = world;
+    this.machine = machine;
+    this.address = addressOf(machine);
+    this.random = world.noise(`tcp ${machine.label}`);
+    this.listeners = new PortTable(this.address);
+    this.udp = new PortTable(this.address);
+    this.#process = new Process(machine);
+    this.#process.handler = { onMessage: (_: NodeId, packet: KernelPacket) => packet.arrive() };
+  }
+
+  /** The stack that owns `address`, as seen from this machine. */
+  route(address: string): NetworkStack | undefined {
+    return isLoopback(address) ? this : this.#stacks.get(address);
+  }
+
+  /** The source address of packets for `destination`. */
+  sourceFor(destination: string): string {
+    if (!isLoopback(destination)) return this.address;
+    return destination === '::1' ? destination : '127.0.0.1';
+  }
+
+  /** Returns the arrival time, or LOST. */
+  transmit(to: NetworkStack, packet: KernelPacket): number {
+    return this.world.transmit(this.machine, to.#process, packet);
+  }
+
+  /** Whether a probe and its response get through. A cut link counts the probe as blocked. */
+  probe(to: NetworkStack): boolean {
+    if (to === this) return true;
+    const links = [this.world.link(this.machine, to.machine), this.world.link(to.machine, this.machine)];
+    const cut = links.find((link) => link.cut);
+    if (cut !== undefined) cut.stopped++;
+    return cut === undefined;
+  }
+
+  after(delayMs: number, fn: () => void): SimEvent {
+    return this.world.callLater(this.#process, Math.ceil(delayMs * 1e6), fn, Math.ceil(delayMs));
+  }
+}
+
+/** The stacks of one world. */
+export class Network {
+  readonly #world: SimWorld;
+  /** By address. */
+  readonly #stacks = new Map<string, NetworkStack>();
+
+  constructor(world: SimWorld) {
+    this.#world = world;
+    for (const node of world.nodes) this.stackOf(world.machine(node));
+  }
+
+  stackOf(machine: Machine): NetworkStack {
+    const address = addressOf(machine);
+    const stack = this.#stacks.get(address) ?? new NetworkStack(this.#world, machine, this.#stacks);
+    this.#stacks.set(address, stack);
+    return stack;
+  }
+
+  /** The time of the latest pending retransmission that a program may be waiting for, or 0. */
+  get lastRetransmissionNs(): number {
+    let lastNs = 0;
+    for (const stack of this.#stacks.values())
+      for (const endpoint of stack.backingOff) lastNs = Math.max(lastNs, endpoint.awaitedRetransmissionNs);
+    return lastNs;
+  }
+
+  /** Whether other machines can connect to this TCP port. */
+  isListening(machine: Machine, port: number): boolean {
+    const { listeners, address } = this.stackOf(machine);
+    return listeners.find({ address, port }) !== undefined;
+  }
+}
