@@ -229,11 +229,6 @@ export class LogNode implements NodeProgram<Message> {
   }
 
   /** For invariants. */
-  get quotas(): Quotas {
-    return this.#quotas;
-  }
-
-  /** For invariants. */
   backlog(): Backlog {
     return { 'pending fetches': this.#fetches.pendingCount };
   }

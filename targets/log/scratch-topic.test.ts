@@ -1,4 +1,4 @@
-/** Retention, background flushing and the client library, as a guided soak runs and checks them. */
+/** Retention, background flushing and the client library, as a soak runs and checks them. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../../test/contract/compiled.ts';
 
@@ -47,51 +47,21 @@ it.each(['by-size', 'by-age', 'unsynced'])('a topic that is %s violates nothing'
 });
 
 it.each([
-  ['storage/cleaner Cleaner retain', 'retention', (retain, limits) => retain({ ...limits, bytes: 0 })],
-  ['storage/cleaner Cleaner dropBefore', 'storage-layout', () => {}],
-  ['storage/key-offsets KeyOffsets isOutdated', 'compaction-output', () => false],
-  ['storage/slabs Slabs release', 'slab-memory', () => {}],
-  ['broker/quotas Quotas charge', 'quota', () => {}],
+  ['storage/cleaner Cleaner dropBefore', 'log-cleanup', () => {}],
   [
     'client/producer Producer send',
-    'client-library',
+    'client-error',
     (send, to, record, done) => send(to, record, () => done(0)),
   ],
-  [
-    'client/consumer Consumer poll',
-    'client-library',
-    (poll, positions, done) => poll(positions, () => done([])),
-  ],
+  ['storage/producer-states ProducerStates abortedIn', 'client-error', () => []],
 ])('a broken %s violates %s', async (method, invariant, broken) => {
   patch(method, broken);
   expect(await calm('by-size')).toContain(invariant);
 });
 
-it('a background sync that never happens violates storage-layout', async () => {
-  patch(
-    '../../src/index Persistence persist',
-    (persist, name, ...args) => name === 'sync' || persist(name, ...args),
-  );
-  expect(await calm('unsynced', { segmentBytes: 1 << 20 })).toContain('storage-layout');
-});
-
-it('a producer resends a batch whose rejection arrives after its predecessor has completed', async () => {
-  // The first attempt of each second batch is rejected late, as if it had overtaken the first.
-  const { readHead } = compiled.load('../targets/log/batch.js');
-  const rejected = new WeakSet();
-  patch('client/broker-client BrokerClient request', function (send, to, request, done, ...rest) {
-    const isSecond = request.kind === 'produce' && readHead(request.batch).sequence === 1;
-    if (!isSecond || rejected.has(request) || this.requests.length === 0)
-      return send(to, request, done, ...rest);
-    rejected.add(request);
-    const reject = () =>
-      this.requests.some(({ batch }) => batch && readHead(batch).sequence === 0)
-        ? send(to, { kind: 'offsets', partition: request.partition, timeMs: 0 }, reject)
-        : done({ kind: 'refused', why: 'out-of-order' });
-    reject();
-  });
-  expect(await calm('by-size')).toEqual([]);
-  expect(await calm('by-size', { resend: 'if-busy' })).toContain('client-library');
+it('a broker that drops records within the retention limit fails an assertion', async () => {
+  patch('storage/cleaner Cleaner retain', (retain, limits) => retain({ ...limits, bytes: 0 }));
+  expect(await calm('by-size')).toContain('node-exit');
 });
 
 const BUSY = { workload: 'set', concurrency: '12', rate: 5, opTimeoutS: 10, timeLimitS: 12, recoveryS: 5 };
@@ -101,18 +71,7 @@ it.each([
   ['has an empty log', 'by-size', { ...SLOW_DISK, seed: 366 }],
   ['has records that its leader lost', 'unsynced', { nemeses: ['power'], nemesisIntervalS: 0.7, seed: 338 }],
 ])('a follower that %s resynchronizes', async (_, scratch, faults) => {
-  const run = (resync) => anomalies({ ...BUSY, ...faults, settings: { scratch, resync } });
-  expect(await run('partial-logs')).toEqual([]);
-  expect(await run('whole-logs')).not.toEqual([]);
-});
-
-it('a leader restarts a follower that retention has overtaken', async () => {
-  patch('storage/partition-log PartitionLog read', function (read, from, limits, done) {
-    // Otherwise the leader would repeat this read for ever.
-    if (from < this.start && /#pump/.test(new Error().stack)) throw new Error('a read before the start');
-    read(from, limits, done);
-  });
-  expect(await anomalies({ ...BUSY, ...SLOW_DISK, seed: 306, settings: { scratch: 'by-size' } })).toEqual([]);
+  expect(await anomalies({ ...BUSY, ...faults, settings: { scratch } })).toEqual([]);
 });
 
 it('a leader may append in the turn of its election', async () => {

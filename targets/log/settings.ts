@@ -82,37 +82,28 @@ export const SETTINGS = {
   requestTimeoutMaxMs: {
     doc: 'upper bound of the request timeout, which starts at 400 ms and doubles when a response arrives late',
     default: 3200,
-    formerDefault: 400,
     sampled: [3200, 400],
     min: 400,
   },
   createIntervalMs: {
     doc: "minimum interval between a broker's proposals to create the same topic",
     default: 200,
-    formerDefault: 0,
     sampled: [200, 0],
   },
   standbyDelayMs: {
     doc: 'how long a group coordinator delays its response to a member that is far back in line for a partition',
     default: 250,
-    formerDefault: 0,
     sampled: [250, 0],
   },
   resync: {
-    doc:
-      'whether a returning follower allows for records that retention has dropped or a background flush has ' +
-      'lost (partial-logs), or assumes that every log is complete (whole-logs)',
+    doc: 'a returning follower always allows for records that were dropped or lost',
     default: 'partial-logs',
-    formerDefault: 'whole-logs',
-    choices: ['partial-logs', 'whole-logs'],
+    retired: true,
   },
   resend: {
-    doc:
-      'when a producer resends a batch that is out of order: if it was sent before its predecessor completed ' +
-      '(if-early), or while any other batch is in flight (if-busy)',
+    doc: 'a producer always resends a rejected batch that was sent before its predecessor completed',
     default: 'if-early',
-    formerDefault: 'if-busy',
-    choices: ['if-early', 'if-busy'],
+    retired: true,
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
@@ -127,14 +118,12 @@ export const CLIENT_SETTINGS = {
   lockTimeoutMs: {
     doc: 'how long a queue or bank client waits for the partition lock before it fails; 0 for no limit',
     default: 2000,
-    formerDefault: 0,
     sampled: [2000, 0],
   },
   aborts: {
-    doc: 'how a client records an aborted transaction or a fenced commit; only `fail` lets a checker find aborted reads',
+    doc: 'a client always records an aborted transaction or a fenced commit as failed',
     default: 'fail',
-    formerDefault: 'info',
-    choices: ['fail', 'info'],
+    retired: true,
   },
   scratch: {
     doc:
@@ -150,8 +139,6 @@ type NumberName = Exclude<keyof typeof SETTINGS, 'flush' | 'resync' | 'resend'>;
 
 export type LogSettings = { readonly [Name in NumberName]: number } & {
   readonly scratch?: (typeof CLIENT_SETTINGS.scratch.choices)[number];
-  readonly resync: (typeof SETTINGS.resync.choices)[number];
-  readonly resend: (typeof SETTINGS.resend.choices)[number];
   readonly flush: 'before-ack' | 'background';
 };
 

@@ -53,14 +53,8 @@ it('a client that fails over to no node violates recipient', async () => {
 });
 
 it('the log records aborted transactions as failed, so that reads of them are anomalies', async () => {
-  const abortsWith = async (settings) => {
-    const { history } = await test('log', 'log', {
-      settings: { ...settings, transactionMs: 300 },
-      timeLimitS: 6,
-      opTimeoutS: 5,
-    });
-    return new Set([...history].filter(({ error }) => /aborted/.test(error)).map(({ type }) => type));
-  };
-  expect(await abortsWith({})).toEqual(new Set(['fail']));
-  expect(await abortsWith({ aborts: 'info' })).toEqual(new Set(['info']));
+  const options = { settings: { transactionMs: 300 }, timeLimitS: 6, opTimeoutS: 5 };
+  const { history } = await test('log', 'log', options);
+  const aborted = [...history].filter(({ error }) => /aborted/.test(error));
+  expect(new Set(aborted.map(({ type }) => type))).toEqual(new Set(['fail']));
 });

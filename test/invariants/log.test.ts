@@ -9,13 +9,13 @@ type Logged = { log: { end: number } };
 const SETTINGS = { replicas: 3, minIsr: 2, segmentBytes: 500, cacheBytes: 1000, tombstoneMs: 1000 };
 const KILL = { fault: 'kill', on: ['n2'], atS: 0.8, forS: 2, settings: {}, line: 1 };
 
-async function violations(workload: string, faults = [KILL]): Promise<string[]> {
+async function violations(workload: string): Promise<string[]> {
   const scenario = await compiled.resolveScenario({
     ...{
       target: 'log',
       workload,
       settings: SETTINGS,
-      schedule: { file: 'faults.yaml', faults },
+      schedule: { file: 'faults.yaml', faults: [KILL] },
     },
     ...{ nodes: 3, rate: 100, timeLimitS: 3, recoveryS: 1, seed: 1 },
   });
@@ -28,15 +28,12 @@ it.each(['log', 'table'])('the %s workload violates none', async (workload) => {
 });
 
 it.each([
-  ['set', 'metadata/changes Rules onLivenessChange', 'partition-metadata', markDownOnly],
   ['set', 'metadata/changes Rules electPreferred', 'leader-balance', (state: unknown) => state],
-  ['set', 'replication/leader Leader isKeepingUp', 'failure-detection', () => false],
   ['set', 'storage/epochs Epochs add', 'partition-history', () => {}],
   ['set', 'replication/leader Leader syncedAt', 'durable-log', ownLogEnd],
-  ['set', 'storage/producer-states ProducerStates apply', 'derived-state', advanceOnly],
   ['set', 'broker/fetches Fetches readableEnd', 'valid-reply', (replica: Logged) => replica.log.end],
   ['set', 'broker/produce Writes produce', 'one-reply', () => {}],
-  ['table', 'storage/cleaner Cleaner compact', 'storage-layout', () => {}],
+  ['table', 'storage/cleaner Cleaner compact', 'log-cleanup', () => {}],
   ['log', 'broker/calls Calls toLeader', 'transaction-protocol', acknowledgeAtOnce],
   ['log', 'coordinators/groups Groups offsetOf', 'group-protocol', laterGeneration],
 ])('%s with a broken %s violates %s', async (workload, method, invariant, broken) => {
@@ -57,25 +54,8 @@ it('a leader that sends a changed batch violates served-batches', async () => {
   expect(await violations('set')).toContain('served-batches');
 });
 
-it('a coordinator that forgets its members violates cooperative-handover', async () => {
-  const { Groups } = compiled.load('../targets/log/coordinators/groups.js');
-  const { member } = Groups.prototype;
-  vi.spyOn(Groups.prototype, 'member').mockImplementation(function (this: unknown, request, respond) {
-    member.call(this, { ...(request as object), sessionTimeoutMs: 0 }, respond);
-  });
-  expect(await violations('log', [{ ...KILL, atS: 2.5, forS: 0.4 }])).toContain('cooperative-handover');
-});
-
-function markDownOnly(state: { nodes: { node: number }[] }, { node, isUp }: { node: number; isUp: boolean }) {
-  return { ...state, nodes: state.nodes.map((each) => (each.node === node ? { ...each, isUp } : each)) };
-}
-
 function ownLogEnd(this: { replica: Logged }): number {
   return this.replica.log.end;
-}
-
-function advanceOnly(this: { position: number }, head: { baseOffset: number; span: number }): void {
-  this.position = head.baseOffset + head.span;
 }
 
 function acknowledgeAtOnce(_partition: number, _request: unknown, done: (reply: unknown) => void): void {

@@ -37,3 +37,24 @@ it('admits everything if the quota is 0', () => {
   quotas.charge('c1', 1e9, 0);
   expect(quotas.isAllowed('c1', 0)).toBe(true);
 });
+
+it('admits a client exactly if its token bucket is not in debt, however long it was idle', () => {
+  const request = fc.record({ client: fc.nat(2), afterMs: fc.nat(1500), bytes: fc.nat(4000) });
+  fc.assert(
+    fc.property(fc.array(request, { minLength: 30 }), (requests) => {
+      const quotas = new Quotas(1000);
+      // At one byte per millisecond, the time at which each bucket is full again.
+      const fullMs = [0, 0, 0];
+      let nowMs = 0;
+      for (const { client, afterMs, bytes } of requests) {
+        nowMs += afterMs;
+        const isAllowed = fullMs[client]! - nowMs <= 1000;
+        expect(quotas.isAllowed(`c${client}`, nowMs)).toBe(isAllowed);
+        if (!isAllowed) continue;
+        quotas.charge(`c${client}`, bytes, nowMs);
+        fullMs[client] = Math.max(nowMs, fullMs[client]!) + bytes;
+      }
+    }),
+    { seed: 1 },
+  );
+});

@@ -31,11 +31,6 @@ export class Quotas {
     if (this.#bytesPerS > 0) this.#accountOf(client, nowMs).bytes -= bytes;
   }
 
-  /** For invariants: the balance at the client's last request, unless it has been forgotten. */
-  balanceOf(client: NodeId): number | undefined {
-    return this.#accounts.get(client)?.bytes;
-  }
-
   #accountOf(client: NodeId, nowMs: number): Account {
     this.#clean(nowMs);
     const account = this.#accounts.get(client) ?? { bytes: this.#bytesPerS, atMs: nowMs };

@@ -63,11 +63,6 @@ export class BrokerClient {
 
   readonly #anyBroker: Destination = () => this.#node + 1;
 
-  /** For invariants: the requests that await a reply. */
-  get requests(): readonly Request[] {
-    return [...this.#calls].map(({ request }) => request);
-  }
-
   /** Calls back once with the reply, unless `close` is called first. */
   request(
     destination: Destination,

@@ -6,7 +6,6 @@
 import { encodeBatch, type LogRecord, NO_PRODUCER, type Producer as ProducerId } from '../batch.ts';
 import { TRANSACTIONS } from '../coordinators/coordinator.ts';
 import type { Acks, GroupOffset, Reply, Request } from '../requests.ts';
-import { settingsOf } from '../settings.ts';
 import type { BrokerClient, Destination, NewTopic } from './broker-client.ts';
 
 const IN_FLIGHT_MAX = 5;
@@ -153,12 +152,8 @@ export class Producer {
     done: (reply: Reply) => void,
   ): void {
     const isEarly = hasPredecessor();
-    const mayResend = () =>
-      settingsOf(this.#link.env).resend === 'if-busy'
-        ? this.#queueOf(request.partition).inFlight.size > 1
-        : isEarly;
     this.#link.request(this.#link.leaderOf(request.partition), request, (reply) => {
-      if (reply.kind === 'refused' && reply.why === 'out-of-order' && mayResend())
+      if (reply.kind === 'refused' && reply.why === 'out-of-order' && isEarly)
         this.#sendBatch(request, hasPredecessor, done);
       else done(reply);
     });

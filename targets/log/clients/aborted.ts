@@ -1,8 +1,5 @@
-/** The completion of an operation that the brokers have certainly aborted or fenced. */
-import type { Completion, Env } from '../../../src/index.ts';
+/** The completions of operations that the brokers have certainly aborted or fenced. */
+import type { Completion } from '../../../src/index.ts';
 
-/** See the setting `aborts`. */
-export function aborted({ settings }: Pick<Env<never>, 'settings'>, cause: 'aborted' | 'fenced'): Completion {
-  if (settings.aborts === 'info') return { type: 'info', error: cause };
-  return { type: 'fail', error: cause === 'aborted' ? 'request-aborted' : 'txn-conflict' };
-}
+export const ABORTED: Completion = { type: 'fail', error: 'request-aborted' };
+export const FENCED: Completion = { type: 'fail', error: 'txn-conflict' };

@@ -12,7 +12,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
-import { aborted } from './aborted.ts';
+import { ABORTED, FENCED } from './aborted.ts';
 import { messageOf } from './json.ts';
 import { readAll } from './read-all.ts';
 
@@ -107,9 +107,7 @@ export class BankClient implements ClientProgram<Message> {
 
   /** Confirms that the lock was still held. Otherwise the read could have seen half of a transfer. */
   #confirm(lockOffset: GroupOffset, completion: Completion, end: Done): void {
-    this.#lock.commit(lockOffset, (outcome) =>
-      end(outcome === 'committed' ? completion : aborted(this.#link.env, 'fenced')),
-    );
+    this.#lock.commit(lockOffset, (outcome) => end(outcome === 'committed' ? completion : FENCED));
   }
 
   #transfer(job: Job, end: Done): void {
@@ -155,13 +153,12 @@ export class BankClient implements ClientProgram<Message> {
       }
       this.#producer.end(true, (outcome) => {
         if (outcome === 'ended') end({ type: 'ok' });
-        else
-          end(outcome === 'refused' ? aborted(this.#link.env, 'aborted') : { type: 'info', error: 'fenced' });
+        else end(outcome === 'refused' ? ABORTED : { type: 'info', error: 'fenced' });
       });
     });
   }
 
   #abort(end: Done): void {
-    this.#producer.end(false, () => end(aborted(this.#link.env, 'aborted')));
+    this.#producer.end(false, () => end(ABORTED));
   }
 }

@@ -12,7 +12,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset, Position } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
-import { aborted } from './aborted.ts';
+import { ABORTED, FENCED } from './aborted.ts';
 import { jsonOf, messageOf } from './json.ts';
 
 const KEYS_PER_TOPIC = 2;
@@ -206,7 +206,7 @@ export class LogClient implements ClientProgram<Message> {
     } as const;
     this.#link.request(this.#member.coordinator, request, (reply, isCertain) => {
       if (reply.kind === 'done') done(null);
-      else done(isCertain ? aborted(env, 'fenced') : { type: 'info', error: 'fenced' });
+      else done(isCertain ? FENCED : { type: 'info', error: 'fenced' });
     });
   }
 
@@ -246,7 +246,7 @@ export class LogClient implements ClientProgram<Message> {
   }
 
   #abort(producer: Producer, finish: Done): void {
-    producer.end(false, () => finish(aborted(this.#link.env, 'aborted')));
+    producer.end(false, () => finish(ABORTED));
   }
 
   /** Runs the micro-operations in order. Positions advance only when the transaction commits. */
@@ -298,10 +298,7 @@ export class LogClient implements ClientProgram<Message> {
       producer.end(true, (outcome) => {
         if (outcome === 'ended') for (const position of moved) this.#moveTo(position);
         if (outcome === 'ended') finish({ type: 'ok', value });
-        else
-          finish(
-            outcome === 'refused' ? aborted(this.#link.env, 'aborted') : { type: 'info', error: 'fenced' },
-          );
+        else finish(outcome === 'refused' ? ABORTED : { type: 'info', error: 'fenced' });
       });
     if (!this.#isSubscribed || moved.length === 0) {
       commit();

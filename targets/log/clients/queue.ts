@@ -11,7 +11,7 @@ import { Producer } from '../client/producer.ts';
 import type { Message } from '../messages.ts';
 import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
-import { aborted } from './aborted.ts';
+import { FENCED } from './aborted.ts';
 import { jsonOf, messageOf } from './json.ts';
 
 const QUEUE = 'queue';
@@ -75,8 +75,7 @@ export class QueueClient implements ClientProgram<Message> {
       }
       this.#lock.commit({ ...at, offset: first.offset + 1 }, (outcome) => {
         if (outcome === 'committed') end({ type: 'ok', value: jsonOf(first) });
-        else
-          end(outcome === 'fenced' ? aborted(this.#link.env, 'fenced') : { type: 'info', error: 'fenced' });
+        else end(outcome === 'fenced' ? FENCED : { type: 'info', error: 'fenced' });
       });
     });
   }

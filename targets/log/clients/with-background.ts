@@ -1,7 +1,7 @@
 /** Runs a second client beside that of a workload, to use features for which no workload has an operation. */
 import type { ClientProgram, Completion, Invocation, NodeId } from '../../../src/index.ts';
 
-/** It leaves nothing in the history, so only invariants check it. */
+/** It leaves nothing in the history, so only assertions and invariants check it. */
 export interface BackgroundClient<M> extends Pick<ClientProgram<M>, 'onMessage' | 'close'> {
   /** Sets the timer of its first action. */
   start(): void;

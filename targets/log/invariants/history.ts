@@ -3,12 +3,11 @@ import type { ObservedCluster } from '../../../src/index.ts';
 import { type BatchHead, headsOf, type OffsetRecord, recordsOf } from '../batch.ts';
 import type { Leader } from '../replication/leader.ts';
 import type { Replica } from '../replication/replica.ts';
-import { SCRATCH } from '../scratch-topic.ts';
 
 export interface Batch {
   readonly head: BatchHead;
   readonly checksum: number;
-  /** Decoded only in compacted partitions and the scratch topic. */
+  /** Decoded only in compacted partitions. */
   readonly records: readonly OffsetRecord[];
   /** `open` until a leader appends the marker of its transaction. */
   outcome: 'open' | 'commit' | 'abort';
@@ -34,15 +33,8 @@ export class PartitionHistory {
   latestMs = 0;
   /** In a compacted partition, the committed batches that write each key. */
   readonly writers = new Map<string, Batch[]>();
-  /** The highest log start offset of any replica. */
-  droppedTo = 0;
   /** A replica has lost writes that it was flushing in the background. The model cannot follow that. */
   hasLostWrites = false;
-
-  /** The leader's log, if there has been only one leader. */
-  get onlyLog(): readonly Batch[] | undefined {
-    return this.#epochs.size === 1 && !this.hasLostWrites ? this.ofEpoch(1) : undefined;
-  }
 
   /** Returns false if the epoch has had a leader, or if no leader ever had this log. */
   onElected(replica: Replica, leader: Leader): boolean {
@@ -84,13 +76,13 @@ export class PartitionHistory {
 
   /** Unwritten batches are in the tail cache, even that of a leader that crashed in the middle of a turn. */
   #copyAppended({ replica, batches, open }: EpochLog): void {
-    const { log, isCompacted, topic } = replica;
+    const { log, isCompacted } = replica;
     for (let end = endOf(batches.at(-1)); end < log.end; end = endOf(batches.at(-1))) {
       const cached = log.tail.read(end, { bytesMax: 0, below: log.end });
       if (cached === null || cached.length === 0) return;
       for (const { at, head } of headsOf(cached)) {
         if (head.baseOffset !== endOf(batches.at(-1))) return;
-        const records = isCompacted || topic === SCRATCH ? recordsOf(cached.slice(at, at + head.size)) : [];
+        const records = isCompacted ? recordsOf(cached.slice(at, at + head.size)) : [];
         const outcome = head.kind === 'transactional' ? 'open' : 'commit';
         const batch: Batch = { head, checksum: checksumAt(cached, at), records, outcome };
         batches.push(batch);

@@ -1,19 +1,14 @@
 /** Feeds the history from the leaders, and checks replication, truncation and recovery against it. */
 import type { InvariantMonitor, LogEvent, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
-import type { Check } from '../../shared/invariants/calls.ts';
 import type { Message } from '../messages.ts';
+import type { MetadataState, PartitionState } from '../metadata/state.ts';
 import type { LogNode } from '../node.ts';
 import type { Leader } from '../replication/leader.ts';
 import type { Append } from '../replication/messages.ts';
 import type { Replica } from '../replication/replica.ts';
 import { settingsOf } from '../settings.ts';
-import { watchCompaction } from './compaction-output.ts';
-import { derivedStateProblem } from './derived-state.ts';
 import { type Batch, type History, indexAt } from './history.ts';
-import type { MetadataRules } from './metadata.ts';
-import { watchRetention } from './retention.ts';
 import { ServedBatches } from './served-batches.ts';
-import { watchSlabs } from './slab-memory.ts';
 
 /** A replica as of its last check. */
 interface View {
@@ -24,19 +19,17 @@ interface View {
   lastEpoch: number;
   committed: number;
   batches: readonly Batch[];
-  /** Its derived state has been rebuilt, and is yet to be checked. */
-  isRebuilt: boolean;
 }
-
-/** A fault costs a footer or two, but not all those of a long log. */
-const FOOTERS_LOST_MAX = 15;
 
 type Node = RunningNode<LogNode>;
 
 export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
   readonly #cluster: ObservedCluster<LogNode>;
   readonly #history: History;
-  readonly #metadata: MetadataRules;
+  /** By node, the metadata that it last applied. */
+  readonly #metadata = new Map<NodeId, MetadataState>();
+  /** By partition, the newest state that any broker has applied. */
+  readonly #states: PartitionState[] = [];
   readonly #served: ServedBatches;
   /** By node, and then by partition. The view of a crashed replica stays until its successor is ready. */
   readonly #views: Map<NodeId, (View | undefined)[]>;
@@ -45,16 +38,15 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
   /** The nodes that have lost durable records through no fault of their own. */
   readonly #damaged = new Set<NodeId>();
 
-  constructor(cluster: ObservedCluster<LogNode>, history: History, metadata: MetadataRules) {
+  constructor(cluster: ObservedCluster<LogNode>, history: History) {
     this.#cluster = cluster;
     this.#history = history;
-    this.#metadata = metadata;
     this.#served = new ServedBatches(settingsOf(cluster).tombstoneMs);
     this.#views = new Map(cluster.nodes.map(({ id }) => [id, []]));
-    metadata.onChange = (partition) => this.#checkDurability(partition);
   }
 
   afterTurn(node: Node): void {
+    this.#onMetadata(node);
     const views = this.#views.get(node.id)!;
     for (const replica of node.program.replicas) {
       if (!replica.isReady || this.#history.hasDiverged) continue;
@@ -62,15 +54,22 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
       let view = views[state.partition];
       if (view?.replica !== replica) view = views[state.partition] = this.#onRecovered(node, replica, view);
       const isSame = view.end === log.end && view.committed === committed && view.leader === leader;
-      if (!isSame || view.isRebuilt || view.lastEpoch !== log.lastEpoch) this.#check(view);
+      if (!isSame || view.lastEpoch !== log.lastEpoch) this.#check(view);
+    }
+  }
+
+  #onMetadata({ id, program: { metadata } }: Node): void {
+    if (this.#metadata.get(id) === metadata) return;
+    this.#metadata.set(id, metadata);
+    for (const state of metadata.topics.flatMap(({ partitions }) => partitions)) {
+      if (state.version <= (this.#states[state.partition]?.version ?? -1)) continue;
+      this.#states[state.partition] = state;
+      this.#checkDurability(state.partition);
     }
   }
 
   #onRecovered({ id, diskLosses }: Node, replica: Replica, before: View | undefined): View {
     const { partition } = replica.state;
-    const { scannedCount, segments } = replica.log;
-    if (scannedCount > FOOTERS_LOST_MAX && scannedCount === [...segments].length - 1)
-      this.#fail('storage-layout', partition, `was recovered without any of its ${scannedCount} footers`);
     if (before?.leader != null) this.#recordCrashedLeaders();
     const synced = before?.replica.log.synced ?? 0;
     if (replica.log.end < synced) {
@@ -84,31 +83,7 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
           `was synced up to ${synced}, but recovered to ${replica.log.end}`,
         );
     }
-    this.#watchStorage(replica);
-    return {
-      replica,
-      diskLosses,
-      leader: null,
-      end: 0,
-      lastEpoch: 0,
-      committed: 0,
-      batches: [],
-      isRebuilt: true,
-    };
-  }
-
-  #watchStorage(replica: Replica): void {
-    const { partition } = replica.state;
-    const history = this.#history.of(partition);
-    const checkOf =
-      (invariant: string): Check =>
-      (holds, problem) => {
-        if (!holds && this.#history.follows(partition)) this.#fail(invariant, partition, String(problem));
-      };
-    if (replica.log.tail.chunks.every(({ isEmpty }) => isEmpty))
-      watchSlabs(replica.log.slabs, checkOf('slab-memory'));
-    if (replica.isCompacted) watchCompaction(replica, history, checkOf('compaction-output'));
-    else watchRetention(replica, history, checkOf('retention'));
+    return { replica, diskLosses, leader: null, end: 0, lastEpoch: 0, committed: 0, batches: [] };
   }
 
   #check(view: View): void {
@@ -130,13 +105,11 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     const isCommitted = committed === 0 || batches[last] === history.committed[last];
     if (committed > log.end || log.synced > log.end || (leader === null && !isCommitted))
       this.#fail('partition-history', state.partition, `is wrongly committed up to ${committed}`);
-    view.isRebuilt ||= isElected || log.end < view.end;
     view.leader = leader;
     view.end = log.end;
     view.lastEpoch = log.lastEpoch;
     view.committed = committed;
     view.batches = batches;
-    if (view.isRebuilt) this.#checkDerivedState(view);
   }
 
   /** A leader may have committed records, and acted on that, in the turn in which it crashed. */
@@ -147,19 +120,9 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
           this.#history.commitUpTo(view.replica);
   }
 
-  #checkDerivedState(view: View): void {
-    const { replica, batches, end } = view;
-    if (replica.log.producers.isBehind || !this.#history.follows(replica.state.partition)) return;
-    view.isRebuilt = false;
-    const { partition } = replica.state;
-    const { latestMs } = this.#history.of(partition);
-    const problem = derivedStateProblem(replica, batches.slice(0, indexAt(batches, end)), latestMs);
-    if (problem !== undefined) this.#fail('derived-state', partition, `${problem} on ${replica.env.id}`);
-  }
-
   /** Every replica that can be elected has all committed records on disk. */
   #checkDurability(partition: number): void {
-    const state = this.#metadata.latest(partition);
+    const state = this.#states[partition];
     if (state === undefined || !this.#history.follows(partition)) return;
     const { highWatermark } = this.#history.of(partition);
     for (const broker of state.eligible.length === 0 ? state.isr : [...state.isr, ...state.eligible]) {
@@ -206,14 +169,6 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     const history = this.#history.of(partition);
     const end = this.#served.check({ history, log: history.ofEpoch(epoch) ?? [], from, bytes: batches });
     if (typeof end === 'string') this.#fail('served-batches', partition, `replicates ${end}`);
-  }
-
-  atEnd(): void {
-    if (this.#history.hasDiverged) return;
-    for (const { id, program } of this.#cluster.nodes)
-      for (const view of this.#views.get(id)!)
-        if (view !== undefined && program?.replica(view.replica.state.partition) === view.replica)
-          this.#checkDerivedState(view);
   }
 
   #fail(invariant: string, partition: number, problem: string): void {

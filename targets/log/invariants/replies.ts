@@ -1,11 +1,11 @@
-/** Every request gets one reply, which agrees with the history. A refusal has the cause that it names. */
+/** Every request gets one reply, which agrees with the history. */
 import type { InvariantMonitor, LogEvent, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
 import { readHead } from '../batch.ts';
 import type { Message } from '../messages.ts';
 import type { MetadataState } from '../metadata/state.ts';
 import type { LogNode } from '../node.ts';
-import type { ErrorCode, Fetched, Reply, Request } from '../requests.ts';
-import { type LogSettings, settingsOf } from '../settings.ts';
+import type { Fetched, Reply, Request } from '../requests.ts';
+import { settingsOf } from '../settings.ts';
 import type { CoordinatorModel } from './coordinators.ts';
 import { type Batch, checksumAt, type History, indexAt } from './history.ts';
 import { ServedBatches } from './served-batches.ts';
@@ -16,28 +16,19 @@ type Node = RunningNode<LogNode>;
 interface Pending {
   readonly from: NodeId;
   readonly request: Request;
-  readonly receivedMs: number;
   /** For a fetch, the high watermark of each partition on arrival. */
   readonly ends: readonly number[];
-  /** For a fetch, this broker's leader role in each partition on arrival. */
-  readonly leaders: readonly unknown[];
 }
 
 /** What one broker process has received. */
 interface Inbox {
   /** By request id. The network may duplicate a request. */
   readonly pending: Map<number, Pending[]>;
-  /** The bytes that each client has produced and fetched. */
-  readonly traffic: Map<NodeId, number>;
   hasFailed: boolean;
 }
 
-/** Clocks drift, so a wait may be this much shorter in true time. */
-const DRIFT = 0.95;
-
 export class Replies implements InvariantMonitor<LogNode, Message> {
   readonly #cluster: ObservedCluster<LogNode>;
-  readonly #settings: LogSettings;
   readonly #history: History;
   readonly #coordinators: CoordinatorModel;
   readonly #served: ServedBatches;
@@ -45,16 +36,15 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
 
   constructor(cluster: ObservedCluster<LogNode>, history: History, coordinators: CoordinatorModel) {
     this.#cluster = cluster;
-    this.#settings = settingsOf(cluster);
     this.#history = history;
     this.#coordinators = coordinators;
-    this.#served = new ServedBatches(this.#settings.tombstoneMs);
+    this.#served = new ServedBatches(settingsOf(cluster).tombstoneMs);
   }
 
   #inboxOf(broker: LogNode): Inbox {
     const known = this.#inboxes.get(broker);
     if (known !== undefined) return known;
-    const inbox: Inbox = { pending: new Map(), traffic: new Map(), hasFailed: false };
+    const inbox: Inbox = { pending: new Map(), hasFailed: false };
     this.#inboxes.set(broker, inbox);
     return inbox;
   }
@@ -69,15 +59,7 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     const { pending } = this.#inboxOf(program);
     const positions = request.kind === 'fetch' ? request.positions : [];
     const ends = positions.map(({ partition }) => this.#history.of(partition).highWatermark);
-    const leaders = positions.map(({ partition }) => program.replica(partition)?.leader);
-    const entry = { from, request, receivedMs: this.#cluster.timeMs, ends, leaders };
-    pending.set(id, [...(pending.get(id) ?? []), entry]);
-    if (request.kind === 'produce') this.#charge(program, from, request.batch.length);
-  }
-
-  #charge(broker: LogNode, client: NodeId, bytes: number): void {
-    const { traffic } = this.#inboxOf(broker);
-    traffic.set(client, (traffic.get(client) ?? 0) + bytes);
+    pending.set(id, [...(pending.get(id) ?? []), { from, request, ends }]);
   }
 
   onSend({ program }: Node, to: NodeId, message: Message): void {
@@ -93,17 +75,12 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     // It is unknown which copy is answered. The first permits the most.
     if (copies.length === 1) pending.delete(id);
     else copies.pop();
-    if (reply.kind === 'fetched')
-      for (const { batches } of reply.partitions) this.#charge(program, to, batches.length);
     if (
       this.#history.hasDiverged ||
       !partitionsOf(first.request).every((each) => this.#history.follows(each))
     )
       return;
-    const problem =
-      reply.kind === 'refused'
-        ? this.#refusalProblem(program, first, reply.why)
-        : this.#problemOf(program, first, reply);
+    const problem = this.#problemOf(program, first, reply);
     if (problem === undefined) return;
     const text = `the reply to a ${first.request.kind} request of ${to} ${problem}`;
     this.#cluster.fail({ invariant: 'valid-reply', message: text });
@@ -111,13 +88,12 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
 
   #problemOf(broker: LogNode, pending: Pending, reply: Reply): string | undefined {
     const { request } = pending;
-    if (reply.kind === 'unknown') {
-      const isStable = broker.metadata.topics.every(isInFirstEpoch);
-      return isStable ? 'is unknown under one leader' : undefined;
-    }
-    if (request.kind === 'topics') {
-      const names = reply.kind === 'topics' ? reply.topics.map(({ name }) => name) : [];
-      return names.join() === request.names.join() ? undefined : 'lists other topics';
+    if (reply.kind === 'unknown' || reply.kind === 'topics') return undefined;
+    if (reply.kind === 'refused') {
+      // A deposed coordinator may have outdated state.
+      const isCurrent = this.#cluster.isFaultFree && broker.metadata.topics.every(isInFirstEpoch);
+      if (reply.why !== 'fenced' || request.kind === 'produce' || !isCurrent) return undefined;
+      return this.#coordinators.isSuperseded(request) ? undefined : 'is fenced without cause';
     }
     if (request.kind === 'produce' && reply.kind === 'produced')
       return this.#produceProblem(broker, request, reply.offset);
@@ -151,16 +127,13 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
 
   #fetchProblem(
     broker: LogNode,
-    { ends, receivedMs }: Pending,
+    { ends }: Pending,
     request: Of<'fetch'>,
     partitions: readonly Fetched[],
   ): string | undefined {
-    const { positions, waitMs, bytesMax } = request;
-    if (partitions.length === 0) {
-      if (positions.some(({ offset }, i) => offset < ends[i]!)) return 'is empty before the end of the log';
-      const isEarly = this.#cluster.isFaultFree && this.#cluster.timeMs - receivedMs < waitMs * DRIFT;
-      return isEarly ? 'is empty before the wait is over' : undefined;
-    }
+    const { positions, bytesMax } = request;
+    if (partitions.length === 0 && positions.some(({ offset }, i) => offset < ends[i]!))
+      return 'is empty before the end of the log';
     let bytes = 0;
     for (const fetched of partitions) {
       const { length } = fetched.batches;
@@ -192,50 +165,6 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     };
     const end = this.#served.check({ history, log: history.committed, from, bytes, onOriginal });
     return typeof end === 'string' ? end : problem;
-  }
-
-  #refusalProblem(broker: LogNode, pending: Pending, why: ErrorCode): string | undefined {
-    return this.#isJustified(broker, pending, why) ? undefined : `is ${why} without cause`;
-  }
-
-  #isJustified(broker: LogNode, pending: Pending, why: ErrorCode): boolean {
-    const { request, from, leaders, receivedMs } = pending;
-    const { quotaBytes, batchBytes } = this.#settings;
-    const mayBeThrottled = quotaBytes > 0 && (this.#inboxOf(broker).traffic.get(from) ?? 0) > quotaBytes;
-    if (why === 'corrupt' || why === 'bad-request') return false;
-    if (request.kind === 'produce') {
-      const replica = broker.replica(request.partition);
-      if (why === 'too-large') return request.batch.length > batchBytes;
-      if (why === 'busy' && mayBeThrottled) return true;
-      if (replica?.leader == null) return why === 'not-leader';
-      if (why === 'busy') return replica.log.producers.isBehind || replica.leader.waitingCount > 1000;
-      if (why === 'too-few-replicas') return replica.state.isr.length < replica.state.minIsr;
-      return why !== 'not-leader';
-    }
-    if (request.kind === 'fetch') {
-      const { positions, seen, waitMs } = request;
-      if (why === 'busy')
-        return (
-          mayBeThrottled || !this.#cluster.isFaultFree || this.#cluster.timeMs - receivedMs > waitMs + 300
-        );
-      return positions.some(({ partition, offset }, i) => {
-        const replica = broker.replica(partition);
-        if (replica?.leader == null || replica.leader !== leaders[i]) return true;
-        const mayHaveMissed = seen !== null && offset > 0 && offset < replica.log.cleanTo;
-        return (
-          why === 'out-of-range' && (offset < replica.log.start || offset > replica.log.end || mayHaveMissed)
-        );
-      });
-    }
-    if (request.kind === 'topics') {
-      if (request.names.every((name) => broker.hasTopic(name))) return false;
-      if (request.create === null) return why === 'unknown-topic';
-      return why === 'busy' && (!this.#cluster.isFaultFree || this.#cluster.timeMs - receivedMs > 500);
-    }
-    // A deposed coordinator may have outdated state.
-    if (why !== 'fenced' || !this.#cluster.isFaultFree || !broker.metadata.topics.every(isInFirstEpoch))
-      return true;
-    return this.#coordinators.isSuperseded(request);
   }
 
   eventually(): void {

@@ -87,12 +87,12 @@ export class ServedBatches {
 }
 
 /** Merging only within such a window bounds how long it can postpone the expiry of a tombstone. */
-export function isSameWindow(aMs: number, bMs: number, tombstoneMs: number): boolean {
+function isSameWindow(aMs: number, bMs: number, tombstoneMs: number): boolean {
   const windowMs = Math.max(1, tombstoneMs);
   return Math.floor(aMs / windowMs) === Math.floor(bMs / windowMs);
 }
 
-export function isSameRecord(a: LogRecord, b: LogRecord): boolean {
+function isSameRecord(a: LogRecord, b: LogRecord): boolean {
   return isSameBytes(a.key, b.key) && isSameBytes(a.value, b.value);
 }
 

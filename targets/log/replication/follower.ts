@@ -58,8 +58,7 @@ export class Follower {
   protected truncateTo(end: number): void {
     const { env, log, state, settings } = this.replica;
     // A power failure may have taken committed records from the leader.
-    if (settings.flush === 'background' && settings.resync === 'partial-logs')
-      this.replica.committed = Math.min(this.replica.committed, end);
+    if (settings.flush === 'background') this.replica.committed = Math.min(this.replica.committed, end);
     const { committed } = this.replica;
     if (end < log.start) {
       log.reset(end);

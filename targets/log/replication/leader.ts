@@ -122,15 +122,14 @@ export class Leader {
   // ---- followers --------------------------------------------------------------------------------
 
   onFollow(node: number, { stream, registration, end, lastEpoch, synced }: Follow): void {
-    const { env, log, state, settings } = this.replica;
+    const { env, log, state } = this.replica;
     const of = { partition: state.partition, epoch: this.epoch, stream };
     const known = this.#streams.get(node);
     const isSame = known?.registration === registration;
     const since = end === log.start ? log.purgeCount : isSame ? known.since : -1;
-    const allowsPartial = settings.resync === 'partial-logs';
     // An empty log has no epoch. It starts at a committed offset, so it cannot diverge.
-    const same = allowsPartial && lastEpoch === 0 ? { epoch: 0, end: log.end } : log.endOfEpoch(lastEpoch);
-    const isEpochDropped = allowsPartial && lastEpoch > 0 && same.epoch === 0 && log.start > 0;
+    const same = lastEpoch === 0 ? { epoch: 0, end: log.end } : log.endOfEpoch(lastEpoch);
+    const isEpochDropped = lastEpoch > 0 && same.epoch === 0 && log.start > 0;
     if (end < log.start || isEpochDropped || log.hasPurged(end, since)) {
       this.replica.send(node, { kind: 'restart', ...of, start: log.start });
       return;

@@ -1,5 +1,5 @@
 /** One replica of a partition: its log, and its role in the current leader epoch. */
-import type { DurableEnv, Env } from '../../../src/index.ts';
+import { assert, type DurableEnv, type Env } from '../../../src/index.ts';
 import type { Change } from '../metadata/changes.ts';
 import type { PartitionState, TopicState } from '../metadata/state.ts';
 import { topicSettings } from '../scratch-topic.ts';
@@ -41,7 +41,6 @@ export class Replica implements ReplicaContext {
   readonly env: Env<never>;
   readonly brokerId: number;
   readonly log: PartitionLog;
-  readonly topic: string;
   readonly settings: LogSettings;
   state: PartitionState;
   committed = 0;
@@ -55,7 +54,6 @@ export class Replica implements ReplicaContext {
   constructor(owner: ReplicaOwner, { name, cleanup }: TopicState, state: PartitionState) {
     this.#owner = owner;
     this.#cleanup = cleanup;
-    this.topic = name;
     this.settings = topicSettings(settingsOf(owner.env), name);
     this.env = owner.env;
     this.brokerId = owner.brokerId;
@@ -162,6 +160,7 @@ export class Replica implements ReplicaContext {
     this.#cleanedMs = this.env.monotonic();
     const { retentionBytes, retentionMs, tombstoneMs } = this.settings;
     const at = { below: this.committed, nowMs: this.env.now() };
+    const { start } = this.log;
     if (this.#cleanup === 'compact') this.log.compact({ ...at, deleteAfterMs: tombstoneMs }, () => {});
     else
       this.log.retain({
@@ -169,5 +168,9 @@ export class Replica implements ReplicaContext {
         bytes: retentionBytes || Number.POSITIVE_INFINITY,
         ageMs: retentionMs || Number.POSITIVE_INFINITY,
       });
+    if (this.log.start === start) return;
+    assert(this.log.start <= this.committed, 'retention drops only committed records');
+    const isOverSize = retentionBytes > 0 && this.log.bytes >= retentionBytes;
+    assert(retentionMs > 0 || isOverSize, 'retention keeps the records within its limits');
   }
 }

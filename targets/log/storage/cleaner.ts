@@ -1,5 +1,5 @@
 /** The log cleaner: retention, which drops whole segments, and compaction. */
-import type { DurableEnv, Persistence } from '../../../src/index.ts';
+import { assert, type DurableEnv, type Persistence } from '../../../src/index.ts';
 import { Compaction } from './compaction.ts';
 import type { Epochs } from './epochs.ts';
 import type { LogFiles } from './log-files.ts';
@@ -60,6 +60,7 @@ export class Cleaner {
     const old = segments.fullBefore(offset);
     const last = old.at(-1);
     if (last === undefined || this.#isDropping || producers.isBehind) return;
+    assert(last.end <= offset, 'only segments below the limit are dropped');
     segments.replace(old);
     epochs.dropBefore(last.end);
     producers.dropBefore(last.end);
@@ -127,6 +128,7 @@ export class Cleaner {
   /** Also evicts the range from the tail cache, which could still serve the aborted records. */
   #replace(old: readonly Segment[], by: Segment, done: () => void): void {
     const { env, files, segments, producers, persistence, tail } = this.#host;
+    assert(by.base === old[0]!.base && by.end === old.at(-1)!.end, 'compaction keeps the offset range');
     files.replace(by.number);
     by.purgedAt = by.purgedTo > 0 ? ++segments.purgeCount : Math.max(...old.map(({ purgedAt }) => purgedAt));
     by.purgedTo = Math.max(by.purgedTo, ...old.map(({ purgedTo }) => purgedTo));

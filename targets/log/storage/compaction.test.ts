@@ -14,6 +14,7 @@ import {
   recordsOf,
 } from '../batch.ts';
 import { PartitionLog } from './partition-log.ts';
+import { checkLayout } from './testing/layout.ts';
 
 const OPTIONS = {
   name: 'p0',
@@ -228,6 +229,7 @@ it('keeps the last value of each key despite concurrent writes, truncation and c
           if (log.cleanTo > before) compactions++;
           topic.check(log.cleanTo);
           topic.checkBounds();
+          checkLayout(log, machine, 5000);
         }
         topic.start();
         topic.check(0);
@@ -236,4 +238,28 @@ it('keeps the last value of each key despite concurrent writes, truncation and c
     { numRuns: cases(120) },
   );
   expect(compactions).toBeGreaterThan(cases(60));
+});
+
+it('purges expired tombstones and markers, and merges the small batches that remain', () => {
+  const topic = new Topic(1, 0);
+  const { log, machine } = topic;
+  const write = (...batch: Parameters<Topic['write']>) => {
+    topic.write(...batch);
+    log.flush();
+    machine.settle();
+  };
+  write('transactional', 1, [{ key: bytes('gone'), value: null }]);
+  write('commit', 1, []);
+  for (const key of 'abc') write('data', 0, [{ key: bytes(key), value: bytes(key) }]);
+  topic.nowMs += 2 * DELETE_AFTER_MS;
+  for (let i = 0; i < 20; i++) write('data', 0, [{ key: null, value: bytes('filler') }]);
+  log.compact({ below: log.end, nowMs: topic.nowMs, deleteAfterMs: DELETE_AFTER_MS }, () => {});
+  machine.settle();
+  expect(topic.visible().flatMap(({ key }) => key ?? [])).toEqual(['a', 'b', 'c']);
+  let merged: unknown;
+  log.read(1, { bytesMax: 1, below: log.end }, (batches) => {
+    merged = readHead(batches);
+  });
+  machine.settle();
+  expect(merged).toMatchObject({ kind: 'data', baseOffset: 1, span: 4 });
 });

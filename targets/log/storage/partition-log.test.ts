@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Machine } from '../../../src/env/durable/testing/machine.ts';
 import { cases } from '../../../test/tiers.ts';
+import { checkLayout } from './testing/layout.ts';
 import { LogModel } from './testing/log-model.ts';
 import { type NewBatch, Replica, SMALL } from './testing/replica.ts';
 import { SmallLog } from './testing/small-log.ts';
@@ -77,6 +78,7 @@ function liveAll(flush: 'before-ack' | 'background') {
     machine.settle();
     expect(last.isReady).toBe(true);
     last.checkProducers();
+    checkLayout(last.log, machine, options.cacheBytes);
   });
 }
 
@@ -98,4 +100,42 @@ it('a search by time passes a segment whose latest batch was truncated', () => {
   machine.settle();
   small.write('b', { epoch: 2, timeMs: 20 });
   expect(log.offsetAt(20)).toBe(1);
+});
+
+it.each(['before-ack', 'background'] as const)(
+  'once idle, a log with flush=%s is tidy and durable',
+  (flush) => {
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), fc.nat(), (steps, seed) => {
+        const machine = new Machine(seed);
+        const setup = { model: new LogModel(), options: { ...SMALL, flush } };
+        const replica = new Replica(machine, machine.restart(), setup);
+        live(machine, replica, steps);
+        machine.settle();
+        checkLayout(replica.log, machine, SMALL.cacheBytes);
+        const { log } = new Replica(machine, machine.restart(), setup);
+        machine.settle();
+        expect([log.start, log.end]).toEqual([replica.log.start, replica.log.end]);
+      }),
+      { seed: 1, numRuns: 25 },
+    );
+  },
+);
+
+it('rolls a segment at its size, and gives it a footer', () => {
+  const small = new SmallLog();
+  for (let i = 0; i < 40; i++) {
+    small.write(`value ${i}`);
+    small.machine.settle();
+  }
+  const sizes = [...small.machine.files()]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .map(([, { length }]) => length);
+  const full = [...small.log.segments].slice(0, -1);
+  expect(full.length).toBeGreaterThan(3);
+  for (const [i, { headBytes, dataBytes }] of full.entries()) {
+    expect(dataBytes).toBeGreaterThanOrEqual(450);
+    expect(dataBytes).toBeLessThan(550);
+    expect(sizes[i]).toBeGreaterThan(headBytes + dataBytes);
+  }
 });

@@ -59,8 +59,6 @@ export interface PartitionLogOptions {
    * crash, but a power failure can lose the latest writes.
    */
   readonly flush: 'before-ack' | 'background';
-  /** See the setting. */
-  readonly resync?: 'partial-logs' | 'whole-logs';
   readonly owner: PartitionLogOwner;
 }
 
@@ -92,8 +90,6 @@ export class PartitionLog {
   #resumed: ChunkSlot | null = null;
   #end = 0;
   #synced = 0;
-  /** The number of full segments that recovery had to scan, for lack of a valid footer. */
-  scannedCount = 0;
 
   constructor(env: DurableEnv, options: PartitionLogOptions) {
     const { name, cacheBytes, owner } = options;
@@ -165,13 +161,8 @@ export class PartitionLog {
   }
 
   /** For invariants. */
-  get tail(): Pick<Tail, 'read' | 'chunks' | 'bytes'> {
+  get tail(): Pick<Tail, 'read'> {
     return this.#tail;
-  }
-
-  /** For invariants. */
-  get slabs(): Slabs {
-    return this.#slabs;
   }
 
   /** Increases whenever compaction purges tombstones or transaction markers. */
@@ -218,7 +209,6 @@ export class PartitionLog {
     this.#synced = last.end;
     this.#writer.resume({ segment: last.number, number: lastWrite });
     this.#resumed = { segment: last, number: lastWrite + 1, position: last.dataBytes };
-    this.scannedCount = scanned.length;
     for (const segment of scanned) this.#writeFooter(segment);
     for (const { since, number } of segments) this.#files.removeFrom(since, number);
     this.#files.removeFrom(0, this.#files.dropped + 1);
@@ -237,7 +227,8 @@ export class PartitionLog {
     const position = chunk.position + chunk.bytes;
     let end = this.#end;
     for (const { at, head } of headsOf(batches)) {
-      assert(head.baseOffset === end, `a batch has offset ${head.baseOffset}, and the log ends with ${end}`);
+      if (head.baseOffset !== end)
+        assert(false, `a batch has offset ${head.baseOffset}, and the log ends with ${end}`);
       this.#epochs.add(head.epoch, end);
       index.add({ offset: end, position: position + at }, head.timeMs);
       if (!producers.isBehind) producers.apply(head);
@@ -292,6 +283,7 @@ export class PartitionLog {
       this.#tail.onWritten(chunk);
       this.#synced = Math.max(this.#synced, chunk.end);
     }
+    assert(this.#synced <= this.#end, 'nothing beyond the end of the log counts as synced');
     this.#options.owner.onSynced();
   }
 
@@ -346,7 +338,7 @@ export class PartitionLog {
   /** Empties the log and restarts it at `start`, for a replica that is behind the leader's start offset. */
   reset(start: number): void {
     // Until the new segment is written, a crash brings the old log back.
-    const synced = this.#options.resync === 'whole-logs' ? start : Math.min(this.#synced, start);
+    const synced = Math.min(this.#synced, start);
     this.#replay.stop();
     this.#dropFrom(0);
     this.#epochs.clear();

@@ -3,6 +3,8 @@
  * all other processing of a batch. A slab is reused one turn after its last allocation is released, so
  * readers can use their bytes until the end of their turn.
  */
+import { assert } from '../../../src/index.ts';
+
 const SLAB_BYTES_MIN = 1 << 12;
 const SLAB_BYTES_MAX = 1 << 22;
 const FREE_MAX = 2;
@@ -63,6 +65,7 @@ export class Slabs {
     const old = this.#slab;
     const standard = Math.max(SLAB_BYTES_MIN, Math.min(this.#slabBytes, 2 * old.buffer.length));
     const free = this.#free.pop();
+    assert(free === undefined || free.liveCount === 0, 'a free slab has no allocation');
     this.#slab =
       free !== undefined && free.buffer.length >= size
         ? { buffer: free.buffer, used: 0, liveCount: 0 }
@@ -71,6 +74,7 @@ export class Slabs {
   }
 
   release({ slab }: Allocation): void {
+    assert(slab.liveCount > 0, 'an allocation is released once');
     slab.liveCount--;
     if (slab.liveCount === 0 && slab !== this.#slab) this.#leaving.push(slab);
   }

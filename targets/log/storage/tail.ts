@@ -1,4 +1,5 @@
 /** The in-memory tail of the log: all unwritten chunks, plus as many written ones as fit in the cache. */
+import { assert } from '../../../src/index.ts';
 import type { Chunk } from './chunk.ts';
 import type { ReadLimits } from './cold-read.ts';
 
@@ -16,17 +17,8 @@ export class Tail {
     this.#bytesMax = bytesMax;
   }
 
-  /** For invariants. */
-  get chunks(): readonly Chunk[] {
-    return this.#chunks;
-  }
-
-  /** For invariants. */
-  get bytes(): number {
-    return this.#bytes;
-  }
-
   add(chunk: Chunk): void {
+    assert((this.#chunks.at(-1)?.end ?? chunk.base) === chunk.base, 'the cache has no gap');
     this.#chunks.push(chunk);
   }
 

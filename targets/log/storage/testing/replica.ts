@@ -127,8 +127,19 @@ export class Replica {
     this.log.flush();
   }
 
-  /** Compares the producer state with a replay of all batches. */
+  #checkEpochs(): void {
+    const heads = this.#model.content.batches.map((batch) => readHead(batch));
+    const ends = new Map(heads.map(({ epoch, baseOffset, span }) => [epoch, baseOffset + span]));
+    for (const [epoch, end] of ends)
+      assert(
+        end <= this.log.start || this.log.endOfEpoch(epoch).end === end,
+        `epoch ${epoch} ends at ${end}`,
+      );
+  }
+
+  /** Compares the leader epochs and the producer state with a replay of all batches. */
   checkProducers(): void {
+    this.#checkEpochs();
     const { producers, start, end } = this.log;
     const expected = new ProducerStates();
     const { begin, batches } = this.#model.content;
