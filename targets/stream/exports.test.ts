@@ -1,4 +1,4 @@
-/** The paths that only a guided soak reaches: each passes when intact, and reports a broken method. */
+/** The paths that only a soak reaches: each passes when intact, and reports a broken method. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../../test/contract/compiled.ts';
 
@@ -32,22 +32,21 @@ async function violations(settings) {
   return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
 }
 
-function acceptStale(onMessage, from, message) {
-  onMessage(from, { ...message, checkpoint: this.status.checkpoint + 1 });
+function dropFirstEvent(take, batch, done) {
+  take({ ...batch, events: batch.events.slice(1) }, done);
 }
 
 it.each([
   [{ exportedJob: 'copy' }, 'runtime/keyed-state KeyedState markAllDirty', 'savepoints', () => {}],
-  [{ exportedJob: 'own' }, 'delivery Delivery close', 'delivery', () => {}],
+  [{ exportedJob: 'own' }, 'delivery Delivery close', 'client-error', () => {}],
+  [{ exportedJob: 'own' }, 'clients/exporter Exporter take', 'delivery', dropFirstEvent],
   [{ exportedJob: 'coincidences' }, 'runtime/keyed-state KeyedState fire', 'job-results', () => {}],
-  [
-    { duplicateMs: 1500, checkpointMs: 20 },
-    'manager/manager Manager onMessage',
-    'job-coordination',
-    acceptStale,
-  ],
 ])('with %j, a broken %s violates %s', async (settings, method, invariant, broken) => {
   expect(await violations(settings)).toEqual([]);
   patch(method, broken);
   expect(await violations(settings)).toContain(invariant);
+});
+
+it('late duplicates of deployment and checkpoint messages violate nothing', async () => {
+  expect(await violations({ duplicateMs: 1500, checkpointMs: 20 })).toEqual([]);
 });

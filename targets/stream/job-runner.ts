@@ -11,7 +11,7 @@ import { type JobPartitions, openState } from './runtime/topics.ts';
 import { Worker, type WorkerOptions } from './runtime/worker.ts';
 
 /** A node that has been silent for this long is excluded from the job. */
-export const HEARTBEAT_TIMEOUT_MS = 800;
+const HEARTBEAT_TIMEOUT_MS = 800;
 const INCARNATIONS = 0x100_0000_0000;
 
 /** Factories for workers and managers. Planted bugs substitute their own. */
@@ -77,11 +77,6 @@ export class JobRunner {
 
   /** Sends heartbeats, starts or stops the manager, and drives timeouts. */
   tick(): void {
-    if (this.observer === undefined) this.#tick();
-    else this.observer.aroundTick(() => this.#tick());
-  }
-
-  #tick(): void {
     const { env } = this.#options;
     const incarnation = this.#incarnation;
     this.#lastHeartbeat.set(this.#self, { incarnation, ms: env.monotonic() });
@@ -103,7 +98,6 @@ export class JobRunner {
     return parts.manager({
       ...this.#options,
       partitions: this.#partitions!,
-      observer: this.observer,
       alive: () => this.#alive(),
       send: (to, message) => this.#send(to, message),
     });
@@ -120,7 +114,7 @@ export class JobRunner {
   }
 
   #send(to: number, message: StreamMessage): void {
-    this.observer?.onSend(to, message);
+    this.observer?.onSend(message);
     if (to === this.#self) this.onMessage(this.#options.env.id, message);
     else this.#options.send(to, message);
   }
@@ -129,11 +123,6 @@ export class JobRunner {
 
   onMessage(from: NodeId, message: StreamMessage): void {
     const node = 1 + this.#options.env.nodes.indexOf(from);
-    if (this.observer === undefined) this.#handle(node, message);
-    else this.observer.aroundMessage(node, message, () => this.#handle(node, message));
-  }
-
-  #handle(node: number, message: StreamMessage): void {
     switch (message.kind) {
       case 'alive':
         this.#lastHeartbeat.set(node, {

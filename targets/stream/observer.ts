@@ -5,14 +5,9 @@ import type { StreamMessage } from './messages.ts';
 import type { Assignment } from './runtime/assignment.ts';
 import type { StagePart } from './runtime/stage-part.ts';
 
-/** Observes one job on one node. Nodes are given by number. */
+/** Observes one job on one node. */
 export interface RunnerObserver {
-  onSend(to: number, message: StreamMessage): void;
-  /** `handle` must be called once. */
-  aroundMessage(from: number, message: StreamMessage, handle: () => void): void;
-  aroundTick(tick: () => void): void;
-  onDeploy(workers: readonly number[]): void;
-  onRestart(why: string): void;
+  onSend(message: StreamMessage): void;
   observeWorker(options: Assignment, stages: readonly StagePart[]): WorkerObserver | undefined;
 }
 
@@ -32,5 +27,4 @@ export interface WorkerObserver {
   onOutput(events: readonly StreamEvent[], checkpoint: number): void;
   /** The worker has encoded all of the checkpoint. */
   onEncoded(checkpoint: number): void;
-  onTurnEnd(): void;
 }

@@ -34,20 +34,17 @@ export const SETTINGS = {
   rebalanceMs: {
     doc: 'how long additional nodes must be available before a job is spread over them; 0 for never',
     default: 2000,
-    formerDefault: 0,
   },
   pollMs: {
     doc: "how long a client's poll for the next checkpoint waits at the broker",
     default: 500,
-    formerDefault: 50,
     sampled: [500, 50],
     min: 1,
   },
   markers: {
-    doc: 'whether a client skips transaction markers that it has already scanned, or fetches them again',
+    doc: 'a client always skips the transaction markers that it has already scanned',
     default: 'skip',
-    formerDefault: 'refetch',
-    choices: ['skip', 'refetch'],
+    retired: true,
   },
   upgradeAfter: {
     doc: 'the checkpoint at which a job is upgraded from its first version; 0 starts it in its latest version',
@@ -90,7 +87,6 @@ export type StreamSettings = {
     | 'upgradeAfter']: number;
 } & {
   readonly exportedJob: (typeof EXPORTED_JOBS)[number];
-  readonly markers: 'skip' | 'refetch';
   readonly effects: (typeof EFFECTS)[number];
 };
 

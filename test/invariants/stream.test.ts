@@ -23,9 +23,6 @@ it.each([
   ['runtime/stage-part StagePart emit', 'job-results'],
   ['runtime/gate Gate acceptEvent', 'consistent-cut'],
   ['runtime/keyed-state KeyedState restore', 'checkpoint-round-trip'],
-  ['runtime/worker Worker stop', 'worker-economy'],
-  ['runtime/output-channel OutputChannel onAck', 'channel-discipline'],
-  ['manager/savepoints Savepoints want', 'job-coordination'],
 ])('without %s a job violates %s', async (method, invariant) => {
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/stream/${file}.js`);

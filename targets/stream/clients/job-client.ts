@@ -52,7 +52,7 @@ export abstract class JobClient implements ClientProgram<Message> {
     this.#longPoller = new Consumer(this.#link, { waitMs: settingsOf(env).pollMs });
     this.#consumer = new Consumer(this.#link, {
       waitMs: 0,
-      skipsScanned: settingsOf(env).markers === 'skip',
+      skipsScanned: true,
     });
   }
 

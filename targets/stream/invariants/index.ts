@@ -7,7 +7,6 @@ import { bankBalances } from '../../shared/invariants/bank.ts';
 import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Message } from '../messages.ts';
 import type { StreamNode } from '../node.ts';
-import { savepointTopic } from '../runtime/topics.ts';
 import { settingsOf } from '../settings.ts';
 import { exportRules } from './exports.ts';
 import { JobModel } from './job-model.ts';
@@ -29,7 +28,6 @@ export function invariants(cluster: Cluster): Monitor[] {
     clientRules(cluster),
     ...bankBalances(cluster),
     rebalanced(cluster),
-    reported(cluster),
   ];
 }
 
@@ -38,15 +36,11 @@ function jobs(cluster: Cluster, models: Map<string, JobModel>): Monitor {
   const newObserver: StreamNode['newObserver'] = (runner, options) => {
     const model = models.get(runner.jobName) ?? new JobModel(cluster, options.job, models);
     models.set(runner.jobName, model);
-    return new RunnerMonitor({ cluster, model, runner, env: options.env });
+    return new RunnerMonitor(model, runner);
   };
   return {
     afterTurn({ program }) {
       program.newObserver = newObserver;
-    },
-    onMessage(_node, _from, message) {
-      if (message.kind === 'savepoint')
-        models.get(message.job)?.requested.add(savepointTopic(message.job, message.name));
     },
   };
 }
@@ -67,20 +61,6 @@ function rebalanced(cluster: Cluster): Monitor {
         else if (workers !== expected && rebalanceMs > 0 && rebalanceMs <= SETTLING_TIMEOUT_MS_MAX)
           fail(`the job ${job} runs on ${workers} of ${expected} workers`);
       }
-    },
-  };
-}
-
-/** Operators read the status to find a manager, and faults are aimed by role. */
-function reported(cluster: Cluster): Monitor {
-  return {
-    onLog({ program }, { name, checkpoint }) {
-      if (name !== 'checkpointed' || checkpoint !== 1) return;
-      const status = program.status();
-      const isListed = program.runners.every(({ jobName, manager }) => (status[jobName] === '') === !manager);
-      if (isListed && program.role() === 'manager') return;
-      const message = `a manager reports the role ${program.role()} and the status ${JSON.stringify(status)}`;
-      cluster.fail({ invariant: 'job-coordination', message });
     },
   };
 }

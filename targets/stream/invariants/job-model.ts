@@ -84,13 +84,10 @@ export class JobModel {
   /** Empty before the first checkpoint, unless the job starts from a savepoint. */
   sources: readonly SourceOffset[];
   watermarkMs: number;
-  /** The virtual time at which a manager last started or stopped. */
-  managerChangedMs = 0;
   /** The committed events of each output partition. */
   readonly output = new Map<number, OutputEvent[]>();
-  /** By topic: the committed savepoints, and those that an operator has requested. */
+  /** The committed savepoints, by topic. */
   readonly savepoints = new Map<string, Snapshot>();
-  readonly requested = new Set<string>();
   /** The savepoint that the job started from. */
   readonly origin: Snapshot | undefined;
   readonly #cluster: ObservedCluster<unknown>;

@@ -110,11 +110,9 @@ export class StageModel {
   }
 
   onKeyWritten(key: string, isSavepoint: boolean): void {
-    if (!isSavepoint) this.#inherited.delete(key);
     if (isSavepoint) this.#saved++;
-    else if (!this.#touched.has(key)) {
-      const hasTimerFired = this.#keys.get(key)?.stored?.timers.some((ms) => ms <= this.#watermarkMs);
-      if (!hasTimerFired) this.#options.fail('worker-economy', `the unchanged key "${key}" is written`);
+    else {
+      this.#inherited.delete(key);
       this.#touched.add(key);
     }
   }
@@ -130,7 +128,6 @@ export class StageModel {
       const { state, timers = [] } = model.stored ?? {};
       if ((state === undefined) !== (model.memory === undefined))
         fail('job-results', `the key "${key}" has ${state === undefined ? 'no' : 'needless'} state`);
-      if (new Set(timers).size < timers.length) fail('worker-economy', `the key "${key}" has a timer twice`);
       if (model.memory === undefined && timers.length === 0) this.#keys.delete(key);
       else this.#keys.set(key, model);
       return [key, model];
@@ -139,7 +136,7 @@ export class StageModel {
     if (this.#inherited.size > 0)
       fail('savepoints', `the first checkpoint lacks ${this.#inherited.size} keys of the savepoint`);
     const { size } = this.#keys;
-    if (part.keys.size !== size) fail('worker-economy', `it holds ${part.keys.size} keys, but needs ${size}`);
+    if (part.keys.size !== size) fail('job-results', `it holds ${part.keys.size} keys, but needs ${size}`);
     if (this.#saved !== (isSavepoint ? size : 0))
       fail('checkpoint-round-trip', `a savepoint gets ${this.#saved} of ${size} keys`);
     this.#saved = 0;

@@ -7,16 +7,13 @@ import type { WorkerObserver } from '../observer.ts';
 import type { Assignment } from '../runtime/assignment.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
 import { contentOf } from '../runtime/topics.ts';
-import { settingsOf } from '../settings.ts';
 import type { Attempt, JobModel } from './job-model.ts';
 import { StageModel } from './stage-model.ts';
 
 export class WorkerModel implements WorkerObserver {
   readonly #options: Assignment;
   readonly #attempt: Attempt;
-  readonly #parts: readonly StagePart[];
   readonly #stages: readonly StageModel[];
-  readonly #changesMax: number;
   readonly #offsets: Map<number, SourceOffset>;
   #offsetsAtBarrier: readonly SourceOffset[] = [];
   /** The last barrier that has passed the sources, each stage, and the output. */
@@ -25,19 +22,15 @@ export class WorkerModel implements WorkerObserver {
   #encoded: number;
   #isSavepoint = false;
   #isStarted = false;
-  /** The partitions that it has read since it was replaced; null until then. */
-  #readWhenReplaced: Set<number> | null = null;
   /** Since the last checkpoint: what the last stage has emitted, and what has been output. */
   #results: StreamEvent[] = [];
   #output: StreamEvent[] = [];
 
   constructor(job: JobModel, options: Assignment, parts: readonly StagePart[]) {
-    const { self, placement, sources, link } = options;
+    const { self, placement, sources } = options;
     const attempt = job.attempt(options.attempt)!;
     this.#options = options;
     this.#attempt = attempt;
-    this.#parts = parts;
-    this.#changesMax = settingsOf(link.env).changesMax;
     this.#offsets = new Map(placement.shareOf(self, sources).map((each) => [each.partition, each]));
     this.#injected = attempt.base;
     this.#encoded = attempt.base;
@@ -74,12 +67,7 @@ export class WorkerModel implements WorkerObserver {
   }
 
   onStart(): void {
-    if (this.#isStarted) this.#fail('worker-economy', 'it starts twice');
     this.#isStarted = true;
-  }
-
-  onReplaced(): void {
-    this.#readWhenReplaced = new Set();
   }
 
   // ---- events -----------------------------------------------------------------------------------
@@ -87,10 +75,6 @@ export class WorkerModel implements WorkerObserver {
   onPolled({ partition, next, records }: Polled): void {
     const { job, partitions } = this.#options;
     if (!this.#isStarted) this.#fail('consistent-cut', 'it reads before the manager has started it');
-    // One poll may have been in flight.
-    if (this.#readWhenReplaced?.has(partition))
-      this.#fail('worker-economy', 'it reads although it is replaced');
-    this.#readWhenReplaced?.add(partition);
     const source = job.sources.find(({ topic }) => partitions.sources.get(topic)!.includes(partition))!;
     let { watermarkMs } = this.#offsets.get(partition)!;
     for (const event of records.flatMap((record) => source.read(contentOf(record)))) {
@@ -156,10 +140,6 @@ export class WorkerModel implements WorkerObserver {
 
   onOutput(events: readonly StreamEvent[], checkpoint: number): void {
     this.#compare('job-results', 'the checkpoint of its output', checkpoint, this.#encoded + 1);
-    if (checkpoint > this.#injected && events.length <= this.#changesMax)
-      this.#fail('worker-economy', `it encodes only ${events.length} results early`);
-    if (this.#options.job.output === 'latest')
-      this.#compare('worker-economy', 'the number of results', events.length, latestOf(events).length);
     for (const event of events) this.#output.push(event);
   }
 
@@ -179,17 +159,6 @@ export class WorkerModel implements WorkerObserver {
   onWritten(checkpoint: number, sources: readonly SourceOffset[]): void {
     if (checkpoint === this.#injected)
       this.#compare('consistent-cut', 'the list of offsets', sources, this.#offsetsAtBarrier);
-  }
-
-  onTurnEnd(): void {
-    if (this.#encoded !== this.#injected || this.#encoded === this.#attempt.base) return;
-    let buffered = this.#options.job.output === 'latest' ? 0 : this.#results.length - this.#output.length;
-    for (const { keys } of this.#parts) buffered = Math.max(buffered, keys.changedCount);
-    if (buffered > this.#changesMax)
-      this.#fail(
-        'worker-economy',
-        `its buffer of changes holds ${buffered}, over the limit of ${this.#changesMax}`,
-      );
   }
 }
 

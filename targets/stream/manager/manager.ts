@@ -3,10 +3,10 @@
  * changed state, output and source offsets commit atomically. The manager owns the transactional id, which
  * fences earlier managers and their workers.
  */
+import { assert } from '../../../src/index.ts';
 import { type BrokerClient, Consumer, type NewTopic, Producer, readAll } from '../../log/system.ts';
 import { type Job, versionOf } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
-import type { RunnerObserver } from '../observer.ts';
 import {
   type CheckpointRecord,
   type JobPartitions,
@@ -17,7 +17,7 @@ import {
 import { findSavepoint, type NewSavepoint, Savepoints } from './savepoints.ts';
 
 /** How long a worker may take to deploy or to write a checkpoint. */
-export const TIMEOUT_MS = 5000;
+const TIMEOUT_MS = 5000;
 
 export interface ManagerOptions {
   readonly job: Job;
@@ -30,7 +30,6 @@ export interface ManagerOptions {
   readonly upgradeAfter: number;
   /** The job is rescaled once additional workers have been available for this long; 0 for never. */
   readonly rebalanceMs: number;
-  readonly observer?: RunnerObserver | undefined;
   /** The live nodes by number, with their incarnations. */
   alive(): ReadonlyMap<number, number>;
   send(to: number, message: StreamMessage): void;
@@ -69,6 +68,7 @@ export class Manager {
   }
 
   #enter(phase: Phase): void {
+    assert(this.#phase !== 'stopped', 'a stopped manager stays stopped');
     this.#phase = phase;
     this.#sinceMs = this.#nowMs;
     this.#replies.clear();
@@ -86,7 +86,6 @@ export class Manager {
   }
 
   #restart(why: string): void {
-    this.#options.observer?.onRestart(why);
     const waitsFor = this.awaited.join(' ');
     this.#options.link.env.log({
       name: 'attempt-ended',
@@ -149,10 +148,10 @@ export class Manager {
   }
 
   #deploy(): void {
+    assert(this.#phase === 'loading', 'an attempt is deployed once, from the checkpoint that it has loaded');
     this.#workers = new Map(this.#options.alive());
     this.#moreSinceMs = Number.POSITIVE_INFINITY;
     this.#enter('deploying');
-    this.#options.observer?.onDeploy([...this.#workers.keys()]);
     this.#options.link.env.log({ name: 'deploys', attempt: this.#attempt, workers: this.#workers.size });
   }
 
@@ -247,6 +246,7 @@ export class Manager {
   }
 
   onMessage(from: number, message: StreamMessage): void {
+    if (!this.#workers.has(from)) return;
     if (message.kind === 'failed' && message.attempt === this.#attempt) {
       if (this.#phase !== 'ending' && this.#phase !== 'claiming') this.#restart(message.why);
     } else if (message.kind === 'deployed' && this.#phase === 'deploying') this.#onDeployed(from, message);
@@ -271,6 +271,7 @@ export class Manager {
   }
 
   #commit(checkpoint: number, sources: readonly SourceOffset[]): void {
+    assert(this.awaited.length === 0, 'a checkpoint commits only after every worker has written it');
     const { version } = this.#last;
     const savepoint = this.#savepoint;
     const isUpgrade = this.#isUpgrade && savepoint?.name === beforeUpgradeOf(version);
@@ -292,6 +293,7 @@ export class Manager {
   /** Null means that the checkpoint's transaction did not commit. */
   #onEnded(next: CheckpointRecord | null): void {
     if (this.#phase === 'stopped') return;
+    assert(this.#phase === 'ending', 'no attempt starts while a commit is in flight');
     if (next === null) {
       this.#restart('its transaction was aborted');
       return;
@@ -315,11 +317,6 @@ export class Manager {
   /** The workers that have not replied in the current phase. */
   get awaited(): readonly number[] {
     return [...this.#workers.keys()].filter((worker) => !this.#replies.has(worker));
-  }
-
-  /** For invariants. */
-  get phase(): Phase {
-    return this.#phase;
   }
 
   get status(): { readonly attempt: number; readonly checkpoint: number; readonly workers: number } {

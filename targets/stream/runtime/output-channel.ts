@@ -5,8 +5,8 @@
 import type { StreamMessage } from '../messages.ts';
 import type { Item } from './item.ts';
 
-export const WINDOW = 8;
-export const TIMEOUT_MS = 300;
+const WINDOW = 8;
+const TIMEOUT_MS = 300;
 
 type Items = Extract<StreamMessage, { kind: 'items' }>;
 

@@ -3,6 +3,7 @@
  * groups. Any failure ends the attempt, and the next one restarts from the last checkpoint.
  */
 
+import { assert } from '../../../src/index.ts';
 import { type ProducerId, Table } from '../../log/system.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
@@ -240,6 +241,7 @@ export class Worker {
   #onBarrier(stage: number, checkpoint: number): void {
     const { keys } = this.#stages[stage]!.part;
     const { savepointPartitions } = this.#checkpoint!;
+    assert(checkpoint > this.#passed, 'a barrier passes once');
     this.#writeState(stage, keys.takeChanges(), this.options.partitions.state);
     if (savepointPartitions.length > 0) this.#writeState(stage, keys.all(), savepointPartitions);
     this.#observer?.onBarrier(stage, checkpoint);
@@ -333,7 +335,6 @@ export class Worker {
     for (const { channels } of this.#stages) for (const channel of channels.values()) channel.flush();
     this.#encodeAhead();
     if (this.#isStarted) this.#source.resume();
-    this.#observer?.onTurnEnd();
   }
 
   tick(): void {
