@@ -19,13 +19,10 @@ const PARTS: Parts = {
 };
 
 export class SchedulerNode implements NodeProgram<Message> {
-  /** For invariants. */
-  readonly clock: Pick<Env<never>, 'monotonic'>;
   readonly #coordinator: Coordinator;
   readonly #worker: Worker;
 
   constructor(env: Env<Message>, others: Partial<Parts> = {}) {
-    this.clock = env;
     const parts = { ...PARTS, ...others };
     this.#coordinator = parts.coordinator(env, parts);
     const { leaseMs } = settingsOf(env);

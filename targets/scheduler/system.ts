@@ -1,12 +1,12 @@
 /** The `scheduler` target without its invariants: what real nodes load, and what other targets build on. */
 
 import type { Target } from '../../src/index.ts';
+import { Administrator } from './clients/administrator.ts';
 import { EffectsClient } from './clients/effects.ts';
 import { FairShareClient } from './clients/fair-share.ts';
 import { JobsClient } from './clients/jobs.ts';
 import { OperatorClient } from './clients/operator.ts';
 import { SchedulesClient } from './clients/schedules.ts';
-import { Administrator } from './invariants/administrator.ts';
 import { type Message, protocol } from './messages.ts';
 import { SchedulerNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

@@ -1,40 +1,28 @@
-/** The component invariants of the scheduler: each reports a method that gives a wrong result. */
+/** The scheduler's reference model and assertions: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-async function violations(load: object = { workload: 'effects' }): Promise<string[]> {
+async function anomalies(options: object): Promise<string[]> {
   const scenario = await compiled.resolveScenario({
-    ...{ target: 'scheduler', nemesis: 'none', ...load },
-    ...{ nodes: 3, rate: 30, timeLimitS: 2, recoveryS: 1, seed: 1 },
+    ...{ target: 'scheduler', nodes: 3, rate: 30, timeLimitS: 3, recoveryS: 2, seed: 1 },
+    ...options,
   });
   const { results } = await compiled.run({ scenario });
-  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+  return results.flatMap((each) => (each.valid === false ? each.anomalies.map(({ type }) => type) : []));
 }
 
-it('a correct scheduler violates nothing', async () => {
-  expect(await violations()).toEqual([]);
-});
+const ADMINISTERED = { workload: 'schedules', settings: { administrator: 'on' } };
+const FAILOVERS = { nemeses: ['partition'], nemesisTargets: ['leader'], nemesisIntervalS: 1 };
 
 it.each([
-  ['rules/jobs Jobs charge', undefined, 'scheduling-rules'],
-  ['coordinator/lessor Lessor isSilent', true, 'justified-commands'],
-  ['coordinator/coordinator Coordinator onReports', undefined, 'timely-action'],
-  ['rules/machine Machine takeEvents', 'no events', 'worker-instructions'],
-  ['worker/worker Worker endTurn', undefined, 'worker-obedience'],
-])('%s returning %s violates %s', async (method, result, invariant) => {
+  ['rules/jobs Jobs charge', 'scheduling-rules', { workload: 'effects' }],
+  ['rules/jobs Jobs retry', 'scheduling-rules', ADMINISTERED],
+  ['coordinator/coordinator Coordinator onLeadershipLost', 'node-exit', FAILOVERS],
+])('without %s, a run has the anomaly %s', async (method, anomaly, options) => {
+  expect(await anomalies(options)).toEqual([]);
   const [file, type, name] = method.split(' ');
-  const noEvents = { started: [], revoked: [], released: [], resting: [], ended: [] };
-  const module = compiled.load(`../targets/scheduler/${file}.js`);
-  vi.spyOn(module[type].prototype, name).mockReturnValue(result === 'no events' ? noEvents : result);
-  expect(await violations()).toContain(invariant);
-});
-
-it('a long poll that misses the end of its job violates long-polls', async () => {
-  const load = { workload: 'schedules', settings: { administrator: 'on' } };
-  expect(await violations(load)).toEqual([]);
-  const { Waiters } = compiled.load('../targets/scheduler/coordinator/waiters.js');
-  vi.spyOn(Waiters.prototype, 'onEnded').mockReturnValue(undefined);
-  expect(await violations(load)).toContain('long-polls');
+  vi.spyOn(compiled.load(`../targets/scheduler/${file}.js`)[type].prototype, name).mockReturnValue('');
+  expect(await anomalies(options)).toContain(anomaly);
 });

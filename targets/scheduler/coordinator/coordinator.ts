@@ -4,7 +4,7 @@
  * so workers keep sending heartbeats and each reply contains whatever they have missed.
  */
 
-import { type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
+import { assert, type Env, type NodeId, Reader, scopedEnv, Writer } from '../../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../../raft/system.ts';
 import type { Backlog } from '../../shared/drained.ts';
 import {
@@ -33,11 +33,6 @@ const DOUBLINGS_MAX = 6;
 /** The instructions for one worker in one turn. */
 type PendingInstructions = { -readonly [Name in 'start' | 'stop' | 'gone']: Instructions[Name][number][] };
 
-/** For invariants. It must change nothing. */
-export interface CoordinatorObserver extends MachineObserver {
-  onProposed(request: Command): void;
-}
-
 export class Coordinator extends RaftServer {
   readonly #env: Env<Message>;
   readonly #settings: SchedulerSettings;
@@ -48,7 +43,6 @@ export class Coordinator extends RaftServer {
   readonly #waiters: Waiters;
   /** Tokens whose reports are proposed but not yet applied. */
   readonly #reported = new Set<number>();
-  #observer: CoordinatorObserver | null = null;
   #isLeading = false;
   /** The last known leader other than this node. */
   #predecessor = '';
@@ -86,7 +80,7 @@ export class Coordinator extends RaftServer {
   }
 
   protected decide(request: Command): void {
-    this.#observer?.onProposed(request);
+    assert(this.group.isLeader, 'only the leader proposes');
     const writer = new Writer(64);
     command.encode(request, writer);
     this.propose(writer.bytesCopy());
@@ -134,8 +128,7 @@ export class Coordinator extends RaftServer {
   }
 
   /** For invariants. */
-  observe(observer: CoordinatorObserver): void {
-    this.#observer = observer;
+  observe(observer: MachineObserver): void {
     this.machine.observer = observer;
   }
 
@@ -143,15 +136,6 @@ export class Coordinator extends RaftServer {
   backlog(): Backlog {
     const stale = [...this.#reported].filter((token) => !this.tables.leases.has(token));
     return { 'watched jobs': this.#waiters.size, 'reports of released leases': stale.length };
-  }
-
-  /** For invariants: what is valid only within one term as leader. */
-  termState(): Backlog {
-    return {
-      'proposed reports': this.#reported.size,
-      'lease timers': this.#lessor.size,
-      'starvation timers': this.#starvation.size,
-    };
   }
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */
@@ -249,6 +233,11 @@ export class Coordinator extends RaftServer {
     const events = this.machine.takeEvents();
     for (const id of events.ended) this.#waiters.onEnded(id);
     if (this.group.isLeader) this.#publish(events);
+    else {
+      // Leftovers would do harm in this node's next term as leader.
+      const leftovers = this.#reported.size + this.#lessor.size + this.#starvation.size;
+      assert(leftovers === 0, 'only the leader has proposed reports, lease timers and starvation timers');
+    }
     super.onTurnEnd();
   }
 

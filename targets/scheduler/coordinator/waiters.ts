@@ -1,7 +1,7 @@
 /** Long polls for job completion, served by any node. On timeout the client gets the current state. */
 import type { Env, Timer } from '../../../src/index.ts';
 
-export const WAIT_MS = 900;
+const WAIT_MS = 900;
 
 interface Waiter {
   readonly queryBytes: Uint8Array;

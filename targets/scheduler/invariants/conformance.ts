@@ -1,6 +1,7 @@
 /** Replays each command on the reference model when it is first applied, and compares the results. */
-import type { ObservedCluster } from '../../../src/index.ts';
+import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { difference } from '../../shared/difference.ts';
+import type { SchedulerNode } from '../node.ts';
 import type { Command } from '../rules/commands.ts';
 import type { Query, QueryResult } from '../rules/queries.ts';
 import { settingsOf } from '../settings.ts';
@@ -10,7 +11,34 @@ import { ReferenceScheduler } from './reference-scheduler.ts';
 /** The small tables are compared once in this many commands, and all tables at the end. */
 const COMPARISON_INTERVAL = 64;
 
-export class Conformance {
+export function schedulingRules(cluster: ObservedCluster<SchedulerNode>): InvariantMonitor<SchedulerNode> {
+  const conformance = new Conformance(cluster);
+  /** The log index of each node's last command. */
+  const indexes = new WeakMap<SchedulerNode, number>();
+  const isCurrent = (node: SchedulerNode) => conformance.isAt(indexes.get(node) ?? -1);
+  return {
+    // A node applies nothing in its first turn, because it has yet to read its log.
+    afterTurn({ program }) {
+      if (indexes.has(program)) return;
+      indexes.set(program, -1);
+      program.server.observe({
+        onApplied(command, rejections, index) {
+          conformance.onApplied(program.server.tables, { command, rejections, index });
+          indexes.set(program, index);
+        },
+        onQuery(query, response) {
+          if (isCurrent(program)) conformance.onQuery(query, response);
+        },
+      });
+    },
+    atEnd() {
+      const current = cluster.nodes.find(({ program }) => program !== null && isCurrent(program));
+      if (current !== undefined) conformance.compareAll(current.program!.server.tables);
+    },
+  };
+}
+
+class Conformance {
   readonly model: ReferenceScheduler;
   readonly #cluster: ObservedCluster<unknown>;
   /** The log index of the model's last command. */

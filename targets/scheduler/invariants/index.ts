@@ -9,7 +9,7 @@ import type { SchedulerNode } from '../node.ts';
 import type { Lease } from '../state/records.ts';
 import { plus, type Resources, ZERO_SIZE } from '../state/resources.ts';
 import type { Tables } from '../state/tables.ts';
-import { componentInvariants } from './node-monitor.ts';
+import { schedulingRules } from './conformance.ts';
 
 type Monitor = InvariantMonitor<SchedulerNode, Message>;
 
@@ -42,7 +42,7 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
     { afterTurn, onSend },
     workersInStep(cluster),
     accounting(cluster),
-    componentInvariants(cluster),
+    schedulingRules(cluster),
     clientRules(cluster),
     drained(cluster, (node) => node.server.backlog()),
   ];

@@ -20,7 +20,7 @@ const FIELDS = [
   { min: 0, max: 7, names: 'sun mon tue wed thu fri sat' },
 ] as const;
 
-export interface ReferenceZone {
+interface ReferenceZone {
   /** The UTC offsets that occur, in seconds. */
   readonly offsets: readonly number[];
   /** The year's transitions, each with the offset from then on. */
@@ -119,7 +119,7 @@ function valuesOf(text: string, { min, max, names }: (typeof FIELDS)[number]): n
   );
 }
 
-export function referenceZone(text: string): ReferenceZone | undefined {
+function referenceZone(text: string): ReferenceZone | undefined {
   const [head = '', ...given] = (text === 'UTC' ? 'UTC0' : text).split(',');
   const [prefix, standard = '', dst, ...more] = head.split(/<[^>]+>|[a-z]{3,}/i);
   const standardS = -secondsOf(standard);

@@ -269,13 +269,6 @@ export class ReferenceScheduler {
     );
   }
 
-  /** The tenants on whose behalf a leader may preempt. */
-  starved(): readonly string[] {
-    return this.#waiting()
-      .slice(0, SKIPPED_MAX)
-      .map(({ name }) => name);
-  }
-
   #place(): void {
     const skipped = new Set<ModelTenant>();
     const available = this.#available();
@@ -337,7 +330,7 @@ export class ReferenceScheduler {
   }
 
   /** The schedule whose run starts next, if any can start at this time. */
-  firstDue(nowS: number): Mutable<Schedule> | undefined {
+  #firstDue(nowS: number): Mutable<Schedule> | undefined {
     const hasRoom = ({ jobs, jobsMax }: ModelTenant) => jobs < jobsMax;
     return [...this.schedules.values()]
       .filter(({ dueS, tenant }) => dueS !== 0 && dueS <= nowS && hasRoom(this.#tenants.get(tenant)!))
@@ -346,7 +339,7 @@ export class ReferenceScheduler {
 
   #tick(nowS: number): void {
     for (let runs = 0; runs < this.#limits.scheduledRunsPerTick; runs++) {
-      const schedule = this.firstDue(nowS);
+      const schedule = this.#firstDue(nowS);
       if (schedule === undefined) return;
       const id = `${schedule.id}@${schedule.dueS}`;
       if (this.find(id) === undefined) this.#add({ ...schedule, id, after: [] });

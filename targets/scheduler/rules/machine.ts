@@ -33,8 +33,6 @@ export const RULES: Rules = {
 export interface MachineObserver {
   onApplied(request: Command, rejections: readonly string[], index: number): void;
   onQuery(request: Query, response: QueryResult): void;
-  /** Part of a snapshot has been restored. */
-  onRestored(): void;
 }
 
 const DONE: readonly string[] = [''];
@@ -216,7 +214,6 @@ export class Machine implements StateMachine {
 
   restore(part: Uint8Array): void {
     this.tables.restore(part);
-    this.observer?.onRestored();
   }
 }
 

@@ -3,7 +3,7 @@
  * expiry the worker stops all jobs and re-registers; the coordinator reassigns them only later. This relies
  * on monotonic clocks alone. After a pause, a worker checks its lease before doing anything else.
  */
-import type { Env, NodeId, Timer } from '../../../src/index.ts';
+import { assert, type Env, type NodeId, type Timer } from '../../../src/index.ts';
 import { type Assignment, type Instructions, type Message, UNSOLICITED } from '../messages.ts';
 import type { Report } from '../rules/commands.ts';
 import { TASKS, type TaskEnv, type Tasks } from './tasks.ts';
@@ -170,6 +170,7 @@ export class Worker {
   }
 
   #report(token: number, ending: Report['ending']): void {
+    assert(!this.#reports.has(token), 'an attempt ends once');
     const startedMs = this.#runs.get(token)?.startedMs ?? this.#env.monotonic();
     this.#runs.delete(token);
     const report = { token, ending, ranMs: Math.round(this.#env.monotonic() - startedMs) };

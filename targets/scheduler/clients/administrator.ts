@@ -18,11 +18,11 @@ import { laneOf, type RaftMessage } from '../../raft/system.ts';
 import { difference } from '../../shared/difference.ts';
 import { RpcClient } from '../client/rpc-client.ts';
 import { Submitter } from '../client/submitter.ts';
-import { OperatorClient } from '../clients/operator.ts';
 import type { Message } from '../messages.ts';
 import { type Command, command, rejections } from '../rules/commands.ts';
 import { type Query, queryCodec, result } from '../rules/queries.ts';
 import type { JobSpec } from '../state/records.ts';
+import { OperatorClient } from './operator.ts';
 import { RandomRequests } from './random-requests.ts';
 
 type Reply = Extract<RaftMessage, { kind: 'reply' }>;

@@ -3,8 +3,8 @@
  * sizes are drawn often, so that requests collide and limits are met exactly. Some are invalid.
  */
 import type { Random } from '../../../src/index.ts';
+import { parseZone, transitionsAround } from '../cron/zone.ts';
 import type { JobSpec, ScheduleSpec, TenantSpec } from '../state/records.ts';
-import { referenceZone } from './reference-cron.ts';
 
 export interface Written<T> {
   readonly json: Readonly<Record<string, unknown>>;
@@ -168,12 +168,18 @@ export class RandomRequests {
     const rules = days.map((day) => day + random.pick(TRANSITION_TIMES));
     const hasRules = /\d[A-Z]{3}/.test(name) && random.chance(0.9);
     const zone = hasRules ? [name, ...rules].join() : name;
-    const year = 2060 + random.int(30);
-    const { offsets = [0], transitionsIn = () => [] } = referenceZone(zone) ?? {};
-    const { atS } = random.pick(
-      transitionsIn(year).length > 0 ? transitionsIn(year) : [{ atS: Date.UTC(year, 0) / 1000, offsetS: 0 }],
+    const midyearS = Date.UTC(2060 + random.int(30), 6) / 1000;
+    const parsed = parseZone(zone);
+    const { atS, beforeS, afterS } = random.pick(
+      (typeof parsed === 'string' ? null : transitionsAround(parsed, midyearS)) ?? [
+        {
+          atS: Date.UTC(2060, 0) / 1000,
+          beforeS: 0,
+          afterS: typeof parsed === 'string' ? 0 : parsed.standardS,
+        },
+      ],
     );
-    const local = new Date(1000 * (atS + random.pick(offsets) + random.pick(NEAR)));
+    const local = new Date(1000 * (atS + random.pick([beforeS, afterS]) + random.pick(NEAR)));
     const exact = [local.getUTCSeconds(), local.getUTCMinutes(), local.getUTCHours()];
     const time = exact.map((value) => (random.chance(0.75) ? value : this.#draw<string>(TIMES)));
     const date = Object.values(DATES).map((values) =>
