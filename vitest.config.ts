@@ -2,7 +2,10 @@
  * The test tiers, one vitest project each. A file's name selects its tier: `NAME.test.ts` is `unit`,
  * `NAME.system.test.ts` is `system` and `NAME.nightly.test.ts` is `nightly`. See docs/reference/tests.md.
  */
+import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { workerExecArgv } from './src/engine/pool/v8-flags.ts';
+import { compiledProduct } from './test/setup/compiled-product.ts';
 import SkipReporter from './test/setup/skip-reporter.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
@@ -30,15 +33,21 @@ function tier({ exclude = [], ...options }: Options): TestProjectInlineConfigura
 export default defineConfig({
   test: {
     projects: [
-      tier({
-        name: 'unit',
-        include: ['**/*.test.ts'],
-        exclude: [SYSTEM, NIGHTLY],
-        // Files share a process, because loading and warming up the modules takes longer than most tests.
-        isolate: false,
-        // These tests use no TLS, and Node parses extra certificates again in every process that they start.
-        env: { NODE_EXTRA_CA_CERTS: '' },
-      }),
+      {
+        plugins: [compiledProduct(fileURLToPath(new URL('.', import.meta.url)))],
+        ...tier({
+          name: 'unit',
+          include: ['**/*.test.ts'],
+          exclude: [SYSTEM, NIGHTLY],
+          // Files share a process, because loading and warming up the modules takes longer than most tests.
+          isolate: false,
+          server: { deps: { external: [/\/dist\//] } },
+          // The options that make simulations cheaper to compile and to collect.
+          execArgv: workerExecArgv([]),
+          // These tests use no TLS, and Node parses extra certificates again in every process that they start.
+          env: { NODE_EXTRA_CA_CERTS: '' },
+        }),
+      },
       tier({ name: 'system', include: [SYSTEM] }),
       tier({ name: 'nightly', include: [NIGHTLY] }),
     ],

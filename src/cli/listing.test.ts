@@ -18,7 +18,7 @@ function manifestFile(text: string): URL {
 it('uses a manifest only while it names the plug-ins that exist', async () => {
   const catalog = new Catalog();
   const files = catalog.files();
-  expect(files).toContain('nemeses/kill.ts');
+  expect(files).toContain('nemeses/kill.js');
   expect(files.some((file) => file.startsWith('targets/raft/bugs/'))).toBe(true);
   const entries = { nemeses: [{ json: { name: 'stored' }, lines: [] }] };
   const listed = (text: string) => entriesOf('nemeses', catalog, manifestFile(text));

@@ -7,14 +7,14 @@ import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
 import { type OpenRequest, openSuite, previousOutcome } from './suite/directory.ts';
-import { explore } from './suite/explore.ts';
+import { type Exploration, explore } from './suite/explore.ts';
 import { isInvalid } from './suite/failure-kind.ts';
 import { type FinishedSuite, finish } from './suite/finish.ts';
 import { investigate } from './suite/investigate.ts';
 import { shardText } from './suite/shard.ts';
 import type { SuiteStore } from './suite/suite-store.ts';
 
-export interface SuiteRequest extends OpenRequest {
+export interface SuiteRequest extends OpenRequest, Pick<Exploration, 'runSeeds'> {
   /** Seconds for shrinking one failure. */
   readonly shrinkS: number;
   readonly failFast: boolean;

@@ -4,9 +4,10 @@
  * in `planted-seeds.json` is tried first. `npm test` takes one bug per target, and `npm run test:all` all.
  */
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { failureWithoutBug, soakedBug } from '../../tools/mutation/planted.ts';
 import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
-import { Catalog, failureWithoutBug, soakedBug } from './compiled.ts';
 
 /** A soak may take two minutes by itself, and longer beside other tests. */
 const TIMEOUT_MS = 900_000;

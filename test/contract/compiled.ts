@@ -1,6 +1,6 @@
 /**
- * The compiled simulator, for tests that make many runs. In vitest's transformed modules each use of an
- * import is a getter call, and a simulation makes millions.
+ * The compiled simulator, in any tier. Outside the unit tier vitest transforms the sources, in which each use
+ * of an import is then a getter call, and a simulation makes millions.
  */
 import { createRequire } from 'node:module';
 import type * as catalog from '../../src/catalog.ts';
@@ -11,7 +11,6 @@ import type * as plans from '../../src/run/plan-of-run.ts';
 import type * as resolve from '../../src/run/resolve.ts';
 import type * as verification from '../../src/run/verify.ts';
 import type * as runs from '../../src/run.ts';
-import type * as planted from '../../tools/mutation/planted.ts';
 
 export const load = createRequire(new URL('../../dist/src/', import.meta.url));
 
@@ -23,6 +22,3 @@ export const { planOfRun } = load('./run/plan-of-run.js') as typeof plans;
 export const { resolveScenario } = load('./run/resolve.js') as typeof resolve;
 export const { run } = load('./run.js') as typeof runs;
 export const { verify } = load('./run/verify.js') as typeof verification;
-export const { failureWithoutBug, scenariosOf, soakedBug } = load(
-  '../tools/mutation/planted.js',
-) as typeof planted;

@@ -7,6 +7,7 @@ import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
+import { scenariosOf } from '../../tools/mutation/planted.ts';
 import * as compiled from '../contract/compiled.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
@@ -210,7 +211,7 @@ it.each([
   ['raft', 'log-check-skipped', ['leader-completeness', 'log-matching', 'state-machine-safety']],
 ])('the bug %s %s violates %j', async (target, bug, invariants) => {
   const missing = new Set(invariants);
-  for await (const scenario of compiled.scenariosOf({ target, bug })) {
+  for await (const scenario of scenariosOf({ target, bug })) {
     const { results } = await compiled.run({ scenario });
     for (const { type } of results.find(({ checker }) => checker === 'invariants').anomalies)
       missing.delete(type);

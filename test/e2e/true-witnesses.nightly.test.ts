@@ -8,8 +8,9 @@ import { witnessOf } from '../../reports/html/views/witness.ts';
 import { PlainOps } from '../../reports/testing/plain-ops.ts';
 import { expectTrueWitness } from '../../reports/testing/true-witness.ts';
 import type { LogLine } from '../../src/index.ts';
+import { scenariosOf } from '../../tools/mutation/planted.ts';
 import { type PlantedSeeds, readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
-import { Catalog, run, scenariosOf } from '../contract/compiled.ts';
+import { Catalog, run } from '../contract/compiled.ts';
 
 const planted = readPlantedSeeds();
 const explain = await loadViews();

@@ -1,13 +1,12 @@
-/** No test runs against a stale `dist/`: the build notices every change, and the setup knows who needs it. */
+/** No test runs against a stale `dist/`: the build notices every change. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { build, isCurrent } from '../../tools/build/build.mjs';
-import { needsBuild } from './fresh-build.ts';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const root = mkdtempSync(path.join(tmpdir(), 'faultline-build-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -48,12 +47,6 @@ it('the build follows edited, deleted and broken sources, and restores its outpu
   expect(build(root, 'ignore')).toBe(false);
 });
 
-it.each([
-  ['test/cli/help.test.ts', true],
-  ['test/e2e/determinism.test.ts', true],
-  ['test/deployments/local.system.test.ts', true],
-  ['checkers/bank/bank.test.ts', false],
-  ['src/sim/world.test.ts', false],
-])('%s needs the build: %s', (file, expected) => {
-  expect(needsBuild([path.join(ROOT, file)], ROOT)).toBe(expected);
+it('unit tests import the modules that Node loads from dist/', () => {
+  expect(createRequire(import.meta.url)('../../dist/src/catalog.js').Catalog).toBe(Catalog);
 });

@@ -1,6 +1,6 @@
 /**
- * A user's project whose suites run inside the test's process, on a fake clock. A test that uses it mocks
- * the seed loop with `inlineSeedLoop`, so that a budget holds the same seeds on every machine.
+ * A user's project whose suites run inside the test's process, on a fake clock. Seeds run in
+ * `runSeedsInline`, so that a budget holds the same seeds on every machine.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,6 +12,7 @@ import { merge } from '../../src/engine/merge.ts';
 import { shardOf } from '../../src/engine/suite/shard.ts';
 import { suite } from '../../src/engine/suite.ts';
 import { User } from '../cli/user.ts';
+import { runSeedsInline } from './inline-seeds.ts';
 
 /** A register. Its setting makes it lose writes or refuse everything, in a third of the seeds. */
 const TARGET = `
@@ -91,6 +92,7 @@ export class Project extends User {
       night: 'mon',
       jobs: 1,
       resume,
+      runSeeds: runSeedsInline,
       // Seeds derive from the cell's name, which has the random name of the directory in it.
       cellsOf: async (night) =>
         (await cellsOf({ suite: given, night, catalog: context.catalog })).map((cell) =>

@@ -1,13 +1,9 @@
 /** What `--resume` and `merge` may combine, and how a suite spends its budget. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { execa } from 'execa';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { beforeSeed } from './inline-seeds.ts';
 import { Project } from './project.ts';
-
-vi.mock('../../src/engine/seeds/seed-loop.ts', async (original) =>
-  (await import('./inline-seeds.ts')).inlineSeedLoop(await original()),
-);
 
 beforeEach(() => void beforeSeed.mockReset());
 

@@ -2,16 +2,12 @@
 import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { BadInputError } from '../../src/core/errors.ts';
 import { latestSuites } from '../../src/serve/suites.ts';
 import { listFiles } from '../../src/store/contained-file.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 import { Project } from './project.ts';
-
-vi.mock('../../src/engine/seeds/seed-loop.ts', async (original) =>
-  (await import('./inline-seeds.ts')).inlineSeedLoop(await original()),
-);
 
 const WORDS = { true: 'valid', false: 'invalid', unknown: 'unknown' };
 const CASES = [

@@ -1,7 +1,8 @@
 /**
  * `npm run build`: compiles the sources into `dist/` incrementally and bundles the `check` command. It does
  * nothing if `dist/` is current. A stamp in `.cache/` holds one digest of the sources and one of the output.
- * Tests use it to detect a stale `dist/`.
+ * Tests use it to detect a stale `dist/`. `--tools` also compiles the benchmarks, mutation driver and doc
+ * generators.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -16,6 +17,7 @@ const BUNDLER = 'tools/build/bundle.mjs';
 const SETTINGS = [CONFIG, 'tools/build', 'tsconfig.json', 'package.json', 'package-lock.json'];
 const STAMP = '.cache/build-stamp.json';
 const BUILD_INFO = '.cache/build.tsbuildinfo';
+const TOOLS_OUTPUT = 'dist/tools/';
 const NOT_COMPILED = /\.test\.ts$|[\\/]testing[\\/]/;
 
 /** True if `dist/` is the unmodified output of the present sources. */
@@ -37,17 +39,8 @@ function compile(root, stdio) {
   if (readStamp(root).output !== outputDigest(root)) fs.rmSync(path.join(root, BUILD_INFO), { force: true });
   fs.rmSync(path.join(root, STAMP), { force: true });
 
-  const typescript = path.dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
-  const args = [
-    path.join(typescript, 'bin/tsc'),
-    '-p',
-    CONFIG,
-    '--incremental',
-    '--tsBuildInfoFile',
-    BUILD_INFO,
-  ];
   const run = (argv) => spawnSync(process.execPath, argv, { cwd: root, stdio }).status === 0;
-  const isCompiled = run(args);
+  const isCompiled = run([compiler(), '-p', CONFIG, '--incremental', '--tsBuildInfoFile', BUILD_INFO]);
   removeOrphans(root);
   const ok = isCompiled && run([path.join(ROOT, BUNDLER)]);
 
@@ -55,6 +48,23 @@ function compile(root, stdio) {
   const stamp = { sources: ok ? sources : null, output: outputDigest(root) };
   fs.writeFileSync(path.join(root, STAMP), JSON.stringify(stamp));
   return ok;
+}
+
+function compiler() {
+  return path.join(
+    path.dirname(createRequire(import.meta.url).resolve('typescript/package.json')),
+    'bin/tsc',
+  );
+}
+
+/**
+ * Transpiles `tools/` alone, into `dist/` because the tools import the product by relative paths. `npm run
+ * typecheck` checks their types.
+ */
+function buildTools() {
+  fs.rmSync(path.join(ROOT, TOOLS_OUTPUT), { recursive: true, force: true });
+  const argv = [compiler(), '-p', 'tools', '--noCheck', '--noResolve'];
+  return spawnSync(process.execPath, argv, { cwd: ROOT, stdio: 'inherit' }).status === 0;
 }
 
 function readStamp(root) {
@@ -76,7 +86,8 @@ function sourceDigest(root) {
 }
 
 function outputDigest(root) {
-  return digest(filesIn(root, 'dist'), (file) => {
+  const files = filesIn(root, 'dist').filter((file) => !file.startsWith(TOOLS_OUTPUT));
+  return digest(files, (file) => {
     const { size, mtimeMs } = fs.statSync(path.join(root, file));
     return `${size} ${mtimeMs}`;
   });
@@ -127,4 +138,4 @@ function linkCommand(root) {
 
 const isMain =
   process.argv[1] !== undefined && fs.realpathSync(process.argv[1]) === fileURLToPath(import.meta.url);
-if (isMain && !build()) process.exitCode = 1;
+if (isMain && !(build() && (!process.argv.includes('--tools') || buildTools()))) process.exitCode = 1;

@@ -1,16 +1,20 @@
-import * as fs from 'node:fs';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { scratchDirectory } from '../../../test/setup/scratch.ts';
+import { copyTrees } from './copy-tree.ts';
 
-vi.mock('node:fs', async (original) => {
-  const real = await original();
-  return { ...real, copyFileSync: vi.fn(real.copyFileSync) };
+const realCopyFileSync = fs.copyFileSync;
+
+beforeEach(() => {
+  vi.spyOn(fs, 'copyFileSync');
+  syncBuiltinESMExports();
+  return () => {
+    fs.copyFileSync.mockRestore();
+    syncBuiltinESMExports();
+  };
 });
-
-// Test files share a process, and another may have loaded the module with the real node:fs.
-vi.resetModules();
-const { copyTrees } = await import('./copy-tree.ts');
 
 function trees(files) {
   const [from, to] = [scratchDirectory('faultline-from-'), scratchDirectory('faultline-to-')];
@@ -26,10 +30,9 @@ function trees(files) {
 
 /** Calls `act` after each of the next `count` files has been copied. */
 function whileCopying(count, act) {
-  const real = vi.mocked(fs.copyFileSync).getMockImplementation();
   for (let i = 1; i <= count; i++)
     vi.mocked(fs.copyFileSync).mockImplementationOnce((...args) => {
-      real(...args);
+      realCopyFileSync(...args);
       act(i);
     });
 }

@@ -29,6 +29,8 @@ export interface Exploration {
   readonly failFast: boolean;
   /** Null: until all seeds are done. */
   readonly budgetS: number | null;
+  /** Replaces the seed loop, to spend a budget on another clock. */
+  readonly runSeeds?: typeof runSeeds;
 }
 
 /** The simulated cells, or the real ones. */
@@ -130,7 +132,7 @@ class Explorer {
   }
 
   async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
-    const { store, failFast } = this.#request;
+    const { store, failFast, runSeeds: run = runSeeds } = this.#request;
     const { signal } = this.#context;
     const mustStop = () => signal.aborted || (failFast && this.#failed.size > 0);
     if (mustStop()) return;
@@ -143,7 +145,7 @@ class Explorer {
       return mustStop();
     };
     const jobs = this.#jobsOf(units, execution.kind === 'parallel');
-    await runSeeds({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
+    await run({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
   }
 
   #learn(line: UnitLine): void {
