@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { LinkShape } from '../core/cluster.ts';
 import type { ShapeCounts } from '../core/faults/shape-counts.ts';
 import { valueCodec } from '../env/wire/value-codec.ts';
-import { SimEnv } from './sim-env.ts';
+import { SimEnv } from '../runtimes/env/sim-env.ts';
 import { SimWorld } from './world.ts';
 
 const COUNT = 200;

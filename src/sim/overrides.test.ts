@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { WhatIf } from '../core/what-if.ts';
 import type { Env } from '../env/env.ts';
 import { valueCodec } from '../env/wire/value-codec.ts';
-import { SimEnv } from './sim-env.ts';
+import { SimEnv } from '../runtimes/env/sim-env.ts';
 import { SimWorld } from './world.ts';
 
 type Message = { n: number };

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { Turn } from '../core/turn.ts';
 import type { Env } from '../env/env.ts';
 import { valueCodec } from '../env/wire/value-codec.ts';
+import { SimEnv } from '../runtimes/env/sim-env.ts';
 import { Guard } from './guard.ts';
 import { Clock } from './process.ts';
-import { SimEnv } from './sim-env.ts';
 import { LivelockError, SimWorld } from './world.ts';
 
 type Message = { n: number };

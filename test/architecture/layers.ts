@@ -17,7 +17,7 @@ interface Layer {
 }
 
 const ENV = ['core', 'env', 'target'];
-const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'node', 'maelstrom', 'real'];
+const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'sim-env', 'node', 'maelstrom', 'real'];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -33,6 +33,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'kernel', files: /^src\/sim\/kernel\//, imports: ['core', 'sim'] },
   { name: 'sim', files: /^src\/sim\//, imports: ENV },
   { name: 'runtimes', files: /^src\/runtimes\/[^/]+$/, imports: ['core', 'sim', 'kernel'] },
+  { name: 'sim-env', files: /^src\/runtimes\/env\//, imports: [...ENV, 'sim'] },
   { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'kernel', 'runtimes', 'real'] },
   { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
   { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },

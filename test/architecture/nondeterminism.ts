@@ -9,7 +9,7 @@ import { globalReferences, type Reference } from './scopes.ts';
 import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 
 const PURE =
-  /^(src\/(core|sim|target|env\/(wire|durable))|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
+  /^(src\/(core|sim|runtimes\/env|target|env\/(wire|durable))|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
 /** Targets and their clients. Clients of external servers may use promises. */
 const PROGRAM = /^targets\/(?!external\/)/;
 /** Installs the traps, so it must name the trapped globals. */

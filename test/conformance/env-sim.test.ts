@@ -2,8 +2,8 @@
 import type { Link } from '../../src/core/cluster.ts';
 import type { NodeId } from '../../src/core/node.ts';
 import { valueCodec } from '../../src/env/wire/value-codec.ts';
+import { SimEnv } from '../../src/runtimes/env/sim-env.ts';
 import type { Link as SimLink } from '../../src/sim/network.ts';
-import { SimEnv } from '../../src/sim/sim-env.ts';
 import { SimWorld } from '../../src/sim/world.ts';
 import { type ConformanceWorld, conformance, type TestFactory } from './env.ts';
 

@@ -52,7 +52,7 @@ it('a sweep from a cache without backups violates backup-retention', async () =>
 });
 
 it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
-  patch(`../src/sim/sim-disk SimDisk ${method}`, (sync, ...args) =>
+  patch(`../src/runtimes/env/sim-disk SimDisk ${method}`, (sync, ...args) =>
     new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
   );
   expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
@@ -67,7 +67,7 @@ it('a command that gets a new session after a timeout violates session-renewal',
     nemesisTargets: ['leader'],
   };
   expect(await violations(options)).toEqual([]);
-  patch('../src/sim/sim-env SimEnv send', (send, to, message) =>
+  patch('../src/runtimes/env/sim-env SimEnv send', (send, to, message) =>
     send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
   );
   expect(await violations({ ...options, settings: {} })).toContain('session-renewal');

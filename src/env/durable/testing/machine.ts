@@ -3,7 +3,7 @@
  * callbacks, and restarts with what the disk retained.
  */
 import { KeyedRandom } from '../../../core/random.ts';
-import { SimDisk } from '../../../sim/sim-disk.ts';
+import { SimDisk } from '../../../runtimes/env/sim-disk.ts';
 import { Storage } from '../../../sim/storage.ts';
 import type { LogEvent } from '../../env.ts';
 import type { DurableEnv } from '../journal.ts';

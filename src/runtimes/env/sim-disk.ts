@@ -2,13 +2,13 @@
  * The `Disk` of one simulated process. Changes are visible at once, and callbacks come after a sampled delay.
  * Syncs of a file that are requested while one is in flight share the next.
  */
-import type { FileStep } from '../core/cluster.ts';
-import type { Random } from '../core/random.ts';
-import type { Disk, DiskDone, DiskError, DiskRead } from '../env/disk.ts';
-import { checkFileName, checkOffset } from '../env/disk-checks.ts';
-import type { Conditions } from './conditions.ts';
-import type { Inode } from './inode.ts';
-import type { Storage } from './storage.ts';
+import type { FileStep } from '../../core/cluster.ts';
+import type { Random } from '../../core/random.ts';
+import type { Disk, DiskDone, DiskError, DiskRead } from '../../env/disk.ts';
+import { checkFileName, checkOffset } from '../../env/disk-checks.ts';
+import type { Conditions } from '../../sim/conditions.ts';
+import type { Inode } from '../../sim/inode.ts';
+import type { Storage } from '../../sim/storage.ts';
 
 /** What the disk needs from the simulator: delayed callbacks, dropped if the process has died. */
 export interface DiskHost {

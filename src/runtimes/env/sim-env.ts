@@ -3,17 +3,17 @@
  * at any call in a handler, whose remainder then has no effect.
  */
 
-import type { NodeId } from '../core/node.ts';
-import type { Random } from '../core/random.ts';
-import type { Settings } from '../core/setting.ts';
-import { type Assertions, assertionsTo } from '../env/assertions/reporter.ts';
-import type { Disk } from '../env/disk.ts';
-import type { Env, LogEvent, Protocol, Timer } from '../env/env.ts';
-import { NoDisk } from '../env/no-disk.ts';
-import { checkDelay } from '../env/timer-checks.ts';
-import type { Process } from './process.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { Random } from '../../core/random.ts';
+import type { Settings } from '../../core/setting.ts';
+import { type Assertions, assertionsTo } from '../../env/assertions/reporter.ts';
+import type { Disk } from '../../env/disk.ts';
+import type { Env, LogEvent, Protocol, Timer } from '../../env/env.ts';
+import { NoDisk } from '../../env/no-disk.ts';
+import { checkDelay } from '../../env/timer-checks.ts';
+import type { Process } from '../../sim/process.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import { SimDisk } from './sim-disk.ts';
-import type { SimWorld } from './world.ts';
 
 const NO_TIMER: Timer = Object.freeze({ cancel() {} });
 

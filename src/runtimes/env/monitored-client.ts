@@ -1,11 +1,11 @@
 /** Wraps a simulated client, and shows its turns and completions to the invariant monitors. */
 
-import type { Completion, Invocation } from '../core/history/op.ts';
-import type { NodeId } from '../core/node.ts';
-import type { ObservedClient } from '../core/state-invariant.ts';
-import type { ClientProgram } from '../target/target.ts';
-import type { InvariantChecker } from './invariant-checker.ts';
-import type { Handler, Process } from './process.ts';
+import type { Completion, Invocation } from '../../core/history/op.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { ObservedClient } from '../../core/state-invariant.ts';
+import type { InvariantChecker } from '../../sim/invariant-checker.ts';
+import type { Handler, Process } from '../../sim/process.ts';
+import type { ClientProgram } from '../../target/target.ts';
 
 export class MonitoredClient<M> implements ClientProgram<M>, ObservedClient {
   readonly id: NodeId;
