@@ -9,6 +9,7 @@ import { isServer } from '../target/kinds.ts';
 import type { MaelstromTarget } from '../target/maelstrom-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
+import { loadRuntimes } from './sim/runtimes.ts';
 import { whyNotSimulated } from './sim/server-support.ts';
 
 const CAPABILITIES: readonly Capability[] = [
@@ -41,10 +42,11 @@ const sim: Deployment = {
   },
 };
 
-/** The runtime for Node programs is large, and only they need it. */
+/** The kernel and the runtimes are large, and only servers need them. */
 async function startServers(spec: ClusterSpec): Promise<SimCluster> {
   const { ServerSystem } = await import('./sim/server-system.ts');
-  return new SimCluster(spec, (world) => new ServerSystem(world, spec));
+  const runtimes = await loadRuntimes();
+  return new SimCluster(spec, (world) => new ServerSystem(world, spec, runtimes));
 }
 
 async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {

@@ -1,14 +1,13 @@
-/** State invariants for Node programs. Monitors see what each node's script exports, and what it prints. */
+/** State invariants for servers. Monitors see what each node's script exports, and what it prints. */
 
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
-import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
 import { InvariantChecker } from '../../sim/invariant-checker.ts';
 import type { Machine } from '../../sim/process.ts';
-import type { WorldObserver } from '../../sim/world.ts';
+import type { SimWorld, WorldObserver } from '../../sim/world.ts';
 
 /** Their messages are byte streams, and all their clients share one process. */
 const HOOKS = ['afterTurn', 'onLog', 'onCompletion', 'eventually', 'atEnd'] as const;
@@ -18,22 +17,24 @@ export interface ServerInvariantOptions {
   readonly workload: string;
   /** Undefined while the node is down or its script is being evaluated. */
   exportsOf(node: NodeId): unknown;
+  /** Runs a monitor apart from the program whose turn it is. */
+  outside(fn: () => void): void;
 }
 
 export class ServerInvariants implements WorldObserver {
-  readonly #runtime: NodeRuntime;
+  readonly #outside: (fn: () => void) => void;
   readonly #checker: InvariantChecker;
   readonly #unobserved: Set<NodeId>;
 
-  constructor(runtime: NodeRuntime, { invariants, workload, exportsOf }: ServerInvariantOptions) {
-    this.#runtime = runtime;
-    this.#unobserved = new Set(runtime.world.nodes);
+  constructor(world: SimWorld, { invariants, workload, exportsOf, outside }: ServerInvariantOptions) {
+    this.#outside = outside;
+    this.#unobserved = new Set(world.nodes);
     const programOf = ({ id }: Machine): unknown => {
       const exports = exportsOf(id);
       if (exports !== undefined) this.#unobserved.delete(id);
       return exports;
     };
-    this.#checker = new InvariantChecker(runtime.world, { invariants, workload, hooks: HOOKS, programOf });
+    this.#checker = new InvariantChecker(world, { invariants, workload, hooks: HOOKS, programOf });
   }
 
   afterTurn(machine: Machine): void {
@@ -41,12 +42,12 @@ export class ServerInvariants implements WorldObserver {
   }
 
   onLog(machine: Machine, event: LogEvent): void {
-    this.#runtime.turns.outside(() => this.#checker.onLog(machine, event));
+    this.#outside(() => this.#checker.onLog(machine, event));
   }
 
   onCompletion(id: NodeId, operation: Invocation, completion: Completion): void {
     const client = { id, operation, program: null, timerCount: 0, isClosed: false };
-    this.#runtime.turns.outside(() => this.#checker.onCompletion(client, operation, completion));
+    this.#outside(() => this.#checker.onCompletion(client, operation, completion));
   }
 
   settle(done: () => void): void {

@@ -2,12 +2,10 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
-import { checkCommand } from '../../runtimes/node/launch/check.ts';
-import { NotInProjectError } from '../../runtimes/node/launch/launch.ts';
-import { LaunchError } from '../../runtimes/node/launch/node-command.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
+import { runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
 /** The reason why it cannot, if any. */
@@ -29,16 +27,14 @@ export function whyNotSimulated(target: LoadedTarget<'server' | 'compose'>): str
       hostname: node.id,
       cwd: `/data/${node.id}`,
       projects: from === undefined ? [] : [installFolder],
+      // Only the run knows the target's own directory and the data directory.
+      hasAllFiles: from !== undefined && files === undefined,
     };
-    for (const commandLine of [run, ...beside, ...prepare])
-      try {
-        checkCommand(commandLine, context);
-      } catch (error) {
-        if (!(error instanceof LaunchError)) throw error;
-        // Only the run knows the target's own directory and the data directory.
-        const mayBeFound = from === undefined || files !== undefined;
-        if (!mayBeFound || !(error instanceof NotInProjectError)) return error.message;
-      }
+    for (const commandLine of [run, ...beside, ...prepare]) {
+      const words = commandLine.map(String);
+      const reason = runtimeFor(words).whyNot(words, context);
+      if (reason !== undefined) return reason;
+    }
   }
   return undefined;
 }

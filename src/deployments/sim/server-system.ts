@@ -1,6 +1,7 @@
 /**
- * A server target in the simulator. Its nodes are Node programs. So is the target's own module, which is
- * evaluated again on a machine of its own, so that its clients and hooks use the simulated network and time.
+ * A server target in the simulator. Each command of a node runs on the runtime that accepts it. The target's
+ * own module is a Node program: it is evaluated again on a machine of its own, so that its clients and hooks
+ * use the simulated network and time.
  */
 import path from 'node:path';
 import type * as Timers from 'node:timers';
@@ -11,8 +12,9 @@ import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import type { NodeProgram } from '../../runtimes/node/program.ts';
-import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
 import { Kernel } from '../../sim/kernel/kernel.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
@@ -32,7 +34,8 @@ import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { logOutput } from './program-output.ts';
-import { SimServer } from './server.ts';
+import { Launchers, type LoadedRuntimes } from './runtimes.ts';
+import { SimServer, type SimServerHost } from './server.ts';
 import { ServerInvariants } from './server-invariants.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
 import type { SliceGuard } from './time.ts';
@@ -62,6 +65,8 @@ export class ServerSystem implements SimSystem {
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
   readonly #kernel: Kernel;
+  readonly #host: SimServerHost;
+  /** That of the control program. */
   readonly #runtime: NodeRuntime;
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
@@ -71,7 +76,7 @@ export class ServerSystem implements SimSystem {
   readonly #restarted = new Set<number>();
   #access: ServerAccess | undefined;
 
-  constructor(world: SimWorld, spec: ClusterSpec) {
+  constructor(world: SimWorld, spec: ClusterSpec, runtimes: LoadedRuntimes) {
     const target = serverTarget(spec.target);
     if (typeof target.clients[spec.workload] !== 'function')
       throw new BadInputError(
@@ -81,12 +86,13 @@ export class ServerSystem implements SimSystem {
     this.#world = world;
     this.#spec = spec;
     this.#kernel = new Kernel(world, REAL_DISK);
-    this.#runtime = new NodeRuntime(this.#kernel);
+    const launcher = new Launchers(this.#kernel, runtimes);
+    this.#runtime = launcher.of(NODE_RUNTIME);
     this.guard = this.#runtime.turns;
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
     this.#kernel.files.expose(installFolder);
-    this.#runtime.projects = [installFolder || path.dirname(spec.targetPath)];
+    this.#host = { world, launcher, projects: [installFolder || path.dirname(spec.targetPath)] };
     const machines = spec.nodes.map((node) => ({
       node,
       host: addressOf(world.machine(node)),
@@ -102,10 +108,11 @@ export class ServerSystem implements SimSystem {
     const invariants = invariantsOf(spec);
     if (invariants === undefined) return;
     const exportsOf = (node: NodeId) => this.#servers.get(node)?.exports;
-    this.#invariants = new ServerInvariants(this.#runtime, {
+    this.#invariants = new ServerInvariants(world, {
       invariants,
       workload: spec.workload,
       exportsOf,
+      outside: (fn) => this.#runtime.turns.outside(fn),
     });
     world.observers.push(this.#invariants);
   }
@@ -206,7 +213,7 @@ export class ServerSystem implements SimSystem {
             this.#restarted.add(this.#world.exits.length);
         },
       };
-      this.#servers.set(node.id, new SimServer(this.#runtime, node.id, target.command(node), events));
+      this.#servers.set(node.id, new SimServer(this.#host, node.id, target.command(node), events));
     }
     this.#access = new ServerAccess({
       target,

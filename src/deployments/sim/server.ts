@@ -4,17 +4,23 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
-import type { CommandRun } from '../../runtimes/node/command-run.ts';
-import type { ProgramExit } from '../../runtimes/node/program-host.ts';
-import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import type { Launcher, ProgramExit, RunningCommand } from '../../runtimes/program-runtime.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
 import { EXIT_LINES, exitReason } from '../server/exit-reason.ts';
 import { logOutput } from './program-output.ts';
 
 /** Not inherited from the control process, so that a run does not depend on the shell that started it. */
 export const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8' };
+
+export interface SimServerHost {
+  readonly world: SimWorld;
+  readonly launcher: Launcher;
+  /** See `CommandContext.projects`. */
+  readonly projects: readonly string[];
+}
 
 export interface SimServerEvents {
   onLog(text: string): void;
@@ -23,17 +29,17 @@ export interface SimServerEvents {
 }
 
 export class SimServer {
-  readonly #runtime: NodeRuntime;
+  readonly #host: SimServerHost;
   readonly #machine: Machine;
   readonly #command: ServerCommand;
   readonly #events: SimServerEvents;
-  #server: CommandRun | undefined;
+  #server: RunningCommand | undefined;
   #isPrepared = false;
   #lastLines: string[] = [];
 
-  constructor(runtime: NodeRuntime, node: NodeId, command: ServerCommand, events: SimServerEvents) {
-    this.#runtime = runtime;
-    this.#machine = runtime.world.machine(node);
+  constructor(host: SimServerHost, node: NodeId, command: ServerCommand, events: SimServerEvents) {
+    this.#host = host;
+    this.#machine = host.world.machine(node);
     this.#command = command;
     this.#events = events;
   }
@@ -49,7 +55,7 @@ export class SimServer {
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
     this.#lastLines = [];
     this.#prepare(
-      this.#runtime.world.spawn(this.#machine),
+      this.#host.world.spawn(this.#machine),
       this.#isPrepared ? [] : (this.#command.prepare ?? []),
     );
   }
@@ -65,11 +71,11 @@ export class SimServer {
     [this.#server] = [run, ...beside].map((each) => this.#run(process, each, (exit) => this.#stop(exit)));
   }
 
-  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): CommandRun {
-    return this.#runtime.run(process, commandLine.map(String), {
+  #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): RunningCommand {
+    return this.#host.launcher.run(process, commandLine.map(String), {
       environment: { ...ENVIRONMENT, ...this.#command.environment },
       cwd: dataDirectory(this.#machine.id),
-      projects: this.#runtime.projects,
+      projects: this.#host.projects,
       ...logOutput((text) => {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);

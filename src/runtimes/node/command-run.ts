@@ -2,11 +2,12 @@
 import type fs from 'node:fs';
 import { shellStatus } from '../../sim/kernel/signals.ts';
 import type { Process } from '../../sim/process.ts';
+import type { ProgramExit } from '../program-runtime.ts';
 import type { Job } from './launch/job.ts';
 import { jobOf } from './launch/launch.ts';
 import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './launch/node-command.ts';
 import type { NodeProgram } from './program.ts';
-import type { CommandSpec, Lineage, ProgramExit, ProgramSpec } from './program-host.ts';
+import type { CommandSpec, Lineage, ProgramSpec } from './program-host.ts';
 import type { NodeRuntime } from './runtime.ts';
 
 const SHELL: NodeCommand = { script: '[shell]', args: [], execArgv: [], preload: [] };

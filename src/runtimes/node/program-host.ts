@@ -1,24 +1,22 @@
 /** What the runtime's own modules (`process`, timers, `module` and so on) need beyond a `NodeHost`. */
 import type { Entropy } from '../../sim/kernel/entropy.ts';
-import type { ExitStatus } from '../../sim/kernel/signals.ts';
-import type { Launch, Output } from './launch/job.ts';
+import type { CommandOptions, ProgramExit } from '../program-runtime.ts';
+import type { Launch } from './launch/job.ts';
 import type { Loader } from './loader/loader.ts';
 import type { LoaderHost } from './loader/module-files.ts';
 import type { TimeZone } from './time-zone.ts';
 
-export interface ProgramSpec extends Launch, Output {
+export interface ProgramSpec extends Launch, CommandOptions {
   /** It runs no script and never exits for lack of work: the harness gives it events. */
   readonly isEmbedded?: boolean;
   /** Whether standard input stays open for `NodeProgram.writeStdin`. Default: it is empty. */
   readonly hasStdin?: boolean;
   readonly lineage?: Lineage;
-  /** Called at the end of the event in which the program has ended by itself. */
-  onExit(exit: ProgramExit): void;
   /** If present, uncaught errors are passed here and do not end the program. */
   onUncaught?(thrown: unknown): void;
 }
 
-export type CommandSpec = Omit<ProgramSpec, 'command' | 'isEmbedded' | 'hasStdin' | 'onUncaught'>;
+export type CommandSpec = CommandOptions & Pick<ProgramSpec, 'lineage'>;
 
 /** What the programs that one command starts, directly or not, have in common. */
 export interface Lineage {
@@ -26,11 +24,6 @@ export interface Lineage {
   serverPid?: number;
   /** The uncaught error whose exit code the programs above it are passing on. */
   crash?: ProgramExit | undefined;
-}
-
-export interface ProgramExit extends ExitStatus {
-  /** The uncaught error that ended it, if any. */
-  readonly error?: unknown;
 }
 
 export interface ProgramHost extends LoaderHost {

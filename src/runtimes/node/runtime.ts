@@ -3,6 +3,7 @@
 import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
+import type { Launcher } from '../program-runtime.ts';
 import { CommandRun } from './command-run.ts';
 import { Sources } from './loader/sources.ts';
 import { transform } from './loader/transform.ts';
@@ -10,11 +11,9 @@ import { NodeProgram } from './program.ts';
 import type { CommandSpec, ProgramSpec } from './program-host.ts';
 import { Turns } from './turns.ts';
 
-export class NodeRuntime {
+export class NodeRuntime implements Launcher {
   readonly kernel: Kernel;
   readonly world: SimWorld;
-  /** See `Launch.projects`. */
-  projects: readonly string[] = [];
   /** The guard of the world's `SimTime`: programs can run only while it is armed. */
   readonly turns = new Turns();
   readonly sources = new Sources((fn) => {

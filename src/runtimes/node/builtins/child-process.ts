@@ -6,7 +6,8 @@ import type { SpawnOptions } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import path from 'node:path';
-import type { ProgramExit, ProgramHost } from '../program-host.ts';
+import type { ProgramExit } from '../../program-runtime.ts';
+import type { ProgramHost } from '../program-host.ts';
 import { unsupportedModule } from './unsupported.ts';
 
 function childProcess(host: ProgramHost): object {

@@ -1,20 +1,10 @@
 /** A command in progress: it asks for one step at a time, so the same code can run it or only check it. */
 import type fs from 'node:fs';
+import type { CommandContext, Environment, Output } from '../../program-runtime.ts';
 import type { NodeCommand } from './node-command.ts';
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
-export interface Launch {
+export interface Launch extends CommandContext {
   readonly command: NodeCommand;
-  readonly environment: Environment;
-  readonly cwd: string;
-  /** Real directories in which to look for what a relative path or a package name does not find in `cwd`. */
-  readonly projects?: readonly string[];
-}
-
-export interface Output {
-  onStdout(text: string): void;
-  onStderr(text: string): void;
 }
 
 /** It receives the exit status of each step, and returns its own. */

@@ -1,6 +1,7 @@
 /** Interprets a start script: its variables, its control flow and the shell's own commands. */
 import path from 'node:path';
-import type { Job, JobContext, Output } from './job.ts';
+import type { Output } from '../../program-runtime.ts';
+import type { Job, JobContext } from './job.ts';
 import { LaunchError } from './node-command.ts';
 import { type Command, parseShell, type Redirection, type Word } from './shell-syntax.ts';
 import { runUtility } from './shell-utilities.ts';

@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
+import { REAL_DISK } from '../../runtimes/real-disk.ts';
+import { DescriptorCalls } from '../../sim/kernel/fs/descriptor-calls.ts';
+import { Kernel } from '../../sim/kernel/kernel.ts';
+import { StreamSocket } from '../../sim/kernel/net/stream-socket.ts';
+import { SimWorld } from '../../sim/world.ts';
+import { Launchers, loadRuntimes, runtimeFor } from './runtimes.ts';
+import { SimServer } from './server.ts';
+import { SimTime } from './time.ts';
+
+/** `serve FILE` sends the file to each client. It is written in system calls, as a native program is. */
+const SERVE = {
+  accepts: ([program]) => program === 'serve',
+  load: async () => (kernel) => ({
+    run(process, [, file], { cwd }) {
+      const task = kernel.spawn(process, {}, cwd);
+      const calls = new DescriptorCalls(kernel.vfsOf(task));
+      const listener = new StreamSocket(kernel.network.stackOf(process.machine));
+      task.descriptors.install(listener);
+      listener.listen({ address: '0.0.0.0', port: 80 });
+      const respond = () => {
+        const [client, input] = [task.descriptors.install(listener.accept()), calls.open(file, 0, 0)];
+        const bytes = new Uint8Array(100);
+        calls.write(client, bytes.subarray(0, calls.read(input, bytes, null)), null);
+        for (const fd of [input, client]) calls.close(fd);
+      };
+      listener.watch(() => kernel.world.callLater(process, 0, respond));
+      return {};
+    },
+  }),
+};
+
+const FILES = {
+  'prepare.cjs': "require('node:fs').writeFileSync('greeting', 'hello')",
+  'client.cjs': `
+    const fs = require('node:fs');
+    const open = () => fs.openSync('greeting');
+    const before = open();
+    const socket = require('node:net').connect(80, 'n1', () => console.log('descriptors', before, open()));
+    socket.on('data', (data) => process.stdout.write(data)).on('end', () => console.log('!'));`,
+};
+
+it('runs each command of a server on the first runtime that accepts it, all on one kernel', async () => {
+  const world = new SimWorld({ seed: 1, nodes: ['n1'] });
+  const kernel = new Kernel(world, REAL_DISK);
+  const launcher = new Launchers(kernel, await loadRuntimes([SERVE, NODE_RUNTIME]));
+  const lines = [];
+  const command = {
+    files: FILES,
+    prepare: [['node', 'prepare.cjs']],
+    run: ['serve', 'greeting'],
+    beside: [['node', 'client.cjs']],
+  };
+  const events = { onLog: (text) => lines.push(text), onExit() {} };
+  new SimServer({ world, launcher, projects: [] }, 'n1', command, events).boot();
+  await new SimTime(world, launcher.of(NODE_RUNTIME).turns).runUntil(() => world.exits.length > 0);
+  kernel.close();
+  expect(lines).toEqual(['descriptors 17 19', 'hello!']);
+});
+
+it('leaves a command that no other runtime accepts to Node, which says why it cannot run it', () => {
+  const whyNot = (words, hasAllFiles) =>
+    runtimeFor(words).whyNot(words, {
+      environment: {},
+      cwd: '/data/n1',
+      projects: [],
+      hostname: 'n1',
+      hasAllFiles,
+    });
+  expect(whyNot(['serve', 'x'], false)).toBe('its command is "serve", not "node SCRIPT"');
+  expect(whyNot(['sh', 'start.sh'], true)).toBe('there is no script start.sh');
+  expect(whyNot(['sh', 'start.sh'], false)).toBe(undefined);
+});

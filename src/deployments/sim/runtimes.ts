@@ -1,0 +1,40 @@
+/** The runtimes that servers can use in the simulator, and the choice among them. */
+import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
+import type {
+  CommandOptions,
+  Launcher,
+  ProgramRuntime,
+  RunningCommand,
+} from '../../runtimes/program-runtime.ts';
+import type { Kernel } from '../../sim/kernel/kernel.ts';
+import type { Process } from '../../sim/process.ts';
+
+/** The first that accepts a command runs it. Node's accepts all, so it is the last. */
+const RUNTIMES: readonly ProgramRuntime[] = [NODE_RUNTIME];
+
+export type LoadedRuntimes = ReadonlyMap<ProgramRuntime, (kernel: Kernel) => Launcher>;
+
+export function runtimeFor(words: readonly string[], runtimes = RUNTIMES): ProgramRuntime {
+  return runtimes.find((each) => each.accepts(words))!;
+}
+
+export async function loadRuntimes(runtimes = RUNTIMES): Promise<LoadedRuntimes> {
+  return new Map(await Promise.all(runtimes.map(async (each) => [each, await each.load()] as const)));
+}
+
+/** The runtimes of one world. They share its kernel, so their programs reach each other. */
+export class Launchers implements Launcher {
+  readonly #launchers: ReadonlyMap<ProgramRuntime, Launcher>;
+
+  constructor(kernel: Kernel, loaded: LoadedRuntimes) {
+    this.#launchers = new Map([...loaded].map(([runtime, create]) => [runtime, create(kernel)]));
+  }
+
+  of<L extends Launcher>(runtime: ProgramRuntime<L>): L {
+    return this.#launchers.get(runtime) as L;
+  }
+
+  run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand {
+    return this.of(runtimeFor(words, [...this.#launchers.keys()])).run(process, words, options);
+  }
+}

@@ -1,0 +1,24 @@
+/** The runtime for Node programs, and for the package scripts and shell scripts that lead to them. */
+import type { ProgramRuntime } from '../program-runtime.ts';
+import { checkCommand } from './launch/check.ts';
+import { NotInProjectError } from './launch/launch.ts';
+import { LaunchError } from './launch/node-command.ts';
+import type { NodeRuntime } from './runtime.ts';
+
+export const NODE_RUNTIME: ProgramRuntime<NodeRuntime> = {
+  // Any name may be a script of the project, which only following the command shows.
+  accepts: () => true,
+  whyNot(words, { hasAllFiles, ...context }) {
+    try {
+      checkCommand(words, context);
+    } catch (error) {
+      if (!(error instanceof LaunchError)) throw error;
+      if (hasAllFiles || !(error instanceof NotInProjectError)) return error.message;
+    }
+    return undefined;
+  },
+  async load() {
+    const { NodeRuntime } = await import('./runtime.ts');
+    return (kernel) => new NodeRuntime(kernel);
+  },
+};

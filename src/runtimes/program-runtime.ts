@@ -1,0 +1,54 @@
+/** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
+import type { Kernel } from '../sim/kernel/kernel.ts';
+import type { ExitStatus } from '../sim/kernel/signals.ts';
+import type { Process } from '../sim/process.ts';
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface CommandContext {
+  readonly environment: Environment;
+  readonly cwd: string;
+  /** Real directories in which to look for what a relative path or a package name does not find in `cwd`. */
+  readonly projects?: readonly string[];
+}
+
+export interface CheckContext extends Required<CommandContext> {
+  readonly hostname: string;
+  /** False if the run has files that the check cannot see, so that a missing one proves nothing. */
+  readonly hasAllFiles: boolean;
+}
+
+export interface Output {
+  onStdout(text: string): void;
+  onStderr(text: string): void;
+}
+
+export interface ProgramExit extends ExitStatus {
+  /** The uncaught error that ended it, if any. */
+  readonly error?: unknown;
+}
+
+export interface CommandOptions extends CommandContext, Output {
+  /** Called at the end of the event in which the command has ended by itself. */
+  onExit(exit: ProgramExit): void;
+}
+
+export interface RunningCommand {
+  /** What invariants see of the program, if its runtime can show them anything. */
+  readonly exports?: unknown;
+}
+
+/** A runtime within one world. */
+export interface Launcher {
+  /** Starts the command in the next event of `process`. It is killed when that ends. */
+  run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand;
+}
+
+export interface ProgramRuntime<L extends Launcher = Launcher> {
+  /** Whether the command is of its kind. */
+  accepts(words: readonly string[]): boolean;
+  /** Why it cannot run a command that it accepts, as far as can be seen before the run. */
+  whyNot(words: readonly string[], context: CheckContext): string | undefined;
+  /** Every start of faultline loads this object, so what is large is imported here. */
+  load(): Promise<(kernel: Kernel) => L>;
+}
