@@ -8,8 +8,11 @@ import type { Project, Source, Violation } from './project.ts';
 import { globalReferences, type Reference } from './scopes.ts';
 import { isFunction, type Node, nameOf, propertyOf, walk } from './syntax.ts';
 
-const PURE =
-  /^(src\/(core|sim|runtimes\/env|target|env\/(wire|durable))|checkers|workloads|nemeses|targets)\/|^src\/env\/[^/]+\.ts$/;
+const PURE = [
+  /^src\/(core|sim|runtimes\/env|target|env\/(wire|durable))\//,
+  /^src\/env\/[^/]+\.ts$/,
+  /^(checkers|workloads|nemeses|targets)\//,
+];
 /** Targets and their clients. Clients of external servers may use promises. */
 const PROGRAM = /^targets\/(?!external\/)/;
 /** Installs the traps, so it must name the trapped globals. */
@@ -18,7 +21,7 @@ const TRAPPER = 'src/sim/guard.ts';
 export function isPure(source: Source): boolean {
   return (
     !source.isTest &&
-    PURE.test(source.path) &&
+    PURE.some((pattern) => pattern.test(source.path)) &&
     !source.path.startsWith('targets/external/') &&
     !IN_PODS.test(source.path)
   );
