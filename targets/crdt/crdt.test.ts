@@ -178,3 +178,33 @@ it('rejects a request that is too large to replicate in one message', async () =
   expect(await call('n1', 'write', '', largeWrites(35))).toMatch(/^rejected: the request has \d+ characters/);
   expect(sim.status('n1').objects).toBe(0);
 });
+
+// Pulls repair any gap, and so would hide a batch that is not sent or relayed.
+it('sends an update over each WAN link once, and needs no pull without faults', async () => {
+  const received = [];
+  class Recording extends Broadcast {
+    override onBatch(from, batch) {
+      received.push(`${from} to ${this.state.me}`);
+      super.onBatch(from, batch);
+    }
+    override onPull() {}
+  }
+  const program = (env) => new CrdtNode(env, { Broadcast: Recording });
+  const { sim, call } = await open({ nodes: 4, settings: { regions: 2 } }, { program });
+  await call('n2', 'increment', 'k', { type: 'g-counter', value: '1' });
+  await sim.advance(2000);
+  expect(received.sort()).toEqual(['1 to 0', '1 to 2', '2 to 3']);
+  const nodes = ['n1', 'n2', 'n3', 'n4'];
+  const roles = nodes.map((node) => sim.cluster.world.machine(node).process.handler.role());
+  expect(roles).toEqual(['relay', 'replica', 'relay', 'replica']);
+  for (const node of nodes)
+    expect([sim.status(node).entries, crdt.isReady(sim.status(node))]).toEqual([1, true]);
+});
+
+it('gets an update from a third node while its origin is unreachable', async () => {
+  const { sim, call } = await open();
+  sim.cluster.faults.net.cut([{ from: 'n1', to: 'n3' }]);
+  await call('n1', 'increment', 'k', { type: 'g-counter', value: '1' });
+  await sim.advance(2000);
+  expect(await call('n3', 'read', 'k', { type: 'g-counter' })).toBe(1);
+});

@@ -31,10 +31,9 @@ export const SETTINGS = {
     min: 1,
   },
   snapshotIds: {
-    doc: 'how the parts of a transfer identify their snapshot; none is unsafe, but compatible with 0.1.0',
+    doc: 'how the parts of a transfer identify their snapshot',
     default: 'random',
-    formerDefault: 'none',
-    choices: ['random', 'none'],
+    retired: true,
   },
   delivery: {
     doc:

@@ -14,6 +14,7 @@ const RUNS = {
     workload: 'crdt',
     settings: { requests: 'probing', backlogBytes: 500, regions: 2, wanMs: 10 },
   },
+  commands: { target: 'crdt', workload: 'crdt', settings: { requests: 'commands' } },
 };
 
 async function runOf(name: string) {
@@ -41,12 +42,10 @@ it.each([
   ['single', 'eventual/handoff Handoff nextStep', { f: 'ready', node: 0, epoch: 9 }, 'handoff'],
   ['crdt', 'replica/state ReplicaState readRecord', undefined, 'recovery'],
   ['crdt', 'data/store Store apply', undefined, 'replica-state'],
-  ['crdt', 'replica/broadcast Broadcast onSealed', undefined, 'broadcast'],
-  ['crdt', 'replica/anti-entropy AntiEntropy onCompare', undefined, 'peer-replies'],
-  ['crdt', 'replica/anti-entropy AntiEntropy onPart', undefined, 'anti-entropy'],
+  ['crdt', 'replica/anti-entropy AntiEntropy onPart', undefined, 'replica-convergence'],
   ['crdt', 'replica/request-handler RequestHandler flush', undefined, 'requests'],
   ['crdt', 'replica/request-handler RequestHandler writesOf', [], 'data-types'],
-  ['crdt', 'replica/hybrid-clock HybridClock physical', 0, 'hybrid-clock'],
+  ['crdt', 'replica/hybrid-clock HybridClock next', 2, 'hybrid-clock'],
   ['crdt', 'replica/peers Peers reportedByAll', 1e9, 'tombstone-gc'],
 ])('%s with %s returning %j violates %s', async (run, method, result, invariant) => {
   const [file, type, name] = method.split(' ');

@@ -85,11 +85,6 @@ export class Store {
     return this.#digests.slice();
   }
 
-  /** For invariants. */
-  get watcherCount(): number {
-    return this.#watchers.size;
-  }
-
   watch(watcher: Watcher): void {
     this.#watchers.add(watcher);
   }

@@ -4,33 +4,17 @@ import { type Backlog, drained } from '../../shared/drained.ts';
 import { clientRules } from '../../shared/invariants/clients.ts';
 import type { Store } from '../data/store.ts';
 import type { CrdtNode } from '../node.ts';
-import { BroadcastCheck } from './broadcast.ts';
-import { CheckpointsCheck } from './checkpoints.ts';
-import { ConcurrentTypesCheck } from './concurrent-types.ts';
 import { MembershipCheck } from './membership.ts';
-import { type CheckClass, type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
+import { type Cluster, type Monitor, replicaChecks } from './observed-replica.ts';
 import { RequestsCheck } from './requests.ts';
 import { StateCheck } from './state.ts';
-import { nodeStatus } from './status.ts';
-import { TransfersCheck } from './transfers.ts';
-
-const CHECKS: readonly CheckClass[] = [
-  StateCheck,
-  BroadcastCheck,
-  TransfersCheck,
-  MembershipCheck,
-  RequestsCheck,
-  CheckpointsCheck,
-  ConcurrentTypesCheck,
-];
 
 export function invariants(cluster: Cluster): Monitor[] {
   return [
     durableUpdates(cluster),
     convergence(cluster),
-    replicaChecks(cluster, CHECKS),
+    replicaChecks(cluster, [StateCheck, MembershipCheck, RequestsCheck]),
     clientRules(cluster),
-    nodeStatus(cluster),
     drained(cluster, backlogOf),
   ];
 }

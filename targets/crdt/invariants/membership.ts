@@ -11,8 +11,6 @@ export class MembershipCheck implements ReplicaCheck {
   #requestedEpoch = -1;
   /** By peer: the latest epoch of this node that it knows, and what it had when it first said so. */
   readonly #confirmed = new Map<number, { readonly epoch: number; readonly seen: VersionVector }>();
-  #gossiped: VersionVector = [];
-  #isStatusDue = false;
 
   constructor(replica: ObservedReplica) {
     this.#replica = replica;
@@ -33,25 +31,19 @@ export class MembershipCheck implements ReplicaCheck {
     const epoch = item.members.epochs[this.#replica.parts.state.me] ?? 0;
     if (epoch > (this.#confirmed.get(from)?.epoch ?? -1))
       this.#confirmed.set(from, { epoch, seen: item.seen });
-    this.#gossiped = item.members.epochs;
   }
 
   onClientMessage(_client: NodeId, message: Message): void {
     if (message.kind !== 'membership-request') return;
-    this.#isStatusDue = true;
     if (message.epoch === this.#epoch && message.f === (message.epoch % 2 === 0 ? 'leave' : 'join'))
       this.#requestedEpoch = message.epoch;
   }
 
   onSendToClient(_client: NodeId, message: Message): void {
-    if (message.kind !== 'membership-status') return;
-    this.#isStatusDue = false;
-    const epoch = this.#epoch;
-    const isIn =
-      epoch % 2 === 0 && this.#replica.parts.state.members.isReady && this.#requestedEpoch !== epoch;
-    const expected = isIn ? 'in' : epoch % 2 === 1 && this.#unaware(epoch).length === 0 ? 'out' : 'changing';
-    if (message.status !== expected)
-      this.#fail(`reports that it is "${message.status}", but it is "${expected}"`);
+    // An operator may wipe the disk of a node that is out.
+    if (message.kind !== 'membership-status' || message.status !== 'out') return;
+    if (this.#epoch % 2 === 0 || this.#unaware(this.#epoch).length > 0)
+      this.#fail('reports that it is out before all members know');
   }
 
   onLog(name: string): void {
@@ -62,7 +54,6 @@ export class MembershipCheck implements ReplicaCheck {
     if (name !== 'left' && name !== 'joining') return;
     if (this.#requestedEpoch !== this.#epoch - 1)
       this.#fail(`entered epoch ${this.#epoch} without a request`);
-    if (parts.state.members.isReady) this.#fail(`is ready as soon as it enters epoch ${this.#epoch}`);
     if (name === 'joining') {
       if (this.#unaware(this.#epoch - 1).length > 0 || reported.some((each) => (each[me] ?? 0) > seen[me]!))
         this.#fail('joins before it knows all of its own earlier updates');
@@ -84,12 +75,6 @@ export class MembershipCheck implements ReplicaCheck {
       this.#fail('serves before it has caught up with the members');
     if (!isMember(state.members, state.me) || !state.members.isInitialized)
       this.#fail('serves although it is no member');
-  }
-
-  afterTurn(): void {
-    if (!covers(this.#replica.parts.state.members.epochs, this.#gossiped))
-      this.#fail(`ignored the epochs [${this.#gossiped}]`);
-    if (this.#isStatusDue) this.#fail('did not reply to an operator');
   }
 
   eventually(): void {

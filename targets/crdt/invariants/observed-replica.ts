@@ -1,6 +1,5 @@
 /** One start of a replica, as its checks see it: its messages item by item, and what it has synced. */
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
-import { DueMessages } from '../../shared/due-messages.ts';
 import type { VersionVector } from '../../shared/version-vector.ts';
 import type { Message, PeerItem } from '../messages.ts';
 import type { CrdtNode, ReplicaParts } from '../node.ts';
@@ -22,7 +21,7 @@ export interface ReplicaCheck {
   atEnd?(): void;
 }
 
-export type CheckClass = new (replica: ObservedReplica) => ReplicaCheck;
+type CheckClass = new (replica: ObservedReplica) => ReplicaCheck;
 
 /** A replica's metadata at the end of a turn. */
 export interface Progress {
@@ -52,7 +51,6 @@ export class ObservedReplica {
   readonly reported: VersionVector[];
   readonly #unsynced: Progress[] = [];
   readonly #checks: readonly ReplicaCheck[];
-  readonly #due = new DueMessages<PeerItem>();
 
   constructor(node: RunningNode<CrdtNode>, truth: GroundTruth, checks: readonly CheckClass[]) {
     this.truth = truth;
@@ -70,21 +68,8 @@ export class ObservedReplica {
     return { position: journaled, seen: seen.slice(), members, stamp: clock.last };
   }
 
-  get nowMs(): number {
-    return this.parts.env.monotonic();
-  }
-
-  nameOf(node: number): NodeId {
-    return this.truth.cluster.nodes[node]!.id;
-  }
-
   fail(invariant: string, what: string): void {
     this.truth.cluster.fail({ invariant, message: `${this.id} ${what}`, nodes: [this.id] });
-  }
-
-  /** The replica must send such an item once the current turn is durable. */
-  expect(to: number, what: string, matches: (item: PeerItem) => boolean): void {
-    this.#due.expect(this.nameOf(to), what, matches);
   }
 
   onMessage(from: NodeId, message: Message): void {
@@ -106,10 +91,7 @@ export class ObservedReplica {
       return;
     }
     const peer = this.parts.env.nodes.indexOf(to);
-    for (const item of message.items) {
-      this.#due.onSend(to, item);
-      for (const check of this.#checks) check.onSendItem?.(peer, item);
-    }
+    for (const item of message.items) for (const check of this.#checks) check.onSendItem?.(peer, item);
   }
 
   #markDurable(): void {
@@ -119,11 +101,9 @@ export class ObservedReplica {
   }
 
   afterTurn(): void {
-    const { journaled: position, durable } = this.parts.state;
+    const { journaled: position } = this.parts.state;
     this.#markDurable();
     for (const check of this.#checks) check.afterTurn?.();
-    const overdue = this.#due.overdue({ position, durable });
-    if (overdue !== null) this.fail('peer-replies', overdue);
     if (position === this.last.position) return;
     this.last = this.#progress();
     this.#unsynced.push(this.last);

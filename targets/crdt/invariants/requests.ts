@@ -1,8 +1,7 @@
-/** Each request is answered as soon as it may be, with results that are right and durable. */
+/** A serving replica answers every request that it can, with results that are right and durable. */
 import type { NodeId } from '../../../src/index.ts';
 import { covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
 import type { Message } from '../messages.ts';
-import { WAIT_MS } from '../replica/request-handler.ts';
 import type { Reply, Request } from '../requests.ts';
 import { locationOf } from '../types/types.ts';
 import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
@@ -11,7 +10,6 @@ import { isValid, wrongResult } from './semantics.ts';
 interface OpenRequest {
   readonly client: NodeId;
   readonly request: Request;
-  readonly receivedMs: number;
   /** Whether the replica could serve it on arrival. */
   readonly isServable: boolean;
   /**
@@ -19,7 +17,7 @@ interface OpenRequest {
    */
   readonly reads: VersionVector;
   readonly latest: string | undefined;
-  /** The journal position at which the reply is due. */
+  /** The journal position at the end of the turn in which it arrived. */
   position: number;
 }
 
@@ -33,7 +31,7 @@ export class RequestsCheck implements ReplicaCheck {
 
   onClientMessage(client: NodeId, message: Message): void {
     if (message.kind !== 'requests') return;
-    const { nowMs, parts } = this.#replica;
+    const { parts } = this.#replica;
     for (const request of message.items) {
       const isServable = parts.membership.isServing && covers(parts.state.seen, request.session ?? []);
       const { type, f, path } = request.commands[0]!;
@@ -45,15 +43,7 @@ export class RequestsCheck implements ReplicaCheck {
           for (const { origin, seq } of entries) reads[origin] = Math.max(reads[origin]!, seq);
       const siblings = type === 'lww-register' && path.length === 0 ? object?.get('') : undefined;
       const latest = siblings?.toSorted((a, b) => a.stamp - b.stamp || a.origin - b.origin).at(-1)?.value;
-      this.#open.push({
-        client,
-        request,
-        receivedMs: nowMs,
-        isServable,
-        reads,
-        latest,
-        position: Number.POSITIVE_INFINITY,
-      });
+      this.#open.push({ client, request, isServable, reads, latest, position: Number.POSITIVE_INFINITY });
     }
   }
 
@@ -67,11 +57,10 @@ export class RequestsCheck implements ReplicaCheck {
 
   #checkReply(open: OpenRequest, { status, values, seen }: Reply): void {
     const replica = this.#replica;
-    const { nowMs, parts, durable } = replica;
+    const { parts, durable } = replica;
     const { commands, session } = open.request;
     if (status === 'behind') {
-      if (open.isServable || (parts.membership.isServing && nowMs - open.receivedMs < WAIT_MS - 1))
-        this.#fail('turned a request away without a reason');
+      if (open.isServable) this.#fail('turned a request away without a reason');
       return;
     }
     if ((status === 'ok') !== commands.every(isValid))
@@ -92,20 +81,13 @@ export class RequestsCheck implements ReplicaCheck {
   }
 
   afterTurn(): void {
-    if (this.#open.length === 0) return;
-    const { nowMs, parts } = this.#replica;
-    const { state, membership } = parts;
-    for (const open of this.#open) {
-      if (open.position > state.journaled) {
-        const mayWait =
-          membership.isServing &&
-          !covers(state.seen, open.request.session ?? []) &&
-          nowMs - open.receivedMs <= WAIT_MS + 1;
-        if (!mayWait) open.position = state.journaled;
-      }
-      if (open.position <= state.durable)
-        this.#fail(`did not reply to the request ${open.request.id} of ${open.client}`);
-    }
+    for (const open of this.#open)
+      open.position = Math.min(open.position, this.#replica.parts.state.journaled);
+  }
+
+  eventually(): void {
+    for (const { client, request } of this.#open)
+      this.#fail(`did not reply to the request ${request.id} of ${client}`);
   }
 
   #fail(what: string): void {

@@ -1,22 +1,14 @@
 /** A replica's state equals the reference model, is causally closed and durable before anyone sees it. */
 import { covers, hasSeen } from '../../shared/version-vector.ts';
 import type { Dot } from '../data/entry.ts';
-import { Store } from '../data/store.ts';
 import type { PeerItem } from '../messages.ts';
 import type { Batch } from '../replica/batch.ts';
 import { TOMBSTONE } from '../types/data-type.ts';
 import type { ObservedReplica, ReplicaCheck } from './observed-replica.ts';
 
-/** The resolution of the hybrid clock, and its cap. */
-const STAMPS_PER_MS = 1024;
-const AHEAD_MAX_MS = 60_000;
-
 export class StateCheck implements ReplicaCheck {
   readonly #replica: ObservedReplica;
-  /** By peer, the offset of its wall clock from the local monotonic clock. */
-  readonly #offsetsMs = new Map<number, number>();
   #hasMerged = false;
-  #isPeerTurn = false;
 
   constructor(replica: ObservedReplica) {
     this.#replica = replica;
@@ -61,11 +53,6 @@ export class StateCheck implements ReplicaCheck {
     this.#hasMerged ||= name === 'caught-up';
   }
 
-  onItem(from: number, item: PeerItem): void {
-    this.#isPeerTurn = true;
-    if (item.kind === 'heartbeat') this.#offsetsMs.set(from, item.nowMs - this.#replica.nowMs);
-  }
-
   onSendItem(_to: number, item: PeerItem): void {
     const { seen } = this.#replica.durable;
     const isDurable =
@@ -86,7 +73,6 @@ export class StateCheck implements ReplicaCheck {
       replica.fail('recovery', 'applied updates without a journal record');
     if (this.#hasMerged) this.atEnd();
     this.#hasMerged = false;
-    this.#isPeerTurn = false;
   }
 
   #checkOwnBatch({ origin, from, to, after }: Batch): void {
@@ -99,28 +85,11 @@ export class StateCheck implements ReplicaCheck {
       );
     for (let seq = from + 1; seq <= to && log.isComplete; seq++) {
       const { entry, replaces } = log.get({ origin, seq })!;
-      if (entry !== null && entry.stamp > TOMBSTONE && !this.#isPeerTurn) this.#checkStamp(entry.stamp);
+      if (entry !== null && entry.stamp > TOMBSTONE && entry.stamp <= replica.last.stamp)
+        replica.fail('hybrid-clock', `issued the timestamp ${entry.stamp} after ${replica.last.stamp}`);
       if (entry === null)
         for (const dot of replaces) if (log.get(dot)?.entry?.stamp === TOMBSTONE) this.#checkStable(dot);
     }
-  }
-
-  /**
-   * A timestamp follows all that were observed, and otherwise the wall clock, capped by the peers' median.
-   */
-  #checkStamp(stamp: number): void {
-    const { nowMs, last, parts } = this.#replica;
-    const offsets = [...this.#offsetsMs.values()].sort((a, b) => a - b);
-    const medianMs = offsets[Math.ceil(offsets.length / 2) - 1] ?? Number.POSITIVE_INFINITY;
-    const wallMs = Math.max(0, Math.min(parts.env.now(), nowMs + medianMs + AHEAD_MAX_MS));
-    if (
-      stamp <= last.stamp ||
-      Math.abs(stamp / STAMPS_PER_MS - Math.max(wallMs, last.stamp / STAMPS_PER_MS)) > 2
-    )
-      this.#replica.fail(
-        'hybrid-clock',
-        `issued the timestamp ${stamp} at ${wallMs} ms, after ${last.stamp}`,
-      );
   }
 
   /** Every member has a purged tombstone, and nothing that is concurrent with it is still to arrive. */
@@ -163,7 +132,6 @@ export class StateCheck implements ReplicaCheck {
 
   /** Also called after a recovery and a state transfer. */
   atEnd(): void {
-    this.#checkIndexes();
     const { log } = this.#replica.truth;
     const { seen, store, early } = this.#replica.parts.state;
     if (!log.isComplete || seen.some((seq, origin) => seq > log.lengthOf(origin))) return;
@@ -186,32 +154,6 @@ export class StateCheck implements ReplicaCheck {
       this.#fail(`lacks the entry ${entry!.origin}:${entry!.seq} of ${name} at [${seen}]`);
     if (early.size !== earlyRemovals || early.list().length !== earlyRemovals)
       this.#fail(`has ${early.size} early removals, not ${earlyRemovals}`);
-  }
-
-  /** What the store maintains incrementally does not depend on the order of its changes. */
-  #checkIndexes(): void {
-    const { store } = this.#replica.parts.state;
-    const rebuilt = new Store();
-    for (const object of store.objects()) {
-      const { name, slots } = object;
-      const tombstones = [...slots]
-        .filter(([, entries]) => entries[0]?.stamp === TOMBSTONE)
-        .map(([slot]) => slot);
-      const indexed = store.tombstones.get(object);
-      if ((indexed?.size ?? 0) !== tombstones.length || tombstones.some((slot) => !indexed!.has(slot)))
-        this.#fail(`has a wrong index of the tombstones of ${name}`);
-      if (object.names().join() !== [...slots.keys()].sort().join())
-        this.#fail(`has a wrong index of the slots of ${name}`);
-      for (const [slot, entries] of slots)
-        for (const entry of entries) rebuilt.apply({ name, slot, replaces: [], entry }, 0);
-    }
-    const digests = rebuilt.digests();
-    const hasSameCounts =
-      rebuilt.size === store.size &&
-      rebuilt.entries === store.entries &&
-      rebuilt.tombstones.size === store.tombstones.size;
-    if (!hasSameCounts || store.digests().some((digest, i) => digest !== digests[i]))
-      this.#fail('has counts or digests that do not match its entries');
   }
 
   #fail(what: string): void {

@@ -13,8 +13,6 @@ export interface LoggedUpdate extends Change {
 export class UpdateLog {
   /** By origin and sequence number, from 1. */
   readonly #updates: LoggedUpdate[][];
-  /** The updates that have put an entry into a map, by object and slot. It includes truncated ones. */
-  readonly #bySlot = new Map<string, LoggedUpdate[]>();
   /** False once an update was missed: a crash or a lost disk can hide one from the monitor. */
   isComplete = true;
 
@@ -38,24 +36,7 @@ export class UpdateLog {
   append(batch: Batch): void {
     const updates = this.#updates[batch.origin]!;
     if (batch.from !== updates.length) this.isComplete = false;
-    else
-      for (const change of changesOf(batch)) updates.push(this.#indexed({ ...change, after: batch.after }));
-  }
-
-  #indexed(update: LoggedUpdate): LoggedUpdate {
-    if (update.entry === null || !update.name.startsWith('map/')) return update;
-    const key = `${update.name} ${update.slot}`;
-    if (!this.#bySlot.has(key)) this.#bySlot.set(key, []);
-    this.#bySlot.get(key)!.push(update);
-    return update;
-  }
-
-  /** The updates within `seen` that have put an entry into this slot of a map, oldest first. */
-  writesTo(name: string, slot: string, seen: VersionVector): LoggedUpdate[] {
-    return (this.#bySlot.get(`${name} ${slot}`) ?? []).filter(
-      (update) =>
-        hasSeen(seen, update.entry!.origin, update.entry!.seq) && this.get(update.entry!) === update,
-    );
+    else for (const change of changesOf(batch)) updates.push({ ...change, after: batch.after });
   }
 
   /**

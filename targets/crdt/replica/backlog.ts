@@ -68,6 +68,8 @@ export class Backlog {
       this.start = batch.to;
       this.#first++;
     }
+    assert((this.bytes === 0) === (this.#first === this.#batches.length), 'the backlog is miscounted');
+    assert(this.bytes <= bytesMax, 'a trimmed backlog must be within its limit');
     if (this.#first * 2 <= this.#batches.length) return;
     this.#batches = this.#batches.slice(this.#first);
     this.#first = 0;

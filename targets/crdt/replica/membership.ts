@@ -70,6 +70,7 @@ export class Membership {
   #toggle(): void {
     assert(this.#requested !== null, 'membership changes only on request');
     const state = this.#state;
+    assert(this.isMember || !this.#lacksOwnUpdates, 'a node must know its own updates before it joins');
     const epochs = advanced(state.members.epochs, state.me, this.#epoch + 1);
     state.changeMembers({ epochs, isInitialized: true, isReady: false });
     this.#confirmed = [];

@@ -20,7 +20,7 @@ import type { ReplicaContext } from './peers.ts';
 import type { ReplicaState } from './state.ts';
 
 /** How long a request waits for the node to catch up to its session token. */
-export const WAIT_MS = 300;
+const WAIT_MS = 300;
 
 interface Waiting {
   readonly client: NodeId;

@@ -121,6 +121,7 @@ export class ReplicaState implements StateOwner {
   /** Applies a local update and adds it to the open batch. */
   write(name: string, { slot, value, stamp }: Write): void {
     assert(this.#isRunning, 'a local update before recovery, or after a disk error');
+    assert(this.#members.isReady, 'a replica that has not caught up could reuse a dot');
     if (this.#open.length === 0) this.#openFrom = this.seen[this.me]!;
     const seq = ++this.seen[this.me]!;
     const replaces = this.store.get(name)?.get(slot) ?? [];
@@ -142,6 +143,7 @@ export class ReplicaState implements StateOwner {
     const after = this.seen.map((seq, origin) => (origin === me ? 0 : seq));
     const changes = this.#open.bytesView().slice();
     const batch: Batch = { origin: me, from: this.#openFrom, to: this.seen[me]!, after, changes };
+    assert(batch.to > batch.from, 'each local update must take a sequence number');
     this.#open.clear();
     this.#record(RECORD.batch, (to) => batchCodec.encode(batch, to));
     this.#listener.onSealed(batch);

@@ -25,7 +25,7 @@ import type { Slots } from './slots.ts';
 const TOTAL_MAX = 0x10_0000_0000_0000;
 const AMOUNT_MAX = 0xffff_ffff;
 /** Suffix that turns the name of a total's slot into the name of its tombstone's slot. */
-export const CLEARED = '!';
+const CLEARED = '!';
 
 /** A replica's total as of its update `seq`. */
 interface Sum {
