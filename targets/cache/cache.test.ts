@@ -1,6 +1,7 @@
 /** Scenario tests on a simulated cluster of one store and three caches. */
 import { expect, it } from 'vitest';
 import type { Settings } from '../../src/index.ts';
+import { resolveScenario, run } from '../../test/contract/compiled.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import cache from './index.ts';
 import { VALUE_BYTES_MAX } from './requests.ts';
@@ -119,4 +120,63 @@ it('reports an error if all nodes are stores', () => {
   const sim = new TestCluster(cache, { nodes: 2, workload: 'register', settings: { stores: 2 } });
   const message = 'no node left for a cache: 2 in all, 2 of them stores; give it more nodes';
   expect(() => sim.client('n1')).toThrow(message);
+});
+
+it('routes around a cache that is down, and to it again after its restart', async () => {
+  const sim = await clusterOf();
+  const invoke = sim.client('n2');
+  const readAll = async () => {
+    for (const key of keys) expect((await invoke('read', key, null)).type).toBe('ok');
+  };
+  sim.cluster.faults.process.kill(['n4']);
+  await sim.advance(1500);
+  expect(sim.status('n2').members).toBe(2);
+  await readAll();
+  const startNs = sim.cluster.time.nowNs();
+  await readAll();
+  // In virtual time, and shorter than a single timeout of a read.
+  expect(sim.cluster.time.nowNs() - startNs).toBeLessThan(200e6);
+  sim.cluster.faults.process.start(['n4']);
+  await sim.advance(1000);
+  await readAll();
+  expect(sim.status('n4').misses).toBeGreaterThan(0);
+});
+
+it('flushes a write-behind update after flushMs, and writes through once its share of memory is full', async () => {
+  const sim = await clusterOf({ writes: 'behind', flushMs: 1000, memoryBytes: 4096 });
+  const invoke = sim.client('n2');
+  for (const key of keys) await invoke('write', key, 1);
+  expect(sum(sim, 'unflushed')).toBeGreaterThan(0);
+  expect(sim.status('n1').keys).toBeGreaterThanOrEqual(keys.length - 4 * CACHES.length);
+  await sim.advance(1100);
+  expect([sum(sim, 'unflushed'), sim.status('n1').keys]).toEqual([0, keys.length]);
+});
+
+it('retransmits a lost load and a lost invalidation, well within the lease', async () => {
+  const sim = await clusterOf({ replicas: 3, leaseMs: 10_000 });
+  const { net } = sim.cluster.faults;
+  for (const [process, f] of ['read', 'write'].entries()) {
+    const outcomes = [];
+    net.cut(CACHES.map((to) => ({ from: 'n1', to })));
+    sim.cluster.client(process, 'n2').invoke({ f, key: 'key', value: 1 }, ({ type }) => outcomes.push(type));
+    await sim.advance(20);
+    expect(outcomes).toEqual([]);
+    net.heal();
+    await sim.advance(500);
+    expect([outcomes, sum(sim, 'misses')]).toEqual([['ok'], 1]);
+  }
+});
+
+// Clients fail over, which hides needless rejections from the checkers.
+it.each([
+  ['register', { backgroundKeys: 600, memoryBytes: 4096, diskBytes: 8192 }],
+  ['table', { frontEnd: 'commands' }],
+])('serves %s %j without a timeout or rejection while there is no fault', async (workload, settings) => {
+  const scenario = await resolveScenario({
+    ...{ target: 'cache', workload, settings: { stores: 1, ...settings }, nemeses: [] },
+    ...{ nodes: 3, rate: 100, timeLimitS: 2, recoveryS: 0, seed: 1 },
+  });
+  const { valid, history } = await run({ scenario });
+  expect(valid).toBe(true);
+  expect([...history].filter(({ type, error }) => type === 'info' || error === 'unavailable')).toEqual([]);
 });

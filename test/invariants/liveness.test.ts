@@ -18,7 +18,13 @@ function muteAllBut(target: string, invariant: string): void {
 }
 
 it.each([
-  ['cache', 'register', { hotPerS: 5 }, 'hot/hot-keys HotKeys tick', 'drained'],
+  [
+    'cache',
+    'register',
+    { hotPerS: 1, writes: 'through', paddingBytes: 0, backgroundKeys: 0 },
+    'hot/hot-keys HotKeys tick',
+    'drained',
+  ],
   [
     'cache',
     'register',

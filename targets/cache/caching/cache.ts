@@ -271,17 +271,8 @@ export class Cache implements NodeProgram<Message> {
   }
 
   /** For invariants. */
-  inspect() {
-    return {
-      env: this.#env,
-      stores: this.#stores,
-      entries: this.#entries,
-      replies: this.#replies,
-      loads: this.#loads,
-      writeThrough: this.#writeThrough,
-      writeBehind: this.#writeBehind,
-      hot: this.#hot,
-    };
+  get unflushed(): WriteBehind['unflushed'] {
+    return this.#writeBehind.unflushed;
   }
 
   get isRunning(): boolean {

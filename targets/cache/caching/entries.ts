@@ -13,7 +13,7 @@ import { policyOf } from '../tiers/policies.ts';
 import { NONE } from '../tiers/slot-lists.ts';
 import type { Stores } from './stores.ts';
 
-export const JITTER_RATIO = 0.1;
+const JITTER_RATIO = 0.1;
 
 export class Entries {
   readonly memory: MemoryTier;

@@ -16,9 +16,9 @@ import { NO_LEASE, type Stores } from './stores.ts';
 type Loaded = Extract<ToCache, { kind: 'loaded' }>;
 
 /** The retransmission interval for loads. */
-export const RETRY_MS = 150;
+const RETRY_MS = 150;
 /** A read is rejected after waiting this long. */
-export const TIMEOUT_MS = 500;
+const TIMEOUT_MS = 500;
 
 /** A read that is waiting for a load. */
 export interface Waiter extends ReadRequester {

@@ -9,7 +9,7 @@ import { DRIFT_RATIO, settingsOf, TICK_MS } from '../settings.ts';
 type Frame = Extract<Message, { kind: 'to-cache' }>;
 
 /** Renewals per lease period. */
-export const RENEWALS_PER_LEASE = 5;
+const RENEWALS_PER_LEASE = 5;
 
 export class StoreLink {
   readonly #env: Env<Message>;

@@ -18,13 +18,13 @@ import { UnflushedKeys } from './unflushed.ts';
 type Owned = Extract<ToCache, { kind: 'owned' }>;
 
 /** The retransmission interval. */
-export const RETRY_MS = 150;
+const RETRY_MS = 150;
 /** A key that has been idle for this long is returned to its store. */
-export const IDLE_MS = 2000;
+const IDLE_MS = 2000;
 /** Owned keys may use this fraction of the memory budget, in addition to the cached entries. */
-export const SHARE = 0.25;
+const SHARE = 0.25;
 /** Estimated overhead per owned key. */
-export const KEY_BYTES = 256;
+const KEY_BYTES = 256;
 
 /** A key that this cache owns or is returning. */
 interface OwnKey {
@@ -85,10 +85,8 @@ export class WriteBehind {
   }
 
   /** For invariants. */
-  inspect() {
-    const owned: ReadonlyMap<string, Readonly<OwnKey>> = this.#own;
-    const acquiring: ReadonlyMap<string, Readonly<OwnershipRequest>> = this.#acquiring;
-    return { owned, acquiring, journal: this.#unflushed };
+  get unflushed(): Pick<UnflushedKeys, 'entries' | 'position' | 'durable'> {
+    return this.#unflushed;
   }
 
   /** The keys that this cache owns or is acquiring. */
@@ -237,6 +235,7 @@ export class WriteBehind {
     const wasOwned = this.#own.delete(key);
     assert(wasOwned, 'only an owned key counts against the budget');
     this.#bytes -= KEY_BYTES + key.length;
+    assert((this.#bytes === 0) === (this.#own.size === 0), 'the memory of owned keys is miscounted');
   }
 
   /** If this cache does not know the epoch, it never used it, and the store's value is current. */
@@ -272,6 +271,7 @@ export class WriteBehind {
   }
 
   tick(): void {
+    assert(this.#unflushed.size <= this.#own.size, 'an unflushed key must be owned, or it is never flushed');
     const nowMs = this.#env.monotonic();
     for (const [key, own] of this.#own) {
       if (!own.isLeaving && nowMs - own.usedMs > IDLE_MS) own.isLeaving = true;

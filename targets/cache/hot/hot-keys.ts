@@ -5,12 +5,12 @@
  */
 import { CountMin } from '../tiers/count-min.ts';
 
-export const WIDTH = 4096;
-export const WINDOW_MS = 1000;
+const WIDTH = 4096;
+const WINDOW_MS = 1000;
 /** One read in this many is counted. */
-export const SAMPLE = 8;
+const SAMPLE = 8;
 /** A key stays replicated for this many windows after it cools down. */
-export const WINDOWS_KEPT = 3;
+const WINDOWS_KEPT = 3;
 
 interface Hot {
   replicas: number;

@@ -19,7 +19,7 @@ export interface MemberInfo {
 export const memberInfo: Codec<MemberInfo> = record({ node: uint, incarnation: uint, heartbeat: uint });
 
 /** A member whose counter has not increased for this long is down. */
-export const FAILURE_TIMEOUT_MS = 1000;
+const FAILURE_TIMEOUT_MS = 1000;
 
 interface Known {
   info: MemberInfo;

@@ -10,8 +10,8 @@
 import { hash3, hashString, type NodeId } from '../../../src/index.ts';
 
 export const SLOTS = 1024;
-export const VNODES = 64;
-export const EXCESS_RATIO = 0.25;
+const VNODES = 64;
+const EXCESS_RATIO = 0.25;
 
 interface VirtualNode {
   readonly at: number;

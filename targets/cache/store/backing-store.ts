@@ -3,7 +3,7 @@
  * owners of keys but not the cached entries, so it stays silent until all its earlier leases have expired.
  */
 
-import type { DiskError, Env, NodeId, NodeProgram } from '../../../src/index.ts';
+import { assert, type DiskError, type Env, type NodeId, type NodeProgram } from '../../../src/index.ts';
 import type { Backlog } from '../../shared/drained.ts';
 import type { Change, Message, ToCache, ToStore } from '../messages.ts';
 import { isSameValue } from '../same-value.ts';
@@ -122,6 +122,7 @@ export class BackingStore implements NodeProgram<Message> {
 
   /** The value is read now, even if `lookupMs` delays the reply. */
   #load(cache: number, sessionId: number, { id, key, known, leased }: Load): void {
+    assert(this.#records.ownerOf(key) === undefined, 'a store must not serve a key that a cache owns');
     const session = leased ? this.#sessions.live(cache, sessionId) : null;
     const item = this.#records.get(key);
     if (session !== null) this.#directory.addReader(key, session, item !== undefined);
@@ -136,6 +137,7 @@ export class BackingStore implements NodeProgram<Message> {
   }
 
   #write(cache: number, id: number, { key, value, expected }: Change): void {
+    assert(this.#records.ownerOf(key) === undefined, 'a store must not write a key that a cache owns');
     if (expected !== null && !isSameValue(this.#records.get(key)?.value, expected)) {
       this.#links.send(cache, { kind: 'changed', id, version: 0, session: 0 });
       return;
@@ -171,7 +173,7 @@ export class BackingStore implements NodeProgram<Message> {
   }
 
   /** For invariants. */
-  get records(): Pick<Records, 'latest' | 'position' | 'durable'> {
+  get records(): Pick<Records, 'latest' | 'position' | 'durable' | 'get' | 'ownerOf'> {
     return this.#records;
   }
 
@@ -183,17 +185,6 @@ export class BackingStore implements NodeProgram<Message> {
   /** For invariants: the id of the cache's current session, if any. */
   sessionOf(cache: number): number | undefined {
     return this.#sessions.current(cache)?.number;
-  }
-
-  /** For invariants. */
-  inspect() {
-    return {
-      env: this.#env,
-      records: this.#records,
-      sessions: this.#sessions,
-      links: this.#links,
-      ownership: this.#ownership,
-    };
   }
 
   get isRunning(): boolean {

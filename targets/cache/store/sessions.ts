@@ -8,7 +8,7 @@ import { Session } from './session.ts';
 /** Each incarnation of a store has its own range of session ids. */
 const SESSIONS_PER_INCARNATION = 0x10_0000;
 /** A lease is not renewed if an invalidation has been unconfirmed for this fraction of it. */
-export const LATE_RATIO = 0.25;
+const LATE_RATIO = 0.25;
 
 /** Called once the cache can no longer serve the key: it has confirmed, or its session has ended. */
 export type OnInvalidated = (key: string, session: Session) => void;

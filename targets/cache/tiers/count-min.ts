@@ -3,7 +3,7 @@
  * 2005), which estimates frequencies in fixed memory and never underestimates. It uses conservative update:
  * only a key's lowest counters are incremented.
  */
-export const ROWS = 4;
+const ROWS = 4;
 
 export class CountMin {
   readonly #width: number;
@@ -52,6 +52,6 @@ export class CountMin {
 }
 
 /** The step is odd, so that it reaches every counter in a row. */
-export function stepOf(hash: number): number {
+function stepOf(hash: number): number {
   return (Math.imul(hash, 0x9e3779b1) >>> 15) | 1;
 }

@@ -6,10 +6,10 @@
 import { crc32, type Disk, numberedFile, numbersOf, Reader, Writer } from '../../../src/index.ts';
 import type { EntryInfo } from './memory.ts';
 
-export const NAME = 'copies';
-export const FILES = 8;
+const NAME = 'copies';
+const FILES = 8;
 /** The checksum and length before each entry. */
-export const HEAD_BYTES = 8;
+const HEAD_BYTES = 8;
 /** An entry recovered after a restart must be revalidated by the store before use. */
 const RECOVERED_INFO = {
   lease: 0,

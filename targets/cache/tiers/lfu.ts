@@ -5,7 +5,7 @@
 import type { Policy } from './policy.ts';
 import { copied, Links, NONE, SlotList } from './slot-lists.ts';
 
-export const HITS_MAX = 63;
+const HITS_MAX = 63;
 
 export class Lfu implements Policy {
   readonly #links = new Links();

@@ -46,11 +46,21 @@ describe.each(['lru', 'lfu', 'tinylfu'])('the memory tier with %s', (policy) => 
           if (f !== 'put' && f !== 'absent') continue;
           if (memory.put(range, value === null ? null : rangeOf(value), info(version)))
             latest.set(name, value);
+          expect(memory.inconsistency()).toBeNull();
           expect(memory.bytes).toBeLessThanOrEqual(BUDGET_BYTES);
         }
       }),
       { numRuns: 60 },
     );
+  });
+
+  it('keeps all entries while there is room, also those whose keys have the same hash', () => {
+    const memory = memoryOf(policy, 1 << 20);
+    const keys = Array.from({ length: 200 }, (_, i) => `${i % 2 ? 'declinate' : 'macallums'}-${i >> 1}`);
+    for (const [version, key] of keys.entries()) memory.put(rangeOf(key), rangeOf(key), info(version));
+    const slots = keys.map((key) => memory.find(rangeOf(key)));
+    expect(memory.hashOf(slots[0])).toBe(memory.hashOf(slots[1]));
+    expect(slots.map((slot) => memory.versionOf(slot))).toEqual([...keys.keys()]);
   });
 
   it('rejects an entry larger than the budget without evicting others', () => {

@@ -2,14 +2,14 @@
  * The memory tier: cache entries within a byte budget. An entry is a slot in a typed array plus a chain of
  * blocks with its key and value, so entries are not JavaScript objects.
  */
-import { Reader, Writer } from '../../../src/index.ts';
-import { BLOCK_BYTES, Blocks, blocksFor, type Range } from './blocks.ts';
+import { assert, Reader, Writer } from '../../../src/index.ts';
+import { BLOCK_BYTES, Blocks, blocksFor, NO_BLOCK, type Range } from './blocks.ts';
 import type { Policy } from './policy.ts';
 import { copied, NONE } from './slot-lists.ts';
 
 /** The overhead of a slot and its hash bucket, which counts towards the budget. */
-export const SLOT_BYTES = 80;
-export const SLOTS_MIN = 32;
+const SLOT_BYTES = 80;
+const SLOTS_MIN = 32;
 /**
  * A slot's fields share one 64-byte cache line. `chain` is the next slot in the bucket or free list, plus
  * one.
@@ -63,11 +63,6 @@ export class MemoryTier {
   /** Memory used by the entries; never more than the budget. */
   get bytes(): number {
     return this.#size * SLOT_BYTES + this.#blocks.count * BLOCK_BYTES;
-  }
-
-  /** For invariants. */
-  inspect(): { readonly policy: Policy; readonly buckets: number } {
-    return { policy: this.#policy, buckets: this.#table.length };
   }
 
   /** For invariants: how the counters, the hash table and the policy disagree, if they do. */
@@ -178,13 +173,18 @@ export class MemoryTier {
     this.renew(slot, info);
     this.#link(slot, hash);
     this.#policy.added(slot, hash);
+    assert(this.bytes <= this.#budgetBytes, 'the entries must fit the memory budget');
+    assert(this.#size <= this.#table.length, 'the hash table must grow with its entries');
     return true;
   }
 
   remove(slot: number): void {
+    const block = this.#ints[slot * INTS + INT.block]!;
+    assert(block !== NO_BLOCK, 'a slot is removed twice');
+    this.#ints[slot * INTS + INT.block] = NO_BLOCK;
     this.#policy.removed(slot);
     this.#unlink(slot);
-    this.#blocks.release(this.#ints[slot * INTS + INT.block]!);
+    this.#blocks.release(block);
     this.#ints[slot * INTS + INT.chain] = this.#free;
     this.#free = slot + 1;
     this.#size--;

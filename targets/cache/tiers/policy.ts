@@ -3,8 +3,6 @@
 export interface Policy {
   /** The number of entries that it tracks. */
   readonly size: number;
-  /** For invariants: the sizes of its segments, if it has any. */
-  segmentSizes?(): readonly number[];
   /** The number of slots has grown. */
   grow(slots: number): void;
   /** An entry was inserted. `hash` is its key's hash. */

@@ -8,11 +8,11 @@ import { CountMin } from './count-min.ts';
 import type { Policy } from './policy.ts';
 import { copied, Links, NONE, SlotList } from './slot-lists.ts';
 
-export const WINDOW_RATIO = 0.01;
-export const PROTECTED_RATIO = 0.8;
-export const COUNT_MAX = 15;
+const WINDOW_RATIO = 0.01;
+const PROTECTED_RATIO = 0.8;
+const COUNT_MAX = 15;
 /** All counts are halved after this many accesses per slot. */
-export const SAMPLES_PER_SLOT = 10;
+const SAMPLES_PER_SLOT = 10;
 
 const IN = { window: 0, probation: 1, protected: 2 } as const;
 
@@ -30,10 +30,6 @@ export class TinyLfu implements Policy {
 
   get size(): number {
     return this.#window.size + this.#probation.size + this.#protected.size;
-  }
-
-  segmentSizes(): readonly number[] {
-    return this.#lists.map(({ size }) => size);
   }
 
   grow(slots: number): void {
