@@ -3,7 +3,7 @@
  * confirming that no other node has led since they arrived. They are decided as of their arrival time:
  * otherwise a node that was paused in between would count refill time that belongs to its successor.
  */
-import type { Env, NodeId } from '../../src/index.ts';
+import { assert, type Env, type NodeId } from '../../src/index.ts';
 import type { RaftGroup } from '../raft/system.ts';
 import type { Coordinator } from './budget/coordinator.ts';
 import type { Report } from './budget/leases.ts';
@@ -30,6 +30,8 @@ export class CoordinatorHost {
   readonly #parts: CoordinatorHostOptions;
   /** Null unless this node is the leader. */
   #coordinator: Coordinator | null = null;
+  /** The term in which it was created. */
+  #term = 0;
   #waiting: Waiting[] = [];
   /** The times of the turns that await confirmation of leadership, oldest first. */
   readonly #undecided = new Set<{ readonly atMs: number }>();
@@ -48,6 +50,7 @@ export class CoordinatorHost {
   endTurn(): void {
     if (!this.#group.isLeader) return;
     const atMs = this.#parts.timeMs();
+    if (this.#coordinator === null) this.#term = this.#group.currentTerm;
     this.#coordinator ??= this.#parts.newCoordinator(atMs);
     if (this.#waiting.length === 0) return;
     const all = this.#waiting;
@@ -75,6 +78,11 @@ export class CoordinatorHost {
 
   /** Expires state as of the oldest undecided turn: a budget that is full now may not have been full then. */
   tick(): void {
+    // Its budgets would refill while the leader of another term grants the same permits.
+    assert(
+      this.#coordinator === null || this.#term === this.#group.currentTerm,
+      'a coordinator must end with its term',
+    );
     const [oldest] = this.#undecided;
     this.#coordinator?.expire(oldest?.atMs ?? this.#parts.timeMs());
   }
@@ -85,11 +93,6 @@ export class CoordinatorHost {
     this.#undecided.clear();
     for (const { from } of this.#waiting) this.#env.send(from, { kind: 'not-leader', leader: '' });
     this.#waiting = [];
-  }
-
-  /** For invariants. */
-  get options(): CoordinatorHostOptions {
-    return this.#parts;
   }
 
   get coordinator(): Coordinator | null {

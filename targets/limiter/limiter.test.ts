@@ -1,9 +1,11 @@
 /** Properties that the workloads do not check: accuracy, fairness, input validation and memory use. */
 import { expect, it } from 'vitest';
+import { resolveScenario, run } from '../../test/contract/compiled.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { Budgets } from './budget/budgets.ts';
 import { Coordinator } from './budget/coordinator.ts';
 import limiter from './index.ts';
+import { requestError } from './requests.ts';
 
 const BUCKET = { ratePerS: 200, burst: 20 };
 
@@ -104,4 +106,28 @@ it('a changed limit grants nothing during the grace period of a new coordinator'
   const changed = budgets.of('k', { kind: 'bucket', ratePerS: 100, burst: 9 }, 10);
   expect(changed.available(499)).toBeLessThan(0);
   expect(changed.available(520)).toBeCloseTo(2);
+});
+
+const claimOf = (limit) => ({ key: 'k', limit });
+const CLAIM = claimOf({ kind: 'bucket', ...BUCKET });
+
+it.each([
+  [1.5, [CLAIM], /cost must be/],
+  [1, [], /at least one/],
+  [1, [CLAIM, CLAIM], /twice/],
+  [1, [claimOf({ kind: 'bucket', ratePerS: 1, burst: 0 })], /burst must be/],
+  [1, [claimOf({ kind: 'window', limit: 1, windowMs: Number.POSITIVE_INFINITY })], /windowMs must be/],
+])('a cost of %d under %j is invalid', (cost, claims, reason) => {
+  expect(requestError({ cost, claims })).toMatch(reason);
+});
+
+// A timeout would hide a reply that a node or a client drops.
+it.each(['usage', 'goodput'])('%s has no timeout while there is no fault', async (workload) => {
+  const scenario = await resolveScenario({
+    ...{ target: 'limiter', workload, settings: { background: 'requests' }, nemeses: [] },
+    ...{ nodes: 3, rate: 30, timeLimitS: 3, recoveryS: 0, seed: 1 },
+  });
+  const { valid, history } = await run({ scenario });
+  expect(valid).toBe(true);
+  expect([...history].filter(({ type, timeNs }) => type === 'info' && timeNs > 1e9)).toEqual([]);
 });

@@ -188,16 +188,13 @@ export class LimiterNode implements NodeProgram<Message> {
   }
 
   /** For invariants. */
-  inspect() {
-    const { admission } = this.#queries;
-    return {
-      env: this.#env,
-      ledger: this.#ledger,
-      host: this.#host,
-      gate: this.#gate,
-      meter: this.#meter,
-      admission,
-    };
+  get ledger(): Pick<Ledger, 'nowMs' | 'isIdle'> {
+    return this.#ledger;
+  }
+
+  /** For invariants. */
+  get meterJournal(): Meter['journal'] {
+    return this.#meter.journal;
   }
 
   /** For invariants. */

@@ -39,12 +39,7 @@ export const SETTINGS = {
     sampled: [256, 1 << 20],
     min: 64,
   },
-  limitChanges: {
-    doc: "when a changed limit starts to refill; at-once ignores a former coordinator's leases, and is unsafe",
-    default: 'after-grace',
-    formerDefault: 'at-once',
-    choices: ['after-grace', 'at-once'],
-  },
+  limitChanges: { doc: 'when a changed limit starts to refill', default: 'after-grace', retired: true },
   sweepKeys: {
     doc: 'budgets examined for eviction every 50 ms, plus two for each new one',
     default: 1000,
@@ -92,16 +87,7 @@ export const TICK_MS = 50;
 /** The settings in the form that a node's components use. */
 export function configOf(env: Pick<Env<never>, 'settings'>) {
   const { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftPpm } = settingsOf(env);
-  const changeEndsGrace = env.settings.limitChanges === 'at-once';
-  return {
-    changeEndsGrace,
-    leaseMs,
-    hotPerS,
-    windowBuckets,
-    sweepKeys,
-    ledgerSweepTicks,
-    driftRatio: driftPpm / 1e6,
-  };
+  return { leaseMs, hotPerS, windowBuckets, sweepKeys, ledgerSweepTicks, driftRatio: driftPpm / 1e6 };
 }
 
 export function settingsOf({ settings }: Pick<Env<never>, 'settings'>): LimiterSettings {

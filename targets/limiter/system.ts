@@ -1,12 +1,12 @@
 /** The `limiter` target without its invariants: what real nodes load, and what other targets build on. */
 
 import type { Target } from '../../src/index.ts';
+import { withBackground } from './clients/background.ts';
 import { GoodputClient } from './clients/goodput.ts';
 import { PermitsClient } from './clients/permits.ts';
 import { SlotsClient } from './clients/slots.ts';
 import { UsageClient } from './clients/usage.ts';
 import { commands } from './commands.ts';
-import { withBackground } from './invariants/background.ts';
 import { type Message, protocol } from './messages.ts';
 import { LimiterNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

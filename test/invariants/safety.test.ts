@@ -73,11 +73,14 @@ it('a command that gets a new session after a timeout violates session-renewal',
   expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
 });
 
-it('a coordinator that outlives its term violates exact-decisions', async () => {
-  const options = { target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'] };
-  expect(await violations(options)).toEqual([]);
+it('a coordinator that outlives its term fails an assertion', async () => {
+  const scenario = await compiled.resolveScenario({
+    ...{ target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'], nemesisIntervalS: 0.7 },
+    ...{ nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, seed: 1 },
+  });
   patch('limiter/coordinator-host CoordinatorHost close', () => {});
-  expect(await violations(options)).toContain('exact-decisions');
+  const { results } = await compiled.run({ scenario });
+  expect(JSON.stringify(results)).toContain('a coordinator must end with its term');
 });
 
 it('a retried backup leaves no timer behind', async () => {

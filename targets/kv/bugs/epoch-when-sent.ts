@@ -20,7 +20,7 @@ const bug: Bug<Message> = {
     'hbbft, https://github.com/poanetwork/hbbft/pull/394 (2019): messages that were queued for one epoch ' +
     'were still handled after the next one had started.',
   caughtBy: 'invariants',
-  seeds: 50,
+  seeds: 150,
   soak: { workload: 'staleness', nemesis: 'disk-slow,membership,pause', trigger: 'any', set: 'shards=1' },
   program: (env) => new KvNode(env, restampingReplica),
 };

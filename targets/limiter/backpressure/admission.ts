@@ -7,13 +7,13 @@ import { AimdLimit } from './aimd-limit.ts';
 
 /** Priority 0 is the highest. Each lower level may use `SHARE_PER_PRIORITY` less of the limit. */
 export const PRIORITIES = 3;
-export const SHARE_PER_PRIORITY = 0.25;
+const SHARE_PER_PRIORITY = 0.25;
 /** Fraction of the caller's timeout that a response may take. A slower response signals overload. */
-export const IN_TIME_RATIO = 0.5;
-export const BUSY_RATIO = 0.5;
+const IN_TIME_RATIO = 0.5;
+const BUSY_RATIO = 0.5;
 
 /** After this multiple of the caller's timeout, a request is presumed lost and no longer in progress. */
-export const LOST_RATIO = 10;
+const LOST_RATIO = 10;
 
 interface Admitted {
   readonly sinceMs: number;

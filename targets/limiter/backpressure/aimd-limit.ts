@@ -4,10 +4,10 @@
  * Jacobson, 1988). Lateness is measured against the caller's timeout instead of a learned baseline latency,
  * so there is no baseline that could be learned wrongly and stay wrong.
  */
-export const LIMIT_MIN = 1;
-export const LIMIT_MAX = 10_000;
-export const LIMIT_START = 8;
-export const DECREASE_RATIO = 0.7;
+const LIMIT_MIN = 1;
+const LIMIT_MAX = 10_000;
+const LIMIT_START = 8;
+const DECREASE_RATIO = 0.7;
 
 export class AimdLimit {
   #limit = LIMIT_START;

@@ -66,11 +66,6 @@ export class Queries {
     for (const id of this.#admission.expire(this.#env.monotonic())) this.#pending.delete(id);
   }
 
-  /** For invariants. */
-  get admission(): Admission {
-    return this.#admission;
-  }
-
   get status(): Readonly<Record<string, number>> {
     return { ...this.#admission.status, ...this.#database.status, pendingQueries: this.#pending.size };
   }

@@ -16,8 +16,6 @@ export interface BudgetsOptions {
   readonly windowBuckets: number;
   /** Keys examined per sweep, plus two for each new key so that eviction keeps up with insertion. */
   readonly sweepKeys?: number;
-  /** Lets a changed limit refill before `emptyAtMs`, for the replay of stored runs. */
-  readonly changeEndsGrace?: boolean;
 }
 
 export class Budgets {
@@ -43,8 +41,9 @@ export class Budgets {
   of(key: string, limit: Limit, nowMs: number): Budget {
     const known = this.#byKey.get(key);
     if (known !== undefined && sameLimit(known.limit, limit)) return known;
-    const { emptyAtMs, driftRatio, changeEndsGrace } = this.#options;
-    const changedMs = changeEndsGrace ? nowMs : Math.max(nowMs, emptyAtMs);
+    const { emptyAtMs, driftRatio } = this.#options;
+    // A former coordinator's leases may still be valid, whatever their limit was.
+    const changedMs = Math.max(nowMs, emptyAtMs);
     const budget = this.create(limit, {
       emptyAtMs: known === undefined ? emptyAtMs : changedMs,
       leased: known?.leased ?? 0,

@@ -17,7 +17,6 @@ export interface CoordinatorConfig {
   readonly driftRatio: number;
   readonly windowBuckets: number;
   readonly sweepKeys?: number;
-  readonly changeEndsGrace?: boolean;
 }
 
 /** A gate's lease: the permits that it holds per key, according to its reports. */
@@ -127,11 +126,6 @@ export class Coordinator {
   /** Reclaims an expired lease. Its permits may have been spent, so they count as spent. */
   protected onLeaseExpired({ held }: Session, nowMs: number): void {
     for (const [key, spent] of held) this.budgets.known(key)?.settle({ spent, returned: 0 }, nowMs);
-  }
-
-  /** For invariants. */
-  hasBudget(key: string): boolean {
-    return this.budgets.known(key) !== undefined;
   }
 
   /** For invariants. */

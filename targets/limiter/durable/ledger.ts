@@ -26,7 +26,7 @@ const { flag, float, list, record, text, uint, union } = wire;
 /** The leader proposes a tick once this much time has passed, before it handles any further command. */
 export const LEDGER_TICK_MS = 1000;
 /** Approximate size of one budget. */
-export const BUDGET_BYTES = 64;
+const BUDGET_BYTES = 64;
 
 /** Charges the cost to all of its limits, or to none. */
 export interface Charge {
@@ -107,8 +107,8 @@ export class Ledger implements StateMachine {
   }
 
   /** For invariants. */
-  hasBudget(key: string): boolean {
-    return this.#budgets.known(key) !== undefined;
+  get nowMs(): number {
+    return this.#nowMs;
   }
 
   get sizeBytes(): number {

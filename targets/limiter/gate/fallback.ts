@@ -36,9 +36,8 @@ export class LocalFallback {
     return { ...limit, ratePerS: limit.ratePerS / this.#nodes, burst: limit.burst / this.#nodes };
   }
 
-  /** For invariants. */
-  get budgets(): Pick<Budgets, 'known' | 'size'> {
-    return this.#budgets;
+  get size(): number {
+    return this.#budgets.size;
   }
 
   tick(nowMs: number): void {

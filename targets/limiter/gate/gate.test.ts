@@ -25,3 +25,32 @@ test('a gate sheds the requests beyond its queue limit, until the coordinator re
   take(PENDING_MAX + 1);
   expect(decisions.slice(1)).toEqual([{ id: 0, outcome: 'granted', retryMs: 0 }]);
 });
+
+test('a gate forwards a request once per coordinator, and falls back or gives up after its timeout', () => {
+  const [sent, outcomes] = [[], []];
+  let nowMs = 0;
+  const env = { monotonic: () => nowMs, send: (to, { items }) => sent.push(`${items.length} to ${to}`) };
+  const gate = new Gate(env, CONFIG, { ledger: { endTurn() {} } });
+  const take = (mayShare) =>
+    gate.take({ id: 1, cost: 1, mayShare, claims: CLAIMS }, ({ outcome }) => outcomes.push(outcome));
+  const tickAt = (ms) => {
+    nowMs = ms;
+    gate.tick();
+    gate.endTurn();
+    return outcomes.splice(0);
+  };
+  nowMs = 10_000;
+  for (const mayShare of [true, false]) take(mayShare);
+  for (const coordinator of ['n1', 'n1', 'n2']) {
+    gate.follow(coordinator);
+    gate.endTurn();
+  }
+  expect([10_100, 10_200, 10_400].map(tickAt)).toEqual([[], ['granted'], ['unavailable']]);
+  expect([sent.splice(0), gate.status.isAlone]).toEqual([['2 to n1', '2 to n2'], true]);
+  // An isolated gate probes the coordinator with one request per tick.
+  for (let i = 0; i < 2; i++) take(true);
+  gate.endTurn();
+  expect([sent, outcomes]).toEqual([['1 to n2'], ['granted']]);
+  gate.onMessage('n2', { kind: 'decided', items: [{ id: 0, outcome: 'denied', retryMs: 0 }] });
+  expect(gate.status.isAlone).toBe(false);
+});

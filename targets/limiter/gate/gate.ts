@@ -18,8 +18,8 @@ import { LeasedTokens, type LeasedTokensConfig } from './leased-tokens.ts';
 import { LedgerClient } from './ledger-client.ts';
 
 /** How long a request waits for the coordinator before it is rejected, or decided by the fallback. */
-export const COORDINATOR_TIMEOUT_MS = 400;
-export const FALLBACK_TIMEOUT_MS = 150;
+const COORDINATOR_TIMEOUT_MS = 400;
+const FALLBACK_TIMEOUT_MS = 150;
 /**
  * Further requests are rejected at once. A longer queue would delay the gate's lease renewals past their
  * timeout, and without a lease every request joins the queue.
@@ -215,16 +215,11 @@ export class Gate {
   }
 
   /** For invariants. */
-  inspect() {
-    return { tokens: this.tokens, fallback: this.#fallback, pending: this.#pending };
-  }
-
-  /** For invariants. */
   backlog(): Backlog {
     return {
       'pending requests': this.#pending.size,
       'hot keys': this.tokens.status.hotKeys,
-      'fallback budgets': this.#fallback.budgets.size,
+      'fallback budgets': this.#fallback.size,
     };
   }
 

@@ -5,19 +5,19 @@
  *
  * Times are milliseconds on the gate's monotonic clock.
  */
-import { hashString } from '../../../src/index.ts';
+import { assert, hashString } from '../../../src/index.ts';
 import type { KeyUsage, LeaseGrant, Report } from '../budget/leases.ts';
-import { type Limit, sameLimit } from '../limits.ts';
+import { isLongLived, type Limit, sameLimit } from '../limits.ts';
 import type { Claim, PermitRequest } from '../requests.ts';
 
 /** Number of ticks of demand that a gate leases in advance. */
-export const TICKS_AHEAD = 3;
+const TICKS_AHEAD = 3;
 /** Smoothing factor of the exponential moving average of demand, per tick. */
-export const SMOOTHING_FACTOR = 0.3;
+const SMOOTHING_FACTOR = 0.3;
 /** A key becomes cold again when its demand falls below this fraction of the hot threshold. */
-export const COLD_RATIO = 0.25;
+const COLD_RATIO = 0.25;
 /** Number of hashed demand counters. A collision only makes keys look hotter than they are. */
-export const COUNTERS = 4096;
+const COUNTERS = 4096;
 
 interface Balance {
   limit: Limit;
@@ -82,6 +82,7 @@ export class LeasedTokens {
   }
 
   #take(balance: Balance, cost: number): void {
+    assert(balance.remaining >= cost, 'a gate can spend only the tokens that it holds');
     balance.remaining -= cost;
     balance.spent += cost;
     if (2 * balance.remaining < balance.wanted) this.#isLow = true;
@@ -99,6 +100,7 @@ export class LeasedTokens {
     const demand = this.#counts[at]! + cost;
     this.#counts[at] = demand;
     if (demand < this.#config.hotPermits) return undefined;
+    assert(!isLongLived(limit), 'a quota must be charged through the ledger');
     const wanted = TICKS_AHEAD * demand;
     this.#byKey.set(key, { limit, remaining: 0, spent: 0, wanted, demand, meanDemand: demand });
     this.#isLow = true;
@@ -145,6 +147,7 @@ export class LeasedTokens {
       const isChanged = balance.spent > 0 || returned > 0 || balance.remaining < balance.wanted;
       if (isChanged) {
         balance.remaining -= returned;
+        assert(balance.remaining >= 0, 'a gate can return only the tokens that it holds');
         balances.push(balance);
         uses.push({ key, limit: balance.limit, spent: balance.spent, returned, wanted: balance.wanted });
         balance.spent = 0;

@@ -1,54 +1,43 @@
-/** A node answers each request once. */
-import { after, type Check, type ProcessMonitor } from '../../shared/invariants/calls.ts';
+/** A node replies once to each request. Clients retry, so they do not notice a missing reply. */
+import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
-import { requestError } from '../requests.ts';
 
-export function watchReplies(node: LimiterNode, check: Check): ProcessMonitor<Message> {
-  const { host, admission } = node.inspect();
-  /** The unanswered requests, by their kind. */
-  const open = { take: 0, op: 0, work: 0, coordinator: 0, query: 0 };
-  const admitted = new Set<number>();
-  let hasInvalid = false;
+/** By the kind of a reply, that of its request. Lost queries and reports of ended sessions get none. */
+const REQUESTS: Partial<Record<Message['kind'], Message['kind']>> = {
+  taken: 'take',
+  'op-result': 'op',
+  worked: 'work',
+};
+const COUNTED = new Set(Object.values(REQUESTS));
 
-  function close(kind: keyof typeof open, count = 1): void {
-    open[kind] -= count;
-    check(open[kind] >= 0, () => `a request of kind ${kind} was answered twice`);
+export function replies(cluster: ObservedCluster<LimiterNode>): InvariantMonitor<LimiterNode, Message> {
+  /** For each start of a node, the number of unanswered requests of each kind. */
+  const open = new WeakMap<LimiterNode, Map<string, number>>();
+  const fail = (id: string, what: string) =>
+    cluster.fail({ invariant: 'replies', message: `${id} ${what}`, nodes: [id] });
+
+  function count(node: LimiterNode, kind: string, message: Message, sign: 1 | -1): number {
+    if (!open.has(node)) open.set(node, new Map());
+    const counts = open.get(node)!;
+    const total = (counts.get(kind) ?? 0) + sign * ('items' in message ? message.items.length : 1);
+    counts.set(kind, total);
+    return total;
   }
 
-  // Reports of ended sessions and lost queries get no reply.
-  after(host.options, 'newCoordinator', (coordinator) =>
-    after(coordinator, 'lease', (grant) => close('coordinator', grant === null ? 1 : 0)),
-  );
-  after(admission, 'expire', (lost) => close('query', lost.filter((id) => admitted.delete(id)).length));
-
   return {
-    onMessage(_, message) {
-      const { kind } = message;
-      if (kind === 'take') {
-        open.take += message.items.length;
-        hasInvalid ||= message.items.some((request) => request.cost < 1 || requestError(request) !== null);
-      } else if (kind === 'decide' || kind === 'report') open.coordinator++;
-      else if (kind === 'op' || kind === 'work' || kind === 'query') open[kind]++;
-      else if (kind === 'worked') admitted.delete(message.response.id);
+    onMessage({ program }, _from, message) {
+      if (COUNTED.has(message.kind)) count(program, message.kind, message, 1);
     },
-    onSend(_, message) {
-      const { kind } = message;
-      if (kind === 'taken') {
-        close('take', message.items.length);
-        check(
-          hasInvalid || message.items.every(({ outcome }) => outcome !== 'impossible'),
-          'a valid request was refused',
-        );
-      } else if (kind === 'decided' || kind === 'grant' || kind === 'not-leader') close('coordinator');
-      else if (kind === 'op-result') close('op');
-      else if (kind === 'worked') close('work');
-      else if (kind === 'queried') close('query');
-      else if (kind === 'work') admitted.add(message.id);
+    onSend({ id, program }, _to, message) {
+      const kind = REQUESTS[message.kind];
+      if (kind !== undefined && count(program, kind, message, -1) < 0)
+        fail(id, `replied twice to a request of kind ${kind}`);
     },
     eventually() {
-      for (const [kind, count] of Object.entries(open))
-        check(count === 0, `${count} requests of kind ${kind} have no reply`);
+      for (const { id, program } of cluster.nodes)
+        for (const [kind, left] of (program && open.get(program)) ?? [])
+          if (left > 0) fail(id, `has not replied to ${left} requests of kind ${kind}`);
     },
   };
 }

@@ -20,7 +20,7 @@ import type { CountMin } from './count-min.ts';
 import { HyperLogLog } from './hyper-log-log.ts';
 import type { Tally, Usage } from './tally.ts';
 
-export const QUERY_TIMEOUT_MS = 400;
+const QUERY_TIMEOUT_MS = 400;
 /** Minimum time for which a node remembers request ids, for deduplication. */
 const DEDUP_WINDOW_MS = 5000;
 const cells = wire.list(wire.uint);
@@ -66,10 +66,6 @@ export class Meter {
   /** For invariants. */
   get journal(): Pick<DurableState, 'position' | 'durable'> {
     return this.#state;
-  }
-
-  get isReady(): boolean {
-    return this.#isReady;
   }
 
   start(): void {

@@ -1,5 +1,6 @@
 /** Budgets as the textbook has them: a bucket is a level, and a window is a list of grants. */
-import type { Check } from '../../shared/invariants/calls.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { expect } from 'vitest';
 import type { BudgetsOptions } from '../budget/budgets.ts';
 import type { Limit } from '../limits.ts';
 import type { Claim } from '../requests.ts';
@@ -47,17 +48,6 @@ export class ReferenceBudget {
     return this.#level;
   }
 
-  isFull(nowMs: number): boolean {
-    const { limit } = this;
-    return this.#availableAt(nowMs) > (limit.kind === 'bucket' ? limit.burst : limit.limit) - EPSILON;
-  }
-
-  /** Full however the program rounds, whereas `isFull` gives it the benefit of the doubt. */
-  isCertainlyFull(nowMs: number): boolean {
-    const { limit } = this;
-    return this.#availableAt(nowMs - EPSILON) >= (limit.kind === 'bucket' ? limit.burst : limit.limit);
-  }
-
   take(permits: number, nowMs: number): void {
     if (this.limit.kind === 'bucket') {
       this.#level = this.available(nowMs) - permits;
@@ -91,17 +81,6 @@ export class ReferenceBudget {
     });
     return enough === undefined ? this.#periodMs : enough.untilMs - nowMs;
   }
-
-  copy(): ReferenceBudget {
-    const copy = new ReferenceBudget(this.limit, this.#options);
-    [copy.leased, copy.#level, copy.#atMs, copy.#grants] = [
-      this.leased,
-      this.#level,
-      this.#atMs,
-      [...this.#grants],
-    ];
-    return copy;
-  }
 }
 
 export interface ObservedDecision {
@@ -115,9 +94,6 @@ export interface ObservedDecision {
 export class ReferenceBudgets {
   readonly byKey = new Map<string, ReferenceBudget>();
   readonly #options: BudgetsOptions;
-  /** Budgets created since the last sweep. */
-  #added = 0;
-  #isSweepAtStart = true;
 
   constructor(options: BudgetsOptions) {
     this.#options = options;
@@ -125,15 +101,14 @@ export class ReferenceBudgets {
 
   of({ key, limit }: Claim, nowMs: number): ReferenceBudget {
     const known = this.byKey.get(key);
-    if (known !== undefined && isSameLimit(known.limit, limit)) return known;
-    const startsNow = known && (nowMs > this.#options.emptyAtMs || this.#options.changeEndsGrace);
+    if (known !== undefined && isDeepStrictEqual(known.limit, limit)) return known;
+    const startsNow = known && nowMs > this.#options.emptyAtMs;
     const budget = new ReferenceBudget(
       limit,
       startsNow ? { ...this.#options, emptyAtMs: nowMs } : this.#options,
     );
     budget.leased = known?.leased ?? 0;
     this.byKey.set(key, budget);
-    this.#added++;
     return budget;
   }
 
@@ -141,7 +116,6 @@ export class ReferenceBudgets {
   replay(
     decision: ObservedDecision,
     { nowMs, chargedMs = nowMs }: { nowMs: number; chargedMs?: number },
-    check: Check,
   ): void {
     const { cost, claims, isGranted, retryMs } = decision;
     const budgets = claims.map((claim) => this.of(claim, nowMs));
@@ -149,34 +123,11 @@ export class ReferenceBudgets {
     const isRounded = available !== cost && Math.abs(available - cost) < EPSILON;
     const isBorderline =
       isRounded || (available === cost && claims.some(({ limit }) => limit.kind === 'bucket'));
-    const what = () => `a request for ${cost} of ${available} permits of ${claims.map(({ key }) => key)}`;
-    check(
-      isBorderline || isGranted === available >= cost,
-      () => `${what()} was ${isGranted ? 'granted' : 'denied'}`,
-    );
     const waitMs = Math.max(...budgets.map((budget) => budget.waitMs(cost, nowMs)));
-    const isExact = Math.abs((retryMs ?? waitMs) - waitMs) < EPSILON * (1 + waitMs / 1000);
-    check(isBorderline || isExact, () => `${what()} has a retry delay of ${retryMs} ms instead of ${waitMs}`);
+    if (!isBorderline) {
+      expect(isGranted).toBe(available >= cost);
+      expect(Math.abs((retryMs ?? waitMs) - waitMs)).toBeLessThan(EPSILON * (1 + waitMs / 1000));
+    }
     if (isGranted) for (const budget of budgets) budget.take(cost, chargedMs);
   }
-
-  /** Call after a sweep. Forgets the budgets that the program has evicted. */
-  followEvictions(isKept: (key: string) => boolean, nowMs: number, check: Check): void {
-    const reachesEnd = (this.#options.sweepKeys ?? 0) + 2 * this.#added > this.byKey.size;
-    const coversAll = this.#isSweepAtStart && reachesEnd;
-    [this.#isSweepAtStart, this.#added] = [reachesEnd, 0];
-    for (const [key, budget] of this.byKey) {
-      if (isKept(key)) {
-        if (coversAll && budget.isCertainlyFull(nowMs))
-          check(false, `a sweep missed the full budget of ${key}`);
-        continue;
-      }
-      check(budget.isFull(nowMs), () => `the budget of ${key} was evicted before it was full`);
-      this.byKey.delete(key);
-    }
-  }
-}
-
-export function isSameLimit(a: Limit, b: Limit): boolean {
-  return (Object.keys(a) as (keyof Limit)[]).every((field) => a[field] === b[field]);
 }

@@ -1,11 +1,11 @@
-/** Requests that no workload makes: with limits that change, with the largest cost, and invalid ones. */
+/** Requests that no workload makes: with limits that change, and with the largest cost. */
 import type { Random } from '../../../src/index.ts';
 import type { TakeOptions } from '../client/limiter-client.ts';
 import type { Limit } from '../limits.ts';
 
 const bucket = (ratePerS: number, burst: number): Limit => ({ kind: 'bucket', ratePerS, burst });
 const window = (limit: number, windowMs: number): Limit => ({ kind: 'window', limit, windowMs });
-const under = (limit: Limit, cost = 1, key = 'k'): TakeOptions => ({ cost, claims: [{ key, limit }] });
+const under = (limit: Limit, cost: number, key: string): TakeOptions => ({ cost, claims: [{ key, limit }] });
 
 const CAPACITIES = [8, 40] as const;
 const KEYS = 12;
@@ -18,20 +18,4 @@ export function validRequest(random: Random, isQuota: boolean): TakeOptions {
   const slowness = (variant & 4 ? 2 : 1) * (isQuota ? 200 : 1);
   const limit = variant & 1 ? window(capacity, 60 * slowness) : bucket(100 / slowness, capacity);
   return under(limit, random.pick([1, 1, 1, 2, capacity]), `${isQuota ? 'quota' : 'rate'}-${number}`);
-}
-
-/** Each with what its error must say. */
-export function invalidRequests(): readonly (readonly [TakeOptions, RegExp])[] {
-  const { claims } = under(bucket(1, 1));
-  return [
-    [{ cost: 0, claims }, /cost must be/],
-    [{ cost: 1.5, claims }, /cost must be/],
-    [{ cost: 2, claims }, /exceeds the capacity/],
-    [{ cost: 1, claims: [] }, /at least one/],
-    [{ cost: 1, claims: [...claims, ...claims] }, /twice/],
-    [under(bucket(0, 1)), /ratePerS must be/],
-    [under(bucket(1, 0)), /burst must be/],
-    [under(window(1.5, 1)), /limit must be/],
-    [under(window(1, Number.POSITIVE_INFINITY)), /windowMs must be/],
-  ];
 }

@@ -1,10 +1,9 @@
 /**
  * Sends random requests next to a workload's operations: in bursts through the client library, or through the
- * command-line client. The nodes' monitors check the decisions; this checks what the clients send and return.
+ * command-line client. It also checks that the clients send and return what they are given.
  */
 import {
   assert,
-  BadInputError,
   type ClientFactory,
   type ClientProgram,
   type Env,
@@ -16,7 +15,7 @@ import { LimiterClient, type TakeOptions } from '../client/limiter-client.ts';
 import { commands } from '../commands.ts';
 import type { Message } from '../messages.ts';
 import type { Decision } from '../requests.ts';
-import { invalidRequests, validRequest } from './random-requests.ts';
+import { validRequest } from './random-requests.ts';
 
 /** The largest makes the tables of pending requests grow. */
 const BURSTS = [1, 3, 6, 20] as const;
@@ -47,19 +46,6 @@ export function withBackground(factory: ClientFactory<Message>): ClientFactory<M
 function expectEqual(what: string, actual: unknown, expected: unknown): void {
   const found = difference(actual, expected);
   if (found !== undefined) throw new Error(what + found);
-}
-
-function checkValidation(client: LimiterClient): void {
-  for (const [request, reason] of invalidRequests()) {
-    let message = 'no error';
-    try {
-      client.take(request, () => {});
-    } catch (error) {
-      if (!(error instanceof BadInputError)) throw error;
-      message = error.message;
-    }
-    assert(reason.test(message), `expected the error ${reason}, got ${message}`);
-  }
 }
 
 class CheckedRequests {
@@ -97,7 +83,6 @@ class CheckedRequests {
 
   #sendBurst(client: LimiterClient): void {
     const { random } = this.#env;
-    if (this.#lastId === 0) checkValidation(client);
     for (let left = random.pick(BURSTS); left > 0; left--) {
       const request = validRequest(random, false);
       const id = this.#begin(request);
