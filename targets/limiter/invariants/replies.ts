@@ -4,12 +4,12 @@ import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
 
 /** By the kind of a reply, that of its request. Lost queries and reports of ended sessions get none. */
-const REQUESTS: Partial<Record<Message['kind'], Message['kind']>> = {
+const REQUESTS: Readonly<Partial<Record<Message['kind'], Message['kind']>>> = {
   taken: 'take',
   'op-result': 'op',
   worked: 'work',
 };
-const COUNTED = new Set(Object.values(REQUESTS));
+const COUNTED: ReadonlySet<string> = new Set(Object.values(REQUESTS));
 
 export function replies(cluster: ObservedCluster<LimiterNode>): InvariantMonitor<LimiterNode, Message> {
   /** For each start of a node, the number of unanswered requests of each kind. */
