@@ -29,7 +29,7 @@ const bug: Bug<Message> = {
     'ScyllaDB, https://github.com/scylladb/scylladb/issues/3560 (2018), like Cassandra: tombstones expire after ' +
     'gc_grace_seconds, and deleted data is resurrected if no repair has completed by then.',
   caughtBy: 'siblings',
-  seeds: 100,
+  seeds: 300,
   soak: { workload: 'siblings', nemesis: 'partition' },
   program: (env) => new KvNode(env, (part) => new TimedTombstoneGc(part)),
 };
