@@ -3,10 +3,11 @@
  * messages as if on separate machines, but messages to the same node bypass the network.
  */
 
-import { type Disk, type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
+import { type Env, type NodeId, type NodeProgram, scopedEnv } from '../../src/index.ts';
 import type { RaftGroup } from '../raft/system.ts';
 import { ApiClient } from './api/client.ts';
 import { Informer } from './api/informer.ts';
+import type { Applied } from './api/machine.ts';
 import type { ApiMessage } from './api/messages.ts';
 import { NAMESPACE } from './api/objects.ts';
 import type { Registry } from './api/registry.ts';
@@ -135,8 +136,8 @@ export class OperatorNode implements NodeProgram<Message> {
     return this.#server.registry;
   }
 
-  get disk(): Disk {
-    return this.#env.disk;
+  get latestWrite(): Applied | null {
+    return this.#server.latestWrite;
   }
 
   get informer(): Informer {
@@ -145,10 +146,6 @@ export class OperatorNode implements NodeProgram<Message> {
 
   get operator(): Operator | null {
     return this.#candidate.operator;
-  }
-
-  get isFenced(): boolean {
-    return this.#candidate.isFenced;
   }
 
   role(): string {

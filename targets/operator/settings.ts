@@ -55,7 +55,6 @@ const OWN = {
   clientTimeoutMs: {
     doc: 'how long a client outside the cluster waits for an API server, before it tries the next or gives up',
     default: 2000,
-    formerDefault: 500,
     sampled: [2000, 500],
     min: 1,
   },

@@ -2,12 +2,12 @@
 
 import type { Target } from '../../src/index.ts';
 import raft from '../raft/system.ts';
+import { withBackground } from './clients/background/index.ts';
 import { RolloutClient } from './clients/rollout.ts';
 import { tableClient } from './clients/table.ts';
 import { FailpointClient } from './failpoints/client.ts';
 import { FAILPOINTS } from './failpoints/failpoints.ts';
 import { KubeGateway } from './gateway/gateway.ts';
-import { withBackground } from './invariants/conformance/index.ts';
 import { type Message, protocol } from './messages.ts';
 import { OperatorNode } from './node.ts';
 import { SETTINGS } from './settings.ts';

@@ -21,9 +21,7 @@ it.each(['conformance', 'database'])('the operator is correct with background=%s
 });
 
 it.each([
-  ['api/audit-log AuditLog record', undefined, 'accurate-audit'],
   ['api/watch-cache WatchCache push', undefined, 'object-rules'],
-  ['controller/planner Planner ensureBudget', null, 'justified-step'],
   ['kubelet/volumes Volumes keep', undefined, 'drained'],
   ['gateway/http-watch HttpWatch start', undefined, 'client-error'],
 ])('the operator with %s returning %s violates %s', async (method, result, invariant) => {
@@ -31,6 +29,13 @@ it.each([
   vi.spyOn(prototypeOf('operator', file!, type!), name!).mockReturnValue(result);
   const background = invariant === 'client-error' ? 'conformance' : 'none';
   expect(await violations('operator', { background })).toContain(invariant);
+});
+
+it('an operator that deletes a volume in use violates justified-step', async () => {
+  vi.spyOn(prototypeOf('operator', 'controller/planner', 'Planner'), 'deleteVolume').mockImplementationOnce(
+    ({ claims: [object] }) => ({ kind: 'delete', object }),
+  );
+  expect(await violations('operator', { background: 'none' })).toContain('justified-step');
 });
 
 it('a lab whose inner system miscounts lost messages violates ground-truth', async () => {

@@ -14,6 +14,11 @@ export interface Command {
   readonly call: Call;
 }
 
+export interface Applied {
+  readonly command: Command;
+  readonly result: ApiResponse;
+}
+
 const command: Codec<Command> = record<Command>({ from: text, id: uint, nowMs: float, call });
 const objects = list(kubeObject);
 const steps = list(auditEntry);
@@ -22,7 +27,7 @@ const NO_RESULT = new Uint8Array(0);
 export class RegistryMachine implements StateMachine {
   readonly registry: Registry;
   /** The last applied command and its result. */
-  latest: { readonly command: Command; readonly result: ApiResponse } | null = null;
+  latest: Applied | null = null;
 
   constructor(registry: Registry) {
     this.registry = registry;

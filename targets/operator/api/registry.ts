@@ -3,6 +3,7 @@
  * concurrency: an update carries the resource version that was read, and is rejected if that is stale. It is
  * deterministic, with no network or clock access, so the same writes give the same objects on every replica.
  */
+import { assert } from '../../../src/index.ts';
 import { KIND } from '../databases.ts';
 import { DEFINITIONS } from '../definitions.ts';
 import { admitted } from './admission.ts';
@@ -211,6 +212,7 @@ export class Registry {
 
   #put(type: EventType, object: KubeObject): KubeObject {
     const before = this.#objects.get(refOf(object));
+    assert((type === 'ADDED') === (before === undefined), 'an object is added once, before it is modified');
     const stamped = this.#stamped(object);
     this.#objects.put(stamped);
     this.watchCache.push({ type, object: stamped });

@@ -4,7 +4,7 @@
  */
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
 import { CONFIG, type GroupOwner, type PeerMessage, RaftGroup } from '../../raft/system.ts';
-import { commandBytes, RegistryMachine } from './machine.ts';
+import { type Applied, commandBytes, RegistryMachine } from './machine.ts';
 import type { ApiMessage } from './messages.ts';
 import { Registry } from './registry.ts';
 import { type ApiResponse, type Call, type Query, rejection, type WatchEvent } from './requests.ts';
@@ -149,6 +149,10 @@ export class ApiServer implements GroupOwner {
 
   get registry(): Registry {
     return this.#machine.registry;
+  }
+
+  get latestWrite(): Applied | null {
+    return this.#machine.latest;
   }
 
   get isLeader(): boolean {

@@ -2,6 +2,7 @@
  * The watch cache of recent events. A client that asks for older ones has missed some and must relist ("410
  * Gone").
  */
+import { assert } from '../../../src/index.ts';
 import { revisionOf } from './objects.ts';
 import type { WatchEvent } from './requests.ts';
 
@@ -16,6 +17,9 @@ export class WatchCache {
   }
 
   push(event: WatchEvent): void {
+    const last = this.#events.at(-1);
+    const previous = last === undefined ? this.#compactedRevision : revisionOf(last.object);
+    assert(revisionOf(event.object) === previous + 1, 'each revision has one event');
     this.#events.push(event);
     // Compacts only at twice the limit, so that each event is copied at most once.
     if (this.#events.length <= 2 * this.#capacity) return;

@@ -52,11 +52,6 @@ export class Candidate {
     return this.#operator;
   }
 
-  /** For invariants: false if the elector does without fencing tokens. */
-  get isFenced(): boolean {
-    return this.#elector.fence !== null;
-  }
-
   start(): void {
     this.#elector.start();
     this.#tick();

@@ -3,7 +3,7 @@
  * the cache immediately. A failed step is not retried as is: the operator relists, backs off, and plans
  * again.
  */
-import type { Env } from '../../../src/index.ts';
+import { assert, type Env } from '../../../src/index.ts';
 import type { Informer, InformerOptions } from '../api/informer.ts';
 import { refOf } from '../api/objects.ts';
 import {
@@ -204,6 +204,7 @@ export class Operator {
         this.#busy.delete(uid);
         this.#queue.add(seen.cluster.metadata.name);
       });
+    assert(!this.#busy.has(uid), 'an object has one job at a time');
     this.#busy.add(uid);
     this.#jobs.begin(job, seen, (note) => (note === null ? end() : this.#execute(note, seen, end)));
   }

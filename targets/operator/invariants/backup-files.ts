@@ -1,40 +1,79 @@
 /** A node acknowledges only durable files, and however far its informer lags, deletes none that is needed. */
-import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
-import { before, checkOf, perProcess } from '../../shared/invariants/calls.ts';
+import type {
+  InvariantMonitor,
+  NodeId,
+  ObservedCluster,
+  ObservedNode,
+  RunningNode,
+} from '../../../src/index.ts';
+import type { WatchEvent } from '../api/requests.ts';
+import { FUTURE_BACKUP } from '../clients/background/vault.ts';
 import { type Backup, KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
-import type { Changes } from './changes.ts';
-import { FUTURE_BACKUP } from './conformance/vault.ts';
+import type { ChangeListener, Changes } from './changes.ts';
 
-export function backupFiles(
-  cluster: ObservedCluster<OperatorNode>,
-  changes: Changes,
-): InvariantMonitor<OperatorNode, Message> {
-  const ownerOf = (file: string) => changes.ofKind<Backup>(KIND.backup).find((each) => needs(each, file));
-  return perProcess(cluster, (node) => {
-    const { id, program } = node;
-    const check = checkOf(cluster, 'backup-retention', id);
-    before(program.disk, 'remove', (file) => {
-      if (!file.startsWith('backup-')) return;
-      check(!file.startsWith(FUTURE_BACKUP), `${id} deleted ${file}, which is newer than its cache`);
-      const owner = ownerOf(file);
-      check(owner === undefined, () => `${id} deleted ${file}, which ${owner?.metadata.name} needs`);
-    });
-    let reads = 0;
-    const onMessage = (_from: string, { kind }: Message) => {
-      if (kind === 'get-file') reads++;
-    };
-    const eventually = () => check(reads === 0 || !cluster.isFaultFree, `${id} ignored a read of a file`);
-    const onSend = (_to: string, message: Message) => {
-      if (message.kind === 'file') reads--;
-      // A file of a stale attempt may be swept while it is being written.
-      if (message.kind !== 'file-put' || ownerOf(message.file) === undefined) return;
-      const isDurable = node.durableSize(message.file) === node.files().get(message.file);
-      check(isDurable, `${id} acknowledged ${message.file} before it was durable`);
-    };
-    return [{ onMessage, onSend, eventually }];
-  });
+interface Copy {
+  readonly node: ObservedNode<OperatorNode>;
+  readonly diskLosses: number;
+  readonly file: string;
+}
+
+export class BackupFiles implements InvariantMonitor<OperatorNode, Message>, ChangeListener {
+  readonly #cluster: ObservedCluster<OperatorNode>;
+  readonly #changes: Changes;
+  #acknowledged: Copy[] = [];
+  #pendingReads = 0;
+
+  constructor(cluster: ObservedCluster<OperatorNode>, changes: Changes) {
+    this.#cluster = cluster;
+    this.#changes = changes;
+  }
+
+  onMessage(_node: unknown, _from: NodeId, { kind }: Message): void {
+    if (kind === 'get-file') this.#pendingReads++;
+  }
+
+  onSend(node: RunningNode<OperatorNode>, _to: NodeId, message: Message): void {
+    if (message.kind === 'file') this.#pendingReads--;
+    // A file of a stale attempt may be swept while it is being written.
+    if (message.kind !== 'file-put' || !this.#isNeeded(message.file)) return;
+    const { file } = message;
+    if (node.durableSize(file) === node.files().get(file))
+      this.#acknowledged.push({ node, diskLosses: node.diskLosses, file });
+    else this.#fail(`${node.id} acknowledged ${file} before it was durable`, [node.id]);
+  }
+
+  /** Only a change of its backup can release a file, so it must still exist just before that. */
+  onEvent({ object }: WatchEvent): void {
+    if (object.kind === KIND.backup) this.#checkRetained();
+  }
+
+  eventually(): void {
+    if (this.#pendingReads > 0 && this.#cluster.isFaultFree) this.#fail('a read of a file was ignored', []);
+  }
+
+  atEnd(): void {
+    this.#checkRetained();
+  }
+
+  #checkRetained(): void {
+    this.#acknowledged = this.#acknowledged.filter(
+      ({ node, diskLosses, file }) => node.diskLosses === diskLosses && this.#isNeeded(file),
+    );
+    for (const { node, file } of this.#acknowledged)
+      if (node.durableSize(file) === null)
+        this.#fail(`${node.id} deleted ${file}, which is needed`, [node.id]);
+  }
+
+  #isNeeded(file: string): boolean {
+    if (file.startsWith(FUTURE_BACKUP)) return true;
+    return this.#changes.ofKind<Backup>(KIND.backup).some((each) => needs(each, file));
+  }
+
+  #fail(message: string, nodes: readonly NodeId[]): void {
+    this.#cluster.fail({ invariant: 'backup-retention', message, nodes });
+  }
 }
 
 /** The file is part of the backup, or of an attempt that can still complete it. */

@@ -7,7 +7,7 @@ export interface ChangeListener {
   /** Called before the event is applied to `objects`. `old` is the object's previous version. */
   onEvent(event: WatchEvent, old: KubeObject | undefined): void;
   /** Called when `objects` is level with the registry. After a gap, some events were not reported. */
-  onLevel(registry: Registry, hadGap: boolean): void;
+  onLevel?(registry: Registry): void;
 }
 
 export class Changes {
@@ -33,7 +33,7 @@ export class Changes {
       else this.objects.set(key, event.object);
     }
     this.#revision = registry.revision;
-    for (const listener of this.listeners) listener.onLevel(registry, events === null);
+    for (const listener of this.listeners) listener.onLevel?.(registry);
   }
 
   ofKind<T extends KubeObject>(kind: string): T[] {

@@ -1,11 +1,11 @@
 /** What the operator and the kubelets must achieve once they are left alone. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { isSame } from '../api/objects.ts';
+import { FUTURE_BACKUP } from '../clients/background/vault.ts';
 import { type Backup, type DatabaseCluster, databaseOf, KIND, type Migration } from '../databases.ts';
 import { memberOf, type Pod } from '../members.ts';
 import type { OperatorNode } from '../node.ts';
 import type { Changes } from './changes.ts';
-import { FUTURE_BACKUP } from './conformance/vault.ts';
 import {
   awaitsRestore,
   brokenPromise,

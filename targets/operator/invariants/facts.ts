@@ -23,17 +23,6 @@ export function hasQuorum(members: readonly Member[], voters = reportedVoters(me
   return 2 * members.filter(({ name, isReady }) => isReady && voters.includes(name)).length > voters.length;
 }
 
-export function isOlderMajor({ spec, status }: DatabaseCluster): boolean {
-  const majorOf = (version = '0') => Number(version.split(/[.-]/)[0]);
-  return majorOf(spec!.version) < majorOf(status?.version);
-}
-
-/** The version that the members should run. */
-export function targetVersion(cluster: DatabaseCluster): string | undefined {
-  const { spec, status } = cluster;
-  return isOlderMajor(cluster) || status?.failedVersion === spec!.version ? status?.version : spec!.version;
-}
-
 export function awaitsRestore({ status }: DatabaseCluster): boolean {
   return status?.source !== undefined && !status.isRestored;
 }

@@ -1,35 +1,32 @@
 /** A write of an operator takes effect only while that operator holds the lease, in the same term. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
-import { around, checkOf } from '../../shared/invariants/calls.ts';
+import type { Applied } from '../api/machine.ts';
 import { NAMESPACE } from '../api/objects.ts';
-import type { Registry } from '../api/registry.ts';
 import type { Change } from '../api/requests.ts';
 import { KIND } from '../databases.ts';
 import type { OperatorNode } from '../node.ts';
 
 export function fencing(cluster: ObservedCluster<OperatorNode>): InvariantMonitor<OperatorNode> {
-  const watched = new WeakSet<Registry>();
+  const checked = new WeakSet<Applied>();
+  const fail = (message: string) => cluster.fail({ invariant: 'fencing', message });
   return {
-    afterTurn({ id, program }) {
-      const { registry } = program;
-      if (watched.has(registry)) return;
-      watched.add(registry);
-      const check = checkOf(cluster, 'fencing', id);
-      around(registry, 'apply', (apply, change, request) => {
-        const { fence } = request;
-        if (fence === null) {
-          const isExempt = !program.isFenced || !request.by.startsWith('operator@') || needsNoLease(change);
-          check(isExempt, () => `a ${change.kind} of ${request.by} has no fence`);
-          return apply(change, request);
-        }
-        const lease = registry.get({ kind: KIND.lease, namespace: NAMESPACE, name: fence.lease });
-        const spec = lease.kind === 'object' ? lease.object.spec : undefined;
-        const isHeld = spec?.holderIdentity === fence.holder && spec.leaseTransitions === fence.transitions;
-        const response = apply(change, request);
-        const isFenced = response.kind === 'rejection' && response.reason === 'Conflict';
-        check(isHeld || isFenced, () => `a ${change.kind} of the deposed ${fence.holder} was not fenced`);
-        return response;
-      });
+    // Checks the last write that a replica applies in each turn: the lease is still as that write found it.
+    afterTurn({ program: { latestWrite, registry } }) {
+      if (latestWrite === null || checked.has(latestWrite)) return;
+      checked.add(latestWrite);
+      const { call } = latestWrite.command;
+      if (call.kind !== 'change') return;
+      const { change, fence, by } = call;
+      if (fence === null) {
+        if (by.startsWith('operator@') && !needsNoLease(change))
+          fail(`a ${change.kind} of ${by} has no fence`);
+        return;
+      }
+      const lease = registry.get({ kind: KIND.lease, namespace: NAMESPACE, name: fence.lease });
+      const spec = lease.kind === 'object' ? lease.object.spec : undefined;
+      const isHeld = spec?.holderIdentity === fence.holder && spec.leaseTransitions === fence.transitions;
+      if (!isHeld && latestWrite.result.kind !== 'rejection')
+        fail(`a ${change.kind} of the deposed ${fence.holder} was not fenced`);
     },
   };
 }

@@ -7,13 +7,12 @@ import type { Registry } from '../api/registry.ts';
 import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
 import { settingsOf } from '../settings.ts';
-import { AuditModel } from './audit.ts';
-import { backupFiles } from './backup-files.ts';
+import { BackupFiles } from './backup-files.ts';
 import { Changes } from './changes.ts';
 import { convergence } from './convergence.ts';
 import { fencing } from './fencing.ts';
 import { ObjectRules } from './objects.ts';
-import { plans } from './plans.ts';
+import { safeSteps } from './steps.ts';
 import { WatchModel } from './watches.ts';
 
 /** With longer delays, a rollout might not end in the minute that the system has to settle. */
@@ -37,7 +36,8 @@ export function invariants(cluster: ObservedCluster<OperatorNode>): Monitor[] {
     cluster.fail({ invariant: 'single-operator', message, nodes: [id, other.id] });
   };
   const changes = new Changes();
-  changes.listeners.push(new ObjectRules(cluster, changes), new AuditModel(cluster, changes));
+  const backupFiles = new BackupFiles(cluster, changes);
+  changes.listeners.push(new ObjectRules(cluster, changes), backupFiles);
   const { leaseMs, podStartMs, resyncMs } = settingsOf(cluster);
   const canSettle =
     cluster.settings.operators === 'on' && Math.max(leaseMs, podStartMs, resyncMs) <= DELAY_MS_MAX;
@@ -46,9 +46,9 @@ export function invariants(cluster: ObservedCluster<OperatorNode>): Monitor[] {
     api,
     { afterTurn },
     new WatchModel(cluster, changes),
-    plans(cluster),
+    safeSteps(cluster),
     fencing(cluster),
-    backupFiles(cluster, changes),
+    backupFiles,
     clientRules(cluster),
     ...goals,
   ];

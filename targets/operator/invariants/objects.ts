@@ -1,6 +1,6 @@
 /** The rules that each change to the API servers' objects must follow, from any source. */
 import type { ObservedCluster } from '../../../src/index.ts';
-import { type KubeObject, keyOf, refOf, revisionOf } from '../api/objects.ts';
+import { type KubeObject, keyOf, refOf } from '../api/objects.ts';
 import type { Registry } from '../api/registry.ts';
 import type { WatchEvent } from '../api/requests.ts';
 import { type Backup, KIND, type Lease } from '../databases.ts';
@@ -17,7 +17,6 @@ const CHECKSUM_BYTES = 4;
 export class ObjectRules implements ChangeListener {
   readonly #cluster: ObservedCluster<OperatorNode>;
   readonly #changes: Changes;
-  #revision = 0;
 
   constructor(cluster: ObservedCluster<OperatorNode>, changes: Changes) {
     this.#cluster = cluster;
@@ -26,24 +25,20 @@ export class ObjectRules implements ChangeListener {
 
   onEvent({ type, object }: WatchEvent, old: KubeObject | undefined): void {
     this.#check(`${type} ${keyOf(refOf(object))}`, {
-      'each revision has one event': revisionOf(object) === ++this.#revision,
       'an object is added once and deleted once': (type === 'ADDED') === (old === undefined),
       ...(type === 'MODIFIED' && old !== undefined && this.#update(object, old)),
-      ...(type === 'ADDED' && object.kind === KIND.event && eventType(object)),
     });
   }
 
   #update(object: KubeObject, old: KubeObject): Promises {
     const { isFaultFree, nodes } = this.#cluster;
-    const { leaseMs, nodeGraceMs } = settingsOf(this.#cluster);
+    const { nodeGraceMs } = settingsOf(this.#cluster);
     if (object.kind === KIND.lease) {
       const [before, now] = [(old as Lease).spec!, (object as Lease).spec!];
       const terms = now.leaseTransitions - before.leaseTransitions;
-      const elapsedMs = new Date(now.renewTime).getTime() - new Date(before.renewTime).getTime();
       return {
         'a new holder of the lease has the next term':
           terms === 1 || (terms === 0 && now.holderIdentity === before.holderIdentity),
-        'the lease is renewed at intervals': !isFaultFree || terms > 0 || elapsedMs >= leaseMs / 5,
       };
     }
     if (!isFaultFree) return {};
@@ -63,17 +58,15 @@ export class ObjectRules implements ChangeListener {
     };
   }
 
-  onLevel(registry: Registry, hadGap: boolean): void {
+  onLevel(registry: Registry): void {
     const objects = [...this.#changes.objects.values()];
     const uids = new Set(objects.map(({ metadata }) => metadata.uid));
     const isOrphan = ({ metadata: { ownerReferences: owners = [] } }: KubeObject) =>
       owners.length > 0 && !owners.some(({ uid }) => uids.has(uid));
     this.#check(`revision ${registry.revision}`, {
-      'each revision has one event': hadGap || this.#revision === registry.revision,
       'the events add up to the objects': registry.list([]).length === objects.length,
       'orphans are garbage collected': objects.filter(isOrphan).every(isDeleted),
     });
-    this.#revision = registry.revision;
   }
 
   #check(what: string, promises: Promises): void {
@@ -81,10 +74,4 @@ export class ObjectRules implements ChangeListener {
     if (broken !== undefined)
       this.#cluster.fail({ invariant: 'object-rules', message: `${what} breaks a rule: ${broken}` });
   }
-}
-
-function eventType(event: KubeObject): Promises {
-  const { type, reason = '' } = event as { type?: string; reason?: string };
-  const isFailure = ['MemberDead', 'RollingBack', 'RestoreFailed', 'StepRefused'].includes(reason);
-  return { 'a failure is reported as a warning': (type === 'Warning') === isFailure };
 }

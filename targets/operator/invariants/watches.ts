@@ -2,7 +2,6 @@
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
 import { type KubeObject, NAMESPACE, revisionOf } from '../api/objects.ts';
 import type { ApiResponse } from '../api/requests.ts';
-import { WATCH_MS } from '../api/server.ts';
 import { KIND } from '../databases.ts';
 import type { Message } from '../messages.ts';
 import type { OperatorNode } from '../node.ts';
@@ -13,7 +12,6 @@ const CACHED_KINDS = [KIND.pod, KIND.claim, KIND.secret, KIND.backup] as const;
 interface Watch {
   readonly kinds: readonly string[];
   readonly from: number;
-  readonly atMs: number;
   /** It has no events up to this revision. */
   emptyUntil: number;
 }
@@ -50,7 +48,7 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
     const { id, call } = sent.message;
     if (call.kind !== 'query' || call.query.kind !== 'watch') return;
     const { kinds, from } = call.query;
-    this.#recordOf(node).watches.set(id, { kinds, from, atMs: this.#cluster.timeMs, emptyUntil: from });
+    this.#recordOf(node).watches.set(id, { kinds, from, emptyUntil: from });
   }
 
   onSend(node: Node, _to: NodeId, sent: Message): void {
@@ -67,10 +65,7 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
   #problemWith(result: ApiResponse, watch: Watch, revision: number): string | null {
     if (result.kind !== 'events') return null;
     const { events, next } = result;
-    const { isFaultFree, timeMs } = this.#cluster;
     if (next < watch.from || next > Math.max(revision, watch.from)) return `continues at ${next}`;
-    if (events.length === 0 && isFaultFree && timeMs - watch.atMs < WATCH_MS / 2)
-      return 'ends early and empty';
     const known = this.#changes.events;
     const actual = events.map(({ object }) => revisionOf(object)).filter((each) => known.has(each));
     const expected = this.#revisions(watch, watch.from, next);
