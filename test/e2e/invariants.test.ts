@@ -8,6 +8,7 @@ import { resolveScenario } from '../../src/run/resolve.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
 import { scenariosOf } from '../../tools/mutation/planted.ts';
+import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import * as compiled from '../contract/compiled.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
@@ -211,7 +212,8 @@ it.each([
   ['raft', 'log-check-skipped', ['leader-completeness', 'log-matching', 'state-machine-safety']],
 ])('the bug %s %s violates %j', async (target, bug, invariants) => {
   const missing = new Set(invariants);
-  for await (const scenario of scenariosOf({ target, bug })) {
+  const { seeds = 1 } = readPlantedSeeds().find((each) => each.target === target && each.bug === bug) ?? {};
+  for await (const scenario of scenariosOf({ target, bug }, seeds - 1)) {
     const { results } = await compiled.run({ scenario });
     for (const { type } of results.find(({ checker }) => checker === 'invariants').anomalies)
       missing.delete(type);

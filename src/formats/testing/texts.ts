@@ -11,6 +11,8 @@ export class Texts {
   /** Path of a file with this text, which the next one overwrites. */
   fileOf(text: string | Uint8Array, name = 'history'): string {
     const file = path.join(this.#directory, name);
+    // ext4 flushes a file that is truncated and rewritten, which takes longer than reading it.
+    rmSync(file, { force: true });
     writeFileSync(file, text);
     return file;
   }
