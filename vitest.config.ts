@@ -44,7 +44,7 @@ export default defineConfig({
           server: { deps: { external: [/\/dist\//] } },
           // The options that make simulations cheaper to compile and to collect.
           execArgv: workerExecArgv([]),
-          // These tests use no TLS, and Node parses extra certificates again in every process that they start.
+          // These tests use no TLS, and Node parses extra certificates again in each process they start.
           env: { NODE_EXTRA_CA_CERTS: '' },
         }),
       },

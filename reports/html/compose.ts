@@ -20,8 +20,24 @@ export interface PageFiles {
   readonly rules?: readonly string[];
 }
 
+type Template = (view: object) => string;
+
+/** Compiling a page's templates takes longer than rendering a small report. */
+const templates = new Map<string, Template>();
+
 /** The page as HTML; templates find `styles`, `scripts` and `policy` beside what is in the view. */
 export async function composed(files: PageFiles, view: object): Promise<string> {
+  const key = JSON.stringify([files.page, files.parts]);
+  const render = templates.get(key) ?? (await compiled(files));
+  templates.set(key, render);
+  const styles = files.styles.map(readAsset);
+  const scripts = files.scripts.map(readAsset);
+  const policy = policyOf(styles, scripts, files.rules);
+  // Our files have no invisible characters, so any come from the system under test.
+  return visibleText(render({ ...view, styles, scripts, policy }));
+}
+
+async function compiled(files: PageFiles): Promise<Template> {
   const { default: Handlebars } = await import('handlebars');
   const engine = Handlebars.create();
   // Controls where lines break, without changing the text: not before a unit, and in JSON after a comma.
@@ -30,12 +46,7 @@ export async function composed(files: PageFiles, view: object): Promise<string> 
   engine.registerHelper('prose', marked(/\d[\d.]* m?s\b/g, '<span class="quantity">$&</span>'));
   engine.registerHelper('json', marked(/,(?! )/g, ',<wbr>'));
   for (const part of files.parts) engine.registerPartial(path.basename(part, '.hbs'), readAsset(part));
-  const render = engine.compile(readAsset(files.page), { strict: true });
-  const styles = files.styles.map(readAsset);
-  const scripts = files.scripts.map(readAsset);
-  const policy = policyOf(styles, scripts, files.rules);
-  // Our files have no invisible characters, so any come from the system under test.
-  return visibleText(render({ ...view, styles, scripts, policy }));
+  return engine.compile(readAsset(files.page), { strict: true });
 }
 
 function policyOf(
