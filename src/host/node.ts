@@ -32,7 +32,7 @@ export function crash(error: unknown): never {
   process.exit(1);
 }
 
-/** A bundled target's `system` module is its `index` without the invariants, which only the simulator runs. */
+/** A bundled target's `system` is its `index` without the invariants, which only the simulator runs. */
 function withoutInvariants(file: string): string {
   const { dir, name, ext } = parse(file);
   const isBundled = name === 'index' && dirname(dir) === TARGETS;

@@ -243,5 +243,11 @@ async function checkBug(
   target: Found<LoadedTarget>,
   catalog: Catalog,
 ): Promise<void> {
-  if (name !== null && name !== undefined) await catalog.findBug(target, name);
+  if (name === null || name === undefined) return;
+  if (!traitsOf(target.plugin).takesBugs)
+    throw new BadInputError(
+      'bad-option',
+      `--bug replaces a program written against Env, and ${target.plugin.name} has none; use --set for a variant`,
+    );
+  await catalog.findBug(target, name);
 }

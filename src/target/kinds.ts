@@ -40,6 +40,8 @@ export interface Traits {
    * the clients are ordinary code, which may throw or assert.
    */
   readonly isExternal: boolean;
+  /** `--bug` can replace its program. */
+  readonly takesBugs: boolean;
   readonly freeChecks: readonly FreeCheck[];
   /** Without faults, every request must get a response. */
   readonly mustRespond: boolean;
@@ -55,6 +57,7 @@ const ENV: Traits = {
   defaultDeployment: SIMULATOR,
   defaultLoad: {},
   isExternal: false,
+  takesBugs: true,
   freeChecks: ['client-errors'],
   mustRespond: true,
   hasOwnPace: false,
@@ -67,6 +70,7 @@ const SERVER: Traits = {
   // Servers are slower than programs on `Env`, and need less load to show anomalies.
   defaultLoad: { threadsPerNode: 5, rate: 1000, simulatedRate: 100 },
   isExternal: true,
+  takesBugs: false,
   freeChecks: ['client-errors', 'partial-outages'],
   mustRespond: true,
   hasOwnPace: false,
@@ -83,6 +87,7 @@ const TRAITS: Readonly<Record<TargetKind, Traits>> = {
   maelstrom: {
     ...ENV,
     defaultLoad: { threadsPerNode: 1, rate: 5 },
+    takesBugs: false,
     freeChecks: [],
     mustRespond: false,
     hasOwnPace: true,

@@ -71,6 +71,8 @@ const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const SDK = 'src/index.ts';
+/** The files of bundled targets that only the simulator loads. */
+const HAS_MONITORS = /^targets\/(?!external\/)[^/]+\/(index\.ts$|invariants[./])/;
 /** A target's own entry points for a real Kubernetes cluster. Like `src/host`, they construct an `Env`. */
 export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
 
@@ -157,6 +159,10 @@ function plugInProblem(file: string, target: string, project: Project): Problem 
   if (!PLUG_INS[own]!.includes(other)) {
     const fix = `The order is targets → workloads → checkers; ${own} may import ${PLUG_INS[own]!.join(', ')}`;
     return { problem: `imports ${target}: ${own} may not import ${other}`, fix };
+  }
+  if (own === 'targets' && HAS_MONITORS.test(target) && !HAS_MONITORS.test(file)) {
+    const fix = "Import a target's system.ts, or move the code out of invariants";
+    return { problem: `imports ${target}: real nodes would load monitors`, fix };
   }
   if (isWithinReach(file, target, project)) return undefined;
   const fix = 'Import its public file, and export there what you need';

@@ -48,6 +48,7 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['test raft --schedule stranger.yaml', /stranger\.yaml, line 1: unknown fault "kil"; did you mean "kill"/],
   ['test raft --nemesis kill --quiet 10', /--quiet must be a length and a longer period.*, not "10"/],
   ['test raft --bug stale-raed', /unknown bug of raft "stale-raed"; did you mean "stale-read"\?/],
+  ['test etcd --bug ./bug.mjs', /--bug replaces a program written against Env, and etcd has none/],
   ['test raft --on locl', /unknown deployment "locl"; did you mean "local"\?/],
   ['test raft --nods 5', /unknown option "--nods" of test; did you mean "--nodes"\?/],
   ['test raft --timeLimit 5', /unknown option "--timeLimit" of test; did you mean "--time-limit"\?/],
