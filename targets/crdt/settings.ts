@@ -31,9 +31,9 @@ export const SETTINGS = {
     min: 1,
   },
   snapshotIds: {
-    doc: 'how the parts of a transfer identify their snapshot',
+    doc: 'how the parts of a transfer identify their snapshot; none is only for a rolling upgrade from 83dc679',
     default: 'random',
-    retired: true,
+    choices: ['random', 'none'],
   },
   delivery: {
     doc:

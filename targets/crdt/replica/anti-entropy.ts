@@ -146,7 +146,7 @@ export class AntiEntropy {
       state.seal();
       this.#outbound.get(from)?.close();
       const { partBytes } = settingsOf(this.#env);
-      const snapshot = this.#env.random.int(0x8000_0000);
+      const snapshot = this.#env.settings.snapshotIds === 'none' ? 0 : this.#env.random.int(0x8000_0000);
       const options = {
         round,
         snapshot,
