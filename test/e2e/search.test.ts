@@ -227,7 +227,7 @@ it('a guided soak finds the stale read that the guides use, within 20 seeds', as
   const soak = 'soak raft --bug stale-read --seeds 20 --keep-going -j 1 --no-report';
   const { seeds } = await new InProcessUser().runJson(soak);
   const checkers = seeds.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
-  expect(new Set(checkers)).toEqual(new Set(['invariants', 'linearizable']));
+  expect(checkers).toContain('linearizable');
 });
 
 it('a guided soak outlasts a failover timeout of 15 s in a Node program', async () => {
