@@ -37,7 +37,7 @@ export interface Setting {
   readonly sampled?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
   /** @deprecated Use `sampled`. */
   readonly simulated?: readonly SettingValue[];
-  /** @deprecated Use `sampled`. It takes precedence over `simulated`. */
+  /** @deprecated Use `sampled`. Only a guided soak tries these, in place of the others. */
   readonly guided?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
   /** The setting no longer has an effect. Any value is accepted, with a note, and the default applies. */
   readonly retired?: boolean;

@@ -62,7 +62,7 @@ function reasons({ stored, result, signal }: Replay, difference: string | undefi
     changes.length === 0
       ? ', or depends on its directory or locale, as stack traces and Intl do'
       : ` (${changes.join(', ')})`;
-  return [`replays agree with each other, so the code under test has changed since${what}`];
+  return [`replays agree with each other, so faultline or the code under test has changed since${what}`];
 }
 
 /** The versions that differ, each with both values. */

@@ -15,3 +15,11 @@ it.each([
   await noteUncheckedInvariants({ target: 'mine', on: 'local' }, context);
   expect(notes).toHaveLength(count);
 });
+
+it('notes that invariants are turned off', async () => {
+  const notes = [];
+  const catalog = { target: () => ({ plugin: { kind: 'env', invariants } }) };
+  const context = { ...quietContext(undefined, (note) => notes.push(note)), catalog };
+  await noteUncheckedInvariants({ target: 'mine', on: 'sim', invariants: false }, context);
+  expect(notes).toEqual([expect.stringContaining('not checked (--no-invariants)')]);
+});

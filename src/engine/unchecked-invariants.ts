@@ -7,9 +7,10 @@ export async function noteUncheckedInvariants(
   { target, on, invariants }: Pick<Scenario, 'target' | 'on' | 'invariants'>,
   { catalog, observer }: Context,
 ): Promise<void> {
-  if (invariants === false) return;
   const { plugin } = await catalog.target(target);
-  if (!traitsOf(plugin).isExternal || plugin.invariants === undefined) return;
-  if (!(await catalog.find('deployment', on)).plugin.deterministic)
+  if (plugin.invariants === undefined) return;
+  if (invariants === false)
+    observer.note("faultline: the target's invariants are not checked (--no-invariants)");
+  else if (traitsOf(plugin).isExternal && !(await catalog.find('deployment', on)).plugin.deterministic)
     observer.note(`faultline: the target's invariants are not checked on ${on}; they need --on sim`);
 }

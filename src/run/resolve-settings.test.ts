@@ -8,7 +8,7 @@ import {
   settingsInForce,
   withSettingAliases,
 } from '../core/setting.ts';
-import { resolveSettings } from '../target/resolve-settings.ts';
+import { resolveSettings, withGuidedDraws } from '../target/resolve-settings.ts';
 
 const simulated = [1, 2, 3, 5, 7];
 const BEFORE = { copies: { doc: 'replication factor', usual: 3, simulated } };
@@ -44,7 +44,7 @@ describe('a sampled setting', () => {
   const drawn = (fields, workload = 'set') =>
     new Set(Array.from({ length: 30 }, (_, seed) => resolve(size(fields), {}, seed, workload).size.value));
 
-  it.each(['sampled', 'simulated', 'guided'])('can be declared as `%s`', (field) => {
+  it.each(['sampled', 'simulated'])('can be declared as `%s`', (field) => {
     expect(drawn({ [field]: [2, 3] })).toEqual(new Set([2, 3]));
     expect(resolve(size({ [field]: [2, 3] })).size).toEqual({ value: 1, by: 'target' });
   });
@@ -54,9 +54,14 @@ describe('a sampled setting', () => {
     expect(drawn({ sampled: { set: [2, 3] } }, 'register')).toEqual(new Set([1]));
   });
 
-  it('prefers `guided` to `simulated` where it has values', () => {
-    const both = { simulated: [4], guided: { set: [5] } };
-    expect([drawn(both), drawn(both, 'register')]).toEqual([new Set([5]), new Set([4])]);
+  it('gets its `guided` values only in a guided soak, unless it is given', () => {
+    const both = { simulated: [4], guided: { set: [5] }, formerName: 'length' };
+    expect(drawn(both)).toEqual(new Set([4]));
+    expect(drawn({ guided: { absent: [5] } })).toEqual(new Set([1]));
+    const target = { settings: size(both), clients: { register: null, set: null } } as never;
+    const guided = (workload, given = {}) => withGuidedDraws(target, { given, seed: 0, workload });
+    expect([guided('set'), guided('register')]).toEqual([{ size: 5 }, {}]);
+    expect(guided('set', { length: 3 })).toEqual({ length: 3 });
   });
 
   it('is described under the former names too', () => {

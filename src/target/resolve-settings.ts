@@ -54,29 +54,45 @@ function choose(name: string, setting: Setting, choice: Choice): ChosenSetting {
   if (setting.retired) return byDefault;
   const override = choice.given[name];
   if (override !== undefined) return { value: parseValue(name, setting, override), by: 'user' };
-  const values = choice.isSimulated ? sampledValues(name, setting, choice) : [];
+  const field = setting.sampled === undefined ? 'simulated' : 'sampled';
+  const values = choice.isSimulated ? valuesIn(field, name, setting, choice) : [];
   if (values.length === 0) return byDefault;
   return { value: drawnSetting(setting.formerName ?? name, values, choice.seed), by: 'seed' };
 }
 
+/**
+ * The given settings, and a draw for each that declares the deprecated `guided`. Its values apply only in a
+ * guided soak, so they count as given, and become part of a seed's reproduce command.
+ */
+export function withGuidedDraws(
+  target: AnyTarget,
+  input: Pick<Required<SettingInput>, 'given' | 'seed' | 'workload'>,
+): Settings {
+  const { given, seed, workload } = input;
+  const draws = Object.entries(target.settings ?? {}).flatMap(([name, setting]) => {
+    const values = valuesIn('guided', name, setting, { served: Object.keys(target.clients), workload });
+    const isGiven = name in given || (setting.formerName ?? name) in given;
+    return values.length === 0 || isGiven ? [] : [[name, drawnSetting(`guided ${name}`, values, seed)]];
+  });
+  return { ...Object.fromEntries(draws), ...given };
+}
+
 /** Throws `BadInputError` for a declaration that would silently try nothing. */
-function sampledValues(
+function valuesIn(
+  field: 'sampled' | 'simulated' | 'guided',
   name: string,
   setting: Setting,
-  { served, workload }: Choice,
+  { served, workload }: Pick<Choice, 'served' | 'workload'>,
 ): readonly SettingValue[] {
-  const lists = (['sampled', 'guided', 'simulated'] as const).map((field): readonly SettingValue[] => {
-    const declared = setting[field] ?? [];
-    if (Array.isArray(declared)) return declared;
-    const reject = (why: string) =>
-      new BadInputError('bad-option', `"${field}" of the setting ${name}: ${why}`);
-    if (typeof declared !== 'object' || !Object.values(declared).every(Array.isArray))
-      throw reject('it must be a list of values, or an object with such a list for each workload');
-    const unknown = Object.keys(declared).find((each) => !served.includes(each));
-    if (unknown !== undefined) throw reject(unknownName('workload', unknown, served));
-    return Object.entries(declared).find(([each]) => each === workload)?.[1] ?? [];
-  });
-  return lists.find((values) => values.length > 0) ?? [];
+  const declared = setting[field] ?? [];
+  if (Array.isArray(declared)) return declared;
+  const reject = (why: string) =>
+    new BadInputError('bad-option', `"${field}" of the setting ${name}: ${why}`);
+  if (typeof declared !== 'object' || !Object.values(declared).every(Array.isArray))
+    throw reject('it must be a list of values, or an object with such a list for each workload');
+  const unknown = Object.keys(declared).find((each) => !served.includes(each));
+  if (unknown !== undefined) throw reject(unknownName('workload', unknown, served));
+  return Object.entries(declared).find(([each]) => each === workload)?.[1] ?? [];
 }
 
 /** Command-line values are strings. They are parsed as numbers if the default is a number. */

@@ -20,6 +20,6 @@ it("a schedule is found from the option file's ancestors, but the working direct
 });
 
 it('a program that is missing and has no package is bad input', async () => {
-  const target = { ...mongodb, install: { programs: ['no-such-server'] } };
+  const target = { ...mongodb, kind: 'server', install: { programs: ['no-such-server'] } };
   await expect(installHere({ target })).rejects.toThrow(BadInputError);
 });

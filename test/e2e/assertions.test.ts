@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { run as runOnce, soak } from '../../src/api/testing.ts';
 import { parseAssertionLine } from '../../src/index.ts';
 import { resolveScenario, type ScenarioInput } from '../../src/run/resolve.ts';
@@ -20,6 +20,15 @@ async function test(input: Partial<ScenarioInput>) {
   const statuses = Object.fromEntries((result?.assertions ?? []).map((each) => [each.message, each.status]));
   return { ...outcome, result, statuses };
 }
+
+// As on the command line, Node maps an assertion's location to its source; vitest's formatter does not.
+beforeEach(() => {
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = undefined;
+  return () => {
+    Error.prepareStackTrace = prepareStackTrace;
+  };
+});
 
 describe.each(['sim', 'local'])('assertions of an Env program on %s', (on) => {
   it('are all listed, and one that is not met leaves the run valid', async () => {

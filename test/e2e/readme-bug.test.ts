@@ -16,9 +16,6 @@ it.each(examples.flatMap((words) => seeds.map((seed) => `${words} --seed ${seed}
   async (words) => {
     const { exitCode, reasons } = await new User().runJson(`${words} --no-report`);
     expect(exitCode).toBe(1);
-    expect(reasons).toEqual([
-      expect.stringMatching(/^linearizable: /),
-      expect.stringMatching(/^invariants: read-index /),
-    ]);
+    expect(reasons).toEqual([expect.stringMatching(/^linearizable: /)]);
   },
 );

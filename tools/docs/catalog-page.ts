@@ -57,7 +57,12 @@ function targetPart(target: AnyTarget, bugs: readonly Bug[]): string {
   const tuning = Object.entries(settings).map(([key, setting]) => {
     const value = settingDefault(key, setting);
     const { doc, sampled = [value] } = setting;
-    return [nameCell(key, setting), doc, String(value), sampledCell(sampled)];
+    return [
+      nameCell(key, setting),
+      setting.retired ? `retired, without effect: ${doc}` : doc,
+      String(value),
+      sampledCell(sampled),
+    ];
   });
   return [
     `### ${name}\n`,

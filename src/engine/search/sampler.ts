@@ -13,6 +13,7 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
+import { withGuidedDraws } from '../../target/resolve-settings.ts';
 import { ALL, swarm } from '../seeds/swarm.ts';
 import { longOutages } from './long-outages.ts';
 import { mixNemeses, stallNemeses } from './nemesis-mix.ts';
@@ -67,10 +68,12 @@ export async function sampleScenario(
       : {});
   const isTriggered = areFaultsOpen && (long?.areStalls ?? random.chance(TRIGGERED_RATIO));
   const pace = areFaultsOpen && !long && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
+  const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
+  const settings = withGuidedDraws(target, draw);
   const rivals = await rivalsIn(target, catalog);
   const choose = long?.areStalls ? stallNemeses : mixNemeses;
   const scenario = await swarm(
-    { ...load, ...pace, ...input, ...(workload && { workload }) },
+    { ...load, ...pace, ...input, settings, ...(workload && { workload }) },
     seed,
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
