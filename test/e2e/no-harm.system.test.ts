@@ -113,7 +113,12 @@ describe.skipIf(noRoot !== undefined)('an installation', () => {
       output += `${stdout}\n${stderr}\n`;
       return stdout;
     };
-    const target = { name: 'db', command: () => {}, install: { programs: ['no-such-server'], packages } };
+    const target = {
+      kind: 'server',
+      name: 'db',
+      command: () => {},
+      install: { programs: ['no-such-server'], packages },
+    };
     await expect(installOn({ run }, 'the sandbox', { target })).rejects.toThrow('no-such-server');
     return output;
   }

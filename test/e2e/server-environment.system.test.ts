@@ -60,7 +60,7 @@ describe.runIf(available)('as root', () => {
         (await execa('unshare', ['--mount', 'sh', '-c', sandbox, dir, 'sh', '-c', text, 'sh', ...args]))
           .stdout,
     };
-    await installOn(shell, 'the sandbox', { target: postgres });
+    await installOn(shell, 'the sandbox', { target: { ...postgres, kind: 'server' } });
     expect(readdirSync(at('lib'))).toEqual(['99']);
     expect(readdirSync(at('etc/systemd/system/multi-user.target.wants'))).toEqual(['ssh.service']);
     expect(readdirSync(at('etc/rc2.d'))).toEqual(['K01postgresql', 'S01ssh']);

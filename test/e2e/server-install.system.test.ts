@@ -89,7 +89,7 @@ describe.skipIf(noHosts !== undefined)('on hosts', () => {
       expect(there.installed(names[0]!).filter((name) => name.startsWith('server-'))).toHaveLength(1);
       const config = '--nemesis partition --nemesis-interval 1';
       // The hosts share this machine's programs, and reach nothing beyond it.
-      await installHere({ target: etcd });
+      await installHere({ target: { ...etcd, kind: 'server' } });
       expect(await outputOf('etcd', `${on} ${names.join(',')} ${config}`)).toMatch(/^VALID/);
       expect(there.leftovers()).toEqual([]);
     } finally {
