@@ -128,7 +128,7 @@ export function describeSettings(
   const entries = Object.entries(declared).flatMap(([name, setting]) => {
     const value = settingDefault(name, setting);
     const { sampled } = setting;
-    const spellings = sampled && { guided: sampled, ...(Array.isArray(sampled) && { simulated: sampled }) };
+    const spellings = sampled && { guided: sampled, simulated: Object.values(sampled).flat() };
     const described = { ...setting, ...spellings, default: value, usual: value };
     const { formerName, ...rest } = described;
     const aliases = formerName === undefined ? [] : [[formerName, { ...rest, aliasOf: name }]];

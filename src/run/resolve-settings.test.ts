@@ -66,7 +66,7 @@ describe('a sampled setting', () => {
 
   it('is described under the former names too', () => {
     expect(describeSettings(size({ sampled: [2] })).size).toMatchObject({ simulated: [2], guided: [2] });
-    expect(describeSettings(size({ sampled: { set: [2] } })).size).not.toHaveProperty('simulated');
+    expect(describeSettings(size({ sampled: { set: [2], register: [3] } })).size.simulated).toEqual([2, 3]);
   });
 
   it.each([
