@@ -111,7 +111,8 @@ class Log {
   /** A logger's clock only labels the lines; their order is that of the events. */
   #timeOf(prefix: string): string | undefined {
     if (this.#last !== undefined && this.#timeNs === undefined) return undefined;
-    const timeNs = isoTimeNs(TIMESTAMP.exec(prefix)?.[0] ?? '') ?? this.#timeNs;
+    const exactNs = isoTimeNs(TIMESTAMP.exec(prefix)?.[0] ?? '');
+    const timeNs = exactNs === undefined ? this.#timeNs : Number(exactNs);
     if (timeNs === undefined) return undefined;
     this.#timeNs = Math.max(timeNs, this.#timeNs ?? 0);
     return new Date(Math.round(this.#timeNs / 1e6)).toISOString();

@@ -4,6 +4,7 @@
  */
 type Lesson =
   | 'sort-by-time'
+  | 'times-are-far-apart'
   | 'floats-are-text'
   | 'words-are-text'
   | 'quotes-are-text'

@@ -3,6 +3,7 @@
  * shown to be the order of events; otherwise the file is rejected.
  */
 import { LineError } from '../store/line-error.ts';
+import type { Times } from './times.ts';
 
 /** Jepsen takes a timestamp slightly before it records the operation. */
 const LAG_NS_MAX = 1e8;
@@ -122,7 +123,7 @@ export class LineOrder {
   }
 
   /** Accepts the order of the lines and returns what to report, or throws `LineError`. */
-  accept({ isJepsen }: LineRule, unitNs: number): string[] {
+  accept({ isJepsen }: LineRule, unitNs: number, times: Pick<Times, 'textOf'>): string[] {
     const notes = this.#acceptIndices();
     if (this.#worst === undefined) return notes;
     // In an indexed Jepsen history, an invocation has the time for which the generator scheduled it.
@@ -130,7 +131,8 @@ export class LineOrder {
       isJepsen && (this.#isIndexed || this.#hasPairedLines) ? this.#worstCompletion : this.#worst;
     if (decisive !== undefined && (!isJepsen || lagOf(decisive) * unitNs > LAG_NS_MAX)) {
       const choice = '--ignore-times takes the order of the lines, --sort-by-time that of the times';
-      const message = `time runs backwards: ${decisive.time} comes after ${decisive.after} (${choice})`;
+      const [time, after] = [times.textOf(decisive.time), times.textOf(decisive.after)];
+      const message = `time runs backwards: ${time} comes after ${after} (${choice})`;
       throw new OrderConflictError(message, decisive.line);
     }
     const lagMs = ((lagOf(this.#worst) * unitNs) / 1e6).toFixed(3);

@@ -293,6 +293,29 @@ describe('logs', () => {
   });
 });
 
+describe('times with more digits than a number holds', () => {
+  const call = (process, f, start, end) =>
+    `{"process":${process},"f":"${f}","value":1,"start":${start},"end":${end}}\n`;
+  const callsAt = (times) => call(0, 'write', times[0], times[1]) + call(1, 'read', times[2], times[3]);
+
+  it.each([
+    ['nanoseconds since 1970', (ns) => `17000000000000000${ns}`],
+    ['a monotonic clock after months', (ns) => `900000000000000${ns}`],
+    ['ISO 8601', (ns) => `"2024-05-01T10:00:00.0000000${ns}Z"`],
+  ])('keep the order of calls that are 1 ns apart: %s', (_, timeAt) => {
+    const { history } = texts.read(callsAt([10, 11, 12, 13].map(timeAt)));
+    expect([...history].map(({ f }) => f)).toEqual(['write', 'write', 'read', 'read']);
+    expect(timesOf(history)).toEqual([0, 1, 2, 3]);
+  });
+
+  it('may be far earlier than the first', () => {
+    const days = ['2024-05-01', '2024-05-02', '2020-01-01', '2020-01-02'];
+    const { history } = texts.read(callsAt(days.map((day) => `"${day}T00:00:00Z"`)));
+    expect([...history].map(({ f }) => f)).toEqual(['read', 'read', 'write', 'write']);
+    expect(timesOf(history)[1]).toBe(86_400e9);
+  });
+});
+
 describe('sources', () => {
   const expected = eventLines(texts.read(SAMPLES.edn).history);
 

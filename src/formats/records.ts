@@ -86,7 +86,7 @@ export class Records implements RecordSink {
   readonly #options: RecordOptions;
   readonly #names: FieldNames;
   readonly #processes = new Processes();
-  readonly #times = new Times();
+  readonly #times: Times;
   readonly #order: LineOrder;
   readonly #intake: Intake;
   readonly #outcomes: Outcomes;
@@ -114,6 +114,7 @@ export class Records implements RecordSink {
     this.#options = options;
     this.#names = new FieldNames(options.fields, options.ignoreFields);
     const { outcomes: words, lessons, line } = options;
+    this.#times = new Times(lessons);
     this.#outcomes = new Outcomes({ words, names: this.#names, lessons, line });
     this.#operations = new Operations(this.#names, this.#outcomes, lessons);
     this.#order = new LineOrder(options.line);
@@ -350,7 +351,7 @@ export class Records implements RecordSink {
     const isOpen = fields.end === 0 ? start > 0 : Number(fields.end) >= NEVER;
     const end = isOpen ? undefined : this.#times.parse(fields.end, 'end');
     if (end !== undefined && end < start)
-      throw new LineError(`the call starts at ${start} and ends earlier, at ${end}`);
+      throw new LineError(`the call starts at ${fields.start} and ends earlier, at ${fields.end}`);
     if (typeNamed(fields.type) === 'invoke')
       throw new LineError('a call/return record cannot have the type invoke');
     const request = this.#operations.callOf(fields, record);
@@ -399,9 +400,9 @@ export class Records implements RecordSink {
     const { order, timeUnit } = this.#options;
     const hasOnlyCompletions = this.#shape === 'completions';
     const realtime = this.#options.realtime && !hasOnlyCompletions;
-    const times = hasOnlyCompletions ? new Times() : this.#times;
+    const times = hasOnlyCompletions ? new Times(this.lessons) : this.#times;
     const scale = times.scale(timeUnit ?? (this.#names.timeUnit as TimeUnit | undefined));
-    const orderNotes = order === 'times' ? [] : this.#order.accept(this.#options, unitNs(scale.unit));
+    const orderNotes = order === 'times' ? [] : this.#order.accept(this.#options, unitNs(scale.unit), times);
     const hasKeyFields = this.#intake.hasKeys && this.#options.keyTuples !== 'yes';
     const { history, notes, mayHaveTuples } = this.#intake.finish();
     const assumed = [

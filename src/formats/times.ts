@@ -4,6 +4,7 @@
  */
 import type { History } from '../core/history/history.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
+import type { Lessons } from './lessons.ts';
 
 const UNITS = {
   ns: { ns: 1, name: 'nanoseconds' },
@@ -20,6 +21,9 @@ export type Durations = 'known' | 'unit-unknown' | 'absent';
 
 const DECIMAL = /^\d+(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 const ISO = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|UTC|[-+]\d\d:?\d\d)?$/;
+const INTEGER = /^\d+$/;
+/** Times are exact within this distance of the first one: 52 days in nanoseconds. */
+const EXACT_SPAN = 2n ** 52n;
 /** Unix times from 2014 to 2039, in seconds. */
 const EPOCH_S = { min: 1.4e9, max: 2.2e9 } as const;
 /** Read as nanoseconds, a history that is both this short and this dense is probably in a larger unit. */
@@ -30,16 +34,27 @@ export interface TimeScale {
   readonly durations: Durations;
   /** The times count from 1970. */
   readonly isEpoch: boolean;
+  /** They were too large for a number, and count from an origin of the reader's choice. */
+  readonly isShifted?: boolean;
 }
 
 /** Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone. */
-export function isoTimeNs(text: string): number | undefined {
-  const [, date, clock, fraction = '0', zone = 'Z'] = ISO.exec(text) ?? [];
+export function isoTimeNs(text: string): bigint | undefined {
+  const [, date, clock, fraction = '', zone = 'Z'] = ISO.exec(text) ?? [];
   const ms = Date.parse(`${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`);
-  return ms >= 0 ? ms * 1e6 + Number(`0.${fraction}`) * 1e9 : undefined;
+  return ms >= 0 ? BigInt(ms) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0')) : undefined;
+}
+
+function timeOf(text: string): number | bigint | undefined {
+  if (!DECIMAL.test(text)) return isoTimeNs(text);
+  const number = Number(text);
+  return number > Number.MAX_SAFE_INTEGER && number < Infinity && INTEGER.test(text) ? BigInt(text) : number;
 }
 
 export class Times {
+  readonly #lessons: Lessons;
+  /** Subtracted from every time. As numbers, nanoseconds since 1970 would be rounded to 256. */
+  #origin = 0n;
   #kind: 'number' | 'date' | undefined;
   #hasFractions = false;
   #min = Number.POSITIVE_INFINITY;
@@ -50,12 +65,17 @@ export class Times {
   /** The unit of the earlier files, if their times look like Unix time. */
   #epochUnit: TimeUnit | undefined;
 
-  /** The time as a number in the unit of the file; undefined if there is none. Throws `LineError`. */
+  constructor(lessons: Lessons) {
+    this.#lessons = lessons;
+  }
+
+  /** The time since the origin, in the unit of the file; undefined if there is none. Throws `LineError`. */
   parse(time: unknown, field = 'time'): number | undefined {
     // Jepsen writes -1 for a missing time.
     if (time === undefined || time === null || time === -1) return undefined;
     const isNumber = typeof time !== 'string' || DECIMAL.test(time);
-    const number = typeof time !== 'string' ? time : isNumber ? Number(time) : isoTimeNs(time);
+    const exact = typeof time === 'string' ? timeOf(time) : time;
+    const number = typeof exact === 'bigint' ? Number(exact) : exact;
     const kind = isNumber ? 'number' : 'date';
     if (typeof number !== 'number' || !(number >= 0 && number < Number.POSITIVE_INFINITY))
       throw badTime(field, time, 'a number from 0 or an ISO 8601 time');
@@ -64,8 +84,23 @@ export class Times {
     if (!isNumber) this.#checkZone(field, time as string);
     this.#lastTime = number;
     if (!Number.isInteger(number)) this.#hasFractions = true;
-    this.include(number);
-    return number;
+    const offset = this.#sinceOrigin(typeof exact === 'bigint' ? exact : number);
+    this.include(offset);
+    return offset;
+  }
+
+  #sinceOrigin(time: number | bigint): number {
+    if (typeof time === 'number' && this.#origin === 0n) return time;
+    if (this.#count === 0 && time > EXACT_SPAN && !this.#lessons.has('times-are-far-apart'))
+      this.#origin = BigInt(time) - EXACT_SPAN;
+    const offset = typeof time === 'bigint' ? Number(time - this.#origin) : time - Number(this.#origin);
+    if (offset < 0) this.#lessons.learn('times-are-far-apart');
+    return Math.max(0, offset);
+  }
+
+  /** A result of `parse` as the file has it, or as nanoseconds since 1970 if the file has dates. */
+  textOf(time: number): string {
+    return this.#origin === 0n ? String(time) : String(this.#origin + BigInt(Math.round(time)));
   }
 
   /** A time without a zone is local, and nothing relates it to one with a zone. */
@@ -86,7 +121,7 @@ export class Times {
   }
 
   get areNumbers(): boolean {
-    return this.#kind === 'number';
+    return this.#kind === 'number' && this.#origin === 0n;
   }
 
   /** Extends the range of times: all that `parse` does for a natural number, once they `areNumbers`. */
@@ -100,6 +135,8 @@ export class Times {
   scale(given: TimeUnit | undefined): TimeScale {
     if (this.#count === 0) return { unit: 'ns', durations: 'absent', isEpoch: false };
     if (this.#kind === 'date') return { unit: 'ns', durations: 'known', isEpoch: true };
+    if (this.#origin > 0n)
+      return { unit: given ?? 'ns', durations: 'known', isEpoch: false, isShifted: true };
     const epochUnit = epochUnitOf(this.#min);
     if (given !== undefined) return { unit: given, durations: 'known', isEpoch: given === epochUnit };
     const span = this.#max - this.#min;
@@ -133,10 +170,10 @@ export function unitNs(unit: TimeUnit): number {
 }
 
 /** Converts the history's times in place to nanoseconds since its start. Returns what to report. */
-export function rescale(history: History, { unit, isEpoch }: TimeScale): string[] {
-  if (unit === 'ns' && !isEpoch) return [];
+export function rescale(history: History, { unit, isEpoch, isShifted }: TimeScale): string[] {
+  if (unit === 'ns' && !isEpoch && !isShifted) return [];
   const { timeNs } = history.columns();
-  const origin = isEpoch ? (timeNs[0] ?? 0) : 0;
+  const origin = isEpoch || isShifted ? (timeNs[0] ?? 0) : 0;
   const { ns, name } = UNITS[unit];
   for (let i = 0; i < timeNs.length; i++) timeNs[i] = Math.round((timeNs[i]! - origin) * ns);
   if (unit === 'ns') return ['times are counted from the first operation'];
