@@ -19,6 +19,8 @@ const NAME = 'stats';
 
 /** Writes alone, or reads alone, test nothing. */
 const REMAINING_FUNCTIONS_MIN = 2;
+/** Without it, a system that acknowledges every update and stores none would pass. */
+const OBSERVER = 'read';
 
 /** Options of `stats`. */
 export interface StatsOptions {
@@ -114,7 +116,7 @@ function check(history: History, allowsUnsupported: boolean): CheckResult {
   );
   const never = [...tallies].filter(([, tally]) => tally.ok === 0).map(([f]) => f);
   const mayOmit = allowsUnsupported && tallies.size - never.length >= REMAINING_FUNCTIONS_MIN;
-  const omitted = mayOmit ? never.filter((f) => isUnsupported(tallies.get(f)!)) : [];
+  const omitted = mayOmit ? never.filter((f) => f !== OBSERVER && isUnsupported(tallies.get(f)!)) : [];
   const untested = never.filter((f) => !omitted.includes(f));
   const note = omitted.length === 0 ? '' : `; not supported, and so not tested: ${listed(omitted)}`;
   return {

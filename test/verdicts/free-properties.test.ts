@@ -73,14 +73,14 @@ it('nodes that never talk to each other need not feel a sampled network fault', 
 });
 
 describe('a client that leaves out a function', () => {
-  it.each(['cas', 'read'])('is valid without %s, and the output says so', async (f) => {
-    const { exitCode, stdout } = await serviceUser().run(`test ${SERVICE} -t 4 --set without=${f} -s 1`);
-    expect(stdout).toContain(`not supported, and so not tested: ${f}`);
+  it('is valid without cas, and the output says so', async () => {
+    const { exitCode, stdout } = await serviceUser().run(`test ${SERVICE} -t 4 --set without=cas -s 1`);
+    expect(stdout).toContain('not supported, and so not tested: cas');
     expect(exitCode).toBe(0);
   });
 
-  it('is unknown if only one function is left', async () => {
-    const found = await serviceUser().runJson(`test ${SERVICE} --set without=read+cas -s 1`);
+  it.each(['read', 'write+cas'])('is unknown without %s', async (without) => {
+    const found = await serviceUser().runJson(`test ${SERVICE} --set without=${without} -s 1`);
     expect([found.valid, ...codesOf(found)]).toEqual(['unknown', 'inconclusive']);
   });
 });
