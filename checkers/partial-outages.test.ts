@@ -8,7 +8,7 @@ const THROWN = { type: 'info', error: 'client-error', message: 'HTTP 500: pool c
 const refused = (error) => ({ type: 'fail', error });
 
 /** Twenty seconds of reads and writes on two nodes, with a fault from 8 to 10 s. */
-function check(failureOf) {
+function check(failureOf, context = {}) {
   const ops = Array.from({ length: 200 }, (_, i) => {
     const [atS, node, f] = [i / 10, `n${1 + (i % 2)}`, i % 4 < 2 ? 'read' : 'write'];
     const op = { process: i, f, value: null, timeNs: atS * 1e9 };
@@ -18,7 +18,8 @@ function check(failureOf) {
       { ...op, timeNs: op.timeNs + 1e6, node, ...completion },
     ];
   });
-  return partialOutages().check(History.of(ops.flat()), contextOf({ faults: [faultOf(8000, 10_000)] }));
+  const faults = [faultOf(8000, 10_000)];
+  return partialOutages().check(History.of(ops.flat()), contextOf({ faults, ...context }));
 }
 
 it.each([
@@ -34,6 +35,11 @@ it.each([
   expect(anomalies[0].message).toContain(text);
   // Shrinking must keep the recovery period, without which any system would fail.
   expect(isLiveness(anomalies[0].type)).toBe(true);
+});
+
+it('a run that was cut short does not show that an outage lasts until the end', () => {
+  const isDown = ({ atS, node }) => node === 'n2' && atS >= 8 && THROWN;
+  expect(check(isDown, { isCutShort: true }).valid).toBe('unknown');
 });
 
 it('a replica that recovers late within the bound is valid', () => {

@@ -38,14 +38,15 @@ export function partialOutages(options: PartialOutagesOptions = {}): Checker {
   return {
     name: NAME,
     ...configurable(partialOutages, options),
-    check(history, { faults }) {
+    check(history, { faults, isCutShort }) {
       const requests = requestsOf(history).filter(({ error }) => error !== 'run-ended');
       if (!requests.some(({ outcome }) => outcome === 'ok'))
         return unknownResult(NAME, 'no operation succeeded');
       if (faults.some(({ untilMs }) => untilMs === null))
         return unknownResult(NAME, 'a fault was never healed');
       const periods = quietPeriods(history, requests, faults);
-      return resultOf(outagesIn({ history, requests, periods, boundNs: boundMs * NS_PER_MS }));
+      const outages = outagesIn({ history, requests, periods, boundNs: boundMs * NS_PER_MS });
+      return resultOf(isCutShort ? outages.map((each) => ({ ...each, isProven: false })) : outages);
     },
   };
 }

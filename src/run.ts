@@ -124,7 +124,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   const faults = faultsOf(history, parts.nemeses);
   const counts = countOutcomes(history);
   const { scenario, catalog = new Catalog() } = request;
-  const input = { history, faults, logs };
+  const input = { history, faults, logs, evidence };
   const results: CheckResult[] = [];
   if (isCheckable(evidence, counts)) {
     const checkers = [...parts.checkers, ...(cluster.checkers ?? [])];

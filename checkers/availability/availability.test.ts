@@ -166,6 +166,10 @@ describe('while no fault is active', () => {
     expect(check(writes('info'), []).anomalies).toMatchObject([
       { type: 'partly-unavailable', detail: { f: 'write', sinceMs: 500 } },
     ]);
+    const cutShort = contextOf({ isCutShort: true });
+    expect(availability({ boundMs: 1000 }).check(historyOf(lines(writes('info'))), cutShort).valid).toBe(
+      true,
+    );
     expect(check(writes('fail'), []).valid).toBe(true);
     expect(check([...writes('info'), ...every100Ms('write 1', 2500, 2600)], []).valid).toBe(true);
   });

@@ -2,14 +2,7 @@
  * Liveness: whenever no fault is active, a correct system responds in bounded time. It must recover after a
  * heal (`recovery.ts`), and it must keep responding until the next fault or the end of the run (`stalls.ts`).
  */
-import type {
-  CheckContext,
-  Checker,
-  CheckerPlugin,
-  CheckResult,
-  FaultRecord,
-  History,
-} from '../../src/index.ts';
+import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { configurable } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { DEFAULT_BOUND_MS, type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
@@ -64,16 +57,16 @@ interface Limits {
   readonly createdBy: string | undefined;
 }
 
-function check(history: History, { faults }: CheckContext, limits: Limits): CheckResult {
+function check(history: History, context: CheckContext, limits: Limits): CheckResult {
   const requests = requestsOf(history);
-  const stats = { boundMs: limits.boundMs, ...recoveryTimes(requests, faults) };
-  return { checker: NAME, ...analyze(history, requests, faults, limits), stats };
+  const stats = { boundMs: limits.boundMs, ...recoveryTimes(requests, context.faults) };
+  return { checker: NAME, ...analyze(history, requests, context, limits), stats };
 }
 
 function analyze(
   history: History,
   requests: readonly Request[],
-  faults: readonly FaultRecord[],
+  { faults, isCutShort = false }: CheckContext,
   { boundMs, createdBy }: Limits,
 ): Finding {
   if (requests.length === 0) return unknown('the history has no client operations');
@@ -100,7 +93,7 @@ function analyze(
     if (period.endNs - period.beginNs < boundNs || !mustRecover(period)) continue;
     const earlier =
       period !== last && period.after !== 'the start' ? checkRecovery(period, boundNs, served).anomalies : [];
-    const anomalies = earlier.length > 0 ? earlier : stallsIn(period, boundNs);
+    const anomalies = earlier.length > 0 ? earlier : stallsIn(period, boundNs, isCutShort && period === last);
     if (anomalies.length > 0) return invalid(anomalies);
   }
   const stall = recovery.valid === true ? stallAtEnd(last) : undefined;

@@ -37,8 +37,11 @@ function failedBetween({ requests }: QuietPeriod, fromNs: number, toNs: number):
     .filter((each) => !hasResponse(each));
 }
 
-/** The first outage of the whole system in the period, or else the functions that hang until its end. */
-export function stallsIn(period: QuietPeriod, boundNs: number): Anomaly[] {
+/**
+ * The first outage of the whole system in the period, or else the functions that hang until its end. A period
+ * that is cut short has no known end.
+ */
+export function stallsIn(period: QuietPeriod, boundNs: number, isCutShort: boolean): Anomaly[] {
   const times = responseTimes(period);
   for (let i = 0; i < times.length; i++) {
     const lastNs = times[i]!;
@@ -65,7 +68,7 @@ export function stallsIn(period: QuietPeriod, boundNs: number): Anomaly[] {
       },
     ];
   }
-  return hungFunctions(period, boundNs, times.at(-1) ?? period.beginNs);
+  return isCutShort ? [] : hungFunctions(period, boundNs, times.at(-1) ?? period.beginNs);
 }
 
 /**

@@ -31,9 +31,10 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const checkers = await checkersOf(scenario, catalog);
   const evidence = evidenceOf(stored);
   const faults = faultsOf(history, await nemesesOf(scenario, catalog));
-  const input = { history, faults, logs };
+  const input = { history, faults, logs, evidence };
   const fresh: CheckResult[] = [];
-  if (isCheckable(evidence, countOutcomes(history))) {
+  const isEmptied = evidence.incomplete !== undefined && history.length === 0;
+  if (!isEmptied && isCheckable(evidence, countOutcomes(history))) {
     fresh.push(...runCheckers(checkers, input));
     fresh.push(...(await freeCheckResults({ scenario, evidence, results: fresh }, input, catalog)));
   }
@@ -45,7 +46,10 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
     checker === 'assertions' || checkers.some((each) => each.name === checker && each.readsLogs);
   const stands = (each: CheckResult) =>
     result?.evidence === undefined && readsLogs(each) && (recordedOf(each)?.valid ?? true) !== true;
-  const kept = recorded.filter(({ checker }) => !fresh.some((each) => each.checker === checker));
+  // A check that passed says nothing about what is left of a damaged run.
+  const kept = recorded
+    .filter(({ valid }) => valid !== true || evidence.incomplete === undefined)
+    .filter(({ checker }) => !fresh.some((each) => each.checker === checker));
   const results = [...fresh.map((each) => (stands(each) ? recordedOf(each)! : each)), ...kept];
   const record = { scenario, history, faults, results, evidence };
   return { ...record, ...verdictOfRun(record) };

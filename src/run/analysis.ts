@@ -18,13 +18,15 @@ export interface CheckInput {
   readonly faults: readonly FaultRecord[];
   /** The node logs, if they were retained. */
   readonly logs?: readonly LogLine[] | undefined;
+  readonly evidence?: RunEvidence;
 }
 
 export function runCheckers(
   checkers: readonly Checker[],
-  { history, faults, logs }: CheckInput,
+  { history, faults, logs, evidence }: CheckInput,
 ): CheckResult[] {
-  const context = { faults, stepsMax: STEPS_MAX, ...(logs === undefined ? {} : { logs }) };
+  const isCutShort = evidence?.interrupted === true || evidence?.incomplete !== undefined;
+  const context = { faults, stepsMax: STEPS_MAX, isCutShort, ...(logs === undefined ? {} : { logs }) };
   return checkers.map((checker) =>
     checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
   );

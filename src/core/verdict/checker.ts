@@ -16,6 +16,8 @@ export interface CheckContext {
   readonly realtime?: boolean;
   /** Node logs; omitted if they were not retained, as for a history file. */
   readonly logs?: readonly LogLine[];
+  /** The run was interrupted, or its history is truncated: the end of the history is not that of the test. */
+  readonly isCutShort?: boolean;
 }
 
 export interface Checker {
