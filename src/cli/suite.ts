@@ -67,7 +67,7 @@ function present(finished: FinishedSuite, { terminal }: Session): CommandOutcome
   terminal.print(suiteLines(finished, terminal.paint));
   const { version: _, ...json } = outcome;
   // A failure of the system comes first, then a failure of the suite itself.
-  const hasFailedToRun = outcome.valid === 'unknown' && outcome.troubles.length > 0;
+  const hasFailedToRun = outcome.valid === 'unknown' && outcome.troubles.some(({ isShard }) => !isShard);
   return {
     exitCode: hasFailedToRun ? EXIT.harnessFailed : exitCodeOf(outcome.valid),
     json: { ...json, dir: path.resolve(dir), page: page === null ? null : path.resolve(page) },

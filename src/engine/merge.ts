@@ -67,12 +67,12 @@ function checkBelongTogether(shards: readonly SuiteStore[]): void {
   }
 }
 
-/** A missing, interrupted or damaged shard is an error of the suite, not a verdict on the system. */
+/** A missing, interrupted or damaged shard leaves the verdict unknown at best. */
 function incomplete(shards: readonly SuiteStore[]): SuiteError[] {
   const { count } = shards[0]!.head.shard!;
   return Array.from({ length: count }, (_, i) => ({ number: i + 1, count })).flatMap((shard) => {
     const sentence = whyIncomplete(shards.find(({ head }) => head.shard!.number === shard.number));
-    return sentence === null ? [] : [{ where: shardText(shard), sentence, reproduce: null }];
+    return sentence === null ? [] : [{ where: shardText(shard), sentence, reproduce: null, isShard: true }];
   });
 }
 

@@ -114,6 +114,8 @@ export interface SuiteError {
   readonly where: string;
   readonly sentence: string;
   readonly reproduce: string | null;
+  /** A shard is missing or incomplete, which is no failure of faultline. */
+  readonly isShard?: true;
 }
 
 /** A failure of the previous suite run that did not recur. */

@@ -130,6 +130,15 @@ describe('faults that are left open', () => {
     });
   });
 
+  it('leave a suite unknown if a shard is missing, which is no failure of faultline', async () => {
+    const user = new InProcessUser({
+      't.mjs': register(),
+      's.yaml': `tests: [{ targets: ./t.mjs, ${SHORT} }]`,
+    });
+    await user.run('suite s.yaml -j 1 --shard 1/2 --out o');
+    expect(await user.runJson('merge o')).toMatchObject({ exitCode: 2, troubles: [{ isShard: true }] });
+  });
+
   it('are sampled on the deployment of "test" if the simulator cannot run the target', async () => {
     const server = `export default { name: 's', summary: 's', nodeCount: 1, ports: [7311],
       command: () => ({ run: ['sleep', '9'] }), clients: { register: () => ({ invoke: async () => ({ type: 'ok' }) }) } };`;
