@@ -20,7 +20,11 @@ import { runLines } from '../text/run.ts';
 
 const SEEDS = 20;
 
-/** A scenario. Only `target` is required; the defaults are those of the command line. */
+/**
+ * A scenario. Only `target` is required; the defaults are those of the command line. `ScenarioInput` has the
+ * fields of [`Scenario`](../../src/core/scenario.ts), such as `workload`, `nemeses`, `on`, `timeLimitS` and
+ * `seed`, except that `settings` has plain values and `concurrency` may be `'3n'`, for three per node.
+ */
 export interface Tested extends Omit<ScenarioInput, 'target' | 'bug'> {
   /** A name, a path, or a URL such as `new URL('./my-target.ts', import.meta.url)`. */
   readonly target: string | URL;

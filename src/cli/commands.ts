@@ -266,7 +266,9 @@ const report: CommandSpec = {
   faultline report latest
   faultline report latest --out /tmp/report.html
   faultline report latest --charts charts
-      for an issue or a wiki`,
+      for an issue or a wiki
+
+It exits with 0 once the report is written, whatever the verdict. "faultline check" exits with the verdict.`,
   load: async () => (await import('./report.ts')).report,
 };
 

@@ -9,6 +9,7 @@ import { writeCharts, writeReport } from '../engine/report.ts';
 import { incompleteness } from '../engine/stored-evidence.ts';
 import { displayPath, labelled } from '../text/format.ts';
 import { caseOf } from '../text/results/case.ts';
+import { headline } from '../text/run.ts';
 import type { Command } from './command.ts';
 import { storedRun, withModules } from './inputs.ts';
 
@@ -27,6 +28,7 @@ export const report: Command = async (options, { terminal }) => {
       ? thrown
       : unrenderable(stored.dir, thrown);
   });
+  terminal.print([headline(result, terminal.paint)]);
   terminal.out(labelled('report', quoted(displayPath(file))));
   const dir = options.text('charts');
   const charts = dir === undefined ? [] : await writeCharts({ ...stored, result }, dir, catalog);

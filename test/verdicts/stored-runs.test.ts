@@ -95,6 +95,15 @@ describe('a run whose history was cut before its anomaly', () => {
   });
 });
 
+it('a run without its history shows no passed check, and `report` prints its verdict', async () => {
+  const user = serviceUser();
+  const { run } = await user.runJson(`test ${SERVICE} -s 1`);
+  writeFileSync(path.join(run, 'history.jsonl'), '');
+  const { stdout, exitCode } = await user.run('check latest');
+  expect([exitCode, stdout]).toEqual([2, expect.not.stringContaining('✓')]);
+  expect((await user.run('report latest')).stdout).toMatch(/^UNKNOWN/);
+});
+
 it('an unknown run of an older release stays unknown', async () => {
   const user = serviceUser();
   cpSync(new URL('../compat/fixtures/project-3f510be7/runs', import.meta.url), path.join(user.dir, 'runs'), {
