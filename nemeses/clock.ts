@@ -8,6 +8,7 @@ import {
   type Context,
   type Invocation,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
   type Random,
   selectorsFrom,
@@ -39,19 +40,34 @@ function offsetMs(random: Random, doublings: number): number {
   return random.chance(0.5) ? ms : -ms;
 }
 
-function begin(targets: readonly string[], { cluster, random }: Context): Invocation {
-  const kind = random.pick(selectorsFrom(targets, KINDS));
-  const target = random.pick(selectorsFrom(targets, VICTIMS));
-  const value = { nodes: victims(target, cluster, random), target };
-  if (kind === 'drift') return { f: 'drift-clock', value: { ...value, ratio: random.pick(DRIFT_RATIOS) } };
-  if (kind === 'bump') return { f: 'bump-clock', value: { ...value, offsetMs: offsetMs(random, DOUBLINGS) } };
-  const periodMs = random.pick(PERIODS_MS);
-  return { f: 'strobe-clock', value: { ...value, offsetMs: offsetMs(random, STROBE_DOUBLINGS), periodMs } };
+/** The kinds that the user has named, or else those that their parameters describe, or else all. */
+function kindsOf({ targets, parameters = {} }: NemesisOptions): string[] {
+  const named = targets.map((target) => target.replace(/-clock$/, '')).filter((kind) => kind in KINDS);
+  const jumps = 'periodMs' in parameters ? ['strobe'] : 'offsetMs' in parameters ? ['bump'] : [];
+  const described = 'ratio' in parameters ? [...jumps, 'drift'] : jumps;
+  return selectorsFrom(named.length > 0 ? named : described, KINDS);
 }
 
-function next(targets: readonly string[]) {
+function begin(options: NemesisOptions, { cluster, random }: Context): Invocation {
+  const { targets } = options;
+  const given = (options.parameters ?? {}) as Partial<ClockValue>;
+  const kind = random.pick(kindsOf(options));
+  const target = random.pick(selectorsFrom(targets, VICTIMS));
+  const value = { nodes: victims(target, cluster, random), target };
+  if (kind === 'drift')
+    return { f: 'drift-clock', value: { ...value, ratio: given.ratio ?? random.pick(DRIFT_RATIOS) } };
+  if (kind === 'bump')
+    return { f: 'bump-clock', value: { ...value, offsetMs: given.offsetMs ?? offsetMs(random, DOUBLINGS) } };
+  const periodMs = given.periodMs ?? random.pick(PERIODS_MS);
+  return {
+    f: 'strobe-clock',
+    value: { ...value, offsetMs: given.offsetMs ?? offsetMs(random, STROBE_DOUBLINGS), periodMs },
+  };
+}
+
+function next(options: NemesisOptions) {
   return (context: Context): Invocation =>
-    context.random.chance(RESET_RATIO) ? END : begin(targets, context);
+    context.random.chance(RESET_RATIO) ? END : begin(options, context);
 }
 
 /** An empty node list resets every clock. */
@@ -75,13 +91,18 @@ const clock: Nemesis = {
   })),
   endsTogether: true,
   targets: { ...KINDS, ...VICTIMS },
-  settings: {
-    offsetMs: 'size of the jump in milliseconds; may be negative',
-    periodMs: 'milliseconds between two jumps of a strobe',
-    ratio: 'drift rate; 0.01 makes the clock run one percent fast',
+  parameters: {
+    offsetMs: { unit: 'ms', alias: 'offset', doc: 'size of the jump; may be negative' },
+    periodMs: { unit: 'ms', alias: 'period', min: 1, doc: 'time between two jumps of a strobe' },
+    ratio: {
+      unit: 'ratio',
+      alias: 'drift',
+      min: -1,
+      doc: 'drift rate; 1% makes the clock run one percent fast',
+    },
   },
   triggered: (_, random) => ({ offsetMs: random.pick(TRIGGERED_OFFSETS_MS) }),
-  generator: ({ intervalMs, targets }) => aboutEvery(intervalMs, next(targets)),
+  generator: (options) => aboutEvery(options.intervalMs, next(options)),
   finalGenerator: () => END,
   invoke(op, cluster) {
     const { nodes, offsetMs, periodMs, ratio } = op.value as ClockValue;

@@ -15,14 +15,14 @@ const diskSlow: Nemesis = {
   needs: ['disk.slow'],
   faults: [PAIR],
   targets: VICTIMS,
-  settings: { stallMs: 'maximum stall per sync in milliseconds' },
+  parameters: { stallMs: { unit: 'ms', alias: 'stall', min: 0, doc: 'maximum stall per sync' } },
   triggered: (_, random) => ({ stallMs: random.pick(STALLS_MS) }),
   generator: (options) =>
     injectAndHeal({
       ...PAIR,
       ...options,
       briefMs: BRIEF_MS,
-      how: (random: Random) => ({ stallMs: random.pick(STALLS_MS) }),
+      how: (random: Random) => ({ stallMs: options.parameters?.stallMs ?? random.pick(STALLS_MS) }),
     }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {

@@ -5,13 +5,21 @@
  */
 import {
   aboutEvery,
+  aimedLinks,
   type Context,
+  type FaultParameter,
+  type FaultParameters,
   flipFlop,
   type Invocation,
+  LINK_PARAMETERS,
   type Link,
   type LinkShape,
+  type LinksValue,
+  linksIn,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
+  portOf,
   type Random,
   selectorsFrom,
   VICTIMS,
@@ -47,6 +55,8 @@ function shapeOf(kind: string, random: Random): LinkShape {
 /** Long enough for a message to outlive a timeout, a lease or a term. */
 const TRIGGERED_DELAYS_MS = [50, 250, 700, 2000] as const;
 
+const DELAY_MS_MAX = 600_000;
+
 type Direction = 'from' | 'to' | 'both';
 
 /** Asymmetric faults matter: a leader that can send but not receive is hard to replace. */
@@ -60,14 +70,42 @@ function linksOf(nodes: readonly NodeId[], all: readonly NodeId[], direction: Di
     .filter((link) => link.from !== link.to && isHit(link));
 }
 
-function begin(targets: readonly string[]) {
+const SHAPE_PARAMETERS: Readonly<Record<keyof LinkShape, FaultParameter>> = {
+  delayMs: {
+    unit: 'ms',
+    alias: 'delay',
+    min: 0,
+    max: DELAY_MS_MAX,
+    doc: 'added latency, in each direction that is affected',
+  },
+  jitterMs: {
+    unit: 'ms',
+    alias: 'jitter',
+    min: 0,
+    max: DELAY_MS_MAX,
+    doc: 'maximum random latency on top of that',
+  },
+  lossRatio: { unit: 'ratio', alias: 'loss', min: 0, max: 1, doc: 'share of the packets that is lost' },
+  duplicateRatio: { unit: 'ratio', alias: 'duplicates', min: 0, max: 1, doc: 'share that is duplicated' },
+  bytesPerSecond: { unit: 'bytes/s', alias: 'bandwidth', min: 1, doc: 'bandwidth of each link' },
+};
+
+/** Undefined if the user has given no size. */
+function givenShape(parameters: FaultParameters): LinkShape | undefined {
+  const given = Object.entries(parameters).filter(([name]) => name in SHAPE_PARAMETERS);
+  return given.length === 0 ? undefined : Object.fromEntries(given);
+}
+
+function begin({ targets, parameters = {} }: NemesisOptions) {
   return ({ cluster, random }: Context): Invocation => {
     const target = random.pick(selectorsFrom(targets, VICTIMS));
     const nodes = victims(target, cluster, random);
     const all = cluster.nodes.map((node) => node.id);
     const links = linksOf(nodes, all, random.pick(DIRECTIONS)).map(({ from, to }) => [from, to]);
-    const shape = shapeOf(random.pick(selectorsFrom(targets, KINDS)), random);
-    return { f: 'start-packet', value: { nodes, target, shape, links } };
+    const shape = givenShape(parameters) ?? shapeOf(random.pick(selectorsFrom(targets, KINDS)), random);
+    const aimed = aimedLinks(parameters, cluster);
+    const value = aimed ? { ...aimed, shape } : { nodes, target, shape, links, ...portOf(parameters) };
+    return { f: 'start-packet', value };
   };
 }
 
@@ -80,6 +118,8 @@ const packet: Nemesis = {
   nodesMin: 2,
   faults: [{ begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs'] }],
   targets: { ...VICTIMS, ...KINDS },
+  parameters: { ...SHAPE_PARAMETERS, ...LINK_PARAMETERS },
+  uses: ['net.clients'],
   aimedAt(nodes, cluster) {
     const all = cluster.nodes.map((node) => node.id);
     return { links: linksOf(nodes, all, 'both').map(({ from, to }) => [from, to]) };
@@ -89,23 +129,17 @@ const packet: Nemesis = {
     shape: { delayMs: random.pick(TRIGGERED_DELAYS_MS) },
     links: links.map(({ from, to }) => [from, to]),
   }),
-  generator: ({ intervalMs, targets }) =>
+  generator: (options) =>
     aboutEvery(
-      intervalMs,
-      flipFlop(begin(targets), () => END),
+      options.intervalMs,
+      flipFlop(begin(options), () => END),
     ),
   finalGenerator: () => END,
   invoke(op, cluster) {
     const net = cluster.faults.net!;
     if (op.f === 'stop-packet') return net.unshape!();
-    const { links, shape } = op.value as {
-      links: readonly (readonly [NodeId, NodeId])[];
-      shape: LinkShape;
-    };
-    return net.shape!(
-      links.map(([from, to]) => ({ from, to })),
-      shape,
-    );
+    const value = op.value as LinksValue & { readonly shape: LinkShape };
+    return net.shape!(linksIn(value), value.shape);
   },
 };
 

@@ -38,6 +38,7 @@ export type {
   Strobe,
   TraceView,
 } from './core/cluster.ts';
+export { CLIENTS, type ConnectionFaults, type DnsFailure, type DnsFaults } from './core/cluster.ts';
 export {
   type ClusterView,
   type Context,
@@ -70,7 +71,9 @@ export {
   type InjectAndHeal,
   injectAndHeal,
 } from './core/faults/inject-and-heal.ts';
+export { aimedLinks, LINK_PARAMETERS, type LinksValue, linksIn, portOf } from './core/faults/links.ts';
 export type { FaultPair, FaultValue, Nemesis, NemesisOptions, TriggerAim } from './core/faults/nemesis.ts';
+export type { FaultParameter, FaultParameters } from './core/faults/parameters.ts';
 export {
   eligibleNodes,
   isLeading,

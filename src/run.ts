@@ -30,6 +30,7 @@ import type { CheckResult } from './core/verdict/verdict.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
+import { usedCapabilities } from './run/capabilities.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { freeCheckResults } from './run/free-checks.ts';
@@ -219,7 +220,7 @@ async function startCluster(
     invariants: scenario.invariants,
     wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
-    needs: [...new Set(parts.nemeses.flatMap((nemesis) => nemesis.needs))],
+    needs: usedCapabilities(parts),
     hasSelectedNodes: parts.eligibleNodes !== null,
     loadMs: loadMsOf(scenario),
     recordTrace: request.recordTrace ?? false,

@@ -4,11 +4,15 @@
  * Clients can always reach every node.
  */
 import {
+  aimedLinks,
   type Context,
+  type FaultParameters,
   type GeneratorLike,
   type Invocation,
+  LINK_PARAMETERS,
+  type LinksValue,
+  linksIn,
   type Nemesis,
-  type NodeId,
   once,
   type Random,
   selectorsFrom,
@@ -26,8 +30,10 @@ const TARGETS: Readonly<Record<string, string>> = {
 const SHIFT_RATIO = 0.5;
 
 /** An endless series of partitions, each followed by its heal. */
-function partitions(shapes: readonly string[]): GeneratorLike {
+function partitions(shapes: readonly string[], parameters: FaultParameters): GeneratorLike {
   return (context: Context) => {
+    const aimed = aimedLinks(parameters, context.cluster);
+    if (aimed !== undefined) return [{ f: BEGIN, value: { shape: 'given', ...aimed } }, once(end)];
     const nodeCount = context.cluster.nodes.length;
     const possible = shapes.filter((each) => nodeCount >= (SHAPE_NODES_MIN[each] ?? 0));
     // Shrinking may have removed nodes that the chosen shapes need.
@@ -53,21 +59,24 @@ const partition: Nemesis = {
   faults: [{ begin: BEGIN, end: END }],
   endsTogether: true,
   targets: TARGETS,
+  parameters: LINK_PARAMETERS,
+  uses: ['net.clients'],
+  problemWith: ({ from, to, port }) =>
+    port !== undefined && from === undefined && to === undefined ? '"port" needs "from" or "to"' : undefined,
   nodesMin: 2,
   targetNodesMin: SHAPE_NODES_MIN,
   aimedAt: (nodes, cluster) => faultValue(split('given', nodes, idsOf(cluster))),
   triggered: ({ node, links }) => faultValue({ shape: 'given', nodes: [node], links }),
-  generator: ({ intervalMs, targets }) =>
+  generator: ({ intervalMs, targets, parameters = {} }) =>
     spaced(
       { firstNs: Math.round(intervalMs * 1e6), gapNs: gapNs(intervalMs * 1e6) },
-      partitions(selectorsFrom(targets, TARGETS)),
+      partitions(selectorsFrom(targets, TARGETS), parameters),
     ),
   finalGenerator: () => ({ f: END, value: { nodes: [] } }),
   invoke(op, cluster) {
     const net = cluster.faults.net!;
     if (op.f === END) return net.heal?.() ?? net.mend();
-    const { links } = op.value as { links: readonly (readonly [NodeId, NodeId])[] };
-    return net.cut(links.map(([from, to]) => ({ from, to })));
+    return net.cut(linksIn(op.value as LinksValue));
   },
 };
 

@@ -103,11 +103,14 @@ async function listWorkloads(catalog: Catalog): Promise<Entry[]> {
 
 async function listNemeses(catalog: Catalog): Promise<Entry[]> {
   const all = await catalog.all('nemesis');
-  return all.map(({ name, summary, needs, targets }) => ({
-    json: { name, summary, needs, targets },
+  return all.map(({ name, summary, needs, targets, parameters = {} }) => ({
+    json: { name, summary, needs, targets, parameters },
     lines: [
       labelled('needs', needs.join(', ')),
       ...Object.entries(targets).map(([word, doc]) => labelled(`target`, `${word}: ${doc}`)),
+      ...Object.entries(parameters).map(([key, { alias, doc }]) =>
+        labelled('option', `${alias ?? key}: ${doc}`),
+      ),
     ],
   }));
 }

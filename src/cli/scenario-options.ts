@@ -109,6 +109,11 @@ export const FAULT_OPTIONS = {
     takes: 'WORDS',
     doc: 'Nodes, roles, or selectors as in leader,one; "faultline list nemeses" has the selectors (default: all)',
   },
+  'nemesis-option': {
+    list: true,
+    takes: 'NAME=VALUE',
+    doc: 'Size and aim of faults, as in delay=2s,from=api,to=db,port=5432; NEMESIS.NAME=VALUE for only one nemesis',
+  },
   'nemesis-interval': {
     takes: 'S',
     doc: `Mean seconds between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}; longer with many kinds)`,
@@ -159,6 +164,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     invariants: options.flag('no-invariants') ? false : undefined,
     nemeses: options.list('nemesis'),
     nemesisTargets: options.list('nemesis-targets'),
+    nemesisOptions: options.pairs('nemesis-option'),
     nemesisIntervalS: options.number('nemesis-interval'),
     triggers: options.list('trigger'),
     forks: options.list('branch')?.map(forkOf),

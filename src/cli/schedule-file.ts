@@ -4,11 +4,12 @@
  *
  *     - { at: 5, fault: partition, on: [n1, n2], for: 10 }
  *     - { at: 20, fault: kill, on: leader, for: 3 }
- *     - { at: 30, fault: bump-clock, on: n3, for: 10, offsetMs: 60000 }
+ *     - { at: 30, fault: packet, from: api, to: db, port: 5432, delay: 2s, for: 10 }
  */
 import * as v from 'valibot';
-import type { FaultSchedule } from '../core/faults/fault-schedule.ts';
+import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { finiteNumber, type Path } from '../core/schema.ts';
+import { NODE_SEPARATOR } from '../run/fault-parameters.ts';
 import { readYaml } from './yaml-file.ts';
 
 const EXAMPLE = '"- { at: 5, fault: kill, on: leader, for: 10 }"';
@@ -22,7 +23,10 @@ const FAULT = v.objectWithRest(
     fault: v.string('the name of a fault'),
     on: v.optional(v.union([v.string(), v.array(v.string())], 'a node, a node selector, or a list of them')),
   },
-  finiteNumber(),
+  v.union(
+    [finiteNumber(), v.string(), v.array(v.string())],
+    'a number, a text such as 2s, or a list of nodes',
+  ),
   `a map, as in ${EXAMPLE}`,
 );
 const SCHEDULE = v.pipe(v.array(FAULT, FAULTS), v.minLength(1, FAULTS));
@@ -32,15 +36,27 @@ export async function readSchedule(file: string): Promise<FaultSchedule> {
   const faults = yaml.parse(SCHEDULE, { nameOf, example: EXAMPLE });
   return {
     file,
-    faults: faults.map(({ at, for: forS, fault, on = [], ...settings }, i) => ({
+    faults: faults.map(({ at, for: forS, fault, on = [], ...parameters }, i) => ({
       atS: at,
       forS,
       fault,
       on: [on].flat(),
-      settings,
+      ...byType(parameters),
       line: yaml.lineOf([i]),
     })),
   };
+}
+
+function byType(
+  parameters: Readonly<Record<string, number | string | readonly string[]>>,
+): Pick<ScheduledFault, 'settings' | 'texts'> {
+  const settings: Record<string, number> = {};
+  const texts: Record<string, string> = {};
+  for (const [name, value] of Object.entries(parameters)) {
+    if (typeof value === 'number') settings[name] = value;
+    else texts[name] = [value].flat().join(NODE_SEPARATOR);
+  }
+  return Object.keys(texts).length === 0 ? { settings } : { settings, texts };
 }
 
 function nameOf([index, field]: Path): string {

@@ -100,7 +100,7 @@ it('a schedule keeps the line and the settings of each fault', async () => {
   expect(faults).toEqual([
     { atS: 0, forS: 2, fault: 'clock', on: ['n1'], settings: { offsetMs: -5 }, line: 2 },
   ]);
-  await expect(readSchedule(fileOf('- { at: 0, fault: kill, for: 2, onn: n1 }'))).rejects.toThrow(
-    'line 1: "onn" must be a number, not "n1"',
+  await expect(readSchedule(fileOf('- { at: 0, fault: packet, for: 2, delay: { s: 2 } }'))).rejects.toThrow(
+    'line 1: "delay" must be a number, a text',
   );
 });

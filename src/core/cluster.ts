@@ -22,6 +22,12 @@ import type { CheckResult } from './verdict/verdict.ts';
 export type Capability =
   | 'net.partition'
   | 'net.shape'
+  | 'net.reset'
+  | 'net.drop'
+  | 'net.dns'
+  // Links may have `CLIENTS` at one end; links may have a port.
+  | 'net.clients'
+  | 'net.ports'
   | 'process.kill'
   | 'process.pause'
   | 'clock.skew'
@@ -34,10 +40,15 @@ export type Capability =
   | 'membership'
   | `failpoint.${string}`;
 
-/** A direction of traffic: from one node to another. */
+/** Stands for all clients at one end of a link. No node can have this name. */
+export const CLIENTS: NodeId = '(clients)';
+
+/** A direction of traffic: from one node to another, or between a node and `CLIENTS`. */
 export interface Link {
   readonly from: NodeId;
   readonly to: NodeId;
+  /** Only traffic whose source or destination port is this one. Default: all traffic. */
+  readonly port?: number;
 }
 
 /** The proof that a fault took effect: the number of observed effects (0 for none), and what they were. */
@@ -63,7 +74,7 @@ export interface LinkShape {
   readonly bytesPerSecond?: number;
 }
 
-/** Network faults between nodes. Clients can always reach every node. */
+/** Faults of links, which affect all their traffic. */
 export interface NetFaults {
   /** Drops all traffic on these links, in addition to the links that are already cut. */
   cut(links: readonly Link[]): MaybePromise<Effect>;
@@ -80,6 +91,40 @@ export interface NetFaults {
   unshape?(): MaybePromise<Effect>;
   /** Resets the connections of these links. Messages in flight are lost. */
   reset?(links: readonly Link[]): MaybePromise<Effect>;
+}
+
+/**
+ * Faults of single TCP connections, as a load balancer or a NAT causes them. A connection is on a link
+ * whichever end opened it. New connections can be made at any time.
+ */
+export interface ConnectionFaults {
+  /** Both ends of each established connection receive a reset. Counts the connections. */
+  reset(links: readonly Link[]): MaybePromise<Effect>;
+  /**
+   * Until `stopResets`, a connection is reset when the end that accepted it next sends data: the request
+   * is processed and its response is lost. Counts 0.
+   */
+  resetResponses(links: readonly Link[]): MaybePromise<Effect>;
+  /** Ends `resetResponses`. Counts the connections that it has reset. */
+  stopResets(): MaybePromise<Effect>;
+  /** Every packet of the established connections vanishes, and neither end is notified. Counts them. */
+  drop(links: readonly Link[]): MaybePromise<Effect>;
+  /**
+   * Ends `drop`. Its connections stay dead: an end that sends now receives a reset, and one that only waits
+   * never finds out. Counts 0.
+   */
+  stopDrops(): MaybePromise<Effect>;
+}
+
+/** The resolver reports a temporary failure, denies that the name exists, or does not respond. */
+export type DnsFailure = 'servfail' | 'nxdomain' | 'timeout';
+
+/** Faults of name resolution. */
+export interface DnsFaults {
+  /** The lookups of these nodes fail. Counts 0. */
+  fail(nodes: readonly NodeId[], failure: DnsFailure): MaybePromise<Effect>;
+  /** Counts the lookups that have failed. */
+  heal(nodes: readonly NodeId[]): MaybePromise<Effect>;
 }
 
 /** How `start` treats the nodes that are down. */
@@ -206,6 +251,8 @@ export interface FailpointFaults {
 /** The groups of faults that a deployment can inject. It omits those that it does not support. */
 export interface Faults {
   readonly net?: NetFaults;
+  readonly connections?: ConnectionFaults;
+  readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;
   readonly clock?: ClockFaults;
   readonly disk?: DiskFaults;

@@ -30,6 +30,8 @@ export interface Scenario extends KeyPoolOptions {
   /** Selectors that narrow the nemeses' targets; empty for all. */
   readonly nemesisTargets: readonly string[];
   readonly nemesisIntervalS: number;
+  /** Sizes and aims of the faults, by `NAME` or `NEMESIS.NAME`, as in `{ delay: '2s', from: 'api' }`. */
+  readonly nemesisOptions?: Readonly<Record<string, string | number>>;
   /** Fault-free windows; if omitted, faults are continuous. */
   readonly quiet?: QuietWindows;
   /** Use one nemesis per round between two such windows, in turn, and then all together. */

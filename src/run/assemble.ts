@@ -4,6 +4,7 @@
  */
 
 import { type Catalog, type Found, isPath } from '../catalog.ts';
+import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
@@ -15,9 +16,9 @@ import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { locateProgram } from '../deployments/maelstrom/program.ts';
 import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
-import { layoutOf } from '../target/server-target.ts';
+import { layoutOf, type NodeLayout } from '../target/server-target.ts';
 import type { Bug } from '../target/target.ts';
-import { checkCapabilities, checkDeployment } from './capabilities.ts';
+import { capabilitiesOf, checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { eligibleNodesOf } from './node-targets.ts';
 
@@ -28,9 +29,12 @@ export interface Parts {
   readonly workloadOptions: WorkloadOptions;
   readonly nemeses: readonly Nemesis[];
   readonly nodes: readonly NodeId[];
+  readonly layout: readonly NodeLayout[];
   /** The nodes that nemeses may select, or null for all. */
   readonly eligibleNodes: readonly NodeId[] | null;
   readonly deployment: Deployment;
+  /** What the deployment can do to this target. */
+  readonly capabilities: readonly Capability[];
   readonly checkers: readonly Checker[];
   /** Whether the run executes a user's module or a third-party client library. */
   readonly hasUserCode: boolean;
@@ -66,8 +70,10 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     workloadOptions,
     nemeses,
     nodes: layout.map(({ id }) => id),
+    layout,
     eligibleNodes,
     deployment,
+    capabilities: capabilitiesOf({ target: target.plugin, deployment }),
     checkers: await checkersOf(scenario, catalog),
     hasUserCode:
       traitsOf(target.plugin).isExternal ||

@@ -26,6 +26,19 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
   return [...deployment.capabilities, ...own];
 }
 
+/** What the deployment must prepare for. */
+export function usedCapabilities(parts: {
+  readonly nemeses: readonly Nemesis[];
+  readonly capabilities: readonly Capability[];
+}): Capability[] {
+  const wanted = parts.nemeses.flatMap(({ needs, uses = [], parameters = {} }) => [
+    ...needs,
+    ...uses,
+    ...Object.values(parameters).flatMap((each) => each.needs ?? []),
+  ]);
+  return [...new Set(wanted)].filter((each) => parts.capabilities.includes(each));
+}
+
 /** Not every deployment can run every external server. */
 export function checkDeployment({ target, deployment }: TargetDeployment): void {
   if (target.kind === 'maelstrom') checkMaelstromDeployment(target.maelstrom, deployment);

@@ -4,6 +4,7 @@ import { quoted } from '../core/escaping/shell-word.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { distinctSettings } from '../core/setting.ts';
+import { optionsInUse } from './fault-parameters.ts';
 import { DEFAULTS, defaultIntervalS } from './resolve.ts';
 
 /** A command line for a shell. */
@@ -16,6 +17,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('workload', scenario.workload);
   option('nemesis', scenario.schedule === undefined ? scenario.nemeses.join(',') : '');
   option('nemesis-targets', scenario.nemesisTargets.join(','));
+  option('nemesis-option', pairs(optionsInUse(scenario)));
   option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
   if (scenario.quiet !== undefined) option('quiet', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
   if (scenario.rotates === true) words.push('--rotate');
@@ -37,12 +39,17 @@ export function reproduceCommand(scenario: Scenario): string {
   option('max-writes-per-key', scenario.maxWritesPerKey ?? '');
   option('consistency-models', scenario.consistencyModels.join(','));
   option('also-check', scenario.extraCheckers?.join(',') ?? '');
-  const checkerOptions = Object.entries(scenario.checkerOptions ?? {}).map((pair) => pair.join('='));
-  option('checker-option', checkerOptions.join(','));
+  option('checker-option', pairs(scenario.checkerOptions ?? {}));
   if (scenario.invariants === false) words.push('--no-invariants');
   option('seed', scenario.seed);
   option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
   return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');
+}
+
+function pairs(options: Readonly<Record<string, unknown>>): string {
+  return Object.entries(options)
+    .map((pair) => pair.join('='))
+    .join(',');
 }
 
 /** Sampled settings are omitted: the seed samples them again. */

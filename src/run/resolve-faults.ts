@@ -12,6 +12,13 @@ import type { LoadedTarget } from '../target/kinds.ts';
 import { layoutOf } from '../target/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { tooFewNodes } from './cluster-size.ts';
+import {
+  type GivenParameters,
+  optionsFor,
+  parameterNames,
+  problemWithParameters,
+  resolveNemesisOptions,
+} from './fault-parameters.ts';
 import { nodeSelectors, nodesNamed } from './node-targets.ts';
 import { roundCount, roundsPerRotation } from './rounds.ts';
 import { nemesisFor } from './scheduled-faults.ts';
@@ -32,14 +39,36 @@ export interface FaultSetting {
 
 interface FaultInput {
   readonly nemeses?: readonly string[];
+  readonly nemesisOptions?: GivenParameters;
   readonly quiet?: QuietWindows;
   readonly rotates?: boolean;
   readonly schedule?: FaultSchedule;
 }
 
-type ResolvedFaults = Pick<Scenario, 'nemeses' | 'quiet' | 'rotates' | 'schedule'>;
+type ResolvedFaults = Pick<Scenario, 'nemeses' | 'nemesisOptions' | 'quiet' | 'rotates' | 'schedule'>;
 
 export async function resolveFaults(input: FaultInput, setting: FaultSetting): Promise<ResolvedFaults> {
+  const faults = await selectedFaults(input, setting);
+  const nemeses = await Promise.all(
+    faults.nemeses.map(async (name) => (await setting.catalog.find('nemesis', name)).plugin),
+  );
+  const nemesisOptions = resolveNemesisOptions(input.nemesisOptions ?? {}, nemeses);
+  const layout = layoutOf(setting.target, setting.nodes, setting.settings);
+  const fit = { layout, capabilities: capabilitiesOf(setting) };
+  const problemOf = (nemesis: Nemesis, own?: GivenParameters): string | undefined =>
+    problemWithParameters(nemesis, { ...optionsFor(nemesis.name, nemesisOptions), ...own }, fit);
+  for (const fault of faults.schedule?.faults ?? []) {
+    const problem = problemOf(nemesisFor(fault, nemeses), { ...fault.settings, ...fault.texts });
+    if (problem !== undefined) throw malformed(faults.schedule!, fault, problem);
+  }
+  for (const nemesis of faults.schedule === undefined ? nemeses : []) {
+    const problem = problemOf(nemesis);
+    if (problem !== undefined) reject(`--nemesis-option of ${nemesis.name}: ${problem}`);
+  }
+  return Object.keys(nemesisOptions).length === 0 ? faults : { ...faults, nemesisOptions };
+}
+
+async function selectedFaults(input: FaultInput, setting: FaultSetting): Promise<ResolvedFaults> {
   const { schedule } = input;
   if (schedule !== undefined) {
     const clash = (['nemeses', 'quiet', 'rotates'] as const).find((name) => input[name] !== undefined);
@@ -107,12 +136,13 @@ async function nemesisNames({ nemeses: given = [] }: FaultInput, setting: FaultS
   return names;
 }
 
+/** Those that `all`, a group or a soak may select. */
 export async function supportedNemeses(
   setting: Pick<FaultSetting, 'catalog' | 'target' | 'deployment'>,
 ): Promise<Nemesis[]> {
   const capabilities = capabilitiesOf(setting);
   const all = await setting.catalog.all('nemesis');
-  return all.filter(({ needs }) => needs.every((need) => capabilities.includes(need)));
+  return all.filter(({ needs, isOptIn }) => !isOptIn && needs.every((need) => capabilities.includes(need)));
 }
 
 /** The first of the others that this nemesis cannot be combined with. */
@@ -159,14 +189,18 @@ function malformed({ file }: FaultSchedule, { line }: ScheduledFault, problem: s
 }
 
 function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSetting): string | undefined {
-  const { atS, forS, on, settings } = fault;
+  const { atS, forS, on, settings, texts = {} } = fault;
   const nodes = nodeSelectors(layoutOf(setting.target, setting.nodes, setting.settings));
   const known = [...Object.keys(nemesis.targets), ...nodes];
   const unknownNode = on.find((word) => !known.includes(word));
   if (unknownNode !== undefined) return unknownName(`node or target of ${nemesis.name}`, unknownNode, known);
-  const fields = Object.keys(nemesis.settings ?? {});
-  const unknown = Object.keys(settings).find((name) => !fields.includes(name));
+  const fields = [...Object.keys(nemesis.settings ?? {}), ...parameterNames(nemesis)];
+  const unknown = Object.keys({ ...settings, ...texts }).find((name) => !fields.includes(name));
   if (unknown !== undefined) return unknownName('field', unknown, ['at', 'for', 'fault', 'on', ...fields]);
+  const notNumber = Object.keys(texts).find((name) => !parameterNames(nemesis).includes(name));
+  if (notNumber !== undefined) return `"${notNumber}" must be a number`;
+  if (on.some((word) => nodes.includes(word)) && ('from' in texts || 'to' in texts))
+    return 'name the nodes either with "on", or with "from" and "to"';
   const { timeLimitS } = setting;
   if (atS + forS > timeLimitS)
     return `the fault ends at ${atS + forS} s, after the time limit; give --time-limit ${Math.ceil(atS + forS)} or more`;

@@ -22,9 +22,10 @@ import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { traitsOf } from '../target/kinds.ts';
 import type { Parts } from './assemble.ts';
+import { optionsFor, parametersOf } from './fault-parameters.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { type Round, roundsOf } from './rounds.ts';
-import { firstFault, scheduledFaults } from './scheduled-faults.ts';
+import { firstFault, type OptionsOf, scheduledFaults } from './scheduled-faults.ts';
 import { triggeredFaults } from './triggered-faults.ts';
 
 const NS_PER_S = 1e9;
@@ -42,7 +43,18 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
   const { nemeses, workload, workloadOptions } = parts;
   const recoveryS = nemeses.length === 0 || workload.recoversWithoutLoad ? 0 : scenario.recoveryS;
   const faultsOf = workload.recoversWithoutLoad ? faultsUntilLastUpdate : regularFaults;
-  const faults = (startNs: number) => onNemesis(faultsOf(scenario, { nemeses, triggers }, startNs));
+  const optionsOf: OptionsOf = (nemesis, given) => ({
+    intervalMs: scenario.nemesisIntervalS * 1000,
+    targets: scenario.nemesisTargets,
+    parameters: parametersOf(
+      nemesis,
+      { ...optionsFor(nemesis.name, scenario.nemesisOptions), ...given },
+      parts.layout,
+    ),
+    capabilities: parts.capabilities,
+  });
+  const faults = (startNs: number) =>
+    onNemesis(faultsOf(scenario, { nemeses, triggers, optionsOf }, startNs));
   const main = mainPhase({
     load: paced(scenario, workload.generator(workloadOptions)),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
@@ -51,7 +63,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
     waitsForHeals: parts.deployment.deterministic !== true || traitsOf(parts.target.plugin).isExternal,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
-    makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, nowNs),
+    makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, optionsOf(nemesis), nowNs),
   });
   if (workload.finalGenerator === undefined) return main;
   return phases(
@@ -73,72 +85,72 @@ function lazy(create: () => GeneratorLike): Generator {
   return generator;
 }
 
-function nemesisOptions({ nemesisIntervalS, nemesisTargets }: Scenario): NemesisOptions {
-  return { intervalMs: nemesisIntervalS * 1000, targets: nemesisTargets };
+/** The nemeses, and what they are run with. */
+interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers'> {
+  readonly optionsOf: OptionsOf;
 }
 
-function regularFaults(
-  scenario: Scenario,
-  { nemeses, triggers }: Pick<Parts, 'nemeses'> & Pick<LiveRun, 'triggers'>,
-  startNs: number,
-): GeneratorLike {
+function regularFaults(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {
   const { schedule } = scenario;
-  const options = nemesisOptions(scenario);
   if (schedule !== undefined)
-    return concat(scheduledFaults(schedule.faults, nemeses, startNs), healing(nemeses, options));
-  return concat(
-    ...roundsOf(scenario, nemeses, startNs).map((round) => faultsOfRound(round, options, triggers)),
-  );
+    return concat(scheduledFaults(schedule.faults, injection, startNs), healing(injection));
+  const intervalMs = scenario.nemesisIntervalS * 1000;
+  const rounds = roundsOf(scenario, injection.nemeses, startNs);
+  return concat(...rounds.map((round) => faultsOfRound(round, intervalMs, injection)));
 }
 
 /** Ends with one fault of each nemesis, so that only a system that retries by itself can converge. */
-function faultsUntilLastUpdate(
-  scenario: Scenario,
-  parts: Parameters<typeof regularFaults>[1],
-  startNs: number,
-): GeneratorLike {
+function faultsUntilLastUpdate(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {
   const { schedule, quiet, timeLimitS, nemesisIntervalS } = scenario;
-  if (schedule !== undefined || quiet !== undefined) return regularFaults(scenario, parts, startNs);
-  const options = nemesisOptions(scenario);
+  if (schedule !== undefined || quiet !== undefined) return regularFaults(scenario, injection, startNs);
+  const { nemeses, optionsOf } = injection;
   const regularS = timeLimitS - Math.min(nemesisIntervalS, timeLimitS / 4);
   const [beginNs, endNs] = [Math.round(startNs + regularS * NS_PER_S), startNs + timeLimitS * NS_PER_S];
   return concat(
-    regularFaults({ ...scenario, timeLimitS: regularS }, parts, startNs),
-    between({ beginNs, endNs }, any(...parts.nemeses.map((each) => firstFault(each, options.targets)))),
-    between({ beginNs: endNs, endNs: Infinity }, healing(parts.nemeses, options)),
+    regularFaults({ ...scenario, timeLimitS: regularS }, injection, startNs),
+    between({ beginNs, endNs }, any(...nemeses.map((each) => firstFault(each, optionsOf(each))))),
+    between({ beginNs: endNs, endNs: Infinity }, healing(injection)),
   );
 }
 
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
-  options: NemesisOptions,
-  triggers: TriggerSource | undefined,
+  intervalMs: number,
+  { triggers, optionsOf }: Injection,
 ): GeneratorLike {
-  const intervalNs = Math.min(options.intervalMs * 1e6, (endNs - beginNs) / 4);
-  const areReplaced = triggers !== undefined && areTriggeredFaultsLong(options.intervalMs);
-  const regular = nemeses.filter(({ triggered }) => !areReplaced || triggered === undefined);
+  const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
+  const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
+  // A trigger chooses the size and the aim itself, and so would override the user's.
+  const triggerable = nemeses.filter(
+    (each) => each.triggered !== undefined && Object.keys(optionsOf(each).parameters ?? {}).length === 0,
+  );
+  const regular = nemeses.filter((each) => !areReplaced || !triggerable.includes(each));
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faults = regular.map((each, i) => {
     const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
-    return between({ beginNs: firstNs, endNs }, each.generator(options));
+    return between({ beginNs: firstNs, endNs }, each.generator(optionsOf(each)));
   });
-  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses, options.intervalMs);
-  return concat(between({ beginNs, endNs }, any(...faults, triggered)), healing(nemeses, options));
+  const triggered = triggers === undefined ? null : triggeredFaults(triggers, triggerable, intervalMs);
+  return concat(between({ beginNs, endNs }, any(...faults, triggered)), healing({ nemeses, optionsOf }));
 }
 
 /** Attempts are sized so that a nemesis that cannot take effect costs about one more time limit at most. */
-function makeUpFault(scenario: Scenario, nemesis: Nemesis, nowNs: number): GeneratorLike {
-  const options = nemesisOptions(scenario);
+function makeUpFault(
+  scenario: Scenario,
+  nemesis: Nemesis,
+  options: NemesisOptions,
+  nowNs: number,
+): GeneratorLike {
   const attemptNs = Math.min(ATTEMPT_S_MAX, scenario.timeLimitS / MAKE_UP_ATTEMPTS_MAX) * NS_PER_S;
   return concat(
-    between({ beginNs: nowNs, endNs: nowNs + Math.ceil(attemptNs) }, firstFault(nemesis, options.targets)),
+    between({ beginNs: nowNs, endNs: nowNs + Math.ceil(attemptNs) }, firstFault(nemesis, options)),
     sleep((2 * attemptNs) / 3),
     nemesis.finalGenerator(options),
     sleep(attemptNs / 3),
   );
 }
 
-function healing(nemeses: readonly Nemesis[], options: NemesisOptions): GeneratorLike {
+function healing({ nemeses, optionsOf }: Injection): GeneratorLike {
   const inOrder = nemeses.toSorted((a, b) => Number(a.endsLast ?? false) - Number(b.endsLast ?? false));
-  return concat(...inOrder.map((each) => each.finalGenerator(options)));
+  return concat(...inOrder.map((each) => each.finalGenerator(optionsOf(each))));
 }

@@ -4,10 +4,12 @@
  */
 import type { Context } from '../core/context.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
-import type { FaultValue, Nemesis } from '../core/faults/nemesis.ts';
+import { aimedLinks } from '../core/faults/links.ts';
+import type { FaultValue, Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
 import type { Asked, Generator, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Invocation } from '../core/history/op.ts';
+import type { GivenParameters } from './fault-parameters.ts';
 
 const NS_PER_S = 1e9;
 /** A nemesis that has not yielded the requested fault after this many operations never will. */
@@ -19,12 +21,20 @@ interface Due {
   readonly next: ScheduledFault | Invocation;
 }
 
+/** The options of a nemesis in this run, with the parameters of one scheduled fault if they are given. */
+export type OptionsOf = (nemesis: Nemesis, given?: GivenParameters) => NemesisOptions;
+
+interface Injectors {
+  readonly nemeses: readonly Nemesis[];
+  readonly optionsOf: OptionsOf;
+}
+
 class ScheduledFaults implements Generator {
-  readonly #nemeses: readonly Nemesis[];
+  readonly #injectors: Injectors;
   readonly #due: readonly Due[];
 
-  constructor(nemeses: readonly Nemesis[], due: readonly Due[]) {
-    this.#nemeses = nemeses;
+  constructor(injectors: Injectors, due: readonly Due[]) {
+    this.#injectors = injectors;
     this.#due = due.toSorted((a, b) => a.timeNs - b.timeNs);
   }
 
@@ -34,8 +44,9 @@ class ScheduledFaults implements Generator {
     if (first.timeNs > context.timeNs) return first.timeNs;
     const { next } = first;
     if ('f' in next) return this.#with(nextOp(next, context), rest);
-    const nemesis = nemesisFor(next, this.#nemeses);
-    const begin = beginFault(next, nemesis, context);
+    const nemesis = nemesisFor(next, this.#injectors.nemeses);
+    const options = this.#injectors.optionsOf(nemesis, { ...next.settings, ...next.texts });
+    const begin = beginFault(next, nemesis, options, context);
     if (typeof begin !== 'object' || begin === null) return begin;
     const { end } = nemesis.faults.find((pair) => pair.begin === begin[0].f)!;
     const heal = { f: end, value: { nodes: (begin[0].value as FaultValue).nodes } };
@@ -48,22 +59,30 @@ class ScheduledFaults implements Generator {
 
   #with(step: Asked, due: readonly Due[]): Asked {
     if (typeof step !== 'object' || step === null) return step;
-    return [step[0], new ScheduledFaults(this.#nemeses, due)];
+    return [step[0], new ScheduledFaults(this.#injectors, due)];
   }
 }
 
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;
 
-function beginFault(request: FaultRequest, nemesis: Nemesis, context: Context): Asked {
+function beginFault(
+  request: FaultRequest,
+  nemesis: Nemesis,
+  options: NemesisOptions,
+  context: Context,
+): Asked {
   const nodes = context.cluster.nodes.map((node) => node.id).filter((id) => request.on.includes(id));
   const wanted = nemesis.faults
     .map(({ begin }) => begin)
     .filter((f) => request.fault === nemesis.name || request.fault === f);
-  const step = firstOf(wanted, nemesis.generator({ intervalMs: 0, targets: request.on }), context);
+  const targets = request.fault === nemesis.name ? request.on : [...request.on, request.fault];
+  const step = firstOf(wanted, nemesis.generator({ ...options, intervalMs: 0, targets }), context);
   if (typeof step !== 'object' || step === null) return step;
   const [op] = step;
-  const generated = { ...(op.value as FaultValue), ...request.settings };
-  if (nodes.length === 0) return [{ ...op, value: generated }, null];
+  const settings = Object.entries(request.settings).filter(([name]) => name in (nemesis.settings ?? {}));
+  const generated = { ...(op.value as FaultValue), ...Object.fromEntries(settings) };
+  const isAimed = aimedLinks(options.parameters ?? {}, context.cluster) !== undefined;
+  if (nodes.length === 0 || isAimed) return [{ ...op, value: generated }, null];
   const { target: _, ...value } = generated as FaultValue & { target?: string };
   const aimed: PlannedOp = {
     ...op,
@@ -86,10 +105,10 @@ function firstOf(names: readonly string[], generator: GeneratorLike, context: Co
 }
 
 /** Injects the first fault that the nemesis generates, without delay. Does not heal it. */
-export function firstFault(nemesis: Nemesis, targets: readonly string[]): Generator {
+export function firstFault(nemesis: Nemesis, options: NemesisOptions): Generator {
   const begins = nemesis.faults.map(({ begin }) => begin);
   const generator: Generator = {
-    op: (context) => firstOf(begins, nemesis.generator({ intervalMs: 0, targets }), context),
+    op: (context) => firstOf(begins, nemesis.generator({ ...options, intervalMs: 0 }), context),
     update: () => generator,
   };
   return generator;
@@ -106,9 +125,9 @@ export function nemesisFor<N extends Pick<Nemesis, 'name' | 'faults'>>(
 /** The faults of the schedule, each followed by its heal. Ends after the last heal. */
 export function scheduledFaults(
   faults: readonly ScheduledFault[],
-  nemeses: readonly Nemesis[],
+  injectors: Injectors,
   startNs: number,
 ): GeneratorLike {
   const due = faults.map((fault) => ({ timeNs: startNs + Math.round(fault.atS * NS_PER_S), next: fault }));
-  return new ScheduledFaults(nemeses, due);
+  return new ScheduledFaults(injectors, due);
 }

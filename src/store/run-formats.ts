@@ -46,6 +46,7 @@ const scheduledFault = v.object({
   fault: string,
   on: strings,
   settings: v.record(string, number),
+  texts: v.optional(v.record(string, string)),
   line: number,
 });
 
@@ -59,6 +60,7 @@ const scenario = v.object({
   workload: text,
   nemeses: v.array(text),
   nemesisTargets: strings,
+  nemesisOptions: v.optional(v.record(string, v.union([string, number], 'a string or a number'))),
   quiet: v.optional(v.object({ lengthS: number, everyS: number })),
   rotates: v.optional(v.boolean()),
   invariants: v.optional(v.literal(false)),

@@ -75,7 +75,7 @@ function faultText({ fault, on, forS }: ScheduledFault): string {
 
 /** One fault per line, in the format of `--schedule`. */
 export function scheduleLines({ faults }: Schedule): string[] {
-  return faults.map(({ atS, forS, fault, on, settings }) => {
+  return faults.map(({ atS, forS, fault, on, settings, texts = {} }) => {
     const victims = on.length === 1 ? scalar(on[0]!) : `[${on.map(scalar).join(', ')}]`;
     const fields = [
       `at: ${atS}`,
@@ -83,6 +83,7 @@ export function scheduleLines({ faults }: Schedule): string[] {
       ...(on.length === 0 ? [] : [`on: ${victims}`]),
       `for: ${forS}`,
       ...Object.entries(settings).map(([name, value]) => `${scalar(name)}: ${value}`),
+      ...Object.entries(texts).map(([name, text]) => `${scalar(name)}: ${scalar(text)}`),
     ];
     return `- { ${fields.join(', ')} }`;
   });

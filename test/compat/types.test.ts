@@ -49,6 +49,12 @@ async function compilerErrors(files: Record<string, string>, options: object = {
     allowImportingTsExtensions: true,
     ...options,
   };
+  // A nemesis may need a capability that was added since.
+  for (const file of COMMITS.map((commit) => path.join(dir, `released/${commit}/declarations.d.ts`)))
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8').replace('type Capability =', "$& import('faultline').Capability |"),
+    );
   const config = JSON.stringify({ compilerOptions, files: Object.keys(files) });
   for (const [file, text] of Object.entries({ ...files, 'tsconfig.json': config }))
     writeFileSync(path.join(dir, file), text);

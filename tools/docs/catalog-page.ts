@@ -77,10 +77,16 @@ function workloadPart({ name, summary, operations }: Workload): string {
   return `### ${name}\n\n${sentence(summary)}\n${table(['Operation', 'Takes', 'Gives', 'Meaning'], rows)}`;
 }
 
-function nemesisPart({ name, summary, needs, targets }: Nemesis): string {
+function nemesisPart({ name, summary, needs, targets, parameters = {} }: Nemesis): string {
   const rows = Object.entries(targets).map(([word, meaning]) => [code(word), meaning]);
   const head = `${sentence(summary)} Needs ${needs.map(code).join(', ')}.`;
-  return `### ${name}\n\n${head}\n${table(['Target word', 'Meaning'], rows)}`;
+  const options = Object.entries(parameters).map(([key, { alias, unit, choices, doc }]) => [
+    [alias ?? [], key].flat().map(code).join(', '),
+    choices?.map(code).join(', ') ?? unit,
+    doc,
+  ]);
+  const tables = table(['Target word', 'Meaning'], rows) + table(['Option', 'Takes', 'Meaning'], options);
+  return `### ${name}\n\n${head}\n${tables}`;
 }
 
 function checkerPart({ name, summary, anomalies }: CheckerPlugin): string {

@@ -79,6 +79,7 @@ export const maelstrom: CommandSpec = {
       },
       'init-timeout': { takes: 'S', doc: 'Seconds for a node to reply to init (default: 10)' },
       'nemesis-targets': FAULT_OPTIONS['nemesis-targets'],
+      'nemesis-option': FAULT_OPTIONS['nemesis-option'],
       schedule: FAULT_OPTIONS.schedule,
       'checker-option': LOAD_OPTIONS['checker-option'],
       verify: { doc: 'Run it twice and compare (sim)' },

@@ -16,7 +16,7 @@ const INTERVALS_MIN = 6;
 /** Options that mean the same as in `faultline test`. */
 const SHARED = [
   ...['workload', 'on', 'seed', 'concurrency', 'rate', 'time-limit', 'recovery', 'op-timeout', 'key-count'],
-  ...['nemesis', 'nemesis-targets', 'nemesis-interval', 'schedule', 'checker-option'],
+  ...['nemesis', 'nemesis-targets', 'nemesis-option', 'nemesis-interval', 'schedule', 'checker-option'],
 ];
 /** Maelstrom ignores these in other workloads. */
 const OF_WORKLOAD: ReadonlyMap<string, readonly string[]> = new Map([

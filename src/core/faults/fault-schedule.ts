@@ -9,8 +9,10 @@ export interface ScheduledFault {
   readonly fault: string;
   /** Nodes or victim selectors; if empty, the nemesis chooses. */
   readonly on: readonly string[];
-  /** Further fixed parameters, named as in `Nemesis.settings`. */
+  /** Further fixed parameters, named as in `Nemesis.settings` or `Nemesis.parameters`. */
   readonly settings: Readonly<Record<string, number>>;
+  /** Those that are not plain numbers, such as `2s`; the names in a list are joined by `+`. */
+  readonly texts?: Readonly<Record<string, string>>;
   /** Its line in the file. */
   readonly line: number;
 }

@@ -11,6 +11,7 @@ import type { Invocation } from '../history/op.ts';
 import type { MaybePromise } from '../maybe-promise.ts';
 import type { NodeId } from '../node.ts';
 import type { Random } from '../random.ts';
+import type { FaultParameter, FaultParameters } from './parameters.ts';
 
 /** How often a nemesis injects faults, and into which nodes. */
 export interface NemesisOptions {
@@ -20,6 +21,10 @@ export interface NemesisOptions {
    * Node selectors or fault kinds to choose from. If none applies to this nemesis, it uses all of its own.
    */
   readonly targets: readonly string[];
+  /** Those of `Nemesis.parameters` that the user has set. The nemesis chooses the others. */
+  readonly parameters?: FaultParameters;
+  /** What the deployment can do to this target. */
+  readonly capabilities?: readonly Capability[];
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
@@ -42,6 +47,10 @@ export interface Nemesis {
   readonly name: string;
   readonly summary: string;
   readonly needs: readonly Capability[];
+  /** Further capabilities that it uses where the deployment has them. */
+  readonly uses?: readonly Capability[];
+  /** It applies only if the user names it: `all`, groups and soaks leave it out. */
+  readonly isOptIn?: boolean;
   readonly faults: readonly FaultPair[];
   /** A correct node may exit under this fault, because crashing is safer than continuing. */
   readonly nodesMayExit?: boolean;
@@ -59,6 +68,10 @@ export interface Nemesis {
   readonly apartFrom?: readonly string[];
   /** Numeric fields of its operations that a schedule may set, each with a one-line description. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** What a user may set, on the command line or in a schedule. The generator receives the values. */
+  readonly parameters?: Readonly<Record<string, FaultParameter>>;
+  /** Why it cannot be run with these parameters, such as one that is missing. */
+  problemWith?(parameters: FaultParameters): string | undefined;
   /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
   aimedAt?(nodes: readonly NodeId[], cluster: ClusterView): Readonly<Record<string, unknown>>;
   /**

@@ -105,7 +105,7 @@ export class PodNetFaults implements NetFaults {
 
   /** The peers at the far ends of the pod's links. Nodes that share no network have no link to break. */
   #endsOf({ id, peers }: Pod, links: readonly Link[]): { from: NodeId[]; to: NodeId[] } {
-    const far = (near: keyof Link, other: keyof Link) => {
+    const far = (near: 'from' | 'to', other: 'from' | 'to') => {
       const own = links.filter((link) => this.#podOf.get(link[near]) === id);
       const pods = new Set(own.map((link) => this.#podOf.get(link[other])!));
       return [...pods].filter((pod) => Object.hasOwn(peers, pod));

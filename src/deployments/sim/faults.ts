@@ -193,7 +193,7 @@ class SimClockFaults implements ClockFaults {
   }
 }
 
-export interface SimFaults extends Required<Omit<Faults, 'members' | 'failpoints'>> {
+export interface SimFaults extends Required<Omit<Faults, 'members' | 'failpoints' | 'connections' | 'dns'>> {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;
 }

@@ -2,6 +2,7 @@
  * Reruns a failing scenario on its real deployment under other schedules, one at a time, since concurrent
  * clusters would disturb each other's timing. Only one failing rerun is kept on disk.
  */
+
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
@@ -11,12 +12,15 @@ import type { RunResult } from '../../core/verdict/run-result.ts';
 import { type ComparedLogs, templatesOf } from '../../rca/log-templates.ts';
 import type { Schedule } from '../../rca/schedule/schedule.ts';
 import type { RerunOutcome, Reruns } from '../../rca/schedule/shrink-schedule.ts';
+import { optionsInUse } from '../../run/fault-parameters.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
+import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { LATEST, linkLatest } from '../../store/run-directory.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
 import { type Context, quietContext } from '../context.ts';
+import { nemesesOf } from '../recheck.ts';
 import { recordedRun } from '../recorded-run.ts';
 import type { TimeBudget } from '../time-budget.ts';
 
@@ -77,12 +81,17 @@ export class Rerunner implements Reruns {
   }
 
   /** The original scenario with this schedule. The seed is the same, and with it the sampled settings. */
-  scenarioOf({ faults, nodes, timeLimitS, recoveryS, rate }: Schedule): Promise<Scenario> {
+  async scenarioOf({ faults, nodes, timeLimitS, recoveryS, rate }: Schedule): Promise<Scenario> {
     const { stored, scheduleFile: file } = this.#request;
     const { nemeses, nemesisTargets, nemesisIntervalS, quiet, rotates, schedule, ...rest } = stored.scenario;
     const numbered = faults.map((fault, i) => ({ ...fault, line: i + 1 }));
+    const plugins = await nemesesOf(stored.scenario, this.#context.catalog);
     const input: ScenarioInput = {
       ...rest,
+      nemesisOptions: optionsInUse({
+        ...rest,
+        nemeses: faults.map((each) => nemesisFor(each, plugins).name),
+      }),
       settings: givenSettings(stored.scenario),
       nodes,
       timeLimitS,

@@ -71,8 +71,9 @@ function valueOfFault(history: History, { f, atMs }: FaultRecord): Fields {
 function aimOf(fault: FaultRecord, value: Fields, nemesis: Nemesis): Pick<ScheduledFault, 'on' | 'settings'> {
   const selector = String(value.target ?? value.shape);
   const isKept = Object.hasOwn(nemesis.targets, selector) && !RANDOM_SELECTORS.includes(selector);
-  const settings = Object.keys(nemesis.settings ?? {}).flatMap((name) =>
-    typeof value[name] === 'number' ? [[name, value[name]] as const] : [],
+  const sizes: Fields = { ...value, ...(typeof value.shape === 'object' && value.shape) };
+  const settings = Object.keys({ ...nemesis.settings, ...nemesis.parameters }).flatMap((name) =>
+    typeof sizes[name] === 'number' ? [[name, sizes[name]] as const] : [],
   );
   return { on: isKept ? [selector] : fault.nodes, settings: Object.fromEntries(settings) };
 }
