@@ -1,12 +1,15 @@
 /**
- * Degrades links between nodes without cutting them: delay, jitter, packet loss, duplication or a bandwidth
- * limit. A system whose peers flap often behaves worse than one that has lost them. Client traffic is not
- * affected.
+ * Degrades links without cutting them: delay, jitter, packet loss, duplication or a bandwidth limit. A system
+ * whose peers flap often behaves worse than one that has lost them. Client traffic is affected only if the
+ * user aims at it.
  */
 import {
   aboutEvery,
   aimedLinks,
+  CLIENTS,
+  CLIENTS_TARGET,
   type Context,
+  clientLinks,
   type FaultParameter,
   type FaultParameters,
   flipFlop,
@@ -22,6 +25,7 @@ import {
   portOf,
   type Random,
   selectorsFrom,
+  servingView,
   VICTIMS,
   victims,
 } from '../src/index.ts';
@@ -96,12 +100,22 @@ function givenShape(parameters: FaultParameters): LinkShape | undefined {
   return given.length === 0 ? undefined : Object.fromEntries(given);
 }
 
-function begin({ targets, parameters = {} }: NemesisOptions) {
+function clientLinksOf(nodes: readonly NodeId[], direction: Direction): LinksValue['links'] {
+  return clientLinks(nodes).filter(([from]) => direction !== (from === CLIENTS ? 'from' : 'to'));
+}
+
+function begin(options: NemesisOptions) {
+  const { targets, parameters = {} } = options;
+  const isForClients = targets.includes(CLIENTS_TARGET);
   return ({ cluster, random }: Context): Invocation => {
-    const target = random.pick(selectorsFrom(targets, VICTIMS));
-    const nodes = victims(target, cluster, random);
+    const selector = random.pick(selectorsFrom(targets, VICTIMS));
+    const target = isForClients ? CLIENTS_TARGET : selector;
+    const nodes = victims(selector, isForClients ? servingView(cluster, options) : cluster, random);
     const all = cluster.nodes.map((node) => node.id);
-    const links = linksOf(nodes, all, random.pick(DIRECTIONS)).map(({ from, to }) => [from, to]);
+    const direction = random.pick(DIRECTIONS);
+    const links = isForClients
+      ? clientLinksOf(nodes, direction)
+      : linksOf(nodes, all, direction).map(({ from, to }) => [from, to]);
     const shape = givenShape(parameters) ?? shapeOf(random.pick(selectorsFrom(targets, KINDS)), random);
     const aimed = aimedLinks(parameters, cluster);
     const value = aimed ? { ...aimed, shape } : { nodes, target, shape, links, ...portOf(parameters) };
@@ -113,14 +127,17 @@ const END: Invocation = { f: 'stop-packet', value: { nodes: [] } };
 
 const packet: Nemesis = {
   name: 'packet',
-  summary: 'adds delay, jitter, loss, duplication or a bandwidth limit to links between nodes',
+  summary: 'adds delay, jitter, loss, duplication or a bandwidth limit to links',
   needs: ['net.shape'],
   nodesMin: 2,
   faults: [{ begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs'] }],
-  targets: { ...VICTIMS, ...KINDS },
+  targets: { ...VICTIMS, ...KINDS, [CLIENTS_TARGET]: 'the links between clients and nodes, and no others' },
+  optInTargets: [CLIENTS_TARGET],
+  targetNeeds: { [CLIENTS_TARGET]: 'net.clients' },
   parameters: { ...SHAPE_PARAMETERS, ...LINK_PARAMETERS },
   uses: ['net.clients'],
-  aimedAt(nodes, cluster) {
+  aimedAt(nodes, cluster, options) {
+    if (options?.targets.includes(CLIENTS_TARGET)) return { links: clientLinks(nodes) };
     const all = cluster.nodes.map((node) => node.id);
     return { links: linksOf(nodes, all, 'both').map(({ from, to }) => [from, to]) };
   },

@@ -60,6 +60,13 @@ export { quoted } from './core/escaping/shell-word.ts';
 export { visibleText } from './core/escaping/visible-text.ts';
 export { knownToXml } from './core/escaping/xml-text.ts';
 export type { Eventual } from './core/eventual.ts';
+export {
+  CLIENTS_TARGET,
+  CONNECTION_AIM,
+  chooseConnections,
+  clientLinks,
+  servingView,
+} from './core/faults/connection-aim.ts';
 export { evidenceTotals, nameInWords, type Total } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';

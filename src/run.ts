@@ -92,7 +92,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
 
 export async function run(request: RunRequest): Promise<RunOutcome> {
   const parts = await assemble(request.scenario, request.catalog ?? new Catalog());
-  for (const note of ineffectiveFaults(request.scenario, parts.nemeses)) request.onNote?.(note);
+  for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
+    request.onNote?.(note);
   const userErrors = new UserErrors(parts.hasUserCode);
   return userErrors.watch(() => runAssembled(request, parts, userErrors));
 }

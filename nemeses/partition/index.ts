@@ -1,22 +1,27 @@
 /**
  * Network partitions in the shapes that have broken real systems: halves, one isolated node, overlapping
  * majorities, a bridge, a one-way partition, a leader in the minority, and one leader after another.
- * Clients can always reach every node.
+ * Clients reach every node, unless the user aims the partition at them.
  */
 import {
   aimedLinks,
+  CLIENTS_TARGET,
   type Context,
-  type FaultParameters,
+  clientLinks,
   type GeneratorLike,
   type Invocation,
   LINK_PARAMETERS,
   type LinksValue,
   linksIn,
   type Nemesis,
+  type NemesisOptions,
   once,
   type Random,
   selectorsFrom,
+  servingView,
   spaced,
+  VICTIMS,
+  victims,
 } from '../../src/index.ts';
 import { chooseCut, faultValue, idsOf, SHAPE_NODES_MIN, SHAPES, split } from './shapes.ts';
 import { BEGIN, BeginSuccession, END } from './succession.ts';
@@ -30,10 +35,14 @@ const TARGETS: Readonly<Record<string, string>> = {
 const SHIFT_RATIO = 0.5;
 
 /** An endless series of partitions, each followed by its heal. */
-function partitions(shapes: readonly string[], parameters: FaultParameters): GeneratorLike {
+function partitions(options: NemesisOptions): GeneratorLike {
+  const { targets, parameters = {} } = options;
+  const shapes = selectorsFrom(targets, TARGETS);
   return (context: Context) => {
     const aimed = aimedLinks(parameters, context.cluster);
     if (aimed !== undefined) return [{ f: BEGIN, value: { shape: 'given', ...aimed } }, once(end)];
+    if (targets.includes(CLIENTS_TARGET))
+      return [{ f: BEGIN, value: fromClients(options, context) }, once(end)];
     const nodeCount = context.cluster.nodes.length;
     const possible = shapes.filter((each) => nodeCount >= (SHAPE_NODES_MIN[each] ?? 0));
     // Shrinking may have removed nodes that the chosen shapes need.
@@ -41,6 +50,12 @@ function partitions(shapes: readonly string[], parameters: FaultParameters): Gen
     if (shape === 'succession') return new BeginSuccession();
     return [{ f: BEGIN, value: faultValue(chooseCut(shape, context)) }, once(end)];
   };
+}
+
+function fromClients(options: NemesisOptions, { cluster, random }: Context) {
+  const selector = random.pick(selectorsFrom(options.targets, VICTIMS));
+  const nodes = victims(selector, servingView(cluster, options), random);
+  return { nodes, shape: CLIENTS_TARGET, links: clientLinks(nodes) };
 }
 
 function end({ random }: Context): Invocation {
@@ -58,19 +73,24 @@ const partition: Nemesis = {
   needs: ['net.partition'],
   faults: [{ begin: BEGIN, end: END }],
   endsTogether: true,
-  targets: TARGETS,
+  targets: { ...TARGETS, [CLIENTS_TARGET]: 'the clients against some nodes, and no other shape' },
+  optInTargets: [CLIENTS_TARGET],
+  targetNeeds: { [CLIENTS_TARGET]: 'net.clients' },
   parameters: LINK_PARAMETERS,
   uses: ['net.clients'],
   problemWith: ({ from, to, port }) =>
     port !== undefined && from === undefined && to === undefined ? '"port" needs "from" or "to"' : undefined,
   nodesMin: 2,
   targetNodesMin: SHAPE_NODES_MIN,
-  aimedAt: (nodes, cluster) => faultValue(split('given', nodes, idsOf(cluster))),
+  aimedAt: (nodes, cluster, options) =>
+    options?.targets.includes(CLIENTS_TARGET)
+      ? { links: clientLinks(nodes) }
+      : faultValue(split('given', nodes, idsOf(cluster))),
   triggered: ({ node, links }) => faultValue({ shape: 'given', nodes: [node], links }),
-  generator: ({ intervalMs, targets, parameters = {} }) =>
+  generator: (options) =>
     spaced(
-      { firstNs: Math.round(intervalMs * 1e6), gapNs: gapNs(intervalMs * 1e6) },
-      partitions(selectorsFrom(targets, TARGETS), parameters),
+      { firstNs: Math.round(options.intervalMs * 1e6), gapNs: gapNs(options.intervalMs * 1e6) },
+      partitions(options),
     ),
   finalGenerator: () => ({ f: END, value: { nodes: [] } }),
   invoke(op, cluster) {

@@ -20,7 +20,8 @@ import { layoutOf, type NodeLayout } from '../target/server-target.ts';
 import type { Bug } from '../target/target.ts';
 import { capabilitiesOf, checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
-import { eligibleNodesOf } from './node-targets.ts';
+import { checkTargetNeeds, eligibleNodesOf } from './node-targets.ts';
+import { nemesisFor } from './scheduled-faults.ts';
 
 export interface Parts {
   readonly target: Found<LoadedTarget>;
@@ -58,6 +59,13 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   for (const nemesis of nemeses) checkCapabilities(nemesis, { target: target.plugin, deployment });
   const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
+  const capabilities = capabilitiesOf({ target: target.plugin, deployment });
+  for (const nemesis of nemeses) {
+    const scheduled =
+      scenario.schedule?.faults.filter((fault) => nemesisFor(fault, nemeses) === nemesis) ?? [];
+    const named = [...scenario.nemesisTargets, ...scheduled.flatMap(({ on }) => on)];
+    checkTargetNeeds(nemesis, named, { layout, capabilities });
+  }
   const { available, reason } = await deployment.available(scenario.hosts);
   if (!available)
     throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
@@ -73,7 +81,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     layout,
     eligibleNodes,
     deployment,
-    capabilities: capabilitiesOf({ target: target.plugin, deployment }),
+    capabilities,
     checkers: await checkersOf(scenario, catalog),
     hasUserCode:
       traitsOf(target.plugin).isExternal ||

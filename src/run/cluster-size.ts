@@ -1,18 +1,29 @@
 /** Which faults a cluster is too small for. They could have no effect, so they are not drawn. */
+import type { Capability } from '../core/cluster.ts';
+import { CLIENTS_TARGET } from '../core/faults/connection-aim.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Scenario } from '../core/scenario.ts';
+import { type GivenParameters, NODE_SEPARATOR, optionsFor } from './fault-parameters.ts';
 import { nemesisFor } from './scheduled-faults.ts';
+
+interface Aim {
+  readonly targets?: readonly string[];
+  readonly capabilities?: readonly Capability[];
+}
 
 /** Why the nemesis, or one of these targets of it, cannot affect so few nodes; undefined if it can. */
 export function tooFewNodes(
   nemesis: Nemesis,
   nodes: number,
-  targets: readonly string[] = [],
+  { targets = [], capabilities = [] }: Aim = {},
 ): string | undefined {
   const { name, nodesMin = 1, targetNodesMin = {} } = nemesis;
   const problem = (what: string, least: number): string =>
     `${what} cannot affect a cluster of ${nodes} ${nodes === 1 ? 'node' : 'nodes'}; it needs at least ${least}`;
-  if (nodes < nodesMin) return problem(`the nemesis "${name}"`, nodesMin);
+  const affectsClients =
+    capabilities.includes('net.clients') &&
+    (nemesis.faultsClients || (CLIENTS_TARGET in nemesis.targets && targets.includes(CLIENTS_TARGET)));
+  if (nodes < nodesMin && !affectsClients) return problem(`the nemesis "${name}"`, nodesMin);
   const target = targets.find((each) => nodes < (targetNodesMin[each] ?? 0));
   return target === undefined
     ? undefined
@@ -20,11 +31,21 @@ export function tooFewNodes(
 }
 
 /** The faults that the user named although they have no effect. They still run, as suites vary the size. */
-export function ineffectiveFaults(scenario: Scenario, nemeses: readonly Nemesis[]): string[] {
-  const { nodes, nemesisTargets, schedule } = scenario;
+export function ineffectiveFaults(
+  scenario: Scenario,
+  nemeses: readonly Nemesis[],
+  capabilities: readonly Capability[] = [],
+): string[] {
+  const { nodes, nemesisTargets, nemesisOptions, schedule } = scenario;
+  const problemOf = (nemesis: Nemesis, named: readonly string[], own?: GivenParameters) => {
+    const { from = '', to = '' } = { ...optionsFor(nemesis.name, nemesisOptions), ...own };
+    const ends = [from, to].flatMap((end) => String(end).split(NODE_SEPARATOR));
+    const targets = ends.includes(CLIENTS_TARGET) ? [CLIENTS_TARGET] : named;
+    return tooFewNodes(nemesis, nodes, { targets, capabilities });
+  };
   const problems =
     schedule === undefined
-      ? nemeses.map((nemesis) => tooFewNodes(nemesis, nodes, nemesisTargets))
-      : schedule.faults.map((fault) => tooFewNodes(nemesisFor(fault, nemeses), nodes, fault.on));
+      ? nemeses.map((nemesis) => problemOf(nemesis, nemesisTargets))
+      : schedule.faults.map((fault) => problemOf(nemesisFor(fault, nemeses), fault.on, fault.texts));
   return [...new Set(problems.filter((problem) => problem !== undefined))];
 }

@@ -1,5 +1,7 @@
 /** Resolves the node names and roles in `--nemesis-targets` and in fault schedules. */
+import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
+import { CONNECTION_AIM } from '../core/faults/connection-aim.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { NodeId } from '../core/node.ts';
@@ -13,6 +15,33 @@ export function nodeSelectors(layout: readonly NodeLayout[]): string[] {
 /** The nodes that any of the names stands for. Other names are ignored. */
 export function nodesNamed(names: readonly string[], layout: readonly NodeLayout[]): NodeId[] {
   return layout.filter(({ id, role = id }) => names.includes(id) || names.includes(role)).map(({ id }) => id);
+}
+
+/** Rejects a selector of a nemesis that needs more than the deployment can do. */
+export function checkTargetNeeds(
+  { name, targetNeeds = {} }: Nemesis,
+  targets: readonly string[],
+  {
+    layout,
+    capabilities,
+  }: { readonly layout: readonly NodeLayout[]; readonly capabilities: readonly Capability[] },
+): void {
+  for (const target of selectorsAmong(targets, layout)) {
+    const need = Object.hasOwn(targetNeeds, target) ? targetNeeds[target] : undefined;
+    if (need === undefined || capabilities.includes(need)) continue;
+    throw new BadInputError(
+      'no-capability',
+      `the target "${target}" of the nemesis "${name}" needs ${need}, which this deployment cannot do to this target`,
+    );
+  }
+}
+
+/** A role or node that is named `clients` or `peers` means its nodes, and not that selector. */
+export function selectorsAmong(targets: readonly string[], layout: readonly NodeLayout[]): string[] {
+  const names = nodeSelectors(layout);
+  return targets.filter(
+    (each) => !(CONNECTION_AIM.optInTargets.some((word) => word === each) && names.includes(each)),
+  );
 }
 
 /**

@@ -112,7 +112,8 @@ async function nemesisNames({ nemeses: given = [] }: FaultInput, setting: FaultS
   if (given.length === 1 && given[0] === 'none') return [];
   const all = await setting.catalog.all('nemesis');
   const possible = await supportedNemeses(setting);
-  const fits = (nemesis: Nemesis): boolean => tooFewNodes(nemesis, setting.nodes) === undefined;
+  const aim = { capabilities: capabilitiesOf(setting) };
+  const fits = (nemesis: Nemesis): boolean => tooFewNodes(nemesis, setting.nodes, aim) === undefined;
   const groups = new Set(all.flatMap(({ needs }) => needs.map(groupOf)));
   const chosen = given.flatMap((word) => {
     if (word === 'all')

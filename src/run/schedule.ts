@@ -20,10 +20,12 @@ import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { traitsOf } from '../target/kinds.ts';
+import { isServer, traitsOf } from '../target/kinds.ts';
+import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { optionsFor, parametersOf } from './fault-parameters.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
+import { selectorsAmong } from './node-targets.ts';
 import { type Round, roundsOf } from './rounds.ts';
 import { firstFault, type OptionsOf, scheduledFaults } from './scheduled-faults.ts';
 import { triggeredFaults } from './triggered-faults.ts';
@@ -41,17 +43,19 @@ export interface LiveRun {
 
 export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers }: LiveRun): GeneratorLike {
   const { nemeses, workload, workloadOptions } = parts;
+  const target = parts.target.plugin;
   const recoveryS = nemeses.length === 0 || workload.recoversWithoutLoad ? 0 : scenario.recoveryS;
   const faultsOf = workload.recoversWithoutLoad ? faultsUntilLastUpdate : regularFaults;
   const optionsOf: OptionsOf = (nemesis, given) => ({
     intervalMs: scenario.nemesisIntervalS * 1000,
-    targets: scenario.nemesisTargets,
+    targets: selectorsAmong(scenario.nemesisTargets, parts.layout),
     parameters: parametersOf(
       nemesis,
       { ...optionsFor(nemesis.name, scenario.nemesisOptions), ...given },
       parts.layout,
     ),
     capabilities: parts.capabilities,
+    ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
   const faults = (startNs: number) =>
     onNemesis(faultsOf(scenario, { nemeses, triggers, optionsOf }, startNs));

@@ -86,7 +86,7 @@ function beginFault(
   const { target: _, ...value } = generated as FaultValue & { target?: string };
   const aimed: PlannedOp = {
     ...op,
-    value: { ...value, nodes, ...nemesis.aimedAt?.(nodes, context.cluster) },
+    value: { ...value, nodes, ...nemesis.aimedAt?.(nodes, context.cluster, { ...options, targets }) },
   };
   return [aimed, null];
 }

@@ -15,6 +15,11 @@ const { plugin } = await catalog.find('target', target!);
 const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.partition': true,
   'net.shape': true,
+  'net.reset': true,
+  'net.drop': true,
+  'net.dns': true,
+  'net.clients': true,
+  'net.ports': true,
   'process.kill': true,
   'process.pause': true,
   'clock.skew': true,

@@ -25,6 +25,8 @@ export interface NemesisOptions {
   readonly parameters?: FaultParameters;
   /** What the deployment can do to this target. */
   readonly capabilities?: readonly Capability[];
+  /** The nodes that clients connect to. Default: all. */
+  readonly clientNodes?: readonly NodeId[];
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
@@ -73,7 +75,11 @@ export interface Nemesis {
   /** Why it cannot be run with these parameters, such as one that is missing. */
   problemWith?(parameters: FaultParameters): string | undefined;
   /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
-  aimedAt?(nodes: readonly NodeId[], cluster: ClusterView): Readonly<Record<string, unknown>>;
+  aimedAt?(
+    nodes: readonly NodeId[],
+    cluster: ClusterView,
+    options?: NemesisOptions,
+  ): Readonly<Record<string, unknown>>;
   /**
    * Lets triggers inject the first of its `faults`, at any time and on any nodes. Returns further fields
    * of the operation's value. With `links` among them, or with `endsTogether`, the heal names no nodes.
@@ -85,6 +91,10 @@ export interface Nemesis {
   readonly nodesMin?: number;
   /** The same for those of `targets` that need more nodes than the nemesis itself. */
   readonly targetNodesMin?: Readonly<Record<string, number>>;
+  /** By default it also affects clients where the deployment has `net.clients`. One node is then enough. */
+  readonly faultsClients?: boolean;
+  /** Those of `targets` that a deployment rejects unless it has a further capability. */
+  readonly targetNeeds?: Readonly<Record<string, Capability>>;
   /** Those of `targets` that apply only if the user names them. A soak never picks them at random. */
   readonly optInTargets?: readonly string[];
   /**

@@ -10,7 +10,6 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
-import { tooFewNodes } from '../../run/cluster-size.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { traitsOf } from '../../target/kinds.ts';
 
@@ -105,10 +104,9 @@ async function narrowed(
   if (input.nemesisTargets !== undefined || random.chance(0.3)) return { ...scenario, nemeses };
   const plugins = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
   const victims = plugins.flatMap(({ plugin }) => {
-    const { targets, optInTargets = [] } = plugin;
+    const { targets, optInTargets = [], targetNodesMin = {} } = plugin;
     const candidates = Object.keys(targets).filter(
-      (target) =>
-        !optInTargets.includes(target) && tooFewNodes(plugin, scenario.nodes, [target]) === undefined,
+      (target) => !optInTargets.includes(target) && scenario.nodes >= (targetNodesMin[target] ?? 0),
     );
     return some(candidates, random, 2);
   });
@@ -116,13 +114,13 @@ async function narrowed(
 }
 
 /**
- * A single node has no links to fault and no member to remove. An external server promises nothing about bit
+ * A single node has no member to remove. An external server promises nothing about bit
  * rot unless the user says so, by naming the nemesis.
  */
 async function worthSampling({ target, nemeses, nodes }: Scenario, catalog: Catalog): Promise<Nemesis[]> {
   const { optInFaults } = traitsOf((await catalog.target(target)).plugin);
   const isPointless = (need: Capability) =>
-    (nodes === 1 && (need.startsWith('net.') || need === 'membership')) || optInFaults.includes(need);
+    (nodes === 1 && need === 'membership') || optInFaults.includes(need);
   const found = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
   return found.map(({ plugin }) => plugin).filter(({ needs }) => !needs.some(isPointless));
 }
