@@ -3,6 +3,8 @@
  * directory. These are the moments when a snapshot exists but the log is not yet compacted, or a new file
  * is in place but the old one is not yet deleted. A randomly timed power failure hits such a moment once in
  * thousands of tries. This fault waits for it, and cuts the power anyway when it is due to be healed.
+ *
+ * A Node program may also be killed, and crash some file calls after the step, so between any two calls.
  */
 import {
   type CrashPoint,
@@ -10,6 +12,7 @@ import {
   healAll,
   injectAndHeal,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
   type Random,
   selectorsFrom,
@@ -29,34 +32,65 @@ const DEFAULT_STEPS = {
   'sync-folder': 'before a directory is synced',
 } satisfies Partial<Record<FileStep, string>>;
 
+const DATA_STEPS = {
+  create: 'before a file or a directory is created (on Env, only if named)',
+  write: 'before a write (on Env, only if named)',
+} satisfies Partial<Record<FileStep, string>>;
+/** Most often right after the step, as between `open` with truncation and the first write. */
+const CALLS_LATER = [0, 0, 0, 1, 1, 1, 2, 2, 3, 4, 6] as const;
+const CRASHES = ['power', 'kill'] as const;
+
 const STEPS: Readonly<Record<FileStep, string>> = {
   ...DEFAULT_STEPS,
+  ...DATA_STEPS,
   // `power` reaches this moment too, except in a program that writes and syncs synchronously.
   'sync-file': 'before a file is synced (only if named)',
 };
 
+function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, random: Random): CrashPoint {
+  const hasFileCalls = capabilities?.includes('disk.file-calls') === true;
+  const defaults = hasFileCalls ? { ...DEFAULT_STEPS, ...DATA_STEPS } : DEFAULT_STEPS;
+  const steps = selectorsFrom(targets, targets.some((target) => target in STEPS) ? STEPS : defaults);
+  const point = { before: random.pick(steps) as FileStep, occurrence: random.pick(OCCURRENCES) };
+  if (!hasFileCalls) return point;
+  const { callsLater = random.pick(CALLS_LATER), crash = random.pick(CRASHES) } =
+    parameters as Partial<CrashPoint>;
+  return { ...point, callsLater, crash };
+}
+
 const crashPoint: Nemesis = {
   name: 'crash-point',
-  summary: 'cuts the power of nodes just before they rename, remove or truncate a file',
+  summary: 'crashes nodes between two file operations, such as just before a rename',
   needs: ['disk.crash-point'],
+  uses: ['disk.file-calls'],
   faults: [PAIR],
   targets: { ...VICTIMS, ...STEPS },
+  optInTargets: Object.keys(DATA_STEPS),
+  parameters: {
+    crash: {
+      unit: 'text',
+      choices: CRASHES,
+      needs: 'disk.file-calls',
+      doc: 'a power failure (power), or a kill that loses nothing written (kill)',
+    },
+    callsLater: {
+      unit: 'integer',
+      min: 0,
+      needs: 'disk.file-calls',
+      doc: 'file calls from the step to the crash; 1 is right after the step',
+    },
+  },
   generator: (options) =>
     injectAndHeal({
       ...PAIR,
       ...options,
       briefMs: BRIEF_MS,
-      how: (random: Random) => ({
-        before: random.pick(
-          selectorsFrom(options.targets, options.targets.includes('sync-file') ? STEPS : DEFAULT_STEPS),
-        ),
-        occurrence: random.pick(OCCURRENCES),
-      }),
+      how: (random: Random) => ({ ...pointOf(options, random) }),
     }),
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, { faults }) {
-    const { nodes, before, occurrence } = op.value as CrashPoint & { nodes: readonly NodeId[] };
-    if (op.f === PAIR.begin) return faults.disk!.crashAt!(nodes, { before, occurrence });
+    const { nodes, ...point } = op.value as CrashPoint & { nodes: readonly NodeId[] };
+    if (op.f === PAIR.begin) return faults.disk!.crashAt!(nodes, point);
     return whenDone(faults.disk!.crashRest!(nodes), ({ nodes: crashed, ...effect }) =>
       whenDone(faults.process!.start(crashed), () => effect),
     );

@@ -21,6 +21,7 @@ export type {
   Crashes,
   CrashPoint,
   DiskDamage,
+  DiskErrors,
   DiskFaults,
   Effect,
   FailpointFaults,

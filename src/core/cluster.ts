@@ -36,6 +36,9 @@ export type Capability =
   | 'disk.slow'
   | 'disk.power-failure'
   | 'disk.crash-point'
+  // A crash point may be some file calls after its operation, and may be a kill.
+  | 'disk.file-calls'
+  | 'disk.error'
   | 'disk.loss'
   | 'membership'
   | `failpoint.${string}`;
@@ -171,13 +174,25 @@ export interface ClockFaults {
 /** How a file is corrupted. The last two replace a whole sector; see `sector-faults.ts`. */
 export type DiskDamage = 'flip' | 'truncate' | 'misdirected-write' | 'lost-write';
 
-/** File system metadata operations. A multi-step update may be interrupted between any two of them. */
-export type FileStep = 'rename' | 'remove' | 'truncate' | 'sync-folder' | 'sync-file';
+/** File system operations. A multi-step update may be interrupted between any two of them. */
+export type FileStep = 'rename' | 'remove' | 'truncate' | 'sync-folder' | 'sync-file' | 'create' | 'write';
 
 /** The power fails just before a node performs this operation for the `occurrence`-th time. */
 export interface CrashPoint {
   readonly before: FileStep;
   readonly occurrence: number;
+  /** The crash comes this many file calls later: with 1, between the operation and the next call. */
+  readonly callsLater?: number;
+  /** A kill loses nothing that was written. Default: `power`. */
+  readonly crash?: 'power' | 'kill';
+}
+
+/** Which calls of a disk fail with `EIO`. */
+export interface DiskErrors {
+  readonly call: 'write' | 'fsync';
+  readonly errorRatio: number;
+  /** What the heal does to the cached pages that failed syncs have left unwritten. */
+  readonly aftermath: 'keep' | 'evict' | 'reboot';
 }
 
 /** The nodes that crashed, at their crash point or because the wait for it ended. */
@@ -221,6 +236,10 @@ export interface DiskFaults {
    * Ends `crashAt`: running nodes that have not reached the crash point lose power now. Counts all crashes.
    */
   crashRest?(nodes: readonly NodeId[]): MaybePromise<Crashes>;
+  /** Makes calls fail with `EIO`. Counts 0. */
+  fail?(nodes: readonly NodeId[], errors: DiskErrors): MaybePromise<Effect>;
+  /** Heals `fail`. Counts the calls that have failed, and names the nodes that it has powered off. */
+  unfail?(nodes: readonly NodeId[]): MaybePromise<Crashes>;
 }
 
 /**

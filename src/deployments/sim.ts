@@ -23,13 +23,14 @@ const CAPABILITIES: readonly Capability[] = [
   'disk.slow',
   'disk.power-failure',
   'disk.crash-point',
+  'disk.error',
 ];
 
 const sim: Deployment = {
   name: SIMULATOR,
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
   capabilities: CAPABILITIES,
-  serverCapabilities: [...CAPABILITIES, 'disk.loss'],
+  serverCapabilities: [...CAPABILITIES, 'disk.loss', 'disk.file-calls'],
   whyNotServer: whyNotSimulated,
   deterministic: true,
   defaultRate: 200,

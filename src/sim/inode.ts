@@ -6,6 +6,7 @@
 import type { DiskDamage } from '../core/cluster.ts';
 import { lostWrite, misdirectedWrite, SECTOR_BYTES, type SectorFault } from '../core/faults/sector-faults.ts';
 import type { Random } from '../core/random.ts';
+import { UnwrittenBlocks } from './unwritten-blocks.ts';
 
 const FLIPPED_BYTES_MAX = 8;
 /** Allocating costs far more than the bytes, and most simulated files stay below this size. */
@@ -48,6 +49,10 @@ export class Inode {
   #damages: Damage[] = [];
   /** What a lost write reverts to: the content at the previous lost write, initially nothing. */
   #earlier: Uint8Array = NO_BYTES;
+  /** Null until a sync fails. */
+  #unwritten: UnwrittenBlocks | null = null;
+  /** The number of syncs that have failed. Each open file reports a change of it once. */
+  errorCount = 0;
 
   /** `length` bytes from `offset` on, or as many as there are. */
   content(offset = 0, length = this.size): Uint8Array {
@@ -116,6 +121,7 @@ export class Inode {
 
   /** The first `count` pending writes are durable from now on. */
   synced(count: number): void {
+    if (this.#unwritten !== null) for (const change of this.#pending.slice(0, count)) this.#persist(change);
     if (count === this.#pending.length) this.#pending = [];
     else this.#pending.splice(0, count);
   }
@@ -127,16 +133,65 @@ export class Inode {
 
   /** Makes the writes before `mark` durable, and returns whether there were any. */
   syncUpTo(mark: number): boolean {
-    const count = this.#pending.length - (this.#changeCount - mark);
+    const count = this.pendingBefore(mark);
     if (count > 0) this.synced(count);
     return count > 0;
+  }
+
+  /** The number of pending writes that a sync up to `mark` covers. */
+  pendingBefore(mark: number): number {
+    return Math.max(0, this.#pending.length - (this.#changeCount - mark));
+  }
+
+  /** Whether the first `count` pending changes have data to write back, and not only a size. */
+  hasDirtyData(count: number): boolean {
+    return this.#pending.some(({ length }, i) => i < count && length > 0);
+  }
+
+  /**
+   * The writeback of the first `count` pending writes fails. The size is metadata and becomes durable, so
+   * on the disk an append leaves zeros.
+   */
+  failSync(count: number): void {
+    const onDisk = this.#buffer.slice();
+    for (const { offset, before, sizeBefore } of [...this.#pending].reverse())
+      onDisk.fill(0, sizeBefore).set(before, offset);
+    this.#unwritten ??= new UnwrittenBlocks();
+    for (const { offset, length, sizeAfter } of this.#pending.splice(0, count)) {
+      this.#unwritten.add(offset, length, onDisk);
+      if (length > 0) continue;
+      onDisk.fill(0, sizeAfter);
+      this.#unwritten.truncate(sizeAfter);
+    }
+    this.errorCount++;
+  }
+
+  get hasUnwrittenBlocks(): boolean {
+    return this.#unwritten !== null && this.#unwritten.count > 0;
+  }
+
+  /** Drops the file from the page cache, unless it is dirty. Returns the number of bytes that revert. */
+  evict(): number {
+    if (this.#unwritten === null || this.#pending.length > 0) return 0;
+    return this.#unwritten.evict(this.#buffer.subarray(0, this.size));
+  }
+
+  /** Makes all of the content durable, even that of failed syncs. */
+  keepAll(): void {
+    this.#unwritten = null;
+    this.#pending = [];
+  }
+
+  #persist({ offset, length, sizeAfter }: Pending): void {
+    if (length === 0) this.#unwritten?.truncate(sizeAfter);
+    else this.#unwritten?.delete(offset, length);
   }
 
   /** A power failure. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number, tearsFirstWrite = false): number {
     const pending = this.#pending;
     this.#pending = [];
-    if (pending.length === 0) return 0;
+    if (pending.length === 0) return this.evict();
     for (let i = pending.length - 1; i >= 0; i--) this.#undo(pending[i]!);
     const losesAll = random.chance(loseAllRatio);
     const kept = losesAll ? 0 : random.int(pending.length + 1);
@@ -144,7 +199,7 @@ export class Inode {
     const mayTear = kept > 0 || (tearsFirstWrite && !losesAll);
     const torn = mayTear && kept < pending.length ? this.#tear(pending[kept]!, random) : 0;
     const lost = pending.slice(kept).reduce((sum, each) => sum + each.length, 0);
-    return Math.max(0, lost - torn);
+    return Math.max(0, lost - torn) + this.evict();
   }
 
   #undo(change: Pending): void {
@@ -155,6 +210,7 @@ export class Inode {
   }
 
   #redo(change: Pending): void {
+    this.#persist(change);
     if (change.length === 0) this.#setSize(change.sizeAfter);
     else {
       this.#put(change.offset, change.after);
@@ -168,6 +224,7 @@ export class Inode {
     const anywhere = random.int(change.length);
     const cut = random.chance(0.5) ? anywhere : anywhere - (anywhere % SECTOR_BYTES);
     this.#put(change.offset, change.after.subarray(0, cut));
+    this.#unwritten?.delete(change.offset, cut);
     return cut;
   }
 

@@ -3,7 +3,7 @@
  * renamed or removed name is durable only after its directory is synced. `Env` programs use only the root
  * directory; Node programs use the whole tree.
  */
-import type { CrashPoint, DiskDamage, FileStep } from '../core/cluster.ts';
+import type { CrashPoint, DiskDamage, DiskErrors, FileStep } from '../core/cluster.ts';
 import type { Random } from '../core/random.ts';
 import type { Conditions } from './conditions.ts';
 import { Directory, type Entry } from './directory.ts';
@@ -55,13 +55,16 @@ export class Storage {
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
-  /** Where the power will fail. */
+  /** The calls that fail with `EIO`. */
+  errors: DiskErrors | null = null;
+  /** Where the node will crash. Its `occurrence` is 0 while it counts down `callsLater`. */
   crashPoint: CrashPoint | null = null;
   /** The operation that the crash point interrupted. */
   crashedBefore: string | null = null;
   /** Writes and syncs that the faults affected. */
   refusedWrites = 0;
   stalledSyncs = 0;
+  failedCalls = 0;
   /** The total over all crashes. */
   lostBytes = 0;
 
@@ -75,13 +78,41 @@ export class Storage {
 
   // ---- faults -----------------------------------------------------------------------------------
 
-  /** Whether the power fails before this operation. */
-  failsBefore(step: FileStep, file: string): boolean {
-    if (this.crashPoint?.before !== step) return false;
-    const occurrence = this.crashPoint.occurrence - 1;
-    this.crashPoint = occurrence === 0 ? null : { before: step, occurrence };
-    if (occurrence === 0) this.crashedBefore = `${step} ${file}`.trimEnd();
-    return occurrence === 0;
+  /** Whether the node crashes before this call. A change of attributes only counts towards `callsLater`. */
+  failsBefore(step: FileStep | 'set-attributes', file: string): boolean {
+    const point = this.crashPoint;
+    if (point === null || (point.occurrence > 0 && point.before !== step)) return false;
+    const occurrence = Math.max(0, point.occurrence - 1);
+    const callsLater = (point.callsLater ?? 0) - (point.occurrence === 0 ? 1 : 0);
+    const isReached = occurrence === 0 && callsLater === 0;
+    this.crashPoint = isReached ? null : { ...point, occurrence, callsLater };
+    if (isReached) this.crashedBefore = `${step} ${file}`.trimEnd();
+    return isReached;
+  }
+
+  /** Whether this call fails with `EIO`. */
+  fails(call: DiskErrors['call'], random: Random): boolean {
+    if (this.errors?.call !== call || !random.chance(this.errors.errorRatio)) return false;
+    this.failedCalls++;
+    return true;
+  }
+
+  /** Ends a sync of the file's first `count` pending writes, and returns whether they are durable. */
+  writeBack(inode: Inode, count: number, random: Random): boolean {
+    const isFailed = this.errors !== null && inode.hasDirtyData(count) && this.fails('fsync', random);
+    if (isFailed) inode.failSync(count);
+    else inode.synced(count);
+    return !isFailed;
+  }
+
+  /** Whether the page cache has data that a failed sync has kept from the disk. */
+  get hasUnwrittenBlocks(): boolean {
+    return this.#files().some(([, inode]) => inode.hasUnwrittenBlocks);
+  }
+
+  /** Drops the clean files from the page cache. Returns the number of bytes that revert. */
+  evict(): number {
+    return this.#files().reduce((sum, [, inode]) => sum + inode.evict(), 0);
   }
 
   /** How far the file can grow with a write that ends at `end`. */
@@ -280,7 +311,7 @@ export class Storage {
   /** Makes everything durable. */
   keepAll(): void {
     this.namesSynced(this.#changes.size);
-    for (const [, inode] of this.#files()) inode.synced(inode.pendingCount);
+    for (const [, inode] of this.#files()) inode.keepAll();
   }
 
   /** A power failure. A prefix of the unsynced changes may survive. Returns the number of bytes lost. */

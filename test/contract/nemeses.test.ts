@@ -31,6 +31,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'disk.slow': true,
   'disk.power-failure': true,
   'disk.crash-point': true,
+  'disk.error': true,
   'disk.loss': true,
   membership: true,
 };

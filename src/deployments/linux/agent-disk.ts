@@ -6,7 +6,9 @@ import type { AgentNode } from './agent-node.ts';
 /** A disk counts as slow if a sync exceeds its baseline by this fraction of the requested stall. */
 const SLOWER_RATIO = 0.5;
 
-export class AgentDiskFaults implements Required<Omit<DiskFaults, 'crashAt' | 'crashRest'>> {
+export class AgentDiskFaults
+  implements Required<Omit<DiskFaults, 'crashAt' | 'crashRest' | 'fail' | 'unfail'>>
+{
   readonly #nodes: ReadonlyMap<NodeId, AgentNode>;
 
   constructor(nodes: ReadonlyMap<NodeId, AgentNode>) {

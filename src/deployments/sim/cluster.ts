@@ -125,6 +125,7 @@ export class SimCluster implements Cluster {
     this.faults.clock.reset();
     this.faults.disk.free(this.nodes);
     this.faults.disk.disarm(this.nodes);
+    this.faults.disk.unfail(this.nodes);
     this.faults.disk.unslow(this.nodes);
     this.faults.disk.repair(this.nodes);
     this.faults.process.start(this.nodes, { skipsExited: true });

@@ -2,7 +2,15 @@
  * Faults of the simulated disks. The evidence counts the writes and syncs that a full or slow disk affected.
  * A power failure stops all of its nodes between the same two events.
  */
-import type { Crashes, CrashPoint, DiskDamage, DiskFaults, Effect, Repair } from '../../core/cluster.ts';
+import type {
+  Crashes,
+  CrashPoint,
+  DiskDamage,
+  DiskErrors,
+  DiskFaults,
+  Effect,
+  Repair,
+} from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { Storage } from '../../sim/storage.ts';
@@ -11,7 +19,7 @@ import type { SimWorld } from '../../sim/world.ts';
 /** The process control that disk faults need. */
 export interface NodeSwitch {
   isDown(node: NodeId): boolean;
-  /** Completes a pending kill. */
+  /** Kills the node now, or completes a pending kill. */
   end(node: NodeId): void;
   /** Stops the node now. Returns the number of unsynced bytes lost. */
   cutPower(node: NodeId): number;
@@ -81,6 +89,28 @@ export class SimDiskFaults implements Required<DiskFaults> {
     return { count: syncsStalled, evidence: { syncsStalled } };
   }
 
+  fail(nodes: readonly NodeId[], errors: DiskErrors): Effect {
+    for (const node of nodes) this.#disk(node).errors = errors;
+    return { count: 0, evidence: {} };
+  }
+
+  unfail(nodes: readonly NodeId[]): Crashes {
+    const rebooted: NodeId[] = [];
+    let callsFailed = 0;
+    let cachedBytesLost = 0;
+    for (const node of nodes) {
+      const disk = this.#disk(node);
+      const aftermath = disk.errors?.aftermath ?? 'keep';
+      callsFailed += disk.failedCalls;
+      disk.failedCalls = 0;
+      disk.errors = null;
+      if (aftermath === 'keep' || !disk.hasUnwrittenBlocks) continue;
+      if (aftermath === 'reboot' && !this.#switch.isDown(node)) rebooted.push(node);
+      cachedBytesLost += aftermath === 'reboot' ? this.#switch.cutPower(node) : disk.evict();
+    }
+    return { count: callsFailed, evidence: { callsFailed, cachedBytesLost, rebooted }, nodes: rebooted };
+  }
+
   crashAt(nodes: readonly NodeId[], point: CrashPoint): Effect {
     for (const node of nodes) this.#disk(node).crashPoint = point;
     return { count: 0, evidence: {} };
@@ -90,8 +120,11 @@ export class SimDiskFaults implements Required<DiskFaults> {
     const late = nodes.filter((node) => this.#disk(node).crashPoint !== null && !this.#switch.isDown(node));
     const met = nodes.filter((node) => this.#disk(node).crashedBefore !== null);
     const crashedBefore = Object.fromEntries(met.map((node) => [node, this.#disk(node).crashedBefore]));
+    for (const node of late) {
+      if (this.#disk(node).crashPoint!.crash === 'kill') this.#switch.end(node);
+      else this.#switch.cutPower(node);
+    }
     this.disarm(nodes);
-    for (const node of late) this.#switch.cutPower(node);
     const evidence = { crashed: met, crashedBefore, crashedLate: late };
     return { count: met.length + late.length, evidence, nodes: [...met, ...late] };
   }

@@ -7,7 +7,7 @@ import type { Random } from '../../core/random.ts';
 import type { Disk, DiskDone, DiskError, DiskRead } from '../../env/disk.ts';
 import { checkFileName, checkOffset } from '../../env/disk-checks.ts';
 import type { Conditions } from '../../sim/conditions.ts';
-import type { Inode } from '../../sim/inode.ts';
+import { Inode } from '../../sim/inode.ts';
 import type { Storage } from '../../sim/storage.ts';
 
 /** What the disk needs from the simulator: delayed callbacks, dropped if the process has died. */
@@ -36,6 +36,8 @@ class Lane {
   /** When the last requested sync ends, and whether it has started. */
   syncEndNs = 0;
   hasStarted = true;
+  /** The outcome of the latest sync, for those that have joined it. */
+  syncError: DiskError | null = null;
 }
 
 /** What a sync covers: it marks what is pending when it starts, and makes that durable when it ends. */
@@ -117,6 +119,8 @@ export class SimDisk implements Disk {
   #open(file: string, create: boolean): { inode: Inode | undefined } | null {
     const known = this.#storage.file(file);
     if (known === undefined) checkFileName(file);
+    if (create) this.#crashPoint('write', file);
+    if (create && known === undefined) this.#crashPoint('create', file);
     if (!this.#host.live()) return null;
     return { inode: known === undefined && create ? this.#storage.fileOrNew(file) : known };
   }
@@ -164,6 +168,10 @@ export class SimDisk implements Disk {
 
   /** A full disk accepts what fits, and rejects the rest. */
   #put(inode: Inode, { offset, bytes, done }: Write): void {
+    if (bytes.length > 0 && this.#storage.fails('write', this.#random)) {
+      if (done !== undefined) this.#complete(this.#laneOf(inode), QUICK_NS, () => done('EIO'));
+      return;
+    }
     const end = this.#storage.roomFor(inode, offset + bytes.length);
     const isWhole = end === offset + bytes.length;
     inode.write(offset, isWhole ? bytes : bytes.subarray(0, Math.max(0, end - offset)), isWhole);
@@ -215,7 +223,7 @@ export class SimDisk implements Disk {
   /** Joins the sync that has not started yet, or schedules one after any in flight. */
   #join(lane: Lane, what: Syncable, { file, done }: Sync): void {
     if (!lane.hasStarted) {
-      this.#complete(lane, 0, () => done(null));
+      this.#complete(lane, 0, () => done(lane.syncError));
       return;
     }
     const waitNs = Math.max(0, lane.syncEndNs - this.#host.nowNs());
@@ -228,9 +236,11 @@ export class SimDisk implements Disk {
     if (waitNs === 0) begin();
     else this.#host.later(waitNs, begin);
     this.#complete(lane, waitNs + this.#storage.syncNs(this.#random, this.#conditions), () => {
-      what.synced(count);
-      if (count > 0) this.#host.synced?.(file);
-      done(null);
+      lane.syncError = null;
+      if (!(what instanceof Inode)) what.synced(count);
+      else if (!this.#storage.writeBack(what, count, this.#random)) lane.syncError = 'EIO';
+      if (count > 0 && lane.syncError === null) this.#host.synced?.(file);
+      done(lane.syncError);
     });
     lane.syncEndNs = lane.lastNs;
   }

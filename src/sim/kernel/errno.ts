@@ -3,6 +3,7 @@
 const NUMBERS = {
   EPERM: 1,
   ENOENT: 2,
+  EIO: 5,
   EBADF: 9,
   EAGAIN: 11,
   EACCES: 13,

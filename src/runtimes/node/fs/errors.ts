@@ -6,6 +6,7 @@ import { Errno, type ErrnoCode, errnoNumber } from '../../../sim/kernel/errno.ts
 const DESCRIPTIONS: Readonly<Partial<Record<ErrnoCode, string>>> = {
   EPERM: 'operation not permitted',
   ENOENT: 'no such file or directory',
+  EIO: 'i/o error',
   EBADF: 'bad file descriptor',
   EAGAIN: 'resource temporarily unavailable',
   EACCES: 'permission denied',

@@ -90,7 +90,7 @@ export class FileOperations {
 
   *#write(fd: number, bytes: Uint8Array, position: number | null): Steps<number> {
     const count = yield* step(() => orThrow(this.#calls.write(fd, bytes, position), 'write'));
-    if (this.#calls.isSynchronous(fd)) yield* this.#sync(fd, 'fsync');
+    if (this.#calls.isSynchronous(fd)) yield* this.#sync(fd, 'fsync', 'write');
     return count;
   }
 
@@ -113,10 +113,10 @@ export class FileOperations {
     yield* this.#sync(descriptor, 'fdatasync');
   }
 
-  *#sync(fd: number, syscall: string): Steps<void> {
+  *#sync(fd: number, syscall: string, reportedAs = syscall): Steps<void> {
     const sync = orThrow(this.#calls.startSync(fd, syscall), syscall);
     yield sync.durationNs;
-    sync.complete();
+    orThrow(sync.complete(), reportedAs);
   }
 
   *ftruncate(fd: unknown, length: unknown = 0): Steps<void> {

@@ -32,6 +32,8 @@ class OpenFile extends Description {
   readonly path: string;
   readonly flags: number;
   position = 0;
+  /** The file's `errorCount` when it was opened, or when this description last reported an error. */
+  errorsSeen: number;
 
   constructor(entry: Inode | Directory, volume: Volume, path: string, flags: number) {
     super();
@@ -39,6 +41,7 @@ class OpenFile extends Description {
     this.volume = volume;
     this.path = path;
     this.flags = flags;
+    this.errorsSeen = entry instanceof Inode ? entry.errorCount : 0;
   }
 }
 
@@ -50,7 +53,7 @@ export function openStandardStreams(tree: FileTree, table: DescriptorTable): voi
 /** A sync in flight. It covers what was written before it started. */
 export interface PendingSync {
   readonly durationNs: number;
-  complete(): void;
+  complete(): Outcome;
 }
 
 export class DescriptorCalls {
@@ -161,6 +164,8 @@ export class DescriptorCalls {
       // On Linux, O_APPEND overrides an explicit position.
       const offset = (flags & O_APPEND) !== 0 ? entry.size : (position ?? file.position);
       if (offset + bytes.length > FILE_BYTES_MAX) fail('EFBIG');
+      vfs.crashPoint('write', file);
+      if (volume.storage.fails('write', vfs.random)) this.#failed('write', file);
       const count = volume.storage.roomWhileFilling(entry, offset + bytes.length, vfs.random) - offset;
       if (count <= 0) fail('ENOSPC');
       entry.write(offset, bytes.subarray(0, count), count === bytes.length);
@@ -193,6 +198,11 @@ export class DescriptorCalls {
     this.#vfs.record(action, path);
   }
 
+  #failed(syscall: string, { path }: OpenFile): never {
+    this.#vfs.record(`${syscall}-failed`, path);
+    return fail('EIO');
+  }
+
   /** Whether every write is followed by a sync. */
   isSynchronous(fd: number): boolean {
     const file = this.#table.get(fd);
@@ -211,7 +221,14 @@ export class DescriptorCalls {
       vfs.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
       const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
       const complete = () => {
-        const hadChanges = entry instanceof Inode ? entry.syncUpTo(mark) : storage.syncDirectory(entry, mark);
+        const hadChanges =
+          entry instanceof Inode ? entry.pendingBefore(mark) > 0 : storage.syncDirectory(entry, mark);
+        if (entry instanceof Inode) {
+          storage.writeBack(entry, entry.pendingBefore(mark), vfs.random);
+          const isReported = file.errorsSeen === entry.errorCount;
+          file.errorsSeen = entry.errorCount;
+          if (!isReported) this.#failed(syscall, file);
+        }
         vfs.record(syscall, path);
         if (!hadChanges || machine === null) return;
         world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? vfs.label(path) : null });
@@ -227,7 +244,8 @@ export class DescriptorCalls {
   setAttributes(syscall: string, fd: number, change: AttributeChange): Outcome {
     const vfs = this.#vfs;
     return vfs.change(() => {
-      const { entry, path } = this.#file(fd);
+      const { entry, volume, path } = this.#file(fd);
+      vfs.crashPoint('set-attributes', { volume, path });
       vfs.entryChanged(entry, change);
       vfs.record(syscall, path);
     });

@@ -114,6 +114,7 @@ export class PathCalls {
       const to = this.#vacant(path);
       if (from.volume !== to.volume) fail('EXDEV');
       if (from.entry instanceof Directory) fail('EPERM');
+      vfs.crashPoint('create', to);
       to.volume.storage.link(to, from.entry);
       vfs.nameChanged(to);
       vfs.record('link', from.path, to.path);
@@ -189,6 +190,7 @@ export class PathCalls {
     const vfs = this.#vfs;
     return vfs.change(() => {
       const found = vfs.find(path, !syscall.startsWith('l'));
+      vfs.crashPoint('set-attributes', found);
       vfs.entryChanged(found.entry, change);
       vfs.record(syscall, found.path);
     });

@@ -74,6 +74,7 @@ export class Vfs {
 
   /** Gives a new entry its name, mode and times. */
   create<T extends Entry>(location: Location, entry: T, mode: number): T {
+    this.crashPoint('create', location);
     location.volume.storage.link(location, entry);
     const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
@@ -107,10 +108,16 @@ export class Vfs {
     if (entry.links === 0) this.tree.notify(entry, 'rename', null);
   }
 
-  /** If the power fails here, the operation does not happen. */
-  crashPoint(step: FileStep, { volume, path }: { readonly volume: Volume; readonly path: string }): void {
-    if (volume.machine === null || !volume.storage.failsBefore(step, this.label(path))) return;
-    this.task.world.crash(volume.machine);
+  /** If the node crashes here, the operation does not happen. */
+  crashPoint(
+    step: FileStep | 'set-attributes',
+    { volume, path }: { readonly volume: Volume; readonly path: string },
+  ): void {
+    const point = volume.storage.crashPoint;
+    if (point === null || volume.machine === null) return;
+    if (!volume.storage.failsBefore(step, this.label(path))) return;
+    if (point.crash === 'kill') this.task.world.kill(volume.machine);
+    else this.task.world.crash(volume.machine);
     if (!this.task.isAlive) throw new TaskEndedError();
   }
 
