@@ -17,7 +17,7 @@ export const init: Command = async (options, { terminal }) => {
     ...created.map((file) => `created  ${file}`),
     ...skipped.map((file) => `skipped  ${file} (already exists)`),
     '',
-    'Start the sample server, kill it under load, and check the history (needs Linux):',
+    'Start the sample server, kill it under load, and check the history:',
     `  ${next}`,
     '',
     'Add --set storage=memory to see a bug being caught. Then put your own system into target.ts.',

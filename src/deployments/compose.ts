@@ -10,9 +10,6 @@ import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt } from './linux/paths.ts';
 
-/** Its cleanup identifies processes through /proc. The simulator is no alternative for a Compose file. */
-const NEEDS_LINUX = 'it needs Linux; run faultline in a Linux virtual machine, or in WSL 2 on Windows';
-
 const compose: Deployment = {
   name: 'compose',
   summary: 'the services of a Compose file, with unmodified images: needs a container engine and Compose',
@@ -21,8 +18,7 @@ const compose: Deployment = {
   defaultRate: 200,
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,
-  available: () =>
-    process.platform === 'linux' ? docker.available() : { available: false, reason: NEEDS_LINUX },
+  available: docker.available,
   start(spec) {
     checkBuilt();
     const target = composeTarget(spec.target);

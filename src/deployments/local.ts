@@ -7,15 +7,24 @@ import { isServer } from '../target/kinds.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
+import { missingPrograms } from './linux/programs.ts';
+import { hasProc } from './linux/ps.ts';
 import { LocalBackend } from './local/backend.ts';
 import { LocalServerBackend } from './local/server-backend.ts';
 
 export { healLeftovers } from './linux/leftovers.ts';
 
-/** /proc is needed to verify pauses and to detect reused pids. */
+/**
+ * Also what the container deployments need of the control node. Their targets may not run in the simulator.
+ */
 function available(): Availability {
-  if (process.platform !== 'linux')
-    return { available: false, reason: 'it needs Linux (signals are verified through /proc); use --on sim' };
+  if (process.platform === 'win32')
+    return {
+      available: false,
+      reason: 'it needs POSIX signals, as on Linux and macOS; run faultline in WSL 2',
+    };
+  if (!hasProc() && missingPrograms(['ps']).length > 0)
+    return { available: false, reason: 'it needs the program "ps", which is not in PATH' };
   if (!isBuilt()) return { available: false, reason: `there is no ${HOST_PATH}; run "npm run build" first` };
   return { available: true };
 }

@@ -15,6 +15,8 @@ import { NetnsMachines } from './netns/machines.ts';
 const PORT = 7000;
 
 async function available(): Promise<Availability> {
+  if (process.platform !== 'linux')
+    return { available: false, reason: 'only Linux has network namespaces; use --on docker' };
   const { available: isHere, reason } = await local.available();
   if (!isHere) return { available: false, reason: reason! };
   if (process.getuid?.() !== 0)

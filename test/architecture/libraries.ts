@@ -15,7 +15,7 @@ interface Library {
 
 export const LIBRARIES: Readonly<Record<string, Library>> = {
   dockerode: { home: /^src\/deployments\/(docker|compose)[./]/, heavy: true },
-  'tar-stream': { home: /^src\/deployments\/compose\//, heavy: true },
+  'tar-stream': { home: /^src\/deployments\/(compose|docker)\//, heavy: true },
   ssh2: { home: /^src\/deployments\/ssh[./]/, heavy: true },
   yargs: { home: /^src\/cli[./]/, heavy: false },
   acorn: { home: /^src\/rca\/instrument\//, heavy: true },
@@ -71,6 +71,7 @@ const ON_NODES = [
   'src/deployments/compose/sidecar.ts',
   'src/deployments/compose/kill-command.ts',
   'src/deployments/compose/copy-command.ts',
+  'src/deployments/docker/tunnel/relay-process.ts',
 ];
 const TOOLS = /^(vitest|vite|fast-check)(\/|$)/;
 

@@ -1,7 +1,7 @@
 /** How faultline selects a container engine and speaks its API. The engines are mocks on Unix sockets. */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createRawServer, type Server as RawServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { currentContext } from '../../src/deployments/docker/context.ts';
 import { attachStreams, connectEngine } from '../../src/deployments/docker/engine.ts';
 import { nodeImage } from '../../src/deployments/docker/image.ts';
 import { CONTROL_LABEL, isAbandoned, labelsOf } from '../../src/deployments/docker/labels.ts';
-import { checkNetwork } from '../../src/deployments/docker/reachability.ts';
+import { checkNetwork, isRouted } from '../../src/deployments/docker/reachability.ts';
 
 let dir: string;
 const servers: (Server | RawServer)[] = [];
@@ -201,7 +201,8 @@ describe('the image of a server', () => {
 
 describe('the network of a run', () => {
   /** An interface that has a route, and so stands in for a reachable bridge. Nothing is sent over it. */
-  const routed = readFileSync('/proc/net/route', 'utf8').split('\n')[1]?.split('\t')[0];
+  const routes = existsSync('/proc/net/route') ? readFileSync('/proc/net/route', 'utf8') : '';
+  const routed = routes.split('\n')[1]?.split('\t')[0];
 
   async function engineNamed(Name: string, probeExitCode = 1): Promise<Dockerode> {
     const socketPath = await mockEngine('engine', (request, response) => {
@@ -212,31 +213,18 @@ describe('the network of a run', () => {
     return new Dockerode({ socketPath });
   }
 
-  test("Docker's bridge must exist at once", async () => {
-    await expect(checkNetwork(await engineNamed('Engine'), 'fl-none')).rejects.toThrow(
-      'cannot be reached from here',
-    );
-  });
-
-  test("Podman's bridge must exist once a container has started, and have an address", async () => {
-    const engine = await engineNamed('Podman Engine');
-    const missing = await checkNetwork(engine, 'fl-none');
-    await expect(missing(engine.getContainer('a'), '198.18.0.11')).rejects.toThrow(
-      'cannot be reached from here',
-    );
+  test('is reached directly only over a bridge that this machine has a route on', () => {
     // Loopback exists, but has no entry in the main routing table.
-    const unrouted = await checkNetwork(engine, 'lo');
-    await expect(unrouted(engine.getContainer('a'), '198.18.0.11')).rejects.toThrow(
-      'netavark instead of CNI',
-    );
+    expect(['fl-none', 'lo'].map(isRouted)).toEqual([false, false]);
+    expect(isRouted(routed ?? 'none')).toBe(Boolean(routed));
   });
 
-  test.runIf(routed).each([
+  test.each([
     [1, undefined],
     [124, expect.objectContaining({ message: expect.stringContaining('drops forwarded packets') })],
   ])("Podman's containers probe each other: exit code %i", async (exitCode, outcome) => {
     const engine = await engineNamed('Podman Engine', exitCode);
-    const check = await checkNetwork(engine, routed!);
+    const check = await checkNetwork(engine);
     await check(engine.getContainer('a'), '198.18.0.11');
     expect(await check(engine.getContainer('b'), '198.18.0.12').catch((error) => error)).toEqual(outcome);
   });

@@ -102,6 +102,9 @@ export class ComposeBackend implements NodeBackend {
     await project.startSidecars();
     const pods = new Map<NodeId, Addresses>();
     for (const { id, pod } of replicas) if (id === pod) pods.set(id, await project.addressesOf(id));
+    // Test commands run in containers, but a target's `setUp` and `role` connect to the services too.
+    const { setUp, role } = composeTarget(spec.target);
+    if (spec.workload !== TEST_COMMANDS || setUp || role) await project.routeClients(spec, pods.values());
     for (const replica of replicas) {
       const hasCommands = found.some(({ service }) => service === replica.id);
       await this.#add(replica, { isSpared: spared.has(replica.id), hasCommands });

@@ -1,18 +1,12 @@
 /** Short-lived containers of the sidecar image, for work that needs root or another container's namespace. */
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, join } from 'node:path';
 import type { HostConfig, MountSettings } from 'dockerode';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { type Engine, reasonOf, statusOf } from '../docker/engine.ts';
+import { inImage } from '../docker/image.ts';
 import { DIRECTORY_LABEL, type Labels } from '../docker/labels.ts';
-import { compiledPath, ROOT } from '../linux/paths.ts';
 import { COPY_BYTES_MAX, type CopyProblem, type CopyRequest } from './copy-tree.ts';
 import { type CopyPlan, realPath, shown } from './private-mounts.ts';
-
-/** Where the sidecar image has one of our programs. */
-export function inImage(source: URL): string {
-  return `/opt/faultline/${relative(ROOT, compiledPath(fileURLToPath(source)))}`;
-}
 
 const KILL_COMMAND = inImage(new URL('./kill-command.ts', import.meta.url));
 const COPY_COMMAND = inImage(new URL('./copy-command.ts', import.meta.url));

@@ -6,8 +6,9 @@ import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
+import { type ClientRoute, openClientRoute } from '../docker/client-route.ts';
 import { connectEngine, type Engine } from '../docker/engine.ts';
-import { nodeImage } from '../docker/image.ts';
+import { inImage, nodeImage, nodeIn } from '../docker/image.ts';
 import { type Labels, labelsOf, RUN_LABEL } from '../docker/labels.ts';
 import { removeRun } from '../docker/removal.ts';
 import type { BackendSpec } from '../linux/backend.ts';
@@ -15,7 +16,7 @@ import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import type { AgentStreams } from '../linux/machine.ts';
 import { hostRoutes } from '../linux/routes.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
-import { HelperContainers, inImage } from './helper-containers.ts';
+import { HelperContainers } from './helper-containers.ts';
 import { type Isolation, isolate } from './isolation.ts';
 import type { ComposeModel } from './model.ts';
 import type { Addresses } from './network.ts';
@@ -54,6 +55,7 @@ export class RunningProject {
   readonly #ended = new AbortController();
   #composing: Promise<unknown> = Promise.resolve();
   #events: Readable | undefined;
+  #route: ClientRoute | undefined;
 
   private constructor(spec: BackendSpec, stack: Stack, parts: Parts) {
     this.run = spec.token.slice(0, 8);
@@ -148,6 +150,19 @@ export class RunningProject {
     );
   }
 
+  /** Lets clients reach each pod at its first address. */
+  async routeClients(spec: BackendSpec, pods: Iterable<Addresses>): Promise<void> {
+    const firsts = [...pods].flatMap((addresses) => [...addresses].slice(0, 1));
+    this.#route = await openClientRoute({
+      spec,
+      engine: this.#parts.engine,
+      labels: this.#labels,
+      runtime: { image: this.#parts.sidecarImage, node: nodeIn() },
+      networks: [...new Set(firsts.map(([network]) => network))],
+      hosts: firsts.map(([, host]) => host),
+    });
+  }
+
   /** The agent exits when its standard input closes. */
   async startAgent(id: NodeId): Promise<AgentStreams> {
     const attach = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
@@ -194,6 +209,7 @@ export class RunningProject {
   async remove(): Promise<void> {
     await this.halt();
     this.#events?.destroy();
+    this.#route?.close();
     await removeRun(this.#parts.engine, this.run);
     await this.#parts.cleanup.close();
   }

@@ -4,7 +4,7 @@
  * and the container is removed.
  */
 import { PassThrough } from 'node:stream';
-import type { Container, ContainerCreateOptions } from 'dockerode';
+import type { Container, ContainerCreateOptions, MountSettings } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentStreams, Machine } from '../linux/machine.ts';
@@ -15,7 +15,7 @@ import type { Privileges } from './privileges.ts';
 import type { StartCheck } from './reachability.ts';
 
 const NODE_DIR = '/var/lib/faultline';
-const INSTALL_DIR = '/opt/server';
+export const INSTALL_DIR = '/opt/server';
 /** The unprivileged user of the official Node.js images. */
 const USER = { uid: 1000, gid: 1000 };
 /** Resource limits, so that a runaway node cannot exhaust the machine. */
@@ -34,10 +34,10 @@ export interface ContainerSpec {
   readonly port: number;
   readonly labels: Labels;
   readonly privileges: Privileges;
-  /** Number of CPUs of the engine's machine. */
+  /** Number of CPUs of the engine's machine; 0 if the engine cannot limit them. */
   readonly cpus: number;
-  /** Local directory with the files of `install.from`. */
-  readonly installFolder: string | undefined;
+  /** The files of `install.from`. */
+  readonly installMount: MountSettings | undefined;
   readonly onStarted: StartCheck;
 }
 
@@ -53,7 +53,7 @@ export class NodeContainer implements Machine {
   constructor(engine: Engine, spec: ContainerSpec) {
     this.node = spec.node;
     this.host = spec.host;
-    this.installFolder = spec.installFolder && INSTALL_DIR;
+    this.installFolder = spec.installMount?.Target;
     this.#engine = engine;
     this.#spec = spec;
   }
@@ -74,7 +74,7 @@ export class NodeContainer implements Machine {
 }
 
 function optionsOf(spec: ContainerSpec): ContainerCreateOptions {
-  const { node, name, image, network, host, labels, privileges, cpus, installFolder } = spec;
+  const { node, name, image, network, host, labels, privileges, cpus, installMount } = spec;
   return {
     name,
     Image: image,
@@ -88,10 +88,7 @@ function optionsOf(spec: ContainerSpec): ContainerCreateOptions {
     Healthcheck: spec.port === NO_PORT ? { Test: ['NONE'] } : healthcheck(spec.port),
     HostConfig: {
       ...privileges,
-      Mounts:
-        installFolder === undefined
-          ? []
-          : [{ Type: 'bind', Source: installFolder, Target: INSTALL_DIR, ReadOnly: true }],
+      Mounts: installMount === undefined ? [] : [installMount],
       Init: true,
       AutoRemove: true,
       // The agent's output is protocol traffic, including whole archives, so it is not logged.
@@ -115,7 +112,7 @@ function healthcheck(port: number): ContainerCreateOptions['Healthcheck'] {
 }
 
 /** Called before the container starts, so that no output is lost. */
-async function attach(engine: Engine, container: Container): Promise<AgentStreams> {
+export async function attach(engine: Engine, container: Container): Promise<AgentStreams> {
   const stream = await attachStreams(engine, container.id);
   const output = new PassThrough();
   const errors = new PassThrough();

@@ -5,11 +5,12 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type { ImageBuildOptions } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
 import type { Installation } from '../../target/server-target.ts';
-import { ROOT } from '../linux/paths.ts';
+import { compiledPath, ROOT } from '../linux/paths.ts';
 import { credentialsFor } from './credentials.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';
 
@@ -44,6 +45,16 @@ interface BuildMessage {
 interface Recipe {
   readonly dockerfile: string;
   readonly buildargs: Readonly<Record<string, string>>;
+}
+
+/** Where the image has one of our programs. */
+export function inImage(source: URL): string {
+  return `/opt/faultline/${relative(ROOT, compiledPath(fileURLToPath(source)))}`;
+}
+
+/** Where the image has Node. */
+export function nodeIn(install: Installation = {}): string {
+  return recipeOf(install).dockerfile === DOCKERFILE ? 'node' : '/opt/faultline/node';
 }
 
 /** Builds the image if it does not exist, and resolves to its name. */

@@ -2,9 +2,8 @@
  * Every container and network is labelled with its run and with the control process that created it. A run
  * removes its resources by these labels, and `heal` removes those whose control process has died.
  */
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { isAlive, pidNamespace, refOf } from '../linux/proc.ts';
+import { bootId, isAlive, pidNamespace, refOf } from '../linux/proc.ts';
 
 export const RUN_LABEL = 'faultline.run';
 export const CONTROL_LABEL = 'faultline.control';
@@ -28,11 +27,7 @@ export function labelsOf(run: string, runDir: string): Labels {
 export function isAbandoned(labels: Labels): boolean {
   const [host, boot, pid, startTicks, namespace = pidNamespace()] = (labels[CONTROL_LABEL] ?? '').split(' ');
   if (host !== hostname()) return false;
-  if (boot !== bootId()) return true;
+  // A system without /proc has no boot id, and its virtual machine may have the same host name.
+  if (boot !== bootId()) return boot !== 'unknown' && bootId() !== 'unknown';
   return namespace === pidNamespace() && !isAlive({ pid: Number(pid), startTicks: startTicks! });
-}
-
-/** Process ids are only unique within one boot. */
-function bootId(): string {
-  return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
 }

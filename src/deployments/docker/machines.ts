@@ -3,6 +3,7 @@
  * can execute concurrently.
  */
 import { FaultlineError } from '../../core/errors.ts';
+import type { NodeId } from '../../core/node.ts';
 import { isServer } from '../../target/kinds.ts';
 import { installationOf, layoutOf, type ServerRole } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
@@ -11,12 +12,15 @@ import type { Machines } from '../linux/machine.ts';
 import { NO_PORT } from '../linux/server/spec.ts';
 import { freeSubnet } from '../linux/subnet.ts';
 import { definitionOf } from '../server/definition.ts';
+import { type ClientRoute, openClientRoute } from './client-route.ts';
 import { NodeContainer } from './container.ts';
 import { connectEngine, type Engine, reasonOf } from './engine.ts';
-import { nodeImage } from './image.ts';
+import { nodeImage, nodeIn } from './image.ts';
+import { installMount } from './install-mount.ts';
 import { type Labels, labelsOf } from './labels.ts';
 import { privilegesFor } from './privileges.ts';
-import { checkNetwork } from './reachability.ts';
+import { openProgramPorts, type ProgramPorts } from './program-ports.ts';
+import { checkNetwork, type StartCheck } from './reachability.ts';
 import { removeRun } from './removal.ts';
 
 const GATEWAY = 1;
@@ -27,6 +31,9 @@ interface RunResources {
   readonly engine: Engine;
   readonly run: string;
   readonly cleanup: CleanupRegistry;
+  /** Opened when the first container has started. */
+  route?: ClientRoute;
+  programPorts?: ProgramPorts | undefined;
 }
 
 export class DockerMachines implements Machines {
@@ -42,16 +49,31 @@ export class DockerMachines implements Machines {
     const engine = await connectEngine();
     const nodes = await imagesAndPorts(engine, spec, port);
     spec.onPhase?.('starting the containers');
-    const { NCPU: cpus } = (await engine.info()) as { NCPU: number };
+    const { NCPU, CpuCfsQuota } = (await engine.info()) as { NCPU: number; CpuCfsQuota?: boolean };
+    // A rootless engine usually has no CPU controller, and rejects a limit.
+    const cpus = CpuCfsQuota === false ? 0 : NCPU;
     const run = spec.token.slice(0, 8);
     const name = `faultline-${run}`;
     const labels = labelsOf(run, spec.runDir);
-    const resources = { engine, run, cleanup: await CleanupRegistry.start(spec.runDir) };
+    const resources: RunResources = { engine, run, cleanup: await CleanupRegistry.start(spec.runDir) };
     resources.cleanup.willMake({ kind: 'docker-run', run });
     try {
       const bridge = `fl-${run}`;
       const subnet = await createNetwork(engine, { name, bridge, labels });
-      const onStarted = await checkNetwork(engine, bridge);
+      const hosts = spec.nodes.map((_, i) => `${subnet}.${FIRST_NODE + i}`);
+      const runtime = nodes[0]!;
+      const check = await checkNetwork(engine);
+      const routeClients = async (): Promise<void> => {
+        resources.route = await openClientRoute({ spec, engine, labels, runtime, networks: [name], hosts });
+        const machines = spec.nodes.map((node, i) => ({ node, host: hosts[i]! }));
+        if (resources.route.isTunnel) resources.programPorts = await openProgramPorts(spec, machines);
+      };
+      let routed: Promise<void> | undefined;
+      const onStarted: StartCheck = async (container, host) => {
+        routed ??= routeClients();
+        await routed;
+        await check(container, host);
+      };
       const privileges = privilegesFor(spec.needs);
       const common = {
         network: name,
@@ -59,17 +81,21 @@ export class DockerMachines implements Machines {
         labels,
         privileges,
         cpus,
-        installFolder: spec.installFolder,
+        installMount: await installMount({ spec, engine, labels, image: runtime.image, volume: name }),
       };
       const containers = spec.nodes.map((node, i) => {
-        const identity = { node, name: `${name}-${node}`, host: `${subnet}.${FIRST_NODE + i}` };
-        return new NodeContainer(engine, { ...identity, ...common, ...nodes[i]! });
+        const identity = { node, name: `${name}-${node}`, host: hosts[i]! };
+        return new NodeContainer(engine, { ...nodes[i]!, ...identity, ...common });
       });
       return new DockerMachines(resources, containers);
     } catch (error) {
       await remove(resources);
       throw error;
     }
+  }
+
+  get programHosts(): ReadonlyMap<NodeId, string> | undefined {
+    return this.#resources.programPorts?.hosts;
   }
 
   remove(): Promise<void> {
@@ -81,19 +107,21 @@ export class DockerMachines implements Machines {
 async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: number) {
   const { target, onPhase = () => {} } = spec;
   const built = new Map<string | undefined, string>();
-  const nodes: { image: string; port: number }[] = [];
+  const nodes: { image: string; node: string; port: number }[] = [];
   for (const node of layoutOf(target, spec.nodes.length)) {
     const { image: base, ports = [] }: Partial<ServerRole> = isServer(target)
       ? definitionOf(target, node)
       : { ports: [programPort] };
     const install = { ...installationOf(target), ...(base === undefined ? {} : { image: base }) };
     if (!built.has(base)) built.set(base, await nodeImage(engine, onPhase, install));
-    nodes.push({ image: built.get(base)!, port: ports[0] ?? NO_PORT });
+    nodes.push({ image: built.get(base)!, node: nodeIn(install), port: ports[0] ?? NO_PORT });
   }
   return nodes;
 }
 
-async function remove({ engine, run, cleanup }: RunResources): Promise<void> {
+async function remove({ engine, run, cleanup, route, programPorts }: RunResources): Promise<void> {
+  programPorts?.close();
+  route?.close();
   await removeRun(engine, run);
   await cleanup.close();
 }

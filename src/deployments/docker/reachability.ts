@@ -1,13 +1,14 @@
 /**
- * Checks that clients can reach the containers and that the containers can reach each other. Without these
- * checks, a network that the engine has not connected would look like an unavailable system.
+ * Checks whether clients can reach the containers and whether the containers can reach each other. Without
+ * these checks, a network that the engine has not connected would look like an unavailable system.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { finished } from 'node:stream/promises';
 import type { Container } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
 import { type Engine, isPodman } from './engine.ts';
 
+const ROUTES = '/proc/net/route';
 const PROBE_TIMEOUT_S = 10;
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
@@ -15,33 +16,18 @@ const TIMED_OUT = 124;
 /** To be called after each container has started, with its address. Throws a `FaultlineError`. */
 export type StartCheck = (container: Container, host: string) => Promise<void>;
 
-/** Docker's network is checked at once. Podman creates the bridge only when the first container starts. */
-export async function checkNetwork(engine: Engine, bridge: string): Promise<StartCheck> {
-  if (!(await isPodman(engine))) {
-    checkReachable(bridge);
-    return async () => {};
-  }
+export async function checkNetwork(engine: Engine): Promise<StartCheck> {
+  if (!(await isPodman(engine))) return async () => {};
   const started: string[] = [];
   return async (container, host) => {
-    checkReachable(bridge);
     if (started.push(host) === 2) await checkForwarding(container, started[0]!);
   };
 }
 
-/** Clients run in this process and connect to the nodes directly, which takes a route over the bridge. */
-function checkReachable(bridge: string): void {
-  if (!readFileSync('/proc/net/dev', 'utf8').includes(`${bridge}:`))
-    throw new FaultlineError(
-      'engine-elsewhere',
-      'the networks of the container engine cannot be reached from here: ' +
-        'it is remote, rootless or in a virtual machine, or faultline runs in a container; use --on ssh or local',
-    );
-  if (!readFileSync('/proc/net/route', 'utf8').includes(`\n${bridge}\t`))
-    throw new FaultlineError(
-      'engine-elsewhere',
-      `the container engine gave this machine no address on the network ${bridge}, so clients cannot reach the nodes; ` +
-        'with Podman, use the network backend netavark instead of CNI',
-    );
+/** Whether this process has a route over the bridge. On any system but Linux, the engine is elsewhere. */
+export function isRouted(bridge: string): boolean {
+  if (process.platform !== 'linux' || !existsSync(ROUTES)) return false;
+  return readFileSync(ROUTES, 'utf8').includes(`\n${bridge}\t`);
 }
 
 /** Podman adds no firewall rules for an internal network, so the machine's FORWARD policy applies to it. */

@@ -104,6 +104,10 @@ export class AgentBackend implements NodeBackend {
     }
   }
 
+  get programHosts(): ReadonlyMap<NodeId, string> | undefined {
+    return this.#machines.programHosts;
+  }
+
   async heal(): Promise<void> {
     await Promise.all([...this.nodes.values()].map((node) => node.agent.call('heal', undefined)));
   }

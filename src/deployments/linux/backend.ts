@@ -62,6 +62,8 @@ export interface NodeBackend {
   readonly nodes: ReadonlyMap<NodeId, ManagedNode>;
   /** Set if the nodes are external servers. */
   readonly servers?: readonly ServerNode[];
+  /** Where client programs reach the nodes, if not at the nodes' own addresses. */
+  readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
   /** All faults except process faults, which are the same on every backend. */
   readonly faults: Omit<Faults, 'process'>;
   /** Heals all faults of the backend. */

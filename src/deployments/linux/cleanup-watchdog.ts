@@ -4,7 +4,7 @@
  * processes, stopped ones included, and removes the resources. It has its own session, so Ctrl-C misses it.
  */
 import { LineSplitter } from '../../env/real/host-protocol.ts';
-import { killIfAlive } from './proc.ts';
+import { killIfAlive, killOrphansOf } from './proc.ts';
 import { type Resource, removeResources } from './resources.ts';
 
 /** Start times by pid. */
@@ -27,7 +27,7 @@ function onLine(line: string): void {
 }
 
 function onEnd(): void {
-  for (const [pid, startTicks] of watched) killIfAlive({ pid, startTicks });
+  for (const [pid, startTicks] of watched) if (!killIfAlive({ pid, startTicks })) killOrphansOf(pid);
   removeResources(resources);
   process.exit(0);
 }

@@ -174,6 +174,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     target,
     workload,
     nodes: backend.servers,
+    programHosts: backend.programHosts,
     concurrency: spec.concurrency,
     exits: () =>
       state.exits

@@ -9,14 +9,13 @@ import {
   realpathSync,
   renameSync,
   rmSync,
-  statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join, sep } from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { FORMAT_VERSIONS, newerFormatError } from '../../core/format-versions.ts';
-import { bootId, isAlive, killIfAlive, type ProcessRef, pidNamespace, refOf } from './proc.ts';
+import { bootId, isAlive, killIfAlive, ownerOf, type ProcessRef, pidNamespace, refOf } from './proc.ts';
 import { parseResource, type Resource, removeResources, resourceOfCommand, type Scope } from './resources.ts';
 
 const FILE = 'running.json';
@@ -44,6 +43,7 @@ export class RunningList {
   readonly #path: string;
   readonly #processes = new Map<string, ProcessRef>();
   readonly #resources: Resource[] = [];
+  readonly #control = refOf(process.pid);
   #isOpen = false;
   #heartbeat: NodeJS.Timeout | undefined;
 
@@ -101,7 +101,7 @@ export class RunningList {
     const running: Running = {
       bootId: bootId(),
       pidNamespace: pidNamespace(),
-      control: refOf(process.pid),
+      control: this.#control,
       processes: [...this.#processes].map(([name, ref]) => ({ name, ...ref })),
       resources: this.#resources,
     };
@@ -155,7 +155,7 @@ function isInProgress(running: Running, path: string): boolean {
 /** `heal` may run as root over a shared /tmp. It kills only what the file's owner could have killed. */
 function mayKill(writerUid: number, { pid }: ProcessRef): boolean {
   if (writerUid === 0 || writerUid === process.getuid?.()) return true;
-  return statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid === writerUid;
+  return ownerOf(pid) === writerUid;
 }
 
 /**

@@ -41,6 +41,8 @@ export interface Machine {
 /** The machines of one run. */
 export interface Machines {
   readonly all: readonly Machine[];
+  /** Where client programs reach the nodes, if not at the nodes' own addresses. */
+  readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
   /** Removes what was created for the run. The agents have exited. */
   remove(): Promise<void>;
 }

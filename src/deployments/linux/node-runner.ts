@@ -119,7 +119,7 @@ export class NodeRunner implements ManagedNode {
     const process = this.#process;
     if (process === null) return null;
     this.#ending = true;
-    this.#wasKilledRunning ||= /^[RSDTt]$/.test(stateOf(process.ref.pid) ?? '');
+    this.#wasKilledRunning ||= /^[RSDTtIU]$/.test(stateOf(process.ref.pid) ?? '');
     this.#address = undefined;
     process.signal('SIGKILL');
     const { signal } = await process.exited;

@@ -4,9 +4,11 @@
  */
 import { readdirSync } from 'node:fs';
 import { isStopped, parentOf, stateOf } from './proc.ts';
+import { hasProc, listedProcesses } from './ps.ts';
 
 /** The roots and their descendants, parents first. */
 export function treeOf(roots: readonly number[]): number[] {
+  if (!hasProc()) return listedTreeOf(roots);
   const children = new Map<number, number[]>();
   for (const name of readdirSync('/proc')) {
     const parent = /^\d+$/.test(name) ? parentOf(Number(name)) : null;
@@ -18,6 +20,17 @@ export function treeOf(roots: readonly number[]): number[] {
   const tree = [...roots];
   for (const pid of tree) tree.push(...(children.get(pid) ?? []));
   return tree;
+}
+
+/**
+ * `ps` may not show the environment, and so the marker, of an orphan. Its process group still identifies it.
+ */
+function listedTreeOf(roots: readonly number[]): number[] {
+  const all = listedProcesses();
+  const tree = new Set(roots);
+  for (const member of tree)
+    for (const { pid, parent, group } of all) if (parent === member || group === member) tree.add(pid);
+  return [...tree];
 }
 
 /** Stops parents first and rescans until no new process appears. A stopped process cannot fork. */

@@ -12,6 +12,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { compiledPath } from './paths.ts';
 import { killIfAlive, refOf } from './proc.ts';
+import { hasProc, pidsWithVariable } from './ps.ts';
 
 export type Resource =
   | { readonly kind: 'netns'; readonly name: string }
@@ -155,6 +156,7 @@ function killMarked(marker: string): string[] {
 /** The live processes whose environment holds the marker. */
 export function markedPids(marker: string): number[] {
   const entry = `${MARKER_VARIABLE}=${marker}`;
+  if (!hasProc()) return pidsWithVariable(entry);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && environmentOf(name).includes(entry))
     .map(Number);

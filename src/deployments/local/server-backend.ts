@@ -2,7 +2,6 @@
  * External servers as processes on this machine. Each node has its own loopback address, so that all nodes
  * can use the same ports.
  */
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
 import type { ServerNode } from '../../target/server-target.ts';
@@ -10,30 +9,26 @@ import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';
 import { installHere } from '../linux/server/install.ts';
-import {
-  portsOf,
-  registerDaemons,
-  type ServerMachine,
-  serverNodes,
-  serverSpec,
-} from '../linux/server/nodes.ts';
+import { portsOf, registerDaemons, serverNodes, serverSpec } from '../linux/server/nodes.ts';
 import { checkPortsFree } from '../linux/server/prepare.ts';
 import { LocalClockFaults } from './clock-faults.ts';
-
-const FIRST_NODE = 11;
+import { type LoopbackHosts, reserveLoopbackHosts } from './loopback-hosts.ts';
 
 export class LocalServerBackend implements NodeBackend {
   readonly nodes: ReadonlyMap<NodeId, NodeRunner>;
   readonly servers: readonly ServerNode[];
   readonly faults: { readonly clock?: LocalClockFaults };
   readonly #cleanup: CleanupRegistry;
+  readonly #loopback: LoopbackHosts;
 
   private constructor(
     spec: BackendSpec,
     servers: readonly ServerNode[],
     cleanup: CleanupRegistry,
     faults: LocalServerBackend['faults'],
+    loopback: LoopbackHosts,
   ) {
+    this.#loopback = loopback;
     this.#cleanup = cleanup;
     this.faults = faults;
     this.servers = servers;
@@ -42,11 +37,26 @@ export class LocalServerBackend implements NodeBackend {
   }
 
   static async open(spec: BackendSpec): Promise<LocalServerBackend> {
-    const servers = serverNodes(spec, loopbackHosts(spec.nodes));
-    for (const node of servers) await checkPortsFree(node.id, node.host, portsOf(spec, node));
-    await installHere(spec);
-    const faults = spec.needs.includes('clock.skew') ? { clock: await LocalClockFaults.make(spec) } : {};
-    return new LocalServerBackend(spec, servers, await CleanupRegistry.start(spec.runDir), faults);
+    const loopback = await reserveLoopbackHosts(spec.nodes.length, 'or use --on docker');
+    try {
+      const servers = serverNodes(
+        spec,
+        spec.nodes.map((node, i) => ({ node, host: loopback.hosts[i]! })),
+      );
+      for (const node of servers) await checkPortsFree(node.id, node.host, portsOf(spec, node));
+      await installHere(spec);
+      const faults = spec.needs.includes('clock.skew') ? { clock: await LocalClockFaults.make(spec) } : {};
+      return new LocalServerBackend(
+        spec,
+        servers,
+        await CleanupRegistry.start(spec.runDir),
+        faults,
+        loopback,
+      );
+    } catch (error) {
+      loopback.release();
+      throw error;
+    }
   }
 
   async heal(): Promise<void> {
@@ -56,6 +66,7 @@ export class LocalServerBackend implements NodeBackend {
   async close(): Promise<void> {
     await this.heal();
     await this.#cleanup.close();
+    this.#loopback.release();
   }
 
   #runner(spec: BackendSpec, node: ServerNode): NodeRunner {
@@ -73,10 +84,4 @@ export class LocalServerBackend implements NodeBackend {
       onUnaskedExit: (reason, isClean) => spec.events.onUnaskedExit(id, reason, isClean),
     });
   }
-}
-
-/** All of 127.0.0.0/8 is loopback. A random subnet keeps concurrent runs apart. */
-function loopbackHosts(nodes: readonly NodeId[]): ServerMachine[] {
-  const subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
-  return nodes.map((node, i) => ({ node, host: `${subnet}.${FIRST_NODE + i}` }));
 }

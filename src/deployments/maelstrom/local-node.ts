@@ -135,6 +135,7 @@ export class LocalNode implements ManagedNode {
     const ref = started.pid === null ? null : refOf(started.pid);
     if (ref !== null) registry.watch(this.id, ref);
     started.ended
+      .finally(() => ref !== null && registry.forget(this.id, ref))
       .then(
         (how) => isCurrent() && events.onExit(how),
         (error: unknown) => Promise.reject(cannotStart(argv[0], error)),

@@ -16,6 +16,8 @@ const DIRECTORIES = ['/usr/lib', '/usr/lib64', '/usr/local/lib'];
  * `FaultlineError` if the library is not found.
  */
 export function findFaketime(node: string): string {
+  if (process.platform !== 'linux')
+    throw new FaultlineError('no-faketime', 'clock faults need nodes that run on Linux; use --on docker');
   const architectures = readdirSync('/usr/lib').filter((name) => name.includes('-linux-'));
   const directories = [...DIRECTORIES, ...architectures.map((name) => join('/usr/lib', name))];
   const found = directories.map((directory) => join(directory, LIBRARY)).find((path) => existsSync(path));

@@ -7,7 +7,7 @@ import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { ServerNode, ServerTarget } from '../../../target/server-target.ts';
+import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { DEFAULT_TIMEOUT_S } from '../../server/definition.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
@@ -27,6 +27,8 @@ export interface ServerAccessOptions {
   readonly target: ServerTarget;
   readonly workload: string;
   readonly nodes: readonly ServerNode[];
+  /** Where client programs reach the nodes, if not at the nodes' own addresses. */
+  readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** Default: real time. */
@@ -53,8 +55,12 @@ export class ServerAccess {
     const { target, workload, onLog } = options;
     const client = target.clients[workload];
     assert(client !== undefined, `${target.name} has no client for the workload ${workload}`);
+    const reached = <T extends ServerAddress>(node: T): T => ({
+      ...node,
+      host: options.programHosts?.get(node.id) ?? node.host,
+    });
     const programs = {
-      nodes: this.#clientNodes,
+      nodes: this.#clientNodes.map((node) => ({ ...reached(node), nodes: node.nodes.map(reached) })),
       onLog: (id: NodeId, text: string) => onLog(`client-of-${id}`, text),
     };
     this.#programs = typeof client === 'function' ? null : new ClientPrograms({ ...client, ...programs });

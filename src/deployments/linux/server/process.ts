@@ -10,7 +10,7 @@ import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
-import { type ProcessRef, refOf } from '../proc.ts';
+import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
 import { markedPids } from '../resources.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
@@ -129,6 +129,7 @@ export class ServerProcess implements Incarnation {
     const first = await Promise.race(ends);
     this.signal('SIGKILL');
     await Promise.all(ends);
+    for (const { pid } of this.#children) killOrphansOf(pid!);
     return first;
   }
 
