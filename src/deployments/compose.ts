@@ -8,13 +8,14 @@ import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
 import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
+import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
 
 const compose: Deployment = {
   name: 'compose',
   summary: 'the services of a Compose file, with unmodified images: needs a container engine and Compose',
   capabilities: [],
-  serverCapabilities: ['net.partition', 'net.shape', 'process.kill', 'process.pause'],
+  serverCapabilities: ['net.partition', ...NETWORK_CAPABILITIES, 'net.dns', 'process.kill', 'process.pause'],
   defaultRate: 200,
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,

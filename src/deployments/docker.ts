@@ -30,7 +30,7 @@ const docker: Deployment = {
   name: 'docker',
   summary: 'one container per node, with kernel-level faults; needs a container engine',
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
-  serverCapabilities: SERVER_CAPABILITIES,
+  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns'],
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,

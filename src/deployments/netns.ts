@@ -31,7 +31,7 @@ const netns: Deployment = {
   summary:
     "real processes on this machine, each in a network namespace, with the kernel's own faults: needs root",
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
-  serverCapabilities: SERVER_CAPABILITIES,
+  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns'],
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,

@@ -3,6 +3,7 @@
  * evidence, and heals. All deployments share it, so that a scenario means the same everywhere.
  */
 import { afterAll, describe, expect, test } from 'vitest';
+import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import { type Capability, FaultlineError } from '../../src/index.ts';
 import { EchoCluster, NODES, until } from './echo-cluster.ts';
@@ -111,6 +112,41 @@ export async function conformance(deployment: Deployment): Promise<void> {
       });
       expect((await echo.told('n3', 'n1')) - other).toBeLessThanOrEqual(sent);
       expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
+    });
+
+    test.runIf(has('net.reset'))('nodes reconnect after their connections are reset', async () => {
+      await echo.hears('n2', 'n1');
+      const { count } = await echo.cluster.faults.connections!.reset([{ from: 'n1', to: 'n2' }]);
+      expect(count).toBeGreaterThan(0);
+      await echo.hears('n2', 'n1');
+    });
+
+    test.runIf(has('net.drop'))('nodes reconnect after their connections were dropped', async () => {
+      const connections = echo.cluster.faults.connections!;
+      await echo.hears('n2', 'n1');
+      expect((await connections.drop([{ from: 'n1', to: 'n2' }])).count).toBeGreaterThan(0);
+      expect(await echo.isDeaf('n2', 'n1')).toBe(true);
+      await connections.stopDrops();
+      await echo.hears('n2', 'n1');
+    });
+
+    test.runIf(has('net.clients'))('the clients of one node can be delayed, and cut off', async () => {
+      const net = echo.cluster.faults.net!;
+      const delayMs = 200;
+      await net.shape!([{ from: 'n1', to: CLIENTS }], { delayMs });
+      const startMs = performance.now();
+      await echo.ask('n1');
+      expect(performance.now() - startMs).toBeGreaterThanOrEqual(delayMs);
+      expect((await net.unshape!()).count).toBeGreaterThan(0);
+      await net.cut([{ from: CLIENTS, to: 'n1' }]);
+      let isAnswered = false;
+      const answer = echo.ask('n1').then(() => {
+        isAnswered = true;
+      });
+      await echo.hears('n3', 'n2');
+      expect(isAnswered).toBe(false);
+      expect((await net.heal!()).count).toBeGreaterThan(0);
+      await answer;
     });
 
     test('a killed node is down, and restarts with its synced data', async () => {

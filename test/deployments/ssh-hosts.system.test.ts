@@ -101,7 +101,7 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     await killedRun(() => here!.killAll());
     expect(here!.leftovers()).not.toEqual([]);
     expect(await healHosts(hosts)).toContainEqual(
-      expect.stringMatching(/: ran "iptables .*-X FAULTLINE-\d+"/),
+      expect.stringMatching(/: ran "iptables .*-X FAULTLINE-\d+-cut-in"/),
     );
     expect(here!.leftovers()).toEqual([]);
   });

@@ -115,7 +115,7 @@ export class SshHosts {
   /** Anything that a run may have left behind: firewall rules, processes and node directories. */
   leftovers(): string[] {
     return this.#running.flatMap(({ namespace, directory }) => {
-      const rules = inside(namespace, 'iptables', '-S').filter((line) => !line.startsWith('-P'));
+      const rules = inside(namespace, 'iptables-save').filter((line) => line.includes('FAULTLINE'));
       const runs = inside(namespace, 'find', directory, '-path', '*/runs/*', '-prune');
       return [...rules, ...processesOf(directory), ...runs];
     });

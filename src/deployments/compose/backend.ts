@@ -7,6 +7,7 @@ import { TEST_COMMANDS } from '../../core/test-command.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
+import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
@@ -14,7 +15,7 @@ import { CommandRunner, selectTemplate } from './command-runner.ts';
 import { type FoundCommand, findCommands } from './find-commands.ts';
 import { HealthCheck } from './health-check.ts';
 import { type Replica, unsupported } from './model.ts';
-import { type Addresses, PodNetFaults, peersOf, type SidecarAgent } from './network.ts';
+import { type Addresses, peersOf, type SidecarAgent } from './network.ts';
 import { holdPauseLease } from './pause-lease.ts';
 import { outputDirectory } from './project.ts';
 import { QuietPeriods, quietRequestIn } from './quiet-periods.ts';
@@ -26,6 +27,8 @@ import { composeTarget, type Stack } from './stack.ts';
 import { untilReady } from './startup.ts';
 
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
+/** Any number works: each sidecar has its own network namespace. */
+const NETWORK_ID = 7000;
 
 export class ComposeBackend implements NodeBackend {
   readonly nodes = new Map<NodeId, ServiceNode>();
@@ -44,7 +47,7 @@ export class ComposeBackend implements NodeBackend {
   readonly #jobs: readonly string[];
   #isSetUp: boolean;
   readonly #quiet = new QuietPeriods();
-  #net: PodNetFaults | undefined;
+  #net: AgentNetwork | undefined;
   #started: Promise<void> | undefined;
   #endPauseLease = (): void => {};
 
@@ -181,18 +184,18 @@ export class ComposeBackend implements NodeBackend {
       all.map(({ id, agent, isPod, peers }) =>
         agent.call('prepare', {
           outputDirectory: outputDirectory(id),
-          peers,
-          partitions: isPod && needs.includes('net.partition'),
-          shapes: isPod && needs.includes('net.shape'),
+          network: { needs: isPod ? needs : [], peers, id: NETWORK_ID },
         }),
       ),
     );
-    this.#net = new PodNetFaults(
-      all.filter(({ isPod }) => isPod),
-      this.#stack.replicas,
-      this.#quiet,
-    );
-    this.faults = { net: this.#net };
+    this.#net = new AgentNetwork({
+      hosts: all.flatMap(({ id, agent, isPod, peers }) =>
+        isPod ? { id, agent, peers: Object.keys(peers) } : [],
+      ),
+      hostOf: new Map(this.#stack.replicas.map(({ id, pod }) => [id, pod])),
+      inject: (act) => this.#quiet.inject(act),
+    });
+    this.faults = { ...this.#net.faults };
     if (needs.includes('process.pause')) this.#endPauseLease = holdPauseLease(this.#project.run);
   }
 
@@ -247,8 +250,7 @@ export class ComposeBackend implements NodeBackend {
   }
 
   async heal(): Promise<void> {
-    await this.faults.net?.mend();
-    await this.faults.net?.unshape?.();
+    await this.#net?.heal();
   }
 
   async close(): Promise<void> {

@@ -20,7 +20,7 @@ export type Privileges = Pick<
 >;
 
 export function privilegesFor(needs: readonly Capability[]): Privileges {
-  const filters = needs.some((need) => need.startsWith('net.'));
+  const filters = needs.some((need) => need.startsWith('net.') || need === 'disk.power-failure');
   const mounts = needsOwnFileSystem(needs);
   return {
     CapDrop: ['ALL'],

@@ -12,10 +12,11 @@ import { isServer } from '../../target/kinds.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
-import { AgentNetFaults } from './agent-net.ts';
+import { AgentNetwork } from './agent-net.ts';
 import { AgentNode } from './agent-node.ts';
 import type { BackendSpec, NodeBackend } from './backend.ts';
 import type { Machine, Machines } from './machine.ts';
+import { NETWORK_CAPABILITIES } from './network/protocol.ts';
 import type { AgentSetup } from './protocol.ts';
 import { removeScrapeTargets, writeScrapeTargets } from './scrape-targets.ts';
 import { portsOf, serverNodes, serverSpec } from './server/nodes.ts';
@@ -29,7 +30,7 @@ export interface AgentBackendOptions {
 
 /** Faults that every agent can inject, provided that its machine has the required tools. */
 export const AGENT_CAPABILITIES: readonly Capability[] = [
-  'net.shape',
+  ...NETWORK_CAPABILITIES,
   'clock.skew',
   'disk.corrupt',
   'disk.full',
@@ -40,6 +41,7 @@ export const AGENT_CAPABILITIES: readonly Capability[] = [
 /** The faults that are available for external servers. */
 export const SERVER_CAPABILITIES: readonly Capability[] = [
   'net.partition',
+  ...NETWORK_CAPABILITIES,
   'process.kill',
   'process.pause',
   'clock.skew',
@@ -64,7 +66,7 @@ export class AgentBackend implements NodeBackend {
     if (isServer(spec.target)) this.servers = serverNodes(spec, machines.all);
     const has = (prefix: string) => spec.needs.some((need) => need.startsWith(prefix));
     this.faults = {
-      ...(has('net.') ? { net: new AgentNetFaults(this.nodes) } : {}),
+      ...(has('net.') ? new AgentNetwork({ hosts: nodes }).faults : {}),
       ...(has('clock.') ? { clock: new AgentClockFaults(this.nodes) } : {}),
       ...(has('disk.') ? { disk: new AgentDiskFaults(this.nodes) } : {}),
     };
@@ -143,7 +145,6 @@ function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackend
     hosts,
     port,
     ...(server && { serverPorts: portsOf(spec, server) }),
-    dropsAllTraffic: isServer(spec.target),
     seed: spec.seed,
     modules: isServer(spec.target) ? [] : userModules(spec),
   };

@@ -66,7 +66,9 @@ export class AgentDiskFaults
     const all = await this.#each(nodes, (node) => node.cutPower());
     const cut = all.filter(([, { pid }]) => pid !== null).map(([id]) => id);
     const lost = all.reduce((sum, [, { lostBytes }]) => sum + lostBytes, 0);
-    return { count: cut.length, evidence: { cut, unsyncedBytesLost: lost } };
+    const isSilent = all.every(([, each]) => each.isSilent);
+    const unsupported = isSilent ? {} : { unsupported: 'silence on the network (it needs iptables)' };
+    return { count: cut.length, evidence: { cut, unsyncedBytesLost: lost, ...unsupported } };
   }
 
   #each<T>(

@@ -3,11 +3,11 @@
  * The agent replies to each call with its id, and sends node events in between. Faults last only while calls
  * or lease renewals keep arriving.
  */
-import type { Capability, DiskDamage, LinkShape, Strobe } from '../../core/cluster.ts';
-import type { ShapeCounts } from '../../core/faults/shape-counts.ts';
+import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { User } from './machine.ts';
+import type { NetworkCalls } from './network/protocol.ts';
 import type { ServerSpec } from './server/spec.ts';
 
 /** How often the control process renews the lease, and after how much silence the agent heals all faults. */
@@ -29,10 +29,8 @@ export interface AgentSetup {
   readonly hosts: Readonly<Record<NodeId, string>>;
   /** The port that every node listens on. */
   readonly port: number;
-  /** The ports of an external server, which must be free. */
+  /** Set for an external server: its ports, which must be free. */
   readonly serverPorts?: readonly number[];
-  /** Set for external servers: a partition drops every packet from a peer, not only those to `port`. */
-  readonly dropsAllTraffic?: boolean;
   readonly seed: number;
   /** The user's compiled modules, which the node loads from its own machine. */
   readonly modules: readonly { readonly name: string; readonly text: string }[];
@@ -77,7 +75,7 @@ export interface DiskSlowness {
 }
 
 /** Each call's argument and result. */
-export interface AgentCalls {
+export interface AgentCalls extends NetworkCalls {
   prepare(setup: AgentSetup): null;
   start(spec: HostSpec | ServerSpec): NodeStarted;
   kill(): number | null;
@@ -85,10 +83,6 @@ export interface AgentCalls {
   wipe(): number;
   pause(): number | null;
   resume(): number | null;
-  /** Drops traffic from these nodes, in addition to existing cuts. */
-  cut(from: readonly NodeId[]): null;
-  /** Heals all cuts and returns the number of packets dropped. */
-  mend(): number;
   /** Null if the node is not up; the change then applies when it starts. */
   changeClock(change: ClockChange): ClockMove | null;
   resetClock(): ClockMove | null;
@@ -101,11 +95,8 @@ export interface AgentCalls {
   free(): null;
   slow(stallMs: number): DiskSlowness;
   unslow(): null;
-  /** Kills the node if it is up, and discards unsynced writes. */
-  cutPower(): { readonly pid: number | null; readonly lostBytes: number };
-  /** Shapes this node's traffic to those nodes, replacing any earlier shape. */
-  shape(request: { readonly to: readonly NodeId[]; readonly shape: LinkShape }): ShapedBy;
-  unshape(): ShapeCounts;
+  /** Kills the node if it is up, and discards unsynced writes. `isSilent`: its peers are not notified. */
+  cutPower(): { readonly pid: number | null; readonly lostBytes: number; readonly isSilent: boolean };
   /** Heals every fault on this machine, but does not restart a killed node. */
   heal(): null;
   /** The node's files as a base64 tar.gz, or null if it is too large to send. */

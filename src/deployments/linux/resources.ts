@@ -10,6 +10,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { tableOf } from './network/placements.ts';
 import { compiledPath } from './paths.ts';
 import { killIfAlive, refOf } from './proc.ts';
 import { hasProc, pidsWithVariable } from './ps.ts';
@@ -20,7 +21,7 @@ export type Resource =
   | { readonly kind: 'docker-run'; readonly run: string }
   /** Processes that inherited `MARKER_VARIABLE` with this value, wherever they were re-parented. */
   | { readonly kind: 'marked-processes'; readonly marker: string }
-  /** An iptables chain and the rules of INPUT that jump to it. */
+  /** An iptables chain and the rules that jump to it. */
   | { readonly kind: 'firewall-chain'; readonly chain: string }
   | { readonly kind: 'qdisc'; readonly device: string; readonly handle: string };
 
@@ -60,7 +61,7 @@ const KINDS: { readonly [K in Resource['kind']]: Kind<Extract<Resource, { kind: 
   },
   'firewall-chain': {
     scope: 'node',
-    fields: { chain: /^FAULTLINE-\d{1,5}$/ },
+    fields: { chain: /^FAULTLINE-\d{1,5}(-[a-z]{3,5}-(in|out))?$/ },
     remove: ({ chain }) => removeChain(chain),
   },
   qdisc: {
@@ -129,13 +130,15 @@ function run(argv: readonly [string, ...string[]]): string[] {
 }
 
 function removeChain(chain: string): string[] {
-  const [program, ...flags] = IPTABLES;
-  const listing = spawnSync(program, [...flags, '-S', 'INPUT'], { encoding: 'utf8', timeout: TIMEOUT_MS });
+  const table = tableOf(chain);
+  const iptables = [...IPTABLES, ...(table === 'filter' ? [] : ['-t', table])] as const;
+  const [program, ...flags] = iptables;
+  const listing = spawnSync(program, [...flags, '-S'], { encoding: 'utf8', timeout: TIMEOUT_MS });
   const jumps = (listing.stdout ?? '').split('\n').filter((rule) => rule.endsWith(` -j ${chain}`));
   return [
-    ...jumps.flatMap((rule) => run([...IPTABLES, '-D', ...rule.split(' ').slice(1)])),
-    ...run([...IPTABLES, '-F', chain]),
-    ...run([...IPTABLES, '-X', chain]),
+    ...jumps.flatMap((rule) => run([...iptables, '-D', ...rule.split(' ').slice(1)])),
+    ...run([...iptables, '-F', chain]),
+    ...run([...iptables, '-X', chain]),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** The agent's handlers for disk faults. */
+import type { NodeNetwork } from '../network/node-network.ts';
 import type { NodeRunner } from '../node-runner.ts';
 import type { Handlers } from '../protocol.ts';
 import type { NodeDisk } from './node-disk.ts';
@@ -8,6 +9,7 @@ type DiskCalls = 'damage' | 'repair' | 'fill' | 'free' | 'slow' | 'unslow' | 'cu
 export interface NodeWithDisk {
   readonly runner: NodeRunner;
   readonly disk: NodeDisk;
+  readonly network: NodeNetwork;
 }
 
 export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls> {
@@ -25,11 +27,12 @@ export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls
       return null;
     },
     cutPower: async () => {
-      const { runner, disk } = node();
+      const { runner, disk, network } = node();
       const { pid } = runner;
       await runner.pause();
+      const isSilent = await network.powerOff();
       const lostBytes = await disk.cutPower(() => runner.kill());
-      return { pid, lostBytes };
+      return { pid, lostBytes, isSilent };
     },
   };
 }

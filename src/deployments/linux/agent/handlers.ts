@@ -2,16 +2,17 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { assert, FaultlineError } from '../../../core/errors.ts';
-import { NOTHING_SHAPED } from '../../../core/faults/shape-counts.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
 import { RunningList } from '../leftovers.ts';
+import { NodeNetwork } from '../network/node-network.ts';
 import { NodeRunner } from '../node-runner.ts';
 import type { AgentSetup, FromAgent, Handlers, NodeStarted } from '../protocol.ts';
+import type { Resource } from '../resources.ts';
 import { checkPortsFree } from '../server/prepare.ts';
 import { isServerSpec, type ServerSpec } from '../server/spec.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import { diskHandlers } from './disk-handlers.ts';
-import { Firewall } from './firewall.ts';
+import { agentNetworkHandlers, networkSetupOf } from './network-handlers.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
 import { runCommand } from './run-command.ts';
@@ -24,7 +25,7 @@ const ARCHIVE_BYTES_MAX = 40 * 1024 * 1024;
 interface Prepared {
   readonly setup: AgentSetup;
   readonly runner: NodeRunner;
-  readonly firewall: Firewall | null;
+  readonly network: NodeNetwork;
   readonly shaper: Shaper | null;
   /** Cleanup records in the node's directory, in case the agent is killed. */
   readonly running: RunningList;
@@ -48,17 +49,7 @@ export class AgentHandlers {
     wipe: () => this.#node.runner.wipe(),
     pause: () => this.#node.runner.pause(),
     resume: () => this.#node.runner.resume(),
-    cut: async (from) => {
-      await this.#firewall.cut(from);
-      return null;
-    },
-    mend: () => this.#node.firewall?.mend() ?? 0,
-    shape: ({ to, shape }) => {
-      const { shaper } = this.#node;
-      assert(shaper !== null, 'shapes were not asked for when the agent was prepared');
-      return shaper.shape(to, shape);
-    },
-    unshape: () => this.#node.shaper?.unshape() ?? NOTHING_SHAPED,
+    ...agentNetworkHandlers(() => this.#node),
     ...clockHandlers(() => this.#node),
     ...diskHandlers(() => this.#node),
     heal: async () => {
@@ -71,15 +62,15 @@ export class AgentHandlers {
   /** Heals every fault except a kill; the control process restarts the nodes that it killed. */
   async heal(): Promise<void> {
     if (this.#prepared === null) return;
-    const { runner, firewall, shaper, clock, disk } = this.#prepared;
+    const { runner, network, shaper, clock, disk } = this.#prepared;
     clock?.reset();
-    await Promise.all([runner.resume(), firewall?.mend(), shaper?.unshape(), disk.heal()]);
+    await Promise.all([runner.resume(), network.heal(), shaper?.unshape(), disk.heal()]);
   }
 
   async close(): Promise<void> {
     if (this.#prepared === null) return;
-    const { runner, firewall, shaper, disk, running } = this.#prepared;
-    await Promise.all([runner.retire(), firewall?.remove(), shaper?.remove()]);
+    const { runner, network, shaper, disk, running } = this.#prepared;
+    await Promise.all([runner.retire(), network.remove(), shaper?.remove()]);
     await disk.close();
     running.remove();
   }
@@ -95,13 +86,12 @@ export class AgentHandlers {
     const running = new RunningList(setup.directory);
     running.open();
     const runner = this.#makeRunner(setup, running, () => clock?.wrap() ?? wrapper);
-    const firewall = setup.needs.includes('net.partition') ? new Firewall(setup) : null;
-    if (firewall !== null) running.addResource(firewall.resource);
-    const shaper = setup.needs.includes('net.shape')
-      ? new Shaper(setup, (resource) => running.addResource(resource))
-      : null;
-    this.#prepared = { setup, firewall, shaper, running, clock, disk, runner };
-    await firewall?.prepare();
+    const willMake = (resource: Resource): void => running.addResource(resource);
+    const network = new NodeNetwork(await networkSetupOf(setup), willMake);
+    const isEnv = setup.serverPorts === undefined;
+    const shaper = isEnv && setup.needs.includes('net.shape') ? new Shaper(setup, willMake) : null;
+    this.#prepared = { setup, network, shaper, running, clock, disk, runner };
+    await network.prepare();
     await shaper?.prepare();
     return null;
   }
@@ -129,6 +119,7 @@ export class AgentHandlers {
     if (this.#spec === null && isServerSpec(spec))
       running.addResource({ kind: 'marked-processes', marker: spec.marker });
     this.#spec = { ...(isServerSpec(spec) ? spec : this.#hostSpec(spec)), dataDirectory: disk.dataDirectory };
+    await this.#node.network.powerOn();
     await runner.start();
     const { pid, address } = runner;
     if (pid === null || address === undefined)
@@ -161,11 +152,5 @@ export class AgentHandlers {
   get #node(): Prepared {
     assert(this.#prepared !== null, 'the agent has not been prepared');
     return this.#prepared;
-  }
-
-  get #firewall(): Firewall {
-    const { firewall } = this.#node;
-    assert(firewall !== null, 'partitions were not asked for when the agent was prepared');
-    return firewall;
   }
 }

@@ -39,6 +39,8 @@ export interface NetemOptions {
   readonly port: number;
   /** Shapes every packet to a peer, not only TCP to `port`. */
   readonly shapesAllTraffic?: boolean;
+  /** Traffic to and from these ports is never shaped. */
+  readonly sparedPorts?: readonly number[];
   /** Called before a qdisc is created, so that it can be removed after a crash. */
   readonly willMake: (resource: Resource) => void;
 }
@@ -78,6 +80,22 @@ export class Netem {
     const bands = ['bands', String(BANDS_MAX), 'priomap', ...new Array(BANDS_MAX).fill('0')];
     await tc('qdisc', 'add', 'dev', device, 'root', 'handle', `${this.#handle}:`, 'prio', ...bands);
     this.#undos.push(undo);
+    // Filters of one priority match in the order of their creation.
+    const filter = [
+      'filter',
+      'add',
+      'dev',
+      device,
+      'parent',
+      `${this.#handle}:`,
+      'protocol',
+      'ip',
+      'prio',
+      '1',
+    ];
+    for (const port of this.#options.sparedPorts ?? [])
+      for (const end of ['sport', 'dport'])
+        await tc(...filter, 'u32', 'match', 'ip', end, String(port), '0xffff', 'flowid', `${this.#handle}:1`);
   }
 
   async #filter({ device, address, band }: Route): Promise<void> {

@@ -1,7 +1,7 @@
 /**
- * Makes this node's outgoing links slow and lossy. netem shapes packets if the kernel has it. Otherwise, and
- * for faults that TCP would hide (duplicates), fault proxies in the agent shape messages. The node therefore
- * always connects to its peers through the proxies.
+ * Makes the outgoing links of a program on `Env` slow and lossy. netem shapes packets if the kernel has it.
+ * Otherwise, and for faults that TCP would hide (duplicates), fault proxies in the agent shape messages. The
+ * node therefore always connects to its peers through the proxies.
  */
 import type { LinkShape } from '../../../core/cluster.ts';
 import { type ShapeCounts, sumOfCounts } from '../../../core/faults/shape-counts.ts';

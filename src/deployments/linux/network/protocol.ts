@@ -1,0 +1,94 @@
+/** The calls for network faults, which the agent of a node and that of a Compose sidecar share. */
+import type { Capability, DnsFailure, LinkShape } from '../../../core/cluster.ts';
+import type { ShapeCounts } from '../../../core/faults/shape-counts.ts';
+import type { NodeId } from '../../../core/node.ts';
+
+/** What an agent can do to any traffic, besides partitions and DNS faults. */
+export const NETWORK_CAPABILITIES: readonly Capability[] = [
+  'net.shape',
+  'net.reset',
+  'net.drop',
+  'net.clients',
+  'net.ports',
+];
+
+/** The IPv4 addresses of the other nodes. */
+export type Peers = Readonly<Record<NodeId, readonly string[]>>;
+
+export interface NetworkSetup {
+  readonly needs: readonly Capability[];
+  readonly peers: Peers;
+  /** Names the chains and the qdisc, and numbers the queues. No other run on the machine has it. */
+  readonly id: number;
+  /** Set for a program on `Env`, whose traffic all has this port at one end. */
+  readonly envPort?: number;
+  /** The ports that clients connect to. Default: any, which needs connection tracking. */
+  readonly clientPorts?: readonly number[];
+}
+
+export type Direction = 'in' | 'out';
+
+/** A link as the node at one of its ends sees it. */
+export interface Flow {
+  /** A node, or `CLIENTS`. */
+  readonly peer: NodeId;
+  readonly direction: Direction;
+  readonly port?: number;
+}
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** One end of a TCP connection. */
+export interface Connection {
+  readonly local: Endpoint;
+  readonly remote: Endpoint;
+}
+
+export interface PeerConnection extends Connection {
+  readonly peer: NodeId;
+}
+
+export interface ShapeRequest {
+  readonly flows: readonly Flow[];
+  readonly shape: LinkShape;
+}
+
+export interface ShapeOutcome {
+  readonly via: readonly string[];
+  /** Parts of the shape that this machine cannot apply. */
+  readonly unsupported: readonly string[];
+}
+
+export interface NetworkCalls {
+  /** Drops the traffic of these flows, in addition to existing cuts. */
+  cut(flows: readonly Flow[]): null;
+  /** Heals all cuts and returns the number of packets dropped. */
+  mend(): number;
+  /** Shapes these flows, replacing any earlier shape. */
+  shape(request: ShapeRequest): ShapeOutcome;
+  unshape(): ShapeCounts;
+  /** The established connections of these flows, in either direction. */
+  connections(flows: readonly Flow[]): readonly PeerConnection[];
+  /** Returns those that were reset. The others had ended. */
+  reset(connections: readonly Connection[]): readonly Connection[];
+  resetResponses(flows: readonly Flow[]): null;
+  /** Returns the number of connections that were reset. */
+  stopResets(): number;
+  drop(connections: readonly Connection[]): null;
+  stopDrops(): null;
+  failDns(failure: DnsFailure): null;
+  /** Returns the number of queries that failed. */
+  healDns(): number;
+}
+
+export function keyOf({ local, remote }: Connection): string {
+  return `${local.address}:${local.port} ${remote.address}:${remote.port}`;
+}
+
+/** The connection as its other end sees it. */
+export function reversed({ local, remote }: Connection): Connection {
+  return { local: remote, remote: local };
+}

@@ -1,0 +1,111 @@
+/**
+ * Decides which traffic of this machine belongs to a flow: as iptables rules, and for a given connection.
+ * A client is whatever connects to the node and is not a node, because its address may be translated.
+ */
+import { CLIENTS } from '../../../core/cluster.ts';
+import type { NodeId } from '../../../core/node.ts';
+import type { Connection, Direction, Flow, NetworkSetup, Peers } from './protocol.ts';
+import type { Rules } from './rule-set.ts';
+
+const SSH_PORT = 22;
+const PROTOCOLS = ['tcp', 'udp'] as const;
+const FLAGS = {
+  in: { remote: '-s', device: '-i', localPort: '--dport', tracked: 'ORIGINAL' },
+  out: { remote: '-d', device: '-o', localPort: '--sport', tracked: 'REPLY' },
+} as const;
+
+/** In an action, stands for the address of the node at the flow's other end. */
+export const PEER_ADDRESS = '{peer}';
+
+/** What to do with the packets of a flow. */
+export interface FlowRule {
+  readonly flow: Flow;
+  /** The end of an iptables rule, such as `-j DROP`. */
+  readonly action: string;
+}
+
+export class Traffic {
+  readonly peers: Peers;
+  readonly #setup: NetworkSetup;
+  readonly #nodeAt: ReadonlyMap<string, NodeId>;
+  /** SSH may carry the agent's own connection, even from a node: its host may be the jump host. */
+  readonly sparedPorts: readonly number[];
+
+  constructor(setup: NetworkSetup, sshConnection: string = process.env.SSH_CONNECTION ?? '') {
+    this.peers = setup.peers;
+    this.#setup = setup;
+    this.#nodeAt = new Map(
+      Object.entries(setup.peers).flatMap(([node, all]) => all.map((address) => [address, node] as const)),
+    );
+    this.sparedPorts = [...new Set([SSH_PORT, Number(/ (\d+)$/.exec(sshConnection)?.[1] ?? SSH_PORT)])];
+  }
+
+  /** Both directions, to every node and to the clients. */
+  get allFlows(): Flow[] {
+    return [...Object.keys(this.peers), CLIENTS].flatMap((peer): Flow[] => [
+      { peer, direction: 'in' },
+      { peer, direction: 'out' },
+    ]);
+  }
+
+  peerOf({ remote }: Connection): NodeId {
+    return this.#nodeAt.get(remote.address) ?? CLIENTS;
+  }
+
+  /** Ignores the direction. `isAccepted`: this node is the end that accepted the connection. */
+  includes({ peer, port }: Flow, connection: Connection, isAccepted: boolean): boolean {
+    const { envPort, clientPorts } = this.#setup;
+    const { local, remote } = connection;
+    const has = (wanted: number): boolean => local.port === wanted || remote.port === wanted;
+    if (peer !== this.peerOf(connection) || this.sparedPorts.some(has)) return false;
+    if (![port, envPort].every((wanted) => wanted === undefined || has(wanted))) return false;
+    if (peer !== CLIENTS) return true;
+    const isLoopback = remote.address.startsWith('127.') || remote.address === local.address;
+    return (envPort !== undefined || !isLoopback) && (clientPorts?.includes(local.port) ?? isAccepted);
+  }
+
+  rules(all: readonly FlowRule[]): Rules {
+    return { in: this.#rules('in', all), out: this.#rules('out', all) };
+  }
+
+  #rules(direction: Direction, all: readonly FlowRule[]): string[] {
+    const own = all.filter(({ flow }) => flow.direction === direction);
+    if (own.length === 0) return [];
+    const { remote, device } = FLAGS[direction];
+    const ofNodes = own.flatMap(({ flow, action }) =>
+      (flow.peer === CLIENTS ? [] : this.peers[flow.peer]!).flatMap((address) =>
+        this.#portMatches(flow).map(
+          (ports) => `! ${device} lo ${remote} ${address} ${ports} ${action.replace(PEER_ADDRESS, address)}`,
+        ),
+      ),
+    );
+    const ofClients = own.flatMap(({ flow, action }) =>
+      flow.peer === CLIENTS ? this.#clientMatches(flow).map((match) => `${match} ${action}`) : [],
+    );
+    const notClients = [...this.#nodeAt.keys()].map((address) => `${remote} ${address} -j RETURN`);
+    return [
+      `-p tcp -m multiport --ports ${this.sparedPorts.join(',')} -j RETURN`,
+      ...ofNodes,
+      ...(ofClients.length === 0 ? [] : [...notClients, ...ofClients]),
+    ];
+  }
+
+  #portMatches({ port }: Flow): string[] {
+    const ports = [port, this.#setup.envPort].filter((each) => each !== undefined);
+    if (ports.length === 0) return [''];
+    const matches = [...new Set(ports)].map((each) => `-m multiport --ports ${each}`).join(' ');
+    return PROTOCOLS.map((protocol) => `-p ${protocol} ${matches}`);
+  }
+
+  #clientMatches(flow: Flow): string[] {
+    const { envPort, clientPorts } = this.#setup;
+    const { device, localPort, tracked } = FLAGS[flow.direction];
+    // A server may talk to itself. A program on `Env` does not, and its clients may use a tunnel.
+    const outside = envPort === undefined ? `! ${device} lo` : '';
+    if (clientPorts === undefined)
+      return this.#portMatches(flow).map((ports) => `${outside} ${ports} -m conntrack --ctdir ${tracked}`);
+    return clientPorts
+      .filter((port) => port === (flow.port ?? port))
+      .flatMap((port) => PROTOCOLS.map((protocol) => `${outside} -p ${protocol} ${localPort} ${port}`));
+  }
+}
