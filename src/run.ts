@@ -7,6 +7,7 @@ import { bundleWhole } from './catalog/module.ts';
 import { Catalog } from './catalog.ts';
 import { mayBeAssertionLine } from './core/assertion.ts';
 import type { Cluster, LogLine } from './core/cluster.ts';
+import type { FileCoverage } from './core/code-coverage.ts';
 import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
 import { HangError } from './core/hang-error.ts';
@@ -87,6 +88,7 @@ export interface Progress {
 export interface RunOutcome extends RunRecord, Reasoned {
   readonly counts: Counts;
   readonly trace: Cluster['trace'];
+  readonly code?: readonly FileCoverage[];
   readonly durationMs: number;
 }
 
@@ -141,7 +143,8 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   results.push(...observed);
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));
   const record = { scenario, history, faults, results, evidence };
-  return { ...record, ...verdictOfRun(record), counts, trace: cluster.trace, durationMs };
+  const code = cluster.codeCoverage?.() ?? [];
+  return { ...record, ...verdictOfRun(record), counts, trace: cluster.trace, code, durationMs };
 }
 
 interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted'> {

@@ -116,6 +116,7 @@ const soak: CommandSpec = {
     'Hosts (--on ssh):': HOST_OPTIONS,
     'Run:': {
       'no-report': { doc: 'Skip the HTML report of a failure' },
+      lcov: { takes: 'FILE', doc: 'Write the code coverage of a simulated Node program, as lcov' },
       ...RESULTS_OPTION,
       ...CONFIG_OPTION,
       ...RUNS_OPTION,

@@ -9,10 +9,12 @@ import { soakInput } from './bug-hints.ts';
 import type { Command } from './command.ts';
 import { contextOf } from './context.ts';
 import { recordingOf } from './inputs.ts';
+import { openLcov, writeLcov } from './lcov-file.ts';
 
 export const soak: Command = async (options, session) => {
   const { terminal } = session;
   const context = contextOf(session);
+  const lcov = options.text('lcov');
   const result = await runSoak(
     {
       ...(await soakInput(options, context.catalog)),
@@ -21,11 +23,15 @@ export const soak: Command = async (options, session) => {
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),
       recording: recordingOf(options),
-      onStart: (subject) => terminal.note(soakAnnouncement(subject)),
+      onStart(subject) {
+        if (lcov !== undefined) openLcov(lcov, subject);
+        terminal.note(soakAnnouncement(subject));
+      },
     },
     context,
   );
   terminal.print(soakLines(result, terminal.paint));
+  if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
   return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
 };
 

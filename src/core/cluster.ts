@@ -4,6 +4,7 @@
  */
 
 import type { Client } from './client.ts';
+import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { TriggerSource } from './faults/trigger.ts';
@@ -347,6 +348,8 @@ export interface Cluster {
   readonly triggers?: TriggerSource | undefined;
   /** The latest client errors and node log lines, as messages. Only for external servers. */
   lastWords?(): readonly string[];
+  /** What has run of the files of simulated Node programs. */
+  codeCoverage?(): readonly FileCoverage[];
   /** Receives each recorded operation, so that the trace covers it. */
   observe?(op: NewOp): void;
   /** Heals every fault, regardless of which nemesis injected it. */

@@ -8,6 +8,7 @@ import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { assemble } from '../run/assemble.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
+import { traitsOf } from '../target/kinds.ts';
 import {
   type RecordedRun,
   type SeedResult,
@@ -16,6 +17,7 @@ import {
   totalsOf,
 } from '../views/seed.ts';
 import type { Context } from './context.ts';
+import { CoverageTotals } from './coverage/coverage-totals.ts';
 import { type Recording, storeFailure } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { GuidedSearch } from './search/guided-search.ts';
@@ -53,6 +55,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   request.onStart?.(subject);
   const startMs = performance.now();
   const results: SeedResult[] = [];
+  const coverage = new CoverageTotals();
   const runs = new Map<number, RecordedRun>();
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds({ seeds, budgetMs: null });
@@ -66,7 +69,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
         search?.add(outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
-        results.push(result);
+        results.push(coverage.take(result));
         if (run !== undefined) {
           runs.set(result.seed, run);
           observer.runStored(run);
@@ -98,6 +101,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
     runs,
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
+    coverage: coverage.summary,
     wallMs: Math.round(performance.now() - startMs),
   };
 }
@@ -117,7 +121,8 @@ async function planSoak(
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
   const otherWorkloads = input.workload === undefined ? Object.keys(found.plugin.clients).length - 1 : 0;
-  const subject = { target, workload, bug, on, firstSeed, seeds, otherWorkloads, jobs: 1 };
+  const hasCodeCoverage = deployment.deterministic === true && traitsOf(found.plugin).hasCodeCoverage;
+  const subject = { target, workload, bug, on, firstSeed, seeds, otherWorkloads, hasCodeCoverage, jobs: 1 };
   if (deployment.deterministic !== true) {
     if (search === 'guided')
       throw new BadInputError(

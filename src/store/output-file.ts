@@ -28,6 +28,7 @@ const SIGNATURES = {
     noun: 'a chart',
     start: /^<svg [^>]* font-family="DejaVu Sans, Verdana, Arial, sans-serif" font-size="12">\n<style>/,
   },
+  lcov: { noun: 'an lcov file', start: /^TN:faultline\nSF:/ },
   export: {
     noun: 'an export',
     start:

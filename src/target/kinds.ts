@@ -47,6 +47,8 @@ export interface Traits {
   readonly mustRespond: boolean;
   /** Its workloads assume their own load and pace of faults, which a search must not replace. */
   readonly hasOwnPace: boolean;
+  /** In the simulator its nodes are Node programs, whose loader records code coverage. */
+  readonly hasCodeCoverage: boolean;
   /** The highest rate that a search samples. */
   readonly sampledRateMax: number;
   /** Faults about which it promises nothing: they are injected only if the user names the nemesis. */
@@ -61,6 +63,7 @@ const ENV: Traits = {
   freeChecks: ['client-errors'],
   mustRespond: true,
   hasOwnPace: false,
+  hasCodeCoverage: false,
   sampledRateMax: Infinity,
   optInFaults: [],
 };
@@ -74,6 +77,7 @@ const SERVER: Traits = {
   freeChecks: ['client-errors', 'partial-outages'],
   mustRespond: true,
   hasOwnPace: false,
+  hasCodeCoverage: true,
   // A Node program with its sockets and files costs many times more per operation than one on `Env`.
   sampledRateMax: 400,
   optInFaults: ['disk.corrupt'],
@@ -91,6 +95,7 @@ const TRAITS: Readonly<Record<TargetKind, Traits>> = {
     freeChecks: [],
     mustRespond: false,
     hasOwnPace: true,
+    hasCodeCoverage: true,
   },
 };
 

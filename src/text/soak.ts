@@ -10,6 +10,7 @@ import {
   type SoakSubject,
 } from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
+import { coverageJson, coverageLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 import { runLines } from './run.ts';
@@ -35,6 +36,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
+  const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
   return [
     ...(failure === null ? [] : [...runLines(failure, paint), '']),
     `${paint.verdict(verdictWord(valid), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
@@ -50,6 +52,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),
+    ...coverageLines(soak.coverage, isSingleNode),
     ...searchLines(results),
     ...(assertions.length === 0
       ? []
@@ -100,6 +103,7 @@ export function soakJson({
   results,
   failure,
   totals,
+  coverage,
   wallMs,
   valid,
   reasons,
@@ -124,6 +128,7 @@ export function soakJson({
     counts,
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
+    coverage: coverageJson(coverage),
     seeds: results.map(seedJson),
   };
 }

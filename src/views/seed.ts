@@ -6,6 +6,7 @@ import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
+import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
@@ -46,6 +47,8 @@ export interface SeedResult {
   readonly anomalies: readonly CheckerAnomaly[];
   /** Omitted if the run reported none. */
   readonly assertions?: readonly AssertionSummary[];
+  /** It may be large, so soaks and suites do not retain it. */
+  readonly coverage?: SeedCoverage;
   /** It was run a second time, with the same trace hash. */
   readonly verified: boolean;
   readonly reproduce: string;
@@ -117,6 +120,8 @@ export interface SoakSubject {
   readonly seeds: number;
   /** The target's workloads that are not run because the user chose none. */
   readonly otherWorkloads: number;
+  /** The nodes are simulated Node programs. */
+  readonly hasCodeCoverage: boolean;
   /** Seeds that run at a time. */
   readonly jobs: number;
 }
@@ -130,6 +135,7 @@ export interface SoakResult extends SeedsVerdict {
   /** The stored run of the first invalid seed. */
   readonly failure: RecordedRun | null;
   readonly totals: SeedTotals;
+  readonly coverage: SoakCoverage;
   readonly wallMs: number;
 }
 

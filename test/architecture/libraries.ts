@@ -18,7 +18,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   'tar-stream': { home: /^src\/deployments\/(compose|docker)\//, heavy: true },
   ssh2: { home: /^src\/deployments\/ssh[./]/, heavy: true },
   yargs: { home: /^src\/cli[./]/, heavy: false },
-  acorn: { home: /^src\/rca\/instrument\//, heavy: true },
+  acorn: { home: /^src\/(rca\/instrument|runtimes\/node\/loader)\//, heavy: true },
   yaml: { home: /^src\/cli[./]/, heavy: true },
   valibot: { home: /^src\//, heavy: false },
   handlebars: { home: /^reports\//, heavy: true },

@@ -4,6 +4,7 @@
 
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
+import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
@@ -98,6 +99,10 @@ export class MaelstromSystem implements SimSystem {
         this.#machines.delete(id);
       },
     };
+  }
+
+  codeCoverage(): readonly FileCoverage[] {
+    return this.#runtime.coverage.files;
   }
 
   close(): void {

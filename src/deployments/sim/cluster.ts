@@ -2,6 +2,7 @@
 
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
+import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
@@ -100,6 +101,10 @@ export class SimCluster implements Cluster {
 
   client(process: number, node: NodeId): Client {
     return this.#system.client(process, node);
+  }
+
+  codeCoverage(): readonly FileCoverage[] {
+    return this.#system.codeCoverage?.() ?? [];
   }
 
   lastWords(): readonly string[] {

@@ -7,6 +7,7 @@ import path from 'node:path';
 import type * as Timers from 'node:timers';
 import type { Client } from '../../core/client.ts';
 import type { NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
+import type { FileCoverage } from '../../core/code-coverage.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -305,6 +306,10 @@ export class ServerSystem implements SimSystem {
 
   lastWords(): readonly string[] {
     return this.#access?.lastWords() ?? [];
+  }
+
+  codeCoverage(): readonly FileCoverage[] {
+    return this.#runtime.coverage.files;
   }
 
   close(): void {

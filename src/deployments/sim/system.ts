@@ -2,6 +2,7 @@
 
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
+import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
@@ -36,6 +37,7 @@ export interface SimSystem {
   client(process: number, node: NodeId): Client;
   /** Calls back when the system has come to rest, or has had its time to. */
   settle?(done: () => void): void;
+  codeCoverage?(): readonly FileCoverage[];
   lastWords?(): readonly string[];
   close?(): void;
 }

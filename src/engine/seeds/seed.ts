@@ -9,6 +9,7 @@ import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { metricsOf } from '../../views/metrics.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
+import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
@@ -96,6 +97,10 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     figures: metricsOf(results),
     anomalies: anomaliesOf(results),
     ...(assertions.length > 0 && { assertions }),
+    coverage: {
+      ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
+      ...(outcome.code && { code: outcome.code }),
+    },
     verified: replayed?.same === true,
     reproduce: reproduceCommand(scenario),
   };

@@ -76,7 +76,8 @@ export function lineOf({ cell, place, parent }: Unit, outcome: SeedOutcome): Uni
       reproduce: outcome.reproduce,
       ...(parent !== undefined && { parent }),
     };
-  const { result, wallMs, states, run } = outcome;
+  const { wallMs, states, run } = outcome;
+  const { coverage: _, ...result } = outcome.result;
   const kinds = result.anomalies.map(({ checker, type }) => JSON.stringify({ checker, type }));
   return {
     cell,

@@ -97,10 +97,11 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   }
 
   get loader(): Loader {
-    const { sources, turns } = this.#runtime;
+    const { sources, turns, coverage } = this.#runtime;
     this.#loader ??= new Loader({
       host: this,
       sources,
+      probeArguments: (sites) => coverage.argumentsFor(sites, this.spec.isEmbedded !== true),
       onEvaluate: ({ mayCreateGlobals, assignments }) => {
         this.mayCreateGlobals ||= mayCreateGlobals;
         turns.watchSharedObjects(assignments);

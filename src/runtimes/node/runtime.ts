@@ -5,6 +5,7 @@ import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { Launcher } from '../program-runtime.ts';
 import { CommandRun } from './command-run.ts';
+import { CoverageLog } from './loader/coverage-log.ts';
 import { Sources } from './loader/sources.ts';
 import { transform } from './loader/transform.ts';
 import { NodeProgram } from './program.ts';
@@ -16,6 +17,7 @@ export class NodeRuntime implements Launcher {
   readonly world: SimWorld;
   /** The guard of the world's `SimTime`: programs can run only while it is armed. */
   readonly turns = new Turns();
+  readonly coverage = new CoverageLog(() => this.world.nowNs);
   readonly sources = new Sources((fn) => {
     // It may load a compiler.
     this.turns.watchSharedObjects();

@@ -6,6 +6,7 @@
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { StallMonitor } from '../../env/real/stall-monitor.ts';
 import { LeakDetector } from './leak-detector.ts';
+import { toStringWithoutProbes } from './loader/coverage-probes.ts';
 import type { Assignment } from './loader/scan.ts';
 import { keepHttpParsers } from './net/http-parsers.ts';
 import { Patches } from './patches.ts';
@@ -72,6 +73,7 @@ export class Turns {
     this.#patches.set(process, 'nextTick', this.#nextTick(process.nextTick));
     this.#patches.set(process, 'emit', this.#emit(process.emit as Callback));
     this.#patches.set(Error, 'prepareStackTrace', prepareStackTrace);
+    this.#patches.set(Function.prototype, 'toString', toStringWithoutProbes);
     this.#patches.set(Blob.prototype, 'stream', blobStream);
     this.#patches.define(Event.prototype, 'timeStamp', { get: this.#timeStamp() });
     // Restored afterwards, in case a program changes it.

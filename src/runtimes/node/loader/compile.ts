@@ -5,8 +5,11 @@
 import { readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { Script } from 'node:vm';
+import type { FileSites } from '../../../core/code-coverage.ts';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
 import { type CompilerSettings, tsconfigOf } from './compiler-settings.ts';
+import type { ProbeArguments } from './coverage-log.ts';
+import { columnWithoutProbes, type Insertions, PROBE_PARAMETERS, withProbes } from './coverage-probes.ts';
 import { withProjectCompiler } from './project-compiler.ts';
 import { rewritten } from './rewrite.ts';
 import { type Assignment, assignmentsIn, globalsIn } from './scan.ts';
@@ -37,7 +40,9 @@ export interface Compiled extends Pick<Transformed, 'hasTopLevelAwait' | 'import
   readonly declaresJson: boolean;
   readonly assignments: readonly Assignment[];
   /** Null for a JSON file, which has `text`. */
-  readonly instantiate: ((globals: object) => Instance) | null;
+  readonly instantiate: ((globals: object, ...probes: ProbeArguments | []) => Instance) | null;
+  /** Set if it has coverage probes. */
+  readonly probes?: { readonly sites: FileSites; readonly insertions: Insertions };
   readonly text?: string;
 }
 
@@ -65,8 +70,7 @@ export function compileFile(file: string, { text, settings }: CompileOptions): C
   const stats = text === undefined ? statSync(file) : undefined;
   const variant = NEEDS_COMPILER.test(file) && JSON.stringify(settings);
   const version = `${variant} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
-  if (cache.get(file)?.version !== version)
-    cache.set(file, { version, ...compile(file, text ?? readFileSync(file, 'utf8'), settings) });
+  if (cache.get(file)?.version !== version) cache.set(file, { version, ...compile(file, text, settings) });
   return cache.get(file)!.compiled;
 }
 
@@ -75,15 +79,24 @@ export function isProgramFile(file: string): boolean {
 }
 
 /** Maps a position in the evaluated code to the source. Both count from 1. */
-export function sourcePosition(file: string, line: number, column: number): readonly [number, number] {
+export function sourcePosition(file: string, line: number, evaluated: number): readonly [number, number] {
   const entry = cache.get(file);
+  const probes = entry?.compiled.probes;
+  const column = probes === undefined ? evaluated : columnWithoutProbes(probes.insertions, line, evaluated);
   if (entry === undefined || entry.sourceMap === null) return [line, column];
   if (typeof entry.sourceMap === 'string') entry.sourceMap = new SourceMap(JSON.parse(entry.sourceMap));
   const found = entry.sourceMap.findEntry(line - 1, column - 1);
   return 'originalLine' in found ? [found.originalLine + 1, found.originalColumn + 1] : [line, column];
 }
 
-function compile(file: string, content: string, settings: CompilerSettings): Omit<Entry, 'version'> {
+function compile(
+  file: string,
+  replacement: string | undefined,
+  settings: CompilerSettings,
+): Omit<Entry, 'version'> {
+  const content = replacement ?? readFileSync(file, 'utf8');
+  // Positions in a replacement say nothing about the file.
+  const origin = { file, isFileText: replacement === undefined };
   const text = content.replace(/^\uFEFF/, '').replace(/^#!/, '//');
   const evaluatesText = EVALUATES_TEXT.test(text);
   const plain = {
@@ -102,7 +115,7 @@ function compile(file: string, content: string, settings: CompilerSettings): Omi
   if (!isModule && !needsCompiler && !/(?<![.\w$])import\s*\(/.test(text)) {
     try {
       return {
-        compiled: { ...plain, ...wrap(rewritten(text, file, null), file, 'function') },
+        compiled: { ...plain, ...wrap(text, { ...origin, sourceMap: null }, 'function') },
         sourceMap: null,
       };
     } catch {
@@ -120,8 +133,8 @@ function compile(file: string, content: string, settings: CompilerSettings): Omi
     precompiled === undefined ? transform(text, file, tsconfig) : transform(precompiled, file);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
   const wrapped = wrap(
-    rewritten(code, file, sourceMap),
-    file,
+    code,
+    { ...origin, sourceMap },
     hasTopLevelAwait ? 'async function' : 'function',
     isEsModule,
   );
@@ -136,22 +149,35 @@ function compile(file: string, content: string, settings: CompilerSettings): Omi
   return { compiled: { ...kind, mayCreateGlobals, hasTopLevelAwait, imports, ...wrapped }, sourceMap };
 }
 
+interface Origin {
+  readonly file: string;
+  readonly isFileText: boolean;
+  readonly sourceMap: string | null;
+}
+
 /** Nested functions, so that the code may declare its own `process` or `__dirname`. */
 function wrap(
-  code: string,
-  filename: string,
+  original: string,
+  { file: filename, isFileText, sourceMap }: Origin,
   keyword: string,
   isStrict = false,
-): Pick<Compiled, 'instantiate' | 'assignments'> {
+): Pick<Compiled, 'instantiate' | 'assignments' | 'probes'> {
+  const code = rewritten(original, filename, sourceMap);
+  const probed = isFileText && code === original ? withProbes(code, filename, sourceMap) : undefined;
   const globals = `{${[...SIMULATED_GLOBALS, ...globalsIn(code)].join(',')}}`;
   const head =
-    `(function (${globals}) { return { rebind(g) { (${globals} = g); }, body: function ${WRAPPER}(${PARAMETERS}) { ` +
+    `(function (${globals}, ${PROBE_PARAMETERS}) { return { rebind(g) { (${globals} = g); }, ` +
+    `body: function ${WRAPPER}(${PARAMETERS}) { ` +
     `return (${keyword} () {${isStrict ? '"use strict";' : ''}\n`;
-  const instantiate = new Script(`${head}${code}\n}).call(this); } }; })`, {
+  const instantiate = new Script(`${head}${probed?.code ?? code}\n}).call(this); } }; })`, {
     filename,
     lineOffset: -1,
   }).runInThisContext();
-  return { instantiate, assignments: assignmentsIn(code, keyword !== 'function') };
+  return {
+    instantiate,
+    assignments: assignmentsIn(code, keyword !== 'function'),
+    ...(probed && { probes: { sites: probed.sites, insertions: probed.insertions } }),
+  };
 }
 
 function isDeclaredModule(file: string): boolean {

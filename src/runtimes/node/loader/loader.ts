@@ -1,9 +1,11 @@
 /** The modules of one program: `require`, `import` and their cache, over sources that all programs share. */
 import { isBuiltin } from 'node:module';
 import path from 'node:path';
+import type { FileSites } from '../../../core/code-coverage.ts';
 import { hookOf, INSTRUMENTED_IMPORTS } from '../launch/node-command.ts';
 import { AddonRefusals } from './addons.ts';
 import type { Compiled, Instance } from './compile.ts';
+import type { ProbeArguments } from './coverage-log.ts';
 import type { Hooks } from './hook-chain.ts';
 import { type Module, type ModuleClass, moduleClass } from './module-class.ts';
 import { type LoaderHost, ModuleFiles } from './module-files.ts';
@@ -17,6 +19,7 @@ export interface LoaderOptions {
   readonly sources: Sources;
   /** Called before a module is evaluated. */
   onEvaluate(compiled: Compiled): void;
+  probeArguments(sites: FileSites): ProbeArguments;
 }
 
 /** Modules that are loaded only to install a hook. */
@@ -248,7 +251,8 @@ export class Loader {
       return undefined;
     }
     this.#options.onEvaluate(compiled);
-    const instance = instantiate(this.#options.host.globals);
+    const probes = compiled.probes && this.#options.probeArguments(compiled.probes.sites);
+    const instance = instantiate(this.#options.host.globals, ...(probes ?? []));
     this.#instances.push(instance);
     const require = this.#requireOf(module);
     const { exports } = module;

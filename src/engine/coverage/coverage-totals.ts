@@ -1,0 +1,90 @@
+/** Merges the coverage of seeds. Its memory depends on the program and the nemeses, not on the seeds. */
+import { type FileCoverage, type FileSites, NEVER } from '../../core/code-coverage.ts';
+import {
+  type CoveredFile,
+  type NemesisCoverage,
+  pairsOf,
+  type SeedCoverage,
+  type SoakCoverage,
+} from '../../views/coverage.ts';
+import type { SeedResult } from '../../views/seed.ts';
+
+const MOSTLY = 0.5;
+
+interface Counted {
+  readonly sites: FileSites;
+  /** For each site, the seeds in which it ran. */
+  readonly seeds: Uint32Array;
+}
+
+export class CoverageTotals {
+  readonly #nemeses = new Map<string, NemesisCoverage>();
+  readonly #pairs = new Set<string>();
+  /** By `id`. A file has several entries if programs compile it differently. */
+  readonly #files = new Map<number, Counted>();
+  #underFaultsMs = 0;
+  #downMs = 0;
+
+  /** Adds the coverage of a seed, and returns the result without it, which is small enough to retain. */
+  take({ coverage, ...result }: SeedResult): SeedResult {
+    if (coverage !== undefined) this.add(coverage);
+    return result;
+  }
+
+  add({ nemeses, pairs, underFaultsMs, downMs, code = [] }: SeedCoverage): void {
+    for (const { name, faults, ok } of nemeses) {
+      const before = this.#nemeses.get(name) ?? { faults: 0, ok: 0 };
+      this.#nemeses.set(name, { name, faults: before.faults + faults, ok: before.ok + ok });
+    }
+    for (const pair of pairs) this.#pairs.add(JSON.stringify(pair));
+    this.#underFaultsMs += underFaultsMs;
+    this.#downMs += downMs;
+    for (const file of code) this.#addFile(file);
+  }
+
+  #addFile({ firstRunNs, ...sites }: FileCoverage): void {
+    if (!this.#files.has(sites.id))
+      this.#files.set(sites.id, { sites, seeds: new Uint32Array(firstRunNs.length) });
+    const { seeds } = this.#files.get(sites.id)!;
+    for (const [site, atNs] of firstRunNs.entries()) if (atNs !== NEVER) seeds[site]!++;
+  }
+
+  get summary(): SoakCoverage {
+    const names = [...this.#nemeses.keys()].sort();
+    const pairs = pairsOf(names);
+    const counted = [...this.#files.values()];
+    const paths = [...new Set(counted.map(({ sites }) => sites.file))].sort();
+    return {
+      nemeses: names.map((name) => this.#nemeses.get(name)!),
+      pairs: pairs.filter((pair) => this.#pairs.has(JSON.stringify(pair))),
+      missedPairs: pairs.filter((pair) => !this.#pairs.has(JSON.stringify(pair))),
+      underFaultsMs: this.#underFaultsMs,
+      downMs: this.#downMs,
+      isMostlyDown: this.#downMs > MOSTLY * this.#underFaultsMs,
+      files: paths.map((file) => coveredFile(counted.filter(({ sites }) => sites.file === file))),
+    };
+  }
+}
+
+/** Sites of different compilations are the same if they are of one kind and start at one position. */
+function coveredFile(compilations: readonly Counted[]): CoveredFile {
+  const merged = new Map<string, { kind: string; name: string; line: number; seeds: number }>();
+  for (const { sites, seeds } of compilations) {
+    const named = new Map(sites.named.map((each) => [each.site, each]));
+    for (const [site, line] of sites.lines.entries()) {
+      const { kind = 'statement', name = '' } = named.get(site) ?? {};
+      const key = `${kind} ${line}:${sites.columns[site]}`;
+      merged.set(key, { kind, name, line, seeds: Math.max(seeds[site]!, merged.get(key)?.seeds ?? 0) });
+    }
+  }
+  const all = [...merged.values()].sort((a, b) => a.line - b.line);
+  const lines = new Map<number, number>();
+  for (const { line, seeds } of all) lines.set(line, Math.min(seeds, lines.get(line) ?? seeds));
+  const ofKind = (wanted: string) => all.flatMap(({ kind, ...site }) => (kind === wanted ? site : []));
+  return {
+    file: compilations[0]!.sites.file,
+    functions: ofKind('function'),
+    catches: ofKind('catch'),
+    lines: [...lines],
+  };
+}

@@ -1,0 +1,102 @@
+/** Summarizes how the faults of one run overlapped with each other and with successful operations. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import type { History } from '../../core/history/history.ts';
+import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
+
+const NS_PER_MS = 1e6;
+/** A time without a success is an outage if it exceeds all of these, which a slow or idle system does not. */
+const OUTAGE = { ms: 500, operations: 5, latencies: 3 } as const;
+
+type Interval = readonly [fromMs: number, toMs: number];
+
+export interface FaultedRun {
+  readonly history: History;
+  readonly faults: readonly FaultRecord[];
+  /** The names of the run's nemeses. */
+  readonly nemeses: readonly string[];
+  /** Operations per second. */
+  readonly rate: number;
+  readonly durationMs: number;
+}
+
+export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: FaultedRun): FaultCoverage {
+  const effective = faults.filter(({ effectCount }) => effectCount > 0);
+  const timesOf = (some: readonly FaultRecord[]) =>
+    union(some.map(({ atMs, untilMs }) => [atMs, untilMs ?? Math.max(atMs, durationMs)]));
+  const names = nemeses.toSorted();
+  const faultsOf = (name: string) => effective.filter(({ nemesis }) => nemesis === name);
+  const active = new Map(names.map((name) => [name, timesOf(faultsOf(name))]));
+  const { successes, gaps } = servingOf(history);
+  const latencies = Float64Array.from(successes, ([fromMs, toMs]) => toMs - fromMs).sort();
+  const medianMs = latencies[latencies.length >> 1] ?? 0;
+  const outageMs = Math.max(OUTAGE.ms, (OUTAGE.operations * 1000) / rate, OUTAGE.latencies * medianMs);
+  const outages = gaps.filter(([fromMs, toMs]) => toMs - fromMs > outageMs);
+  const underFaults = timesOf(effective);
+  return {
+    nemeses: names.map((name) => ({
+      name,
+      faults: faultsOf(name).length,
+      ok: countWithin(successes, active.get(name)!),
+    })),
+    pairs: pairsOf(names).filter(([first, second]) => overlapMs(active.get(first)!, active.get(second)!) > 0),
+    underFaultsMs: Math.round(overlapMs(underFaults, underFaults)),
+    downMs: Math.round(overlapMs(underFaults, outages)),
+  };
+}
+
+/**
+ * The successful operations in order of completion, and the gaps between them. A gap starts when a client
+ * waits for a response, and the last one ends with the last completion.
+ */
+function servingOf(history: History): { successes: Interval[]; gaps: Interval[] } {
+  const successes: Interval[] = [];
+  const gaps: Interval[] = [];
+  const msAt = (index: number) => history.timeNsAt(index) / NS_PER_MS;
+  let [pending, lastMs] = [0, 0];
+  let sinceMs: number | null = null;
+  for (let index = 0; index < history.length; index++) {
+    if (!history.isClient(index)) continue;
+    const type = history.typeAt(index);
+    lastMs = msAt(index);
+    sinceMs ??= lastMs;
+    pending += type === 'invoke' ? 1 : -1;
+    if (type !== 'ok') continue;
+    successes.push([msAt(history.pairOf(index)), lastMs]);
+    if (lastMs - sinceMs > OUTAGE.ms) gaps.push([sinceMs, lastMs]);
+    sinceMs = pending > 0 ? lastMs : null;
+  }
+  return { successes, gaps: sinceMs === null ? gaps : [...gaps, [sinceMs, lastMs]] };
+}
+
+/** Disjoint intervals in order. */
+function union(intervals: readonly Interval[]): Interval[] {
+  const merged: [number, number][] = [];
+  for (const [fromMs, toMs] of intervals.toSorted((a, b) => a[0] - b[0])) {
+    const last = merged.at(-1);
+    if (last !== undefined && fromMs <= last[1]) last[1] = Math.max(last[1], toMs);
+    else merged.push([fromMs, toMs]);
+  }
+  return merged;
+}
+
+/** Both lists are disjoint and in order. */
+function overlapMs(first: readonly Interval[], second: readonly Interval[]): number {
+  let totalMs = 0;
+  for (let i = 0, j = 0; i < first.length && j < second.length; ) {
+    const [a, b] = [first[i]!, second[j]!];
+    totalMs += Math.max(0, Math.min(a[1], b[1]) - Math.max(a[0], b[0]));
+    if (a[1] < b[1]) i++;
+    else j++;
+  }
+  return totalMs;
+}
+
+/** `operations` are in the order of their ends, and `periods` are disjoint and in order. */
+function countWithin(operations: readonly Interval[], periods: readonly Interval[]): number {
+  let [count, i] = [0, 0];
+  for (const [fromMs, toMs] of operations) {
+    while (i < periods.length && periods[i]![1] < toMs) i++;
+    if (i < periods.length && periods[i]![0] <= fromMs) count++;
+  }
+  return count;
+}

@@ -1,0 +1,77 @@
+/** The console text and the JSON of what a soak covered. */
+import { neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
+import { displayName, displayPath, duration, grouped, LABEL_COLUMNS, labelled } from './format.ts';
+import type { JsonObject } from './run-json.ts';
+
+const SHOWN_MAX = 4;
+const COLUMNS = 110;
+
+export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean): string[] {
+  return [
+    ...nemesisLines(coverage),
+    ...pairLines(coverage),
+    ...outageLines(coverage, isSingleNode),
+    ...codeLines(coverage, 'functions', 'functions'),
+    ...codeLines(coverage, 'catches', 'catch blocks'),
+  ];
+}
+
+export function coverageJson({ files, ...faults }: SoakCoverage): JsonObject {
+  if (files.length === 0) return faults;
+  return { ...faults, functions: neverRan(files, 'functions'), catches: neverRan(files, 'catches') };
+}
+
+function nemesisLines({ nemeses }: SoakCoverage): string[] {
+  if (nemeses.length === 0) return [];
+  const items = nemeses.map(({ name, faults, ok }) => `${name} ${grouped(faults)} (${grouped(ok)})`);
+  return listed('nemeses', 'faults with effect (operations ok under them):', items);
+}
+
+function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
+  const total = pairs.length + missedPairs.length;
+  if (total === 0) return [];
+  const text = `${pairs.length} of ${total} active at the same time`;
+  const missed = firstOf(missedPairs.map((pair) => pair.join('+')));
+  return listed('fault pairs', missed.length === 0 ? text : `${text}; never:`, missed);
+}
+
+function outageLines({ isMostlyDown, downMs, underFaultsMs }: SoakCoverage, isSingleNode: boolean): string[] {
+  if (!isMostlyDown) return [];
+  const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
+  const advice = isSingleNode
+    ? 'one node cannot serve while it is stopped; also soak with a --nemesis that leaves it running'
+    : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
+  return [
+    labelled('warning', `the system was down for ${share}, when clients could observe little;`),
+    labelled('', advice),
+  ];
+}
+
+function codeLines({ files }: SoakCoverage, kind: 'functions' | 'catches', label: string): string[] {
+  const { total, neverRan: sites } = neverRan(files, kind);
+  if (total === 0) return [];
+  if (sites.length === 0) return [labelled(label, `${grouped(total)} of ${grouped(total)} ran`)];
+  const textOf = ({ file, line, name }: UnreachedSite) =>
+    `${displayPath(file)}:${line} ${kind === 'catches' ? 'in ' : ''}${displayName(name)}`;
+  return listed(
+    label,
+    `${grouped(sites.length)} of ${grouped(total)} never ran:`,
+    firstOf(sites.map(textOf)),
+  );
+}
+
+function firstOf(items: readonly string[]): readonly string[] {
+  const more = items.length - SHOWN_MAX;
+  return more > 1 ? [...items.slice(0, SHOWN_MAX), `and ${grouped(more)} more`] : items;
+}
+
+/** The items follow the text, separated by commas. Lines break between items. */
+function listed(label: string, text: string, items: readonly string[]): string[] {
+  const rows = [text];
+  for (const [i, item] of items.entries()) {
+    const word = i < items.length - 1 ? `${item},` : item;
+    if (LABEL_COLUMNS + rows.at(-1)!.length + word.length < COLUMNS) rows[rows.length - 1] += ` ${word}`;
+    else rows.push(word);
+  }
+  return rows.map((row, i) => labelled(i === 0 ? label : '', row));
+}

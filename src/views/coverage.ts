@@ -1,0 +1,72 @@
+/** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
+import type { FileCoverage } from '../core/code-coverage.ts';
+
+export interface NemesisCoverage {
+  readonly name: string;
+  /** Its faults that took effect. */
+  readonly faults: number;
+  /** The client operations that started and succeeded while one of those was active. */
+  readonly ok: number;
+}
+
+/** Two nemeses, in alphabetical order. */
+export type NemesisPair = readonly [string, string];
+
+export interface FaultCoverage {
+  /** In alphabetical order. */
+  readonly nemeses: readonly NemesisCoverage[];
+  /** The pairs whose faults were active at the same time. */
+  readonly pairs: readonly NemesisPair[];
+  /** The time with an active fault, and the part of it in which the system served no client. */
+  readonly underFaultsMs: number;
+  readonly downMs: number;
+}
+
+export interface SeedCoverage extends FaultCoverage {
+  /** Set for Node programs in the simulator. */
+  readonly code?: readonly FileCoverage[];
+}
+
+/** A function or a `catch` block, with the number of seeds in which it ran. */
+export interface CoveredSite {
+  readonly line: number;
+  readonly name: string;
+  readonly seeds: number;
+}
+
+export interface CoveredFile {
+  /** Absolute. */
+  readonly file: string;
+  readonly functions: readonly CoveredSite[];
+  readonly catches: readonly CoveredSite[];
+  /** Each line on which a site starts, with the seeds of the site on it that ran in the fewest. */
+  readonly lines: readonly (readonly [line: number, seeds: number])[];
+}
+
+export interface SoakCoverage extends FaultCoverage {
+  /** The other pairs of `nemeses`. */
+  readonly missedPairs: readonly NemesisPair[];
+  /** The system was down for most of the time under faults. */
+  readonly isMostlyDown: boolean;
+  /** In the order of their paths; empty unless Node programs were simulated. */
+  readonly files: readonly CoveredFile[];
+}
+
+export interface UnreachedSite {
+  readonly file: string;
+  readonly line: number;
+  readonly name: string;
+}
+
+/** How many functions or `catch` blocks the files have, and those that ran in no seed. */
+export function neverRan(
+  files: readonly CoveredFile[],
+  kind: 'functions' | 'catches',
+): { readonly total: number; readonly neverRan: readonly UnreachedSite[] } {
+  const all = files.flatMap((each) => each[kind].map((site) => ({ file: each.file, ...site })));
+  return { total: all.length, neverRan: all.flatMap(({ seeds, ...site }) => (seeds === 0 ? site : [])) };
+}
+
+export function pairsOf(names: readonly string[]): NemesisPair[] {
+  return names.flatMap((first, i) => names.slice(i + 1).map((second) => [first, second] as const));
+}
