@@ -182,6 +182,7 @@ const result = v.object({
       untilMs: v.nullable(number),
       effectCount: number,
       evidence: v.object({}),
+      repeatedEvidence: v.optional(strings),
     }),
   ),
   results: v.array(

@@ -1,7 +1,9 @@
 /** One line per nemesis: how many faults took effect, on which nodes, and the total evidence. */
-import { evidenceTotals } from '../core/faults/evidence.ts';
+import { evidenceTotals, obstaclesOf } from '../core/faults/evidence.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { grouped, plural } from './format.ts';
+
+const OBSTACLES_MAX = 3;
 
 export function faultSummaries(faults: readonly FaultRecord[]): { nemesis: string; text: string }[] {
   const byNemesis = new Map<string, FaultRecord[]>();
@@ -18,7 +20,9 @@ function summary(faults: readonly FaultRecord[]): string {
   const ineffective = faults.length - proven.length;
   const nodes = new Set(proven.flatMap((fault) => fault.nodes));
   const parts = [`${plural(proven.length, 'fault')} took effect`];
-  if (ineffective > 0) parts.push(`${grouped(ineffective)} did not`);
+  const why = obstaclesOf(faults.filter((fault) => fault.effectCount === 0)).slice(0, OBSTACLES_MAX);
+  if (ineffective > 0)
+    parts.push(`${grouped(ineffective)} did not${why.length === 0 ? '' : ` (${why.join(', ')})`}`);
   if (nodes.size > 0) parts.push(`on ${[...nodes].sort().join(' ')}`);
   const proof = evidenceTotals(proven).map(
     ({ what, value, unit }) => `${what} ${grouped(value)}${unit && ` ${unit}`}`,

@@ -46,4 +46,8 @@ it('summarizes faults by nemesis, and marks those without effect', () => {
   ];
   const text = '2 faults took effect; 1 did not; on n2; killed 4, messages stopped 1,234';
   expect(faultSummaries(faults)).toEqual([{ nemesis: 'kill', text }]);
+  const idle = [{ unsupported: 'delay' }, { unsupported: 'delay' }, { readClockFailed: ['n1: timeout'] }];
+  expect(faultSummaries(idle.map((evidence) => fault(0, evidence)))[0]!.text).toBe(
+    '0 faults took effect; 3 did not (unsupported: delay, read clock failed: n1: timeout)',
+  );
 });

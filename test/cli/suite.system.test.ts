@@ -46,6 +46,13 @@ async function hasResults(user: User, dir: string): Promise<void> {
 }
 
 describe.concurrent('a suite', TIMEOUT, () => {
+  it('says how to shrink the failure of a real run', async () => {
+    const suite = FORGETFUL_ONLY.replace('seeds: 2', 'seeds: 1, on: local');
+    const user = new User({ 'forgetful.ts': FORGETFUL, 'suite.yaml': suite });
+    const { failures } = await outcomeOf(user, 'suite suite.yaml');
+    expect(failures).toMatchObject([{ shrunk: null, note: expect.stringContaining('"faultline explain"') }]);
+  });
+
   it('ends with one page: new failures with their reproduce commands, then the matrix', async () => {
     const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': MATRIX });
     const { exitCode, stdout } = await user.run(

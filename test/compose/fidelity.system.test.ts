@@ -1,7 +1,16 @@
 /** What works under Compose, or under Antithesis, works in a run. */
 import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
-import { CAN_RUN, IDLE, leftovers, RUN_MS_MAX, start, title, writeCommand } from './compose-user.ts';
+import {
+  CAN_RUN,
+  historyText,
+  IDLE,
+  leftovers,
+  RUN_MS_MAX,
+  start,
+  title,
+  writeCommand,
+} from './compose-user.ts';
 
 const TEST = './test:/opt/antithesis/test/v1/main:ro';
 
@@ -62,6 +71,12 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     ];
     writeCommand(user, 'finally_check', checks.join('\n'));
     await expectValid(user, 'target.mjs --schedule kill.yaml -t 2');
+    const ops = historyText(user)
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const commands = ops.filter(({ f, type }) => f === 'run' && type === 'ok');
+    expect(commands.map(({ node }) => node)).toEqual(['tester', 'tester']);
   });
 
   it.each([

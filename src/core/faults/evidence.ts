@@ -15,13 +15,17 @@ export interface Total {
 
 /** Process ids, ratios and previous values cannot be summed. */
 const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$/i;
+const OBSTACLE = /^(unsupported|error|reason)$|Failed$/;
 
 /** In the order in which the evidence first names them. */
-export function evidenceTotals(faults: readonly Pick<FaultRecord, 'evidence'>[]): Total[] {
+export function evidenceTotals(
+  faults: readonly Pick<FaultRecord, 'evidence' | 'repeatedEvidence'>[],
+): Total[] {
   const totals = new Map<string, Total>();
-  for (const { evidence } of faults) {
+  for (const { evidence, repeatedEvidence = [] } of faults) {
     for (const [name, value] of Object.entries(evidence)) {
-      const total = ONE_BY_ONE.test(name) ? undefined : totalOf(name, value);
+      const total =
+        ONE_BY_ONE.test(name) || repeatedEvidence.includes(name) ? undefined : totalOf(name, value);
       if (total === undefined) continue;
       const before = totals.get(total.what)?.value ?? 0;
       const together = total.unit === 'ms' ? Math.max(before, total.value) : before + total.value;
@@ -42,6 +46,18 @@ function totalOf(name: string, value: unknown): Total | undefined {
   }
   const count = Array.isArray(value) ? value.length : value;
   return typeof count === 'number' ? { what: words, value: count, unit: '' } : undefined;
+}
+
+/** What the evidence of these faults says about why they had no effect: `unsupported: delay`. */
+export function obstaclesOf(faults: readonly Pick<FaultRecord, 'evidence'>[]): string[] {
+  const all = faults.flatMap(({ evidence }) =>
+    Object.entries(evidence)
+      .filter(([name]) => OBSTACLE.test(name))
+      .flatMap(([name, value]) =>
+        [value].flat().flatMap((text) => (typeof text === 'string' ? `${nameInWords(name)}: ${text}` : [])),
+      ),
+  );
+  return [...new Set(all)];
 }
 
 /** `messagesStopped` becomes `messages stopped`. */

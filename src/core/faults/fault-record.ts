@@ -13,4 +13,6 @@ export interface FaultRecord {
   /** The number of observed effects, such as dropped messages or killed processes. 0 means no effect. */
   readonly effectCount: number;
   readonly evidence: Readonly<Record<string, unknown>>;
+  /** The fields of `evidence` that an earlier fault has too, because one heal ended both. */
+  readonly repeatedEvidence?: readonly string[];
 }

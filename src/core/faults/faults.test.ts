@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { History, type NewOp } from '../history/history.ts';
 import type { CompletionType } from '../history/op.ts';
+import { evidenceTotals } from './evidence.ts';
 import { type FaultSource, faultsOf } from './faults.ts';
 
 const PARTITION: FaultSource = { name: 'partition', faults: [{ begin: 'cut', end: 'mend' }] };
@@ -35,6 +36,25 @@ function opsOf(step: Step): NewOp[] {
 }
 
 describe('faultsOf', () => {
+  it('counts a heal that ends several faults once, also if the first had no effect', () => {
+    const history = historyOf([
+      { f: 'kill', atMs: 10, nodes: ['n1'], evidence: { killed: [] } },
+      { f: 'kill', atMs: 20, nodes: ['n2'], count: 1, evidence: { killed: ['n2'] } },
+      { f: 'kill', atMs: 30, nodes: ['n3'], count: 1, evidence: { killed: ['n3'] } },
+      { f: 'start', atMs: 40, evidence: { started: ['n2', 'n3'] } },
+      { f: 'cut', atMs: 50, nodes: ['n1'] },
+      { f: 'cut', atMs: 60, nodes: ['n2'] },
+      { f: 'mend', atMs: 70, count: 9, evidence: { packetsDropped: 9 } },
+    ]);
+    const proven = faultsOf(history, [KILL, PARTITION]).filter(({ effectCount }) => effectCount > 0);
+    expect(proven).toHaveLength(4);
+    expect(evidenceTotals(proven).map(({ what, value }) => `${what} ${value}`)).toEqual([
+      'killed 2',
+      'started 2',
+      'packets dropped 9',
+    ]);
+  });
+
   it('does not end a triggered kill at a restart of no nodes', () => {
     const triggered = opsOf({ f: 'kill', atMs: 100, nodes: ['n1'] }).map((op) => ({
       ...op,

@@ -29,6 +29,7 @@ interface Draft {
   untilMs: number | null;
   effectCount: number;
   evidence: Evidence;
+  repeatedEvidence?: string[];
 }
 
 /** The nodes of a completed nemesis operation, and the effect that the interpreter added to it. */
@@ -99,6 +100,8 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
 function end(history: History, completion: number, drafts: readonly Draft[], begins: ReadonlySet<string>) {
   const f = history.fAt(completion);
   const { nodes, count, evidence } = outcomeOf(history.valueAt(completion));
+  // Totals cover the faults that took effect, so the first of those accounts for the heal.
+  let isAccounted = false;
   for (const draft of drafts) {
     if (draft.untilMs !== null || !begins.has(draft.f)) continue;
     const ended =
@@ -108,7 +111,12 @@ function end(history: History, completion: number, drafts: readonly Draft[], beg
     if (ended.length === 0 && draft.nodes.length > 0) continue;
     for (const node of ended) draft.left.delete(node);
     draft.effectCount += count;
-    draft.evidence = merged(draft.evidence, evidence, f);
+    const before = draft.evidence;
+    draft.evidence = merged(before, evidence, f);
+    const added = Object.keys(draft.evidence).filter((name) => !(name in before));
+    if (isAccounted && added.length > 0)
+      draft.repeatedEvidence = [...(draft.repeatedEvidence ?? []), ...added];
+    isAccounted ||= draft.effectCount > 0;
     if (draft.left.size === 0) draft.untilMs = history.timeNsAt(completion) / NS_PER_MS;
   }
 }

@@ -20,6 +20,7 @@ import type { Context } from '../context.ts';
 import { nemesesOf } from '../recheck.ts';
 import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { TimeBudget } from '../time-budget.ts';
+import { hasLeader } from './has-leader.ts';
 import { Rerunner } from './rerunner.ts';
 
 /** The rest of the budget is for measuring the result. */
@@ -46,6 +47,7 @@ export async function shrinkRealRun(
   const nemeses = await nemesesOf(scenario, context.catalog);
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
   const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
+  const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
   const measure = new TimeBudget(budgetMs, context.signal);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
   const scheduleFile = displayPath(path.join(dir, FILES.schedule));
@@ -62,7 +64,7 @@ export async function shrinkRealRun(
       isLiveness: isLiveness(failure.type),
       nodes: nodesOfScenario(scenario),
       reruns,
-      canAimAtLeader: (fault) => scenario.nodes > 1 && 'leader' in nemesisFor(fault, nemeses).targets,
+      canAimAtLeader: (fault) => isLed && 'leader' in nemesisFor(fault, nemeses).targets,
       onSmaller,
     });
     const { schedule } = shrunk;

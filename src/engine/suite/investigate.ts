@@ -48,7 +48,8 @@ async function recordOf(kind: FailureKind, request: Investigation, context: Cont
   const summary = { id, subject, checker, type, reason: reasons[0] ?? '', reproduce };
   if (first.run !== undefined) {
     const report = relativeTo(store, path.join(store.runsDir, first.run, FILES.report));
-    return { ...summary, report, shrunk: null, note: 'only simulated runs can be shrunk' };
+    const note = 'a real run is shrunk by reruns, which a suite does not do; run "faultline explain" on it';
+    return { ...summary, report, shrunk: null, note };
   }
   const { work } = cells.find((cell) => cell.id === first.cell)!;
   const plan = 'scenario' in work ? work.plan : undefined;
