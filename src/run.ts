@@ -225,6 +225,7 @@ async function startCluster(
     wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
     needs: usedCapabilities(parts),
+    installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,
     loadMs: loadMsOf(scenario),
     recordTrace: request.recordTrace ?? false,

@@ -13,6 +13,8 @@ export interface OpSpec {
   readonly outcome?: 'ok' | 'fail' | 'info';
   readonly error?: string;
   readonly key?: string | number;
+  /** The node that served it. */
+  readonly node?: string;
 }
 
 /** At equal times invocations come first, so that operations that touch are concurrent. */
@@ -29,6 +31,7 @@ export function historyOf(specs: readonly OpSpec[]): History {
       value: output,
       timeNs: toMs * 1e6,
       ...(error && { error }),
+      ...(op.node && { node: op.node }),
     };
     return [invocation, completion];
   });
@@ -66,6 +69,26 @@ export function lines(list: readonly Line[], key?: string | number): OpSpec[] {
 
 export function contextOf(context: Partial<CheckContext> = {}): CheckContext {
   return { faults: [], stepsMax: 1_000_000, ...context };
+}
+
+/** A graceful stop of n1, which had this many connections with unread data. */
+export function stopOf(atMs: number, unread: number | null): FaultRecord {
+  const evidence = {
+    stopped: ['n1'],
+    signal: 'SIGTERM',
+    ended: { n1: 'exit code 0' },
+    shutdownMs: { n1: 1 },
+    unreadRequests: { n1: unread },
+  };
+  return {
+    nemesis: 'restart',
+    f: 'terminate',
+    nodes: ['n1'],
+    atMs,
+    untilMs: atMs + 20,
+    effectCount: 1,
+    evidence,
+  };
 }
 
 export function faultOf(atMs: number, untilMs: number | null): FaultRecord {

@@ -17,6 +17,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     internal: 'Internal inconsistency: a transaction contradicts itself',
     interrupted: 'An operation did not succeed under tolerated faults',
     'log-pattern': 'A log line matches the pattern',
+    'lost-in-flight': 'A graceful shutdown lost a request in flight',
     'lost-update': 'Lost update: transactions overwrote the same version',
     'no-echo': 'An echo did not succeed',
     'non-monotonic-read': 'Non-monotonic read',

@@ -34,6 +34,7 @@ export { type EstimatesOptions, estimates } from '../../checkers/estimates.ts';
 export { exactlyOnce } from '../../checkers/exactly-once/index.ts';
 export { type FairShareOptions, fairShare } from '../../checkers/fair-share/index.ts';
 export { type GoodputOptions, goodput } from '../../checkers/goodput.ts';
+export { type GracefulShutdownOptions, gracefulShutdown } from '../../checkers/graceful-shutdown.ts';
 export { type JobsOptions, jobs } from '../../checkers/jobs/index.ts';
 export type { Model, ModelOp } from '../../checkers/lib/models/model.ts';
 export { type ListAppendOptions, listAppend } from '../../checkers/list-append/index.ts';

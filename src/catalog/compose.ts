@@ -9,6 +9,7 @@ import type { Setting } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
 import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
+import { nextVersionOf, type UpgradeSource } from '../deployments/compose/next-version.ts';
 import { LIST_SEPARATOR } from '../deployments/compose/sharing.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
@@ -20,7 +21,10 @@ const EXTENSION = 'x-faultline';
 /** The names that Compose looks for in a directory. */
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
+const UPGRADE = v.optional(v.union([text, v.record(v.string(), text)], 'a file, or images by service'));
+
 const OPTIONS = strictFields({
+  upgrade: UPGRADE,
   jobs: v.optional(listOf(text)),
   startTimeoutS: v.optional(integerFrom(1)),
   waitForSetup: v.optional(flag),
@@ -34,6 +38,7 @@ const TARGET = strictFields({
   compose: v.union([text, v.pipe(listOf(text), v.minLength(1))], 'a path or a list of paths'),
   environment: v.optional(v.record(v.string(), v.string())),
   clientService: v.optional(text),
+  upgrade: UPGRADE,
 } satisfies Record<keyof ComposeTarget, v.GenericSchema>);
 
 /** Compose files or a directory, without clients: the test commands in the containers are the load. */
@@ -49,7 +54,7 @@ export function loadComposeModule(exported: object, file: string): Promise<Loade
 }
 
 async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTarget> {
-  const { compose, environment = {}, clientService, ...shared } = given;
+  const { compose, environment = {}, clientService, upgrade: ownUpgrade, ...shared } = given;
   const files = [compose].flat().map((each) => path.resolve(path.dirname(file), each));
   const missing = files.find((each) => !existsSync(each));
   if (missing !== undefined) throw new BadInputError('no-such-file', `there is no Compose file ${missing}`);
@@ -63,7 +68,19 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   const services = [...new Set(layout.map((node) => node.role))];
   if (clientService !== undefined && !services.includes(clientService))
     throw new BadInputError('unknown-name', unknownName('clientService', clientService, services));
-  const stack: Stack = { program, directory, environment, notes: notesOn(source.files), model, replicas };
+  const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);
+  const next = upgrade === undefined ? undefined : await nextVersionOf(upgrade, { program, source, model });
+  const upgradedNodes = layout.flatMap(({ id, role }) => (next?.services.includes(role) ? id : []));
+  if (next !== undefined && upgradedNodes.length === 0) throw unsupported('the upgrade changes only jobs');
+  const stack: Stack = {
+    program,
+    directory,
+    environment,
+    notes: notesOn(source.files),
+    model,
+    replicas,
+    next,
+  };
   const onlyOnCompose = (): never => {
     throw new BadInputError('no-capability', `${given.name} runs only on the deployment "compose"`);
   };
@@ -77,9 +94,14 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
     // The deployment supplies this client, because it needs the containers.
     clients: { ...given.clients, [TEST_COMMANDS]: onlyOnCompose },
     settings: { ...given.settings, ...settingsOf(options) },
+    ...(next && { versions: ['current', 'next'], upgradedNodes }),
     layout,
     stack,
   };
+}
+
+function resolved(upgrade: UpgradeSource | undefined, directory: string): UpgradeSource | undefined {
+  return typeof upgrade === 'string' ? path.resolve(directory, upgrade) : upgrade;
 }
 
 /** Compose would go on to search the parents of a directory, and find another project. */

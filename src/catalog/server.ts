@@ -35,6 +35,12 @@ const ARGV = 'a list with a program and its arguments';
 const argv = v.pipe(listOf(argument, ARGV), v.minLength(1, ARGV));
 const names = v.optional(listOf(text));
 
+const VERSIONS = 'a list of different names, oldest first';
+const versions = v.pipe(
+  listOf(text, VERSIONS),
+  v.check((all) => all.length > 0 && new Set(all).size === all.length, VERSIONS),
+);
+
 const COMMAND = pluginFields(
   {
     run: argv,
@@ -77,6 +83,7 @@ export const COMMON_FIELDS = {
   name: text,
   summary: v.optional(v.string()),
   install: v.optional(INSTALLATION),
+  versions: v.optional(versions),
   roles: v.optional(v.record(v.string(), ROLE)),
   clientRole: v.optional(text),
   setUp: v.optional(fn),

@@ -31,6 +31,10 @@ export type Capability =
   | 'net.ports'
   | 'process.kill'
   | 'process.pause'
+  | 'process.stop'
+  // The nodes have several versions; one of them may be another installation of faultline.
+  | 'process.upgrade'
+  | 'process.installation'
   | 'clock.skew'
   | 'disk.corrupt'
   | 'disk.full'
@@ -147,6 +151,22 @@ export interface ProcessFaults {
   wipe(nodes: readonly NodeId[]): MaybePromise<Effect>;
   pause?(nodes: readonly NodeId[]): MaybePromise<Effect>;
   resume?(nodes: readonly NodeId[]): MaybePromise<Effect>;
+}
+
+/** How nodes are asked to stop. */
+export interface StopOptions {
+  /** Default: SIGTERM, or the node's own stop signal. */
+  readonly signal?: string | undefined;
+  /** The time until SIGKILL. Default: 10 s, or the node's own grace period. */
+  readonly graceMs?: number | undefined;
+  /** The nodes next start with their next (1) or previous (-1) version. One that has none keeps running. */
+  readonly versionStep?: 1 | -1 | undefined;
+}
+
+/** What a deploy does to nodes. `ProcessFaults.start` starts them again. */
+export interface DeployFaults {
+  /** Signals the nodes that are up and waits until they have ended, which is no crash. Counts them. */
+  stop(nodes: readonly NodeId[], options: StopOptions): Promise<Effect> | Eventual<Effect>;
 }
 
 /** A wall clock that oscillates: `offsetMs` ahead for one period, correct for the next. */
@@ -274,6 +294,7 @@ export interface Faults {
   readonly connections?: ConnectionFaults;
   readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;
+  readonly deploys?: DeployFaults;
   readonly clock?: ClockFaults;
   readonly disk?: DiskFaults;
   readonly members?: MemberFaults;

@@ -18,6 +18,10 @@ export interface NodeView {
   readonly role: string;
   /** Set if `--nemesis-targets` names other nodes only: nemeses must not select this one. */
   readonly isSpared?: true;
+  /** Set for a server that has been told to start, and is not ready yet. */
+  readonly isStarting?: true;
+  /** In a run with upgrades: which of its versions it runs, from 0 for the oldest. */
+  readonly version?: { readonly index: number; readonly count: number };
 }
 
 /** The last known state of the nodes, from which nemesis generators choose their victims. */

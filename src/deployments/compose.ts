@@ -6,6 +6,7 @@ import { TEST_COMMANDS } from '../core/test-command.ts';
 import { ComposeBackend } from './compose/backend.ts';
 import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
+import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
 import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
@@ -15,7 +16,14 @@ const compose: Deployment = {
   name: 'compose',
   summary: 'the services of a Compose file, with unmodified images: needs a container engine and Compose',
   capabilities: [],
-  serverCapabilities: ['net.partition', ...NETWORK_CAPABILITIES, 'net.dns', 'process.kill', 'process.pause'],
+  serverCapabilities: [
+    'net.partition',
+    ...NETWORK_CAPABILITIES,
+    'net.dns',
+    'process.kill',
+    'process.pause',
+    ...SERVER_DEPLOY_CAPABILITIES,
+  ],
   defaultRate: 200,
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,

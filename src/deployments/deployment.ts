@@ -52,6 +52,8 @@ export interface ClusterSpec {
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
   /** The faults that will be injected. A deployment prepares only for these. */
   readonly needs: readonly Capability[];
+  /** For an upgrade of a program on `Env`: the directory of the faultline that its nodes start from. */
+  readonly installation?: string | undefined;
   /** The user has named the nodes that nemeses may select. */
   readonly hasSelectedNodes?: boolean;
   /** The planned length of the load. */

@@ -5,6 +5,7 @@
 
 import { isServer } from '../target/kinds.ts';
 import type { Availability, Deployment } from './deployment.ts';
+import { DEPLOY_CAPABILITIES, SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
 import { missingPrograms } from './linux/programs.ts';
@@ -32,9 +33,9 @@ function available(): Availability {
 const local: Deployment = {
   name: 'local',
   summary: 'real processes on this machine, their traffic through fault proxies: no root, no set-up',
-  capabilities: ['net.partition', 'net.shape', 'process.kill', 'process.pause'],
+  capabilities: ['net.partition', 'net.shape', 'process.kill', 'process.pause', ...DEPLOY_CAPABILITIES],
   // No partitions: on loopback, a packet's source address does not identify the node that sent it.
-  serverCapabilities: ['process.kill', 'process.pause', 'clock.skew'],
+  serverCapabilities: ['process.kill', 'process.pause', ...SERVER_DEPLOY_CAPABILITIES, 'clock.skew'],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,
   runsMaelstromNodes: true,

@@ -5,6 +5,7 @@ import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
+import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
 import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 
 export interface TargetDeployment {
@@ -19,11 +20,14 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
         (each) =>
           each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
       )
+      .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
       .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);
   const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
   if (target.survivesLostDisks) own.push('disk.loss');
-  return [...deployment.capabilities, ...own];
+  // Maelstrom's protocol has no shutdown and no versions.
+  const lacking = target.kind === 'maelstrom' ? DEPLOY_CAPABILITIES : [];
+  return [...deployment.capabilities.filter((each) => !lacking.includes(each)), ...own];
 }
 
 /** What the deployment must prepare for. */
@@ -88,6 +92,14 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
       'no-capability',
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to define readClock(node), which proves ` +
         'that the server sees the wrong time; see "Clock faults" in docs/guides/testing-a-server.md',
+    );
+  if (isServer(target) && lacking.includes('process.upgrade'))
+    throw new BadInputError(
+      'no-capability',
+      `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare ` +
+        (target.kind === 'compose'
+          ? 'its next version in x-faultline.upgrade; see "Deploys" in docs/guides/compose.md'
+          : 'its versions; see "Deploys" in docs/guides/testing-a-server.md'),
     );
   const reason = lacking
     .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)

@@ -6,6 +6,7 @@ import type { Context } from '../core/context.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { aimedLinks } from '../core/faults/links.ts';
 import type { FaultValue, Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
+import { eligibleNodes } from '../core/faults/victims.ts';
 import type { Asked, Generator, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Invocation } from '../core/history/op.ts';
@@ -46,10 +47,18 @@ class ScheduledFaults implements Generator {
     if ('f' in next) return this.#with(nextOp(next, context), rest);
     const nemesis = nemesisFor(next, this.#injectors.nemeses);
     const options = this.#injectors.optionsOf(nemesis, { ...next.settings, ...next.texts });
+    const steps = stepsOf(next, nemesis, options, context);
+    if (steps !== undefined) {
+      const stepNs = (next.forS * NS_PER_S) / (steps.length || 1);
+      const due = steps.flatMap((step, i) => {
+        const timeNs = first.timeNs + Math.round(i * stepNs);
+        return [step, healOf(step, nemesis)].map((each) => ({ timeNs, next: each }));
+      });
+      return new ScheduledFaults(this.#injectors, [...due, ...rest]).op(context);
+    }
     const begin = beginFault(next, nemesis, options, context);
     if (typeof begin !== 'object' || begin === null) return begin;
-    const { end } = nemesis.faults.find((pair) => pair.begin === begin[0].f)!;
-    const heal = { f: end, value: { nodes: (begin[0].value as FaultValue).nodes } };
+    const heal = healOf(begin[0], nemesis);
     return this.#with(begin, [...rest, { timeNs: first.timeNs + next.forS * NS_PER_S, next: heal }]);
   }
 
@@ -64,6 +73,20 @@ class ScheduledFaults implements Generator {
 }
 
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;
+
+function healOf({ f, value }: Invocation, { faults }: Nemesis): Invocation {
+  return { f: faults.find(({ begin }) => begin === f)!.end, value: { nodes: (value as FaultValue).nodes } };
+}
+
+function stepsOf(
+  { fault, on }: FaultRequest,
+  nemesis: Nemesis,
+  { parameters }: NemesisOptions,
+  { cluster }: Context,
+): readonly Invocation[] | undefined {
+  const named = on.flatMap((name) => cluster.nodes.filter(({ id }) => id === name));
+  return nemesis.steps?.({ fault, on, parameters, nodes: named.length > 0 ? named : eligibleNodes(cluster) });
+}
 
 function beginFault(
   request: FaultRequest,

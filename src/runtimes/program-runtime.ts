@@ -36,6 +36,8 @@ export interface CommandOptions extends CommandContext, Output {
 export interface RunningCommand {
   /** What invariants see of the program, if its runtime can show them anything. */
   readonly exports?: unknown;
+  /** Sends a signal from outside the machine to the program that the command is running. */
+  signal(signal: string): void;
 }
 
 /** A runtime within one world. */

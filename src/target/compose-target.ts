@@ -9,6 +9,8 @@ export interface ComposeTarget extends Pick<ServerTarget, Shared> {
   readonly compose: string | readonly string[];
   /** Variables for interpolation in the file, in addition to the environment and `.env`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** For the `upgrade` nemesis: an override file, relative to the target's module, or images by service. */
+  readonly upgrade?: string | Readonly<Record<string, string>>;
   /** The service that the clients connect to. Default: all services, in turn. */
   readonly clientService?: string;
 }

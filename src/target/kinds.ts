@@ -65,7 +65,8 @@ const ENV: Traits = {
   hasOwnPace: false,
   hasCodeCoverage: false,
   sampledRateMax: Infinity,
-  optInFaults: [],
+  // It has no shutdown code, so a graceful stop is one more kill.
+  optInFaults: ['process.stop'],
 };
 
 const SERVER: Traits = {

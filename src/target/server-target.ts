@@ -33,6 +33,8 @@ export interface ServerNode extends ServerAddress {
   readonly settings: Settings;
   /** The read-only directory with the files of `install.from` on the node's machine. Empty without one. */
   readonly installFolder: string;
+  /** Which of the target's `versions` it runs, if the target declares any. */
+  readonly version?: string;
 }
 
 /** A program and its arguments. No shell is involved. */
@@ -113,6 +115,11 @@ export interface ServerTarget extends NodeDefinition {
   readonly nodeCount: number;
   /** Omit it if the server is already installed. */
   readonly install?: Installation;
+  /**
+   * The names of its versions, oldest first, which `command` receives as `node.version`. The `upgrade`
+   * nemesis starts at the first. A run without it uses the last.
+   */
+  readonly versions?: readonly string[];
   /** Set on a loaded `MultiRoleTarget`. */
   readonly roles?: Readonly<Record<string, ServerRole>>;
   /** The role whose nodes the clients connect to. Default: all nodes. */
@@ -163,6 +170,8 @@ export interface MultiRoleTarget extends Omit<ServerTarget, 'nodeCount' | 'ports
 /** A Compose file or `ComposeTarget` after loading. Its roles are its services. */
 export interface LoadedComposeTarget extends ServerTarget {
   readonly layout: readonly NodeLayout[];
+  /** The nodes that differ in the next version, if there is one. */
+  readonly upgradedNodes?: readonly NodeId[];
   /** The resolved Compose model, which only the deployment reads. */
   readonly stack: unknown;
 }

@@ -12,7 +12,7 @@ import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { scaled } from '../tiers.ts';
 
 const target = fileURLToPath(new URL('../fixtures/heartbeat-target.ts', import.meta.url));
-const nemeses = ['kill', 'pause', 'power', 'crash-point', 'disk-corrupt', 'lost-disk'];
+const nemeses = ['kill', 'pause', 'power', 'crash-point', 'disk-corrupt', 'lost-disk', 'restart'];
 const TIME_LIMIT_S = 20;
 /** Times are rounded, and a kill may wait for the node's next handler. */
 const SLACK_S = 0.025;

@@ -34,7 +34,9 @@ export async function withFaultTable(page: string, catalog: Catalog): Promise<st
     ...deployments.map((deployment) => cell(nemesis, deployment)),
     nemesis.needs.includes('clock.skew')
       ? '`readClock`, if it is a real server'
-      : nemesis.needs.flatMap((need) => declarationFor(need) ?? []).join(', '),
+      : nemesis.needs.includes('process.upgrade')
+        ? '`versions`, if it is a server'
+        : nemesis.needs.flatMap((need) => declarationFor(need) ?? []).join(', '),
   ]);
   const table = [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('');
   return page.replace(TABLE, (_, begin, end) => `${begin}\n${table}\n${end}`);

@@ -93,6 +93,11 @@ function transitionsOf({ evidence, nodes, atMs, untilMs }: FaultRecord): Transit
   const isWiped = nodesIn(evidence.wiped).length > 0 || evidence.wiped === true;
   return [
     ...at(atMs, isWiped ? 'wiped' : 'down', isDown || isWiped ? nodes : []),
+    // A node that is asked to stop runs until its shutdown is complete.
+    ...nodesIn(evidence.stopped).flatMap((node) => [
+      ...at(atMs + Number(Object(evidence.shutdownMs)[node] ?? 0), 'down', [node]),
+      ...at(untilMs, 'healed', [node]),
+    ]),
     // Corrupting a disk restarts its node at once, and so does the repair.
     ...at(atMs, 'started', evidence.damaged === undefined ? [] : nodes),
     // A node that is down cannot be paused.

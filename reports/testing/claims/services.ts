@@ -101,6 +101,11 @@ const LIVENESS: Claims = {
         atMs > 1000 * (last.toS ?? Infinity) ||
         (untilMs ?? Infinity) < 1000 * last.fromS,
     ),
+  'A graceful shutdown lost a request in flight': ({ named, faults: [stop] }) =>
+    named.length > fieldOf(stop!.evidence.unreadRequests, 'n1') &&
+    named.every(
+      (op) => op.outcome === 'info' && 1000 * op.fromS < stop!.atMs && 1000 * op.toS! >= stop!.atMs,
+    ),
   'Low availability'({ says, ops }) {
     const [ok, all, required] = says(/(\d+) of (\d+) .* is (\S+)$/) as [number, number, number];
     return ops.all.filter(isOk).length === ok && ops.all.length === all && ok / all < required;

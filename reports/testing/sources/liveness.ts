@@ -1,5 +1,5 @@
 /** Histories for the checkers of liveness, load and timing. */
-import { faultOf, historyOf } from '../../../checkers/testing/history.ts';
+import { faultOf, historyOf, stopOf } from '../../../checkers/testing/history.ts';
 import { History, type NewOp } from '../../../src/index.ts';
 import { type Draft, type Sources, scheduled, times, unreliable } from './source.ts';
 
@@ -100,6 +100,16 @@ export const LIVENESS: Sources = {
     const options = { availability: 0.9, medianLatencyMs: 20, maxLatencyMs: 30 };
     return { history: scheduled(random, drafts), options };
   },
+
+  'graceful-shutdown': (random) => ({
+    history: historyOf(
+      times(6, (i) => ({
+        ...{ process: i, f: 'read', node: 'n1', fromMs: 10 * i, toMs: 10 * i + 1 + random.int(40) },
+        ...(random.chance(0.6) && ({ outcome: 'info', error: 'client-error' } as const)),
+      })),
+    ),
+    faults: [stopOf(35, random.int(2))],
+  }),
 
   unbroken: (random) => ({
     history: scheduled(

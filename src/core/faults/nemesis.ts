@@ -4,7 +4,7 @@
  * states what was really done and a replay makes no choices.
  */
 import type { Capability, Cluster, Effect, Link } from '../cluster.ts';
-import type { ClusterView } from '../context.ts';
+import type { ClusterView, NodeView } from '../context.ts';
 import type { Eventual } from '../eventual.ts';
 import type { GeneratorLike } from '../generator.ts';
 import type { Invocation } from '../history/op.ts';
@@ -45,6 +45,16 @@ export interface TriggerAim {
   readonly links: readonly Link[];
 }
 
+/** A fault of a schedule that is due. */
+export interface DueFault {
+  /** Its `fault` and `on`, as written. */
+  readonly fault: string;
+  readonly on: readonly string[];
+  /** The nodes that it names, or else all that may be selected. */
+  readonly nodes: readonly NodeView[];
+  readonly parameters: FaultParameters | undefined;
+}
+
 export interface Nemesis {
   readonly name: string;
   readonly summary: string;
@@ -80,6 +90,11 @@ export interface Nemesis {
     cluster: ClusterView,
     options?: NemesisOptions,
   ): Readonly<Record<string, unknown>>;
+  /**
+   * If a scheduled fault rolls through its nodes: the operation that begins each step. The steps are spread
+   * over the fault's duration, and each is healed at once.
+   */
+  steps?(due: DueFault): readonly Invocation[] | undefined;
   /**
    * Lets triggers inject the first of its `faults`, at any time and on any nodes. Returns further fields
    * of the operation's value. With `links` among them, or with `endsTogether`, the heal names no nodes.

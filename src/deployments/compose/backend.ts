@@ -25,6 +25,7 @@ import { ServiceProber } from './service-prober.ts';
 import { listIn } from './sharing.ts';
 import { composeTarget, type Stack } from './stack.ts';
 import { untilReady } from './startup.ts';
+import { ServiceUpgrades } from './upgrades.ts';
 
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
 /** Any number works: each sidecar has its own network namespace. */
@@ -45,6 +46,7 @@ export class ComposeBackend implements NodeBackend {
   readonly #agents = new Map<NodeId, SidecarAgent>();
   /** The services that run to completion during startup. Those that a setting names are nodes too. */
   readonly #jobs: readonly string[];
+  readonly #upgrades: ServiceUpgrades;
   #isSetUp: boolean;
   readonly #quiet = new QuietPeriods();
   #net: AgentNetwork | undefined;
@@ -56,6 +58,7 @@ export class ComposeBackend implements NodeBackend {
     this.#stack = stack;
     this.#project = project;
     this.#jobs = jobsOf(spec, stack);
+    this.#upgrades = new ServiceUpgrades(project, stack, spec.versions);
     this.#isSetUp = spec.settings.waitForSetup !== 'yes';
     this.#events = {
       ...spec.events,
@@ -169,6 +172,7 @@ export class ComposeBackend implements NodeBackend {
       isOneShot: isJob,
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
+      upgrades: this.#upgrades,
     });
     this.#containers.set(id, node);
     if (!replica.isJob) this.nodes.set(id, node);

@@ -18,7 +18,7 @@ import { hostRoutes } from '../linux/routes.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
 import { HelperContainers } from './helper-containers.ts';
 import { type Isolation, isolate } from './isolation.ts';
-import type { ComposeModel } from './model.ts';
+import { type ComposeModel, unescaped } from './model.ts';
 import type { Addresses } from './network.ts';
 import type { UsedSubnet } from './private-networks.ts';
 import { containerName, projectOf, sidecarOf } from './project.ts';
@@ -40,6 +40,8 @@ interface Parts {
   readonly cleanup: CleanupRegistry;
   readonly sidecarImage: string;
   readonly isolation: Isolation;
+  /** That of the next version, in a run with upgrades. */
+  readonly next: Isolation | undefined;
 }
 
 export class RunningProject {
@@ -52,6 +54,7 @@ export class RunningProject {
   readonly #helpers: HelperContainers;
   /** Passed on standard input: it has the interpolated secrets, which must not reach the run directory. */
   #model: ComposeModel = {};
+  #nextModel: ComposeModel = {};
   readonly #ended = new AbortController();
   #composing: Promise<unknown> = Promise.resolve();
   #events: Readable | undefined;
@@ -70,20 +73,23 @@ export class RunningProject {
   /** Creates nothing of the project yet. The caller must call `remove`. */
   static async register(spec: BackendSpec, stack: Stack): Promise<RunningProject> {
     const engine = await connectEngine();
-    const isolation = isolate(stack.model, {
+    const options = {
       directory: stack.directory,
       share: listIn(spec.settings.share),
       empty: listIn(spec.settings.empty),
       hasClients: spec.workload !== TEST_COMMANDS,
       // The engine's networks come first, because they have routes too.
       usedSubnets: [...(await usedSubnets(engine)), ...hostRoutes()],
-    });
+    };
+    const isolation = isolate(stack.model, options);
+    const next = spec.versions.isUpgrading ? isolate(stack.next!.model, options) : undefined;
     for (const note of [...stack.notes, ...isolation.notes]) spec.onNote?.(note);
     const sidecarImage = await nodeImage(engine, spec.onPhase ?? (() => {}));
     return new RunningProject(spec, stack, {
       engine,
       sidecarImage,
       isolation,
+      next,
       cleanup: await CleanupRegistry.start(spec.runDir),
     });
   }
@@ -94,8 +100,11 @@ export class RunningProject {
   }
 
   async build(): Promise<void> {
-    const { builds } = this.#parts.isolation;
-    if (builds === undefined) return;
+    for (const each of [this.#parts.isolation, this.#parts.next])
+      if (each?.builds !== undefined) await this.#build(each.builds);
+  }
+
+  async #build(builds: ComposeModel): Promise<void> {
     try {
       await this.#compose('build the images ("docker compose build" shows the full log)', ['build'], builds);
     } catch (error) {
@@ -109,7 +118,7 @@ export class RunningProject {
 
   /** Copies the bind mounts, pulls missing images, and creates all containers, networks and volumes. */
   async create(): Promise<void> {
-    const { isolation, sidecarImage } = this.#parts;
+    const { isolation, next, sidecarImage } = this.#parts;
     const { directory, replicas } = this.#stack;
     const { plan } = isolation;
     const root =
@@ -118,8 +127,45 @@ export class RunningProject {
     const labels = Object.fromEntries(
       Object.entries(this.#labels).map(([name, value]) => [name, value.split('$').join('$$')]),
     );
-    this.#model = projectOf(isolation.modelWith(root), { name: this.#name, labels, replicas, sidecarImage });
+    const options = { name: this.#name, labels, replicas, sidecarImage };
+    this.#model = projectOf(isolation.modelWith(root), options);
+    if (next !== undefined) await this.#prepareNext(projectOf(next.modelWith(root), options));
     await this.#compose('create the services', ['create', '--no-build']);
+  }
+
+  /** A missing image must end the run now, and not in the middle of an upgrade. */
+  async #prepareNext({ services }: ComposeModel): Promise<void> {
+    const { replicas, next } = this.#stack;
+    const ids = replicas.filter(({ service }) => next!.services.includes(service)).map(({ id }) => id);
+    const changed = Object.fromEntries(ids.map((id) => [id, services![id]!]));
+    this.#nextModel = { ...this.#model, services: { ...this.#model.services, ...changed } };
+    for (const [id, { image, pull_policy: policy }] of Object.entries(changed)) {
+      const exists = () =>
+        this.#parts.engine
+          .getImage(unescaped(image!))
+          .inspect()
+          .then(Boolean, () => false);
+      if (await exists()) continue;
+      if (policy !== 'never')
+        await this.#compose('pull the images of the upgrade', ['pull', id], this.#nextModel);
+      if (!(await exists()))
+        throw new BadInputError('no-image', `the upgrade's image ${image} does not exist`);
+    }
+  }
+
+  /** Replaces a stopped container with one of the next or of the current version, and does not start it. */
+  recreate(id: NodeId, isNext: boolean): Promise<void> {
+    const command = [
+      'up',
+      '--no-start',
+      '--no-deps',
+      '--force-recreate',
+      '--no-build',
+      '--pull',
+      'never',
+      id,
+    ];
+    return this.#compose(`replace "${id}"`, command, isNext ? this.#nextModel : this.#model);
   }
 
   /** Those with fixed addresses first, or the engine could give such an address to another. */

@@ -4,14 +4,17 @@ import type { NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import type { BackendEvents, ManagedNode } from '../linux/backend.ts';
 import { ContainerLog } from './container-log.ts';
 import { execIn } from './exec.ts';
 import { HealthCheck } from './health-check.ts';
-import { type ComposeService, type Replica, unescaped } from './model.ts';
+import { type ComposeHook, type ComposeService, type Replica, unescaped } from './model.ts';
 import type { SidecarAgent } from './network.ts';
 import type { QuietPeriods } from './quiet-periods.ts';
+import { stopContainer } from './stop-container.ts';
+import type { ServiceUpgrades } from './upgrades.ts';
 
 /** The engine's response if a container is not running, or is restarting. */
 const CONFLICT = 409;
@@ -38,6 +41,7 @@ export interface ServiceNodeOptions {
   /** The first start and the last stop are those of the whole project. */
   readonly project: { start(): Promise<void>; halt(): Promise<void> };
   readonly quiet: QuietPeriods;
+  readonly upgrades: ServiceUpgrades;
 }
 
 export function jobHint({ service }: Replica): string {
@@ -55,8 +59,9 @@ export class ServiceNode implements ManagedNode {
   incarnation = 0;
   /** It is a one-shot service, and has exited with code 0. */
   hasFinished = false;
-  readonly #options: ServiceNodeOptions;
-  readonly #healthCheck: HealthCheck | undefined;
+  /** An upgrade replaces `service` and `info`. */
+  #options: ServiceNodeOptions;
+  #healthCheck: HealthCheck | undefined;
   #state: NodeView['state'] = 'down';
   #pid: number | null = null;
   #hasBeenReady = false;
@@ -204,6 +209,8 @@ export class ServiceNode implements ManagedNode {
   async #restart(): Promise<void> {
     await this.#exiting;
     if (this.#state !== 'down' || this.#isRetired) return;
+    await this.#updateVersion();
+    if (this.#isRetired) return;
     this.#state = 'up';
     try {
       await this.container.start();
@@ -215,12 +222,23 @@ export class ServiceNode implements ManagedNode {
       );
     }
     this.#pid = (await this.state()).Pid || null;
-    await this.#runHooks();
+    await this.#runHooks(this.#options.service.post_start);
   }
 
-  /** As `docker compose start` does. A hook that fails leaves the container running. */
-  async #runHooks(): Promise<void> {
-    for (const hook of this.#options.service.post_start ?? []) {
+  async #updateVersion(): Promise<void> {
+    // The end of the run aborts Compose.
+    const service = await this.#options.upgrades.update(this.replica).catch((error: unknown) => {
+      if (!this.#isRetired) throw error;
+    });
+    if (!service) return;
+    const info = await this.container.inspect();
+    this.#options = { ...this.#options, service, info };
+    this.#healthCheck = HealthCheck.of(this.container, info);
+  }
+
+  /** As `docker compose start` and `stop` do. A hook that fails leaves the container running. */
+  async #runHooks(hooks: readonly ComposeHook[] = []): Promise<void> {
+    for (const hook of hooks) {
       const { command, user = '', privileged = false, working_dir: directory = '', environment = {} } = hook;
       const variables = Object.entries(environment).flatMap(([name, text]) =>
         text === null ? [] : `${name}=${text}`,
@@ -256,6 +274,28 @@ export class ServiceNode implements ManagedNode {
     this.#pid = null;
     await this.agent.call('finishOutput', null);
     return isKilled && Pid !== 0 ? Pid : null;
+  }
+
+  stop(request: StopRequest): Promise<NodeStop | null> {
+    return this.#options.quiet.inject(() => this.#stop(request));
+  }
+
+  async #stop(request: StopRequest): Promise<NodeStop | null> {
+    const { Running, Restarting } = await this.state();
+    if (this.#state !== 'up' || !Running || Restarting) return null;
+    await this.#runHooks(this.#options.service.pre_stop);
+    const unread = (await this.agent.call('unreadRequests', undefined)) ?? undefined;
+    // The commands that run in it are cut short, also those that start while it shuts down.
+    this.incarnation++;
+    const stop = await stopContainer(this.container, request).catch((error: unknown) => {
+      throw this.#engineError('stop', error);
+    });
+    this.incarnation++;
+    this.#state = 'down';
+    this.#pid = null;
+    await this.log.catchUp();
+    await this.agent.call('finishOutput', null);
+    return { ...stop, unread };
   }
 
   pause(): Promise<number | null> {

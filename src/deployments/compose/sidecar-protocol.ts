@@ -8,6 +8,8 @@ export interface SidecarSetup {
 
 export interface SidecarCalls extends NetworkCalls {
   prepare(setup: SidecarSetup): null;
+  /** The incoming connections with data that the pod has not read. */
+  unreadRequests(): number | null;
   /** Confirms a request for a quiet period. */
   reply(file: string): null;
   /** Creates the assertion file of a test command. */

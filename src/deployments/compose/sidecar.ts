@@ -3,6 +3,7 @@ import { assert } from '../../core/errors.ts';
 import { sendToControl, serveAgent } from '../linux/agent/agent-process.ts';
 import { NodeNetwork, networkHandlers } from '../linux/network/node-network.ts';
 import type { Handlers } from '../linux/protocol.ts';
+import { unreadRequests } from '../linux/unread-requests.ts';
 import { AssertionOutput } from './assertion-output.ts';
 import type { SidecarCalls } from './sidecar-protocol.ts';
 
@@ -22,6 +23,7 @@ const handlers: Handlers<SidecarCalls> = {
     assert(network !== undefined, 'the sidecar has not been prepared');
     return network;
   }),
+  unreadRequests: () => unreadRequests() ?? null,
   reply(file) {
     output?.reply(file);
     return null;

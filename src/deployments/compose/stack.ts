@@ -3,6 +3,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import type { ComposeProgram } from './cli.ts';
 import type { ComposeModel, Replica } from './model.ts';
+import type { NextVersion } from './next-version.ts';
 
 export interface Stack {
   readonly program: ComposeProgram;
@@ -14,6 +15,7 @@ export interface Stack {
   readonly notes: readonly string[];
   readonly model: ComposeModel;
   readonly replicas: readonly Replica[];
+  readonly next?: NextVersion | undefined;
 }
 
 export function composeTarget(target: LoadedTarget): LoadedTarget<'compose'> & { readonly stack: Stack } {

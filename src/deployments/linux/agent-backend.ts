@@ -10,6 +10,8 @@ import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import { isServer } from '../../target/kinds.ts';
 import type { ServerNode } from '../../target/server-target.ts';
+import { entryPointOf } from '../deploys/installation.ts';
+import { DEPLOY_CAPABILITIES, SERVER_DEPLOY_CAPABILITIES } from '../deploys/stops.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
 import { AgentNetwork } from './agent-net.ts';
@@ -36,6 +38,7 @@ export const AGENT_CAPABILITIES: readonly Capability[] = [
   'disk.full',
   'disk.slow',
   'disk.power-failure',
+  ...DEPLOY_CAPABILITIES,
 ];
 
 /** The faults that are available for external servers. */
@@ -44,6 +47,7 @@ export const SERVER_CAPABILITIES: readonly Capability[] = [
   ...NETWORK_CAPABILITIES,
   'process.kill',
   'process.pause',
+  ...SERVER_DEPLOY_CAPABILITIES,
   'clock.skew',
   'disk.full',
   'disk.slow',
@@ -81,9 +85,8 @@ export class AgentBackend implements NodeBackend {
         return new AgentNode({
           machine,
           streams,
-          spec: isServer(spec.target)
-            ? specOfServer(spec, machine, machines)
-            : hostSpec(spec, machine, options),
+          spec: () =>
+            isServer(spec.target) ? specOfServer(spec, machine, machines) : hostSpec(spec, machine, options),
           events: spec.events,
         });
       }),
@@ -175,6 +178,7 @@ function hostSpec(spec: BackendSpec, machine: Machine, { machines, port }: Agent
     listen: { host: ANY_ADDRESS, port },
     monitor: { host: ANY_ADDRESS, port: port + 1 },
     findDeadLines: true,
+    ...entryPointOf(spec, machine.node, machine.installFolder ?? spec.installFolder),
     addresses: Object.fromEntries(others.map(({ node, host }) => [node, { host, port }])),
   };
 }

@@ -3,6 +3,7 @@ import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
+import { DEFAULT_STOP, type NodeStop, type StopRequest } from '../deploys/stops.ts';
 import { AgentClient } from './agent-client.ts';
 import type { BackendEvents, ManagedNode } from './backend.ts';
 import type { AgentStreams, Machine } from './machine.ts';
@@ -12,7 +13,8 @@ import { isServerSpec, type ServerSpec, startBudgetMs } from './server/spec.ts';
 export interface AgentNodeOptions {
   readonly machine: Machine;
   readonly streams: AgentStreams;
-  readonly spec: HostSpec | ServerSpec;
+  /** Called for each incarnation. */
+  readonly spec: () => HostSpec | ServerSpec;
   readonly events: BackendEvents;
 }
 
@@ -20,7 +22,7 @@ export class AgentNode implements ManagedNode {
   readonly id: NodeId;
   readonly agent: AgentClient;
   readonly #machine: Machine;
-  readonly #spec: HostSpec | ServerSpec;
+  readonly #spec: () => HostSpec | ServerSpec;
   #state: NodeView['state'] = 'down';
   #role = 'unknown';
   #pid: number | null = null;
@@ -58,7 +60,7 @@ export class AgentNode implements ManagedNode {
   }
 
   async start(): Promise<void> {
-    const spec = this.#spec;
+    const spec = this.#spec();
     const { pid, port } = await this.agent.call('start', spec, isServerSpec(spec) ? startBudgetMs(spec) : 0);
     this.#pid = pid;
     this.#port = port;
@@ -70,6 +72,12 @@ export class AgentNode implements ManagedNode {
     const pid = await this.agent.call('kill', undefined);
     this.#gone();
     return pid;
+  }
+
+  async stop(request: StopRequest): Promise<NodeStop | null> {
+    const stop = await this.agent.call('stop', request, request.graceMs ?? DEFAULT_STOP.graceMs);
+    if (stop !== null) this.#gone();
+    return stop;
   }
 
   wipe(): Promise<number> {

@@ -8,6 +8,8 @@ import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import type { NodeStop, StopRequest } from '../deploys/stops.ts';
+import type { NodeVersions } from '../deploys/versions.ts';
 
 /** One node across restarts, wherever its process runs. */
 export interface ManagedNode {
@@ -22,6 +24,8 @@ export interface ManagedNode {
    * Sends SIGKILL, even if it is paused. Resolves to its pid when it has exited, or to null if it was down.
    */
   kill(): Promise<number | null>;
+  /** Signals it, and kills it after the grace period. Resolves when it has ended, or to null if not up. */
+  stop?(request: StopRequest): Promise<NodeStop | null>;
   /** Deletes its data while it is down. Resolves to the number of files removed. */
   wipe(): Promise<number>;
   /** Resolves to the pid once it has stopped, or to null if it is not up. */
@@ -55,6 +59,7 @@ export interface BackendSpec extends ClusterSpec {
   readonly token: string;
   /** The local directory with the files of `install.from`. */
   readonly installFolder?: string;
+  readonly versions: NodeVersions;
   readonly events: BackendEvents;
 }
 

@@ -17,12 +17,15 @@ import { isServer } from '../../target/kinds.ts';
 import { clientNodesOf } from '../../target/server-target.ts';
 import type { ClientFactory } from '../../target/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import { previousInstallation } from '../deploys/installation.ts';
+import { RealDeployFaults } from '../deploys/real-deploys.ts';
+import { NodeVersions } from '../deploys/versions.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { BackendEvents, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
-import { loadableModules } from './modules.ts';
+import { loadableModules, type ModulePaths } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { ServerAccess } from './server/access.ts';
 import { provenClockFaults } from './server/clock-faults.ts';
@@ -64,6 +67,7 @@ export class RealCluster implements Cluster {
     const faults = {
       ...backend.faults,
       process: new NodeProcessFaults(nodeOf, supervisor),
+      deploys: new RealDeployFaults({ nodeOf, supervisor, view: this.view, versions: state.versions }),
       ...provenClockFaults(spec.target, backend),
       ...(isServer(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };
@@ -87,11 +91,12 @@ export class RealCluster implements Cluster {
   static async start(spec: ClusterSpec, openBackend: OpenBackend): Promise<RealCluster> {
     const state = new RunState(spec);
     try {
-      const { token, events, runDir } = state;
+      const { token, events, runDir, versions } = state;
       const files = isServer(spec.target)
         ? await installDirectoryOf(spec.target, runDir)
-        : await loadableModules(spec, runDir);
-      return new RealCluster(spec, await openBackend({ ...spec, ...files, token, events, runDir }), state);
+        : await programFiles(spec, runDir);
+      const backend = await openBackend({ ...spec, ...files, token, events, runDir, versions });
+      return new RealCluster(spec, backend, state);
     } catch (error) {
       state.removeDirectory();
       throw error;
@@ -124,7 +129,11 @@ export class RealCluster implements Cluster {
   }
 
   #viewOf(node: ManagedNode): NodeView {
-    const { view } = node;
+    const view = {
+      ...node.view,
+      ...this.#state.versions.viewOf(node.id),
+      ...this.#state.supervisor?.viewOf(node.id),
+    };
     return this.#servers === null ? view : { ...view, role: this.#servers.roleOf(view) };
   }
 
@@ -158,6 +167,11 @@ export class RealCluster implements Cluster {
     await this.#backend.close();
     this.#state.removeDirectory();
   }
+}
+
+async function programFiles(spec: ClusterSpec, runDir: string): Promise<ModulePaths> {
+  const modules = await loadableModules(spec, runDir);
+  return { ...modules, ...previousInstallation(spec, modules, runDir) };
 }
 
 function node(backend: NodeBackend, id: NodeId): ManagedNode {
@@ -194,6 +208,7 @@ class RunState {
   readonly exits: NodeExit[] = [];
   readonly runDir: string;
   readonly events: BackendEvents;
+  readonly versions: NodeVersions;
   /** Receives each log line. */
   onLine: (node: NodeId, text: string) => void = () => {};
   /** Set if the nodes are external servers. */
@@ -205,6 +220,7 @@ class RunState {
 
   constructor(spec: ClusterSpec) {
     this.#spec = spec;
+    this.versions = NodeVersions.of(spec);
     this.runDir = resolve(spec.runDir === '' ? mkdtempSync(join(tmpdir(), 'faultline-')) : spec.runDir);
     try {
       mkdirSync(join(this.runDir, 'data'), { recursive: true });

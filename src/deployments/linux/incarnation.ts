@@ -25,6 +25,8 @@ export interface Incarnation {
   /** Why it exited with this status, beginning with the program's own error if it logged one. */
   exitReason(status: string): string;
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
+  /** Signals only its main process, as a container engine does. */
+  requestStop(signal: NodeJS.Signals): void;
   /** Whether all of its processes are stopped. */
   isStopped(): boolean;
   /** Whether none of its processes is stopped. */

@@ -59,7 +59,14 @@ export class NodeProcess implements Incarnation {
    * `wrapper` is an argv prefix that sets something up and then executes the node's program. It may be empty.
    */
   static spawn(spec: HostSpec, events: IncarnationEvents, wrapper: readonly string[]): NodeProcess {
-    const [program, ...args] = [...wrapper, process.execPath, ...HEAP_FLAGS, HOST_PATH, JSON.stringify(spec)];
+    const { entryPoint = HOST_PATH } = spec;
+    const [program, ...args] = [
+      ...wrapper,
+      process.execPath,
+      ...HEAP_FLAGS,
+      entryPoint,
+      JSON.stringify(spec),
+    ];
     const child = spawn(program!, args, {
       cwd: spec.dataDirectory,
       // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
@@ -89,6 +96,10 @@ export class NodeProcess implements Incarnation {
   }
 
   signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  requestStop(signal: NodeJS.Signals): void {
     this.#child.kill(signal);
   }
 

@@ -6,6 +6,7 @@ import { assert, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostClocks, HostSpec } from '../../env/real/host-protocol.ts';
+import { DEFAULT_STOP, type NodeStop, type StopRequest, statusOf } from '../deploys/stops.ts';
 import type { ManagedNode } from './backend.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
@@ -14,6 +15,7 @@ import { removeResources } from './resources.ts';
 import { prepareServer } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
+import { unreadRequests } from './unread-requests.ts';
 
 const START_MS_MAX = 15_000;
 /** How long the kernel may take to stop or continue a process, which may be blocked on its disk. */
@@ -46,6 +48,8 @@ export class NodeRunner implements ManagedNode {
   #ending = false;
   /** The kill found it running, so any exit status is the kill's doing: a wrapper may report it as a code. */
   #wasKilledRunning = false;
+  /** It has been asked to stop, so no exit is unexpected. */
+  #isStopping = false;
   #retired = false;
   /** Identifies the daemons that a server's programs have spawned. */
   #marker: string | undefined;
@@ -79,6 +83,7 @@ export class NodeRunner implements ManagedNode {
     mkdirSync(spec.dataDirectory, { recursive: true });
     this.#ending = false;
     this.#wasKilledRunning = false;
+    this.#isStopping = false;
     this.#role = 'unknown';
     const events = {
       onLog: this.#options.onLog,
@@ -124,6 +129,30 @@ export class NodeRunner implements ManagedNode {
     process.signal('SIGKILL');
     const { signal } = await process.exited;
     return signal === 'SIGKILL' ? process.ref.pid : null;
+  }
+
+  stop(request: StopRequest): Promise<NodeStop | null> {
+    return this.#inOrder(() => this.#stop(request));
+  }
+
+  async #stop(request: StopRequest): Promise<NodeStop | null> {
+    const { signal = DEFAULT_STOP.signal, graceMs = DEFAULT_STOP.graceMs } = request;
+    const process = this.#process;
+    if (process === null || this.#state !== 'up') return null;
+    const spec = this.#options.spec();
+    const unread = isServerSpec(spec) ? unreadRequests(spec.listen.host) : undefined;
+    const startMs = performance.now();
+    let wasKilled = false;
+    this.#isStopping = true;
+    process.requestStop(signal as NodeJS.Signals);
+    const timer = setTimeout(() => {
+      wasKilled = true;
+      void this.kill();
+    }, graceMs);
+    const exit = await process.exited;
+    clearTimeout(timer);
+    const isOverdue = wasKilled && exit.signal === 'SIGKILL';
+    return { signal, status: statusOf(exit), tookMs: performance.now() - startMs, isOverdue, unread };
   }
 
   wipe(): Promise<number> {
@@ -204,7 +233,7 @@ export class NodeRunner implements ManagedNode {
       this.#address = undefined;
       this.#state = 'down';
     }
-    const asked = this.#wasKilledRunning || (this.#ending && signal === 'SIGKILL');
+    const asked = this.#isStopping || this.#wasKilledRunning || (this.#ending && signal === 'SIGKILL');
     if (asked) return;
     const how = signal === null ? `exit code ${code}` : `killed by ${signal}`;
     this.#options.onUnaskedExit(process.exitReason(how), code === 0);

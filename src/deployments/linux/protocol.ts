@@ -6,6 +6,7 @@
 import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
+import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { User } from './machine.ts';
 import type { NetworkCalls } from './network/protocol.ts';
 import type { ServerSpec } from './server/spec.ts';
@@ -79,6 +80,7 @@ export interface AgentCalls extends NetworkCalls {
   prepare(setup: AgentSetup): null;
   start(spec: HostSpec | ServerSpec): NodeStarted;
   kill(): number | null;
+  stop(request: StopRequest): NodeStop | null;
   /** Returns the number of files removed. The node must be down. */
   wipe(): number;
   pause(): number | null;

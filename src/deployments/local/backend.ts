@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import { programTarget } from '../../target/server-target.ts';
+import { entryPointOf } from '../deploys/installation.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';
@@ -82,6 +83,7 @@ export class LocalBackend implements NodeBackend {
       dataDirectory: join(runDir, 'data', id),
       listen: { host: LOOPBACK, port: basePort === undefined ? 0 : basePort + nodes.indexOf(id) },
       addresses: this.faults.net.addressesFor(id),
+      ...entryPointOf(this.#spec, id, this.#spec.installFolder),
     };
   }
 }

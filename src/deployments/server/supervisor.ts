@@ -98,6 +98,11 @@ export class Supervisor {
     return this.#node(id).phase === 'exited';
   }
 
+  /** What nemeses may know of its phase. */
+  viewOf(id: NodeId): { readonly isStarting?: true } {
+    return ['up', 'down', 'exited'].includes(this.#node(id).phase) ? {} : { isStarting: true };
+  }
+
   /** Why its latest start has failed, if it has. */
   errorOf(id: NodeId): string | undefined {
     const { phase, error } = this.#node(id);

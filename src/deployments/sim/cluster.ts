@@ -15,6 +15,7 @@ import { SimTriggers } from '../../sim/triggers.ts';
 import { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
+import { SimDeployFaults } from './deploy-faults.ts';
 import { EnvSystem } from './env-system.ts';
 import { type SimFaults, simFaults } from './faults.ts';
 import type { SimSystem, SimSystemFactory } from './system.ts';
@@ -66,11 +67,17 @@ export class SimCluster implements Cluster {
       boot: (node: NodeId) => system.boot(node),
       hasExited: (node: NodeId) => system.supervisor?.hasExited(node) ?? false,
     };
-    const faults = { ...simFaults(this.world, booter), ...system.faults };
+    const nodeViews = () =>
+      this.nodes.map((node) => ({
+        ...this.#view(node),
+        ...system.versions?.viewOf(node),
+        ...system.supervisor?.viewOf(node),
+      }));
+    this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
+    const deploys = new SimDeployFaults(this.world, system, this.view);
+    const faults = { ...simFaults(this.world, booter), deploys, ...system.faults };
     this.recovery = system.recovery;
     this.faults = this.recovery === undefined ? faults : supervisedFaults(faults, () => system.supervisor);
-    const nodeViews = () => this.nodes.map((node) => this.#view(node));
-    this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
   }
 
   get trace(): TraceView {

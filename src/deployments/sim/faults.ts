@@ -193,7 +193,8 @@ class SimClockFaults implements ClockFaults {
   }
 }
 
-export interface SimFaults extends Required<Omit<Faults, 'members' | 'failpoints' | 'connections' | 'dns'>> {
+export interface SimFaults
+  extends Required<Omit<Faults, 'deploys' | 'members' | 'failpoints' | 'connections' | 'dns'>> {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;
 }

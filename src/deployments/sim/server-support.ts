@@ -5,6 +5,7 @@ import { settingsInForce } from '../../core/setting.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
+import { NodeVersions } from '../deploys/versions.ts';
 import { runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -19,8 +20,13 @@ export function whyNotSimulated(target: LoadedTarget<'server' | 'compose'>): str
     host: addressOf({ index }),
   }));
   const settings = settingsInForce(target.settings, {});
-  for (const node of nodes) {
-    const command = target.command({ ...node, nodes, settings, installFolder });
+  const versions = new NodeVersions(target.versions ?? [], []);
+  const commands = nodes.flatMap((node) =>
+    versions
+      .commandsOf(target, { ...node, nodes, settings, installFolder })
+      .map((each) => [node, each] as const),
+  );
+  for (const [node, command] of commands) {
     const { run, beside = [], prepare = [], environment = {}, files } = command;
     const context = {
       environment: { ...ENVIRONMENT, ...environment },

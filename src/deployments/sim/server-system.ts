@@ -28,6 +28,8 @@ import {
   withRolesResolved,
 } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import type { NodeStop } from '../deploys/stops.ts';
+import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { type LifeCycle, lifeCycleOf } from '../server/definition.ts';
@@ -38,6 +40,7 @@ import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes } from './runtimes.ts';
 import { SimServer, type SimServerHost } from './server.ts';
 import { ServerInvariants } from './server-invariants.ts';
+import { ServerStops } from './server-stops.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
 import type { SliceGuard } from './time.ts';
 
@@ -62,6 +65,7 @@ export class ServerSystem implements SimSystem {
         );
     },
   };
+  readonly versions: NodeVersions;
   supervisor: Supervisor | undefined;
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
@@ -71,6 +75,7 @@ export class ServerSystem implements SimSystem {
   readonly #runtime: NodeRuntime;
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
+  readonly #stops: ServerStops;
   readonly #servers = new Map<NodeId, SimServer>();
   readonly #invariants: ServerInvariants | undefined;
   /** The indices of the world's exits after which a policy restarts the node. */
@@ -99,8 +104,10 @@ export class ServerSystem implements SimSystem {
       host: addressOf(world.machine(node)),
       installFolder,
     }));
-    this.#nodes = serverNodes(spec, machines);
+    this.versions = NodeVersions.of(spec);
+    this.#nodes = serverNodes({ ...spec, versions: this.versions }, machines);
     this.#control = this.#startControl();
+    this.#stops = new ServerStops(this.#control, this.#runtime.turns);
     // A crash point ends a node without a call of the nemesis.
     world.observers.push({
       afterTurn: () => {},
@@ -214,7 +221,9 @@ export class ServerSystem implements SimSystem {
             this.#restarted.add(this.#world.exits.length);
         },
       };
-      this.#servers.set(node.id, new SimServer(this.#host, node.id, target.command(node), events));
+      const commands = this.versions.commandsOf(target, node);
+      const commandOf = () => commands[this.versions.indexOf(node.id)]!;
+      this.#servers.set(node.id, new SimServer(this.#host, node.id, commandOf, events));
     }
     this.#access = new ServerAccess({
       target,
@@ -275,6 +284,11 @@ export class ServerSystem implements SimSystem {
 
   boot(node: NodeId): void {
     this.supervisor!.start([node]);
+  }
+
+  stop(node: NodeId, request: { signal: string; graceMs: number }, done: (stop: NodeStop) => void): void {
+    this.supervisor!.onKill(node);
+    this.#stops.stop(node, this.#servers.get(node)!, request, done);
   }
 
   roleOf(id: NodeId): string {

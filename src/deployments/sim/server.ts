@@ -31,16 +31,21 @@ export interface SimServerEvents {
 export class SimServer {
   readonly #host: SimServerHost;
   readonly #machine: Machine;
-  readonly #command: ServerCommand;
+  readonly #commandOf: () => ServerCommand;
   readonly #events: SimServerEvents;
   #server: RunningCommand | undefined;
+  /** The server, or the program that prepares its data directory. */
+  #main: RunningCommand | undefined;
+  /** Set while it has been asked to stop. */
+  #onStopped: ((exit: ProgramExit) => void) | undefined;
   #isPrepared = false;
   #lastLines: string[] = [];
 
-  constructor(host: SimServerHost, node: NodeId, command: ServerCommand, events: SimServerEvents) {
+  /** `commandOf` may return another command after a stop. */
+  constructor(host: SimServerHost, node: NodeId, commandOf: () => ServerCommand, events: SimServerEvents) {
     this.#host = host;
     this.#machine = host.world.machine(node);
-    this.#command = command;
+    this.#commandOf = commandOf;
     this.#events = events;
   }
 
@@ -49,7 +54,18 @@ export class SimServer {
     return this.#server?.exports;
   }
 
+  get #command(): ServerCommand {
+    return this.#commandOf();
+  }
+
+  /** Signals its main program. If the node then exits, that is reported here and not as a crash. */
+  requestStop(signal: string, onStopped: (exit: ProgramExit) => void): void {
+    this.#onStopped = onStopped;
+    this.#main!.signal(signal);
+  }
+
   boot(): void {
+    this.#onStopped = undefined;
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
@@ -62,13 +78,16 @@ export class SimServer {
 
   #prepare(process: Process, [next, ...rest]: readonly CommandLine[]): void {
     if (next !== undefined) {
-      this.#run(process, next, (exit) => (exit.code === 0 ? this.#prepare(process, rest) : this.#stop(exit)));
+      this.#main = this.#run(process, next, (exit) =>
+        exit.code === 0 ? this.#prepare(process, rest) : this.#stop(exit),
+      );
       return;
     }
     if (!this.#isPrepared) this.#machine.storage!.keepAll();
     this.#isPrepared = true;
     const { run, beside = [] } = this.#command;
     [this.#server] = [run, ...beside].map((each) => this.#run(process, each, (exit) => this.#stop(exit)));
+    this.#main = this.#server;
   }
 
   #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): RunningCommand {
@@ -85,7 +104,12 @@ export class SimServer {
   }
 
   /** The world ends a process whose event throws, and records the message as the reason. */
-  #stop(exit: ProgramExit): never {
+  #stop(exit: ProgramExit): void {
+    if (this.#onStopped !== undefined) {
+      this.#onStopped(exit);
+      this.#host.world.kill(this.#machine);
+      return;
+    }
     const status = exit.signal ?? `exit code ${exit.code}`;
     const reason =
       'error' in exit ? `uncaught ${describe(exit.error)} (${status})` : exitReason(status, this.#lastLines);

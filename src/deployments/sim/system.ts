@@ -11,6 +11,8 @@ import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import type { NodeStop } from '../deploys/stops.ts';
+import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { SliceGuard } from './time.ts';
 
@@ -32,6 +34,9 @@ export interface SimSystem {
   ready(time: Time): MaybePromise<void>;
   /** Starts a new incarnation of a node that is down. */
   boot(node: NodeId): void;
+  readonly versions?: NodeVersions;
+  /** Signals a node that is up, and calls back when it has ended. Default: the signal kills it. */
+  stop?(node: NodeId, request: { signal: string; graceMs: number }, done: (stop: NodeStop) => void): void;
   /** The replication role of a node that is running. */
   roleOf(node: NodeId): string;
   client(process: number, node: NodeId): Client;

@@ -17,6 +17,7 @@ const OUTAGE_WEIGHTS: Partial<Record<Capability, number>> = {
   'process.kill': 3,
   'disk.power-failure': 4,
   'process.pause': 2,
+  'process.stop': 2,
 };
 /** The share of the seeds that have each distortion. */
 const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {

@@ -30,6 +30,8 @@ export interface HostSpec {
   readonly seed?: number;
   /** Connections may die silently, as they do across machines. */
   readonly findDeadLines?: boolean;
+  /** The `host.js` of another installation, which runs the node in place of this one's. */
+  readonly entryPoint?: string;
 }
 
 /** The clocks as the process reads them; `monotonicMs` has the same origin across the machine. */

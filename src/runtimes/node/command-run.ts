@@ -41,6 +41,11 @@ export class CommandRun {
     return (this.#current ?? this.#first).pid;
   }
 
+  signal(signal: string): void {
+    const program = this.#current ?? this.#first;
+    program.later(0, () => program.task.signal(signal));
+  }
+
   /** What the service's script exports. Of several programs, the service is the one that listens. */
   get exports(): unknown {
     const { isEmbedded, command } = this.#first.spec;

@@ -387,7 +387,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     return SIGNALS_IGNORED.includes(signal) ? 'ignore' : undefined;
   }
 
-  onSignal(signal: string, action: 'catch' | 'terminate', sender: Task): void {
+  onSignal(signal: string, action: 'catch' | 'terminate', sender?: Task): void {
     if (action === 'terminate' && sender === this.task) {
       this.#endByItself({ code: null, signal });
       this.exit(0);

@@ -67,6 +67,10 @@ export class DescriptorTable {
     return this.#searchFrom;
   }
 
+  get descriptions(): readonly Description[] {
+    return [...this.#open.values()];
+  }
+
   get(fd: number): Description | undefined {
     return this.#open.get(fd);
   }

@@ -24,7 +24,7 @@ export interface TaskProgram {
   /** What the program has set for this signal. Undefined selects the default. */
   actionOf(signal: string): SignalAction | undefined;
   /** The runtime chooses the point at which the handler runs or the task ends. */
-  onSignal(signal: string, action: 'catch' | 'terminate', sender: Task): void;
+  onSignal(signal: string, action: 'catch' | 'terminate', sender?: Task): void;
 }
 
 export interface TaskIdentity {
@@ -67,7 +67,8 @@ export class Task {
     this.world.emit(machine, { kind, text });
   }
 
-  signal(signal: string, sender: Task): void {
+  /** Without a sender, it comes from the harness. */
+  signal(signal: string, sender?: Task): void {
     const chosen = signal === 'SIGKILL' ? undefined : this.program.actionOf(signal);
     const action = chosen ?? defaultAction(signal);
     if (action !== 'ignore') this.program.onSignal(signal, action, sender);

@@ -46,6 +46,7 @@ export class AgentHandlers {
     prepare: (setup) => this.#prepare(setup),
     start: (spec) => this.#start(spec),
     kill: () => this.#node.runner.kill(),
+    stop: (request) => this.#node.runner.stop(request),
     wipe: () => this.#node.runner.wipe(),
     pause: () => this.#node.runner.pause(),
     resume: () => this.#node.runner.resume(),

@@ -11,7 +11,7 @@ import { NO_PORT, type ServerSpec } from './spec.ts';
 export type ServerMachine = Pick<Machine, 'node' | 'host' | 'installFolder'>;
 
 export function serverNodes(
-  spec: Pick<BackendSpec, 'target' | 'nodes' | 'settings' | 'installFolder'>,
+  spec: Pick<BackendSpec, 'target' | 'nodes' | 'settings' | 'installFolder' | 'versions'>,
   machines: readonly ServerMachine[],
 ): readonly ServerNode[] {
   const layout = layoutOf(spec.target, spec.nodes.length);
@@ -21,7 +21,7 @@ export function serverNodes(
     host,
   }));
   return machines.map(({ installFolder = spec.installFolder ?? '' }, i) => {
-    return { ...nodes[i]!, nodes, settings: spec.settings, installFolder };
+    return spec.versions.attachTo({ ...nodes[i]!, nodes, settings: spec.settings, installFolder });
   });
 }
 

@@ -90,6 +90,10 @@ export class ServerProcess implements Incarnation {
     signalTree(this.#roots(), signal);
   }
 
+  requestStop(signal: NodeJS.Signals): void {
+    this.#children[0]!.kill(signal);
+  }
+
   isStopped(): boolean {
     return isTreeStopped(this.#roots());
   }

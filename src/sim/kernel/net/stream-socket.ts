@@ -37,6 +37,10 @@ export class StreamSocket extends Channel {
     return this.#endpoint?.error ?? null;
   }
 
+  get hasUnreadOutput(): boolean {
+    return this.#endpoint?.hasUnreadOutput === true;
+  }
+
   /** The free space in the send buffer. */
   get roomBytes(): number {
     return this.#endpoint?.roomBytes ?? 0;

@@ -146,6 +146,13 @@ export class Endpoint {
     return BUFFER_BYTES - this.#unsent.length;
   }
 
+  /** Whether it is still connecting, or has written data that the peer's program has not read. */
+  get hasUnreadOutput(): boolean {
+    if (this.error !== null) return false;
+    const isInTransit = this.#unsent.length > 0 || this.#lastArrivalNs >= this.#stack.world.nowNs;
+    return !this.isEstablished || isInTransit || this.#peer!.readableBytes > 0;
+  }
+
   get isShutDown(): boolean {
     return this.#fin !== 'none';
   }

@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { gracefulShutdown } from './graceful-shutdown.ts';
+import { contextOf, faultOf, historyOf, stopOf } from './testing/history.ts';
+
+const LOST = { f: 'add', node: 'n1', fromMs: 4990, toMs: 5002, outcome: 'info', error: 'client-error' };
+const ANSWERED = { ...LOST, outcome: 'ok', error: undefined };
+const STOP = stopOf(5000, 0);
+
+function check(ops, faults = [STOP]) {
+  const history = historyOf(ops.map((op, process) => ({ ...op, process })));
+  return gracefulShutdown().check(history, contextOf({ faults }));
+}
+
+it('blames a request that the node had read', () => {
+  const { valid, anomalies } = check([LOST, ANSWERED]);
+  expect(valid).toBe(false);
+  expect(anomalies).toMatchObject([{ type: 'lost-in-flight', ops: [0] }]);
+});
+
+it('needs more lost requests than connections with unread data', () => {
+  expect(check([LOST, LOST, ANSWERED], [stopOf(5000, 2)])).toMatchObject({
+    valid: true,
+    stats: { undecided: 2 },
+  });
+  expect(check([LOST, LOST, LOST, LOST], [stopOf(5000, 2)]).anomalies[0].ops).toHaveLength(3);
+});
+
+it('blames a timeout long after the exit, although the next step has begun', () => {
+  const next = { ...stopOf(5100, 0), nodes: ['n2'] };
+  expect(check([{ ...LOST, error: 'timeout', toMs: 6000 }], [STOP, next]).valid).toBe(false);
+});
+
+it.each([
+  ['sent after the signal', { fromMs: 5000.5 }],
+  ['perhaps not sent yet', { fromMs: 4999.5 }],
+  ['lost before the signal', { toMs: 4999 }],
+  ['of another node', { node: 'n2' }],
+  ['rejected', { outcome: 'fail', error: 'unavailable' }],
+  ['abandoned by its client', { error: 'timeout' }],
+  ['cut short by the end of the run', { error: 'run-ended' }],
+])('does not blame a request that was %s', (_, changes) => {
+  expect(check([{ ...LOST, ...changes }, ANSWERED]).valid).toBe(true);
+});
+
+it.each([
+  ['without a graceful stop', []],
+  ['under another fault', [STOP, faultOf(1000, null)]],
+  ['soon after another fault', [STOP, faultOf(1000, 4000)]],
+  ['soon after the restart of a dependency', [STOP, { ...stopOf(4000, 0), nodes: ['db'] }]],
+  ['if nodes stop together', [{ ...STOP, nodes: ['n1', 'db'] }]],
+  ['if the kernel could not be asked', [stopOf(5000, null)]],
+])('is unknown %s', (_, faults) => {
+  expect(check([LOST], faults).valid).toBe('unknown');
+});

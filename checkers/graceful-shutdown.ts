@@ -1,0 +1,171 @@
+/**
+ * A server that is asked to stop must respond to the requests that it has already read. A request that
+ * reaches it later may be rejected or reset: only a load balancer can prevent that.
+ *
+ * The history shows which requests were sent before the signal, but not which had arrived. So the kernel
+ * counts, at the signal, the connections with data that the server has not read. If more requests are lost
+ * than that, the server had read at least one of them.
+ */
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  configurable,
+  type FaultRecord,
+  type History,
+  NONE,
+  type NodeId,
+} from '../src/index.ts';
+import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
+import { describeOp } from './lib/describe-op.ts';
+import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
+import { Findings, unknownResult } from './lib/findings.ts';
+import { onlyOptions, positiveOption } from './lib/options.ts';
+import { counted } from './lib/wording.ts';
+
+const NAME = 'graceful-shutdown';
+const SEND_MS = 1;
+const GRACE_MS = 3000;
+const SHOWN_OPS = 3;
+
+/** Options of `graceful-shutdown`. */
+export interface GracefulShutdownOptions {
+  /** The longest time that a client waits between its invocation and sending the request. Default: 1. */
+  readonly sendMs?: number;
+  /** How long after its heal another fault still explains a lost request. Default: 3000. */
+  readonly graceMs?: number;
+}
+
+/** The graceful stop of a single node. If several stop together, each may explain the others' errors. */
+interface Stop {
+  readonly fault: FaultRecord;
+  readonly node: NodeId;
+  readonly unread: number;
+  readonly endMs: number;
+  /** The requests that were in flight at the signal, and that no other fault touched. */
+  readonly inFlight: ClientOp[];
+}
+
+/** Fails a graceful restart that loses a request which the node had already read. */
+export function gracefulShutdown(options: GracefulShutdownOptions = {}): Checker {
+  return {
+    name: NAME,
+    ...configurable(gracefulShutdown, options),
+    check: (history, context) => check(history, context, options),
+  };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'a server that is stopped gracefully responds to the requests that it has already read',
+  anomalies: {
+    'lost-in-flight': 'A node had read a request before it was asked to stop, and never responded to it.',
+  },
+  measuresDurations: () => true,
+  create(options) {
+    onlyOptions(NAME, options, ['sendMs', 'graceMs']);
+    return gracefulShutdown({
+      sendMs: positiveOption({ checker: NAME, name: 'sendMs', options, fallback: SEND_MS }),
+      graceMs: positiveOption({ checker: NAME, name: 'graceMs', options, fallback: GRACE_MS }),
+    });
+  },
+};
+export default plugin;
+
+function check(history: History, { faults }: CheckContext, options: GracefulShutdownOptions): CheckResult {
+  const stops = faults.flatMap(stopOf);
+  collectInFlight(history, { stops, faults }, options);
+  const findings = new Findings();
+  const stats = { stops: stops.length, inFlight: 0, undecided: 0 };
+  let readCount = 0;
+  for (const stop of stops) {
+    const lost = stop.inFlight.filter((op) => isLost(history, op, stop));
+    stats.inFlight += stop.inFlight.length;
+    readCount += Math.max(0, stop.inFlight.length - stop.unread);
+    if (lost.length > stop.unread) findings.add('lost-in-flight', () => explain(history, stop, lost));
+    else stats.undecided += lost.length;
+  }
+  const scope = `${counted(stats.stops, 'graceful stop')} with ${counted(stats.inFlight, 'request')} in flight`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (stops.length === 0)
+    return unknownResult(NAME, 'no server was stopped gracefully by itself; add --nemesis restart');
+  if (readCount === 0)
+    return unknownResult(NAME, 'no node was working on a request when it was asked to stop; raise --rate');
+  const summary = `${scope}; no node lost a request that it is known to have read`;
+  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+}
+
+function stopOf(fault: FaultRecord): Stop[] {
+  const [node, ...others] = fault.nodes;
+  const unread = node && evidenceOf(fault, 'unreadRequests', node);
+  if (typeof unread !== 'number' || others.length > 0) return [];
+  const endMs = fault.atMs + Number(evidenceOf(fault, 'shutdownMs', node!));
+  return [{ fault, node: node!, unread, endMs, inFlight: [] }];
+}
+
+function evidenceOf({ evidence }: FaultRecord, name: string, node: NodeId): unknown {
+  return (evidence[name] as Readonly<Record<NodeId, unknown>> | undefined)?.[node];
+}
+
+function collectInFlight(
+  history: History,
+  { stops, faults }: { readonly stops: readonly Stop[]; readonly faults: readonly FaultRecord[] },
+  { sendMs = SEND_MS, graceMs = GRACE_MS }: GracefulShutdownOptions,
+): void {
+  const clientNodes = new Set<NodeId | undefined>();
+  eachClientOp(history, ({ completion }) => {
+    if (completion !== NONE) clientNodes.add(history.nodeOf(completion));
+  });
+  // The steps of a rolling restart follow each other closely. Restarting a dependency has later effects.
+  const lingerMsOf = ({ evidence, nodes }: FaultRecord): number =>
+    'stopped' in evidence && nodes.every((node) => clientNodes.has(node)) ? 0 : graceMs;
+  eachClientOp(history, (op) => {
+    if (op.completion === NONE) return;
+    const span = spanOf(history, op);
+    for (const { fault, node, inFlight } of stops) {
+      if (span.fromMs + sendMs > fault.atMs || span.untilMs < fault.atMs) continue;
+      if (history.nodeOf(op.completion) !== node) continue;
+      // The next step of a rollout may begin before a lost request times out.
+      const open = {
+        fromMs: span.fromMs,
+        untilMs: Math.min(span.untilMs, (fault.untilMs ?? Infinity) - 1e-6),
+      };
+      const isTouched = faults.some((each) => each !== fault && overlapsFault(each, open, lingerMsOf(each)));
+      if (!isTouched) inFlight.push({ ...op });
+    }
+  });
+}
+
+/** A definite failure is a response. A client that gave up while the node was draining has lost nothing. */
+function isLost(history: History, op: ClientOp, { endMs }: Stop): boolean {
+  const error = history.errorAt(op.completion);
+  if (op.outcome !== 'info' || error === 'run-ended') return false;
+  const { fromMs, untilMs } = spanOf(history, op);
+  // A last response needs time to arrive, so a timeout counts only if the node was gone for half of it.
+  return error !== 'timeout' || endMs < (fromMs + untilMs) / 2;
+}
+
+function explain(history: History, { fault, node, unread }: Stop, lost: readonly ClientOp[]) {
+  const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+  const witness = lost.slice(0, unread + 1);
+  const shown = witness.slice(0, SHOWN_OPS).map((op) => {
+    const { fromMs, untilMs } = spanOf(history, op);
+    const error = history.messageAt(op.completion) ?? history.errorAt(op.completion);
+    return `${describeOp(history, op.index)} was sent at ${seconds(fromMs)}, and ended at ${seconds(untilMs)}: ${error}`;
+  });
+  const proof =
+    unread === 0
+      ? `${node} had read all that was sent to it`
+      : `${node} had unread data on only ${counted(unread, 'connection')}, so it had read at least one of ` +
+        `these ${witness.length} requests`;
+  const ended = `${evidenceOf(fault, 'ended', node)}, ${evidenceOf(fault, 'shutdownMs', node)} ms later`;
+  return {
+    message:
+      `${node} got ${fault.evidence.signal} at ${seconds(fault.atMs)} and lost ` +
+      `${counted(lost.length, 'request')} in flight, such as ${describeOp(history, lost[0]!.index)}`,
+    steps: [...shown, `At the signal, ${proof}.`, `It ended (${ended}). No other fault was active.`],
+    ops: witness.map(({ index }) => index),
+    detail: { node, atMs: fault.atMs, unread, lost: lost.length },
+  };
+}

@@ -1,0 +1,49 @@
+/** Stops simulated nodes gracefully. */
+import type { DeployFaults, Effect, StopOptions } from '../../core/cluster.ts';
+import type { ClusterView } from '../../core/context.ts';
+import type { Eventual } from '../../core/eventual.ts';
+import type { NodeId } from '../../core/node.ts';
+import type { SimWorld } from '../../sim/world.ts';
+import { concludeStops, DEFAULT_STOP, type NodeStop, stoppable } from '../deploys/stops.ts';
+import { NodeVersions } from '../deploys/versions.ts';
+import type { SimSystem } from './system.ts';
+
+export class SimDeployFaults implements DeployFaults {
+  readonly #world: SimWorld;
+  readonly #system: SimSystem;
+  readonly #view: ClusterView;
+
+  constructor(world: SimWorld, system: SimSystem, view: ClusterView) {
+    this.#world = world;
+    this.#system = system;
+    this.#view = view;
+  }
+
+  stop(nodes: readonly NodeId[], options: StopOptions): Eventual<Effect> {
+    const { signal = DEFAULT_STOP.signal, graceMs = DEFAULT_STOP.graceMs } = options;
+    const { versions = new NodeVersions([], []) } = this.#system;
+    const up = stoppable(nodes, options, { view: this.#view, versions });
+    return (done) => {
+      const stops = new Map<NodeId, NodeStop>();
+      const finishIfDone = (): void => {
+        if (stops.size === up.length) done(concludeStops(stops, options, versions));
+      };
+      finishIfDone();
+      for (const node of up)
+        this.#stop(node, { signal, graceMs }, (stop) => {
+          stops.set(node, stop);
+          finishIfDone();
+        });
+    };
+  }
+
+  #stop(node: NodeId, request: { signal: string; graceMs: number }, done: (stop: NodeStop) => void): void {
+    if (this.#system.stop !== undefined) {
+      this.#system.stop(node, request, done);
+      return;
+    }
+    // A program on `Env` has no signal handlers.
+    this.#world.kill(this.#world.machine(node));
+    done({ signal: request.signal, status: request.signal, tookMs: 0, isOverdue: false });
+  }
+}

@@ -1,0 +1,8 @@
+import { describe } from 'vitest';
+import netns from '../../src/deployments/netns.ts';
+import { shutdownTests } from './shutdown.ts';
+
+const { available, reason } = await netns.available();
+
+describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () => shutdownTests('netns'));
+describe('local', () => shutdownTests('local', ['close']));

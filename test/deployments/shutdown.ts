@@ -1,0 +1,93 @@
+/** What a Node program and its peer observe in a graceful stop: the same on every deployment. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+
+const target = path.join(import.meta.dirname, '../fixtures/shutdown/target.mjs');
+const TIMEOUT_MS = 180_000;
+
+export function scheduled(...faults) {
+  const defaults = { on: [], forS: 0.1, settings: {}, line: 1 };
+  return { file: 'faults.yaml', faults: faults.map((each) => ({ ...defaults, ...each })) };
+}
+
+/** Also returns what each node has logged after `saw`. */
+export async function runShutdown(input) {
+  const dir = mkdtempSync(path.join(tmpdir(), 'shutdown-'));
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  const catalog = new Catalog();
+  const defaults = { target, seed: 1, rate: 10, timeLimitS: 1, recoveryS: 1 };
+  const scenario = await resolveScenario({ ...defaults, ...input }, catalog);
+  const saw = { 'server-1': [], 'peer-1': [] };
+  const log = ({ node, text }) => text.startsWith('saw ') && saw[node].push(text.slice(4));
+  const outcome = await run({ scenario, catalog, recorder: { dir, op() {}, log } });
+  return { ...outcome, server: saw['server-1'], peer: saw['peer-1'] };
+}
+
+const ANSWERED = ['busy response late', 'busy closed false'];
+const CUT = ['busy ECONNRESET socket hang up', 'busy closed false'];
+
+const CASES = {
+  default: { ended: 'SIGTERM', server: [], busy: CUT },
+  close: { ended: 'exit code 0', server: ['SIGTERM 15', 'server closed', 'exit 0'], busy: ANSWERED },
+  'keep-alive': { ended: 'SIGKILL after the grace period', server: ['SIGTERM 15'], busy: ANSWERED },
+  exit: { ended: 'exit code 3', server: ['SIGINT 2', 'exit 3'], busy: CUT, signal: 'SIGINT' },
+  throw: { ended: 'exit code 1', server: ['SIGTERM 15', 'exit 1'], busy: CUT },
+  raise: { ended: 'SIGTERM', server: ['SIGTERM 15'], busy: CUT },
+};
+
+/** `more` gives further fields of the scenario. */
+export function shutdownTests(on: string, modes = Object.keys(CASES), more = () => ({})) {
+  it.each(modes)(
+    'a server in the mode "%s" and its peer observe a restart as on Node',
+    { timeout: TIMEOUT_MS },
+    async (mode) => {
+      const { ended, server, busy, signal = 'SIGTERM' } = CASES[mode];
+      const graceMs = mode === 'keep-alive' ? 2000 : 60_000;
+      const schedule = scheduled({
+        fault: 'restart',
+        on: ['server'],
+        atS: 0.5,
+        settings: { graceMs },
+        texts: { signal },
+      });
+      const seen = await runShutdown({ on, settings: { mode }, schedule, ...more() });
+      expect(seen.valid, seen.reasons.join()).toBe(true);
+      expect(seen.faults).toMatchObject([
+        {
+          effectCount: 1,
+          evidence: { signal, ended: { 'server-1': ended }, unreadRequests: { 'server-1': 0 } },
+        },
+      ]);
+      if (mode === 'keep-alive')
+        expect(seen.faults[0].evidence.shutdownMs['server-1']).toBeGreaterThan(graceMs - 10);
+      expect(seen.server).toEqual(['listening as v3', ...server, 'listening as v3']);
+      expect(seen.peer.filter((line) => line.startsWith('busy'))).toEqual(busy);
+      expect(seen.peer.filter((line) => line.startsWith('idle'))).toEqual([
+        'idle response at once',
+        'idle closed false',
+      ]);
+    },
+  );
+
+  it('upgrades and rolls back the nodes whose command differs', { timeout: TIMEOUT_MS }, async () => {
+    const schedule = scheduled(
+      ...['rollback', 'upgrade', 'upgrade', 'upgrade', 'rollback'].map((fault, i) => ({
+        fault,
+        atS: 0.2 + i / 10,
+      })),
+    );
+    const seen = await runShutdown({ on, schedule, ...more() });
+    expect(seen.valid, seen.reasons.join()).toBe(true);
+    expect(seen.server.flatMap((line) => /v\d/.exec(line) ?? [])).toEqual(['v1', 'v2', 'v3', 'v2']);
+    expect(seen.faults.map(({ evidence }) => evidence.version?.['server-1'])).toEqual([
+      undefined,
+      'v1 to v2',
+      'v2 to v3',
+      undefined,
+      'v3 to v2',
+    ]);
+  });
+}
