@@ -39,3 +39,19 @@ jobs:
           path: .cache/pages/
           if-no-files-found: ignore
           include-hidden-files: true
+
+  # Real processes without /proc. These runners have no container engine.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run test:posix
+        env:
+          # The default is behind a symbolic link, and too long for the path of a socket.
+          TMPDIR: ${{ runner.temp }}

@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { linuxTest } from '../../test/platform.ts';
 import { bundleWhole } from '../catalog/module.ts';
 import type { Client } from '../core/client.ts';
 import type { LogLine } from '../core/cluster.ts';
@@ -259,7 +260,7 @@ describe('a local cluster', () => {
     });
   });
 
-  test('close leaves no process or open port, even of paused nodes, and is idempotent', async () => {
+  linuxTest('close leaves no process or open port, even of paused nodes, and is idempotent', async () => {
     const { faults } = await start();
     const refs = runningIn(runDir);
     expect(refs.map(({ name }) => name).sort()).toEqual(['guardian', ...NODES]);
@@ -286,23 +287,26 @@ describe('a local cluster', () => {
     }
   });
 
-  test('an unloadable target, a port in use and an unwritable directory each give a clear error', async () => {
-    const missing = startLocal({ ...spec(), targetPath: join(runDir, 'none.mjs') });
-    await expect(missing).rejects.toThrow(/^the module .*none\.mjs could not be loaded/);
-    await start();
-    const [taken] = listeningPorts(pidOf('n1'));
-    const second = await startLocal(
-      { ...spec(), runDir: join(runDir, 'second'), nodes: ['n1'] },
-      { basePort: taken! },
-    );
-    await expect(second.ready()).rejects.toMatchObject({ code: 'port-in-use' });
-    await second.close();
-    writeFileSync(join(runDir, 'file'), '');
-    const blocked = local.start({ ...spec(), runDir: join(runDir, 'file', 'run') }) as Promise<unknown>;
-    await expect(blocked).rejects.toMatchObject({ code: 'cannot-write' });
-  });
+  linuxTest(
+    'an unloadable target, a port in use and an unwritable directory each give a clear error',
+    async () => {
+      const missing = startLocal({ ...spec(), targetPath: join(runDir, 'none.mjs') });
+      await expect(missing).rejects.toThrow(/^the module .*none\.mjs could not be loaded/);
+      await start();
+      const [taken] = listeningPorts(pidOf('n1'));
+      const second = await startLocal(
+        { ...spec(), runDir: join(runDir, 'second'), nodes: ['n1'] },
+        { basePort: taken! },
+      );
+      await expect(second.ready()).rejects.toMatchObject({ code: 'port-in-use' });
+      await second.close();
+      writeFileSync(join(runDir, 'file'), '');
+      const blocked = local.start({ ...spec(), runDir: join(runDir, 'file', 'run') }) as Promise<unknown>;
+      await expect(blocked).rejects.toMatchObject({ code: 'cannot-write' });
+    },
+  );
 
-  test('without a run directory it uses a temporary one, and removes it', async () => {
+  linuxTest('without a run directory it uses a temporary one, and removes it', async () => {
     cluster = await startLocal({ ...spec(), runDir: '' });
     await cluster.ready();
     expect((await invoke(clientOf('n1'), 'add')).count).toBe(1);

@@ -11,13 +11,17 @@ import { connectEngine } from '../../src/deployments/docker/engine.ts';
 import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
 import { findMade } from '../../src/deployments/docker/removal.ts';
 import { COMMAND, type User } from '../cli/user.ts';
+import { IS_LINUX } from '../platform.ts';
 
 export const EXAMPLE = fileURLToPath(new URL('../../examples/compose', import.meta.url));
 export const SHELL_LESS = fileURLToPath(new URL('../fixtures/compose/compose.yaml', import.meta.url));
 export const RUN_MS_MAX = 300_000;
 export const IDLE = { image: 'node:20-bookworm-slim', command: 'sleep infinity' };
 
-const obstacle = (await compose.available()).reason ?? (await findCompose().then(() => undefined, messageOf));
+/** The search for leftover processes reads /proc. */
+const obstacle = IS_LINUX
+  ? ((await compose.available()).reason ?? (await findCompose().then(() => undefined, messageOf)))
+  : 'needs Linux';
 export const CAN_RUN = obstacle === undefined;
 
 export function title(name: string): string {

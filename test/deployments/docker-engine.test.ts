@@ -13,6 +13,7 @@ import { attachStreams, connectEngine } from '../../src/deployments/docker/engin
 import { nodeImage } from '../../src/deployments/docker/image.ts';
 import { CONTROL_LABEL, isAbandoned, labelsOf } from '../../src/deployments/docker/labels.ts';
 import { checkNetwork, isRouted } from '../../src/deployments/docker/reachability.ts';
+import { linuxTest } from '../platform.ts';
 
 let dir: string;
 const servers: (Server | RawServer)[] = [];
@@ -251,15 +252,13 @@ test("a build removes faultline's old tags, and no image of the user that carrie
   expect(removed).toEqual([`/images/${own(2)}`]);
 });
 
-test.runIf(process.platform === 'linux')(
-  'only a control process that is known to be dead abandons its containers',
-  () => {
-    const [host, boot, pid, ticks, namespace] = labelsOf('0123abcd', dir)[CONTROL_LABEL].split(' ');
-    const isDead = (...fields) => isAbandoned({ [CONTROL_LABEL]: fields.join(' ') });
-    expect(isDead(host, boot, pid, ticks, namespace)).toBe(false);
-    expect(isDead(host, boot, pid, 'other', namespace)).toBe(true);
-    expect(isDead(host, boot, pid, 'other')).toBe(true);
-    expect(isDead(host, boot, pid, 'other', 'pid:[1]')).toBe(false);
-    expect(isDead(host, 'earlier-boot', pid, ticks, 'pid:[1]')).toBe(true);
-  },
-);
+linuxTest('only a control process that is known to be dead abandons its containers', () => {
+  const [host, boot, pid, ticks, namespace] = labelsOf('0123abcd', dir)[CONTROL_LABEL].split(' ');
+  const isDead = (...fields) => isAbandoned({ [CONTROL_LABEL]: fields.join(' ') });
+  expect(isDead(host, boot, pid, ticks, namespace)).toBe(false);
+  expect(isDead(host, boot, pid, 'other', namespace)).toBe(true);
+  expect(isDead(host, boot, pid, 'other')).toBe(true);
+  expect(isDead(host, boot, pid, 'other', 'pid:[1]')).toBe(false);
+  expect(isDead(host, 'earlier-boot', pid, ticks, 'pid:[1]')).toBe(true);
+  expect(isDead(host, 'unknown', pid, 'Mon-Dec-7-09:05:01-2026', 'unknown')).toBe(false);
+});

@@ -9,10 +9,13 @@ import Dockerode from 'dockerode';
 import { describe, expect, test } from 'vitest';
 import docker from '../../src/deployments/docker.ts';
 import { type Started, User } from '../cli/user.ts';
+import { IS_LINUX } from '../platform.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 import { until } from './echo-cluster.ts';
 
-const { available, reason } = await docker.available();
+const { available, reason } = IS_LINUX
+  ? await docker.available()
+  : { available: false, reason: 'needs Linux' };
 if (!available) console.log(`leftovers of the deployment "docker": NOT TESTED (${reason})`);
 
 const RUNS = Number(process.env.LEFTOVERS_RUNS ?? 4);

@@ -99,6 +99,26 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
     },
   );
 
+  it.runIf(EXHAUSTIVE)('clients of Redis Cluster follow the addresses that it advertises', async () => {
+    const run = await new Laptop('linux').pass('test redis-cluster --on docker --rate 50 -t 3 --recovery 0');
+    expect(run.output).toContain(TUNNEL);
+    expect(run.counts).toMatchObject({ info: 0 });
+    const served = run.history.filter(({ process, type }) => process === 0 && type === 'ok');
+    expect(new Set(served.map(({ node }) => node)).size).toBeGreaterThan(1);
+  });
+
+  it.runIf(EXHAUSTIVE)('a broken tunnel is not blamed on the system', async () => {
+    const laptop = laptopWith('test/fixtures/http-kv', 'linux');
+    const control = laptop.start('test my-server.ts --on docker --rate 10 -t 120');
+    await expect.poll(() => historyText(laptop.user), WAIT).toContain('"ok"');
+    const relay = (await leftovers(laptop)).find((name) => name.endsWith('.relay'))!;
+    await (await connectEngine()).getContainer(relay).kill();
+    const { exitCode, all } = await control;
+    expect(all).toContain('the tunnel to the containers is gone');
+    expect(exitCode, all).toBeGreaterThan(1);
+    expect(await leftovers(laptop)).toEqual([]);
+  });
+
   it.each(EXHAUSTIVE ? ['heal', 'the watchdog'] : ['heal'])(
     '%s cleans up after a killed run',
     async (who) => {

@@ -5,6 +5,7 @@ import { chmodSync, existsSync, readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { User } from '../cli/user.ts';
+import { IS_LINUX, onLinux } from '../platform.ts';
 
 const TEST = 'maelstrom test -w echo --bin ./node.sh --node-count 2 --rate 20 --no-report';
 const INIT = `read -r init </dev/stdin
@@ -33,7 +34,7 @@ function processesOf(user: User): string[] {
   });
 }
 
-describe.concurrent('a node that', { timeout: 120_000 }, () => {
+describe.runIf(IS_LINUX).concurrent(onLinux('a node that'), { timeout: 120_000 }, () => {
   it.each([
     ['crashes at its start', 'exit 3', /node-exit: node n\d exited with code 3$/m],
     ['crashes later', `${INIT}\nread -r request\nkill -SEGV $$`, /node-exit: node n\d exited on SIGSEGV$/m],

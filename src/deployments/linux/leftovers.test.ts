@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { linuxTest } from '../../../test/platform.ts';
 import { healLeftovers, RunningList } from './leftovers.ts';
 import { bootId, isAlive, refOf } from './proc.ts';
 import { MARKER_VARIABLE, resourceOfCommand } from './resources.ts';
@@ -93,7 +94,7 @@ describe('a version 1 file', () => {
     expect(existsSync(join(dir, 'running.json'))).toBe(true);
   });
 
-  test('has a process killed only if it runs in the run directory', async () => {
+  linuxTest('has a process killed only if it runs in the run directory', async () => {
     const [node, bystander] = [await sleeper({ cwd: join(dir, 'bin') }), await sleeper()];
     store({ processes: [node.entry, bystander.entry], undos: [] });
     expect(healLeftovers(dir)).toEqual([

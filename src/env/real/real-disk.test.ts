@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { linuxTest } from '../../../test/platform.ts';
 import type { DiskError } from '../disk.ts';
 import { DiskFile } from './disk-file.ts';
 import { RealDisk } from './real-disk.ts';
@@ -24,7 +25,7 @@ afterEach(async () => {
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
 function openFiles(): number {
-  return readdirSync('/proc/self/fd').length;
+  return readdirSync('/dev/fd').length;
 }
 
 /** Resolves to the error of an operation. */
@@ -38,7 +39,7 @@ function contentOf(file: string): Promise<number[]> {
   );
 }
 
-test('a full disk is ENOSPC, and no sync reports a failed write as durable', async () => {
+linuxTest('a full disk is ENOSPC, and no sync reports a failed write as durable', async () => {
   symlinkSync('/dev/full', join(directory, 'data', 'full'));
   const answers: (DiskError | null)[] = [];
   disk.append('full', bytes(1), (error) => answers.push(error));
@@ -47,7 +48,7 @@ test('a full disk is ENOSPC, and no sync reports a failed write as durable', asy
   expect(answers).toEqual(['ENOSPC', 'ENOSPC', 'ENOSPC']);
 });
 
-test('a failed write is reported by the next sync even if the write had no callback', async () => {
+linuxTest('a failed write is reported by the next sync even if the write had no callback', async () => {
   symlinkSync('/dev/full', join(directory, 'data', 'full'));
   disk.append('full', bytes(1));
   await contentOf('full').catch(() => {});
