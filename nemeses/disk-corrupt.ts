@@ -17,7 +17,7 @@ import {
   type Generator,
   healAll,
   type MaybePromise,
-  majorityOf,
+  minorityOf,
   type Nemesis,
   type NodeId,
   nextOpThen,
@@ -90,7 +90,7 @@ class Corruptions implements Generator {
   /** Any node until the faulty ones form the largest possible minority, then only one of them. */
   #pickNode({ cluster, random }: Context): NodeId | undefined {
     const { nodes } = cluster;
-    const isFull = this.#faulty.length >= Math.max(1, nodes.length - majorityOf(nodes.length));
+    const isFull = this.#faulty.length >= Math.max(1, minorityOf(cluster));
     const candidates = isFull ? nodes.filter((node) => this.#faulty.includes(node.id)) : nodes;
     return victims(random.pick(selectorsFrom(this.#targets, SELECTORS)), { nodes: candidates }, random)[0];
   }

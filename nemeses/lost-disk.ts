@@ -13,7 +13,7 @@ import {
   eligibleNodes,
   type Generator,
   healAll,
-  majorityOf,
+  minorityOf,
   type Nemesis,
   type NodeId,
   nextOp,
@@ -47,7 +47,7 @@ class DiskLosses implements Generator {
 
   op(context: Context): Asked {
     const { cluster, random } = context;
-    const minority = cluster.nodes.length - majorityOf(cluster.nodes.length);
+    const minority = minorityOf(cluster);
     const faulty =
       this.#faulty ?? random.shuffle(eligibleNodes(cluster).map(({ id }) => id)).slice(0, minority);
     const isOne = random.pick(selectorsFrom(this.#targets, SELECTORS)) === 'one-disk';

@@ -227,6 +227,7 @@ async function startCluster(
     needs: usedCapabilities(parts),
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,
+    selectedNodes: parts.eligibleNodes ?? undefined,
     loadMs: loadMsOf(scenario),
     recordTrace: request.recordTrace ?? false,
     runDir: recorder?.dir ?? '',

@@ -45,6 +45,8 @@ export type Capability =
   | 'disk.file-calls'
   | 'disk.error'
   | 'disk.loss'
+  | 'resource.cpu'
+  | 'resource.memory'
   | 'membership'
   | `failpoint.${string}`;
 
@@ -263,6 +265,19 @@ export interface DiskFaults {
   unfail?(nodes: readonly NodeId[]): MaybePromise<Crashes>;
 }
 
+/** A number of bytes, or a share of what the node uses at the moment. */
+export type MemoryLimit = { readonly limitBytes: number } | { readonly usageRatio: number };
+
+/** Limits of a node's cgroup. Setting one counts 0, because only a limit that is reached has an effect. */
+export interface ResourceFaults {
+  throttle(nodes: readonly NodeId[], cpus: number): MaybePromise<Effect>;
+  /** Counts the periods in which the nodes were throttled. */
+  unthrottle(nodes: readonly NodeId[]): MaybePromise<Effect>;
+  limitMemory(nodes: readonly NodeId[], limit: MemoryLimit): MaybePromise<Effect>;
+  /** Counts the times that the nodes reached the limit, and the OOM kills. */
+  unlimitMemory(nodes: readonly NodeId[]): MaybePromise<Effect>;
+}
+
 /**
  * Membership changes, which the system itself must perform. A change that has not completed after `waitMs`
  * continues in the background.
@@ -297,6 +312,7 @@ export interface Faults {
   readonly deploys?: DeployFaults;
   readonly clock?: ClockFaults;
   readonly disk?: DiskFaults;
+  readonly resources?: ResourceFaults;
   readonly members?: MemberFaults;
   readonly failpoints?: FailpointFaults;
 }

@@ -11,6 +11,7 @@ import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
+import { LIMIT_CAPABILITIES } from './linux/resource-faults.ts';
 
 const compose: Deployment = {
   name: 'compose',
@@ -23,6 +24,7 @@ const compose: Deployment = {
     'process.kill',
     'process.pause',
     ...SERVER_DEPLOY_CAPABILITIES,
+    ...LIMIT_CAPABILITIES,
   ],
   defaultRate: 200,
   defaultThreadsPerNode: 5,

@@ -56,6 +56,8 @@ export interface ClusterSpec {
   readonly installation?: string | undefined;
   /** The user has named the nodes that nemeses may select. */
   readonly hasSelectedNodes?: boolean;
+  /** The nodes that the user has named. */
+  readonly selectedNodes?: readonly NodeId[] | undefined;
   /** The planned length of the load. */
   readonly loadMs?: number;
   /** Retain each trace entry, to find where two runs diverge; only deterministic deployments do. */
@@ -84,6 +86,8 @@ export interface Deployment {
   readonly capabilities: readonly Capability[];
   /** Its capabilities for external servers. Omitted if it cannot run them. */
   readonly serverCapabilities?: readonly Capability[];
+  /** Those of `serverCapabilities` that `all`, groups and soaks leave out: not every server allows them. */
+  readonly optInCapabilities?: readonly Capability[];
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<'server' | 'compose'>): string | undefined;
   /** The default number of operations per second. */

@@ -7,9 +7,15 @@ import type { Availability, Deployment } from './deployment.ts';
 import { connectEngine } from './docker/engine.ts';
 import { healEngine } from './docker/heal.ts';
 import { DockerMachines } from './docker/machines.ts';
-import { AGENT_CAPABILITIES, AgentBackend, SERVER_CAPABILITIES } from './linux/agent-backend.ts';
+import {
+  AGENT_CAPABILITIES,
+  AgentBackend,
+  OPT_IN_CAPABILITIES,
+  SERVER_CAPABILITIES,
+} from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt } from './linux/paths.ts';
+import { LIMIT_CAPABILITIES } from './linux/resource-faults.ts';
 import local from './local.ts';
 
 /** Any port works: each container has its own network namespace. */
@@ -29,8 +35,15 @@ async function available(): Promise<Availability> {
 const docker: Deployment = {
   name: 'docker',
   summary: 'one container per node, with kernel-level faults; needs a container engine',
-  capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
-  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns'],
+  capabilities: [
+    'net.partition',
+    'process.kill',
+    'process.pause',
+    ...AGENT_CAPABILITIES,
+    ...LIMIT_CAPABILITIES,
+  ],
+  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LIMIT_CAPABILITIES],
+  optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,

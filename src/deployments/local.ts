@@ -35,7 +35,13 @@ const local: Deployment = {
   summary: 'real processes on this machine, their traffic through fault proxies: no root, no set-up',
   capabilities: ['net.partition', 'net.shape', 'process.kill', 'process.pause', ...DEPLOY_CAPABILITIES],
   // No partitions: on loopback, a packet's source address does not identify the node that sent it.
-  serverCapabilities: ['process.kill', 'process.pause', ...SERVER_DEPLOY_CAPABILITIES, 'clock.skew'],
+  serverCapabilities: [
+    'process.kill',
+    'process.pause',
+    ...SERVER_DEPLOY_CAPABILITIES,
+    'clock.skew',
+    'disk.loss',
+  ],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,
   runsMaelstromNodes: true,

@@ -3,7 +3,12 @@
  * hosts and in containers. Needs root.
  */
 import type { Availability, Deployment } from './deployment.ts';
-import { AGENT_CAPABILITIES, AgentBackend, SERVER_CAPABILITIES } from './linux/agent-backend.ts';
+import {
+  AGENT_CAPABILITIES,
+  AgentBackend,
+  OPT_IN_CAPABILITIES,
+  SERVER_CAPABILITIES,
+} from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt } from './linux/paths.ts';
 import { missingPrograms } from './linux/programs.ts';
@@ -32,6 +37,7 @@ const netns: Deployment = {
     "real processes on this machine, each in a network namespace, with the kernel's own faults: needs root",
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
   serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns'],
+  optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,

@@ -4,7 +4,12 @@
  */
 import type { Hosts } from '../core/hosts.ts';
 import type { Availability, Deployment } from './deployment.ts';
-import { AGENT_CAPABILITIES, AgentBackend, SERVER_CAPABILITIES } from './linux/agent-backend.ts';
+import {
+  AGENT_CAPABILITIES,
+  AgentBackend,
+  OPT_IN_CAPABILITIES,
+  SERVER_CAPABILITIES,
+} from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
 import local from './local.ts';
@@ -36,6 +41,7 @@ const ssh: Deployment = {
   summary: 'your own hosts over SSH, with kernel-level faults; needs Linux, sshd and, for most faults, root',
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
   serverCapabilities: SERVER_CAPABILITIES,
+  optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   takesHosts: true,

@@ -8,7 +8,7 @@ import { unknownName } from '../core/nearest.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
 import type { Settings } from '../core/setting.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import type { LoadedTarget } from '../target/kinds.ts';
+import { isServer, type LoadedTarget } from '../target/kinds.ts';
 import { layoutOf } from '../target/server-target.ts';
 import { capabilitiesOf } from './capabilities.ts';
 import { tooFewNodes } from './cluster-size.ts';
@@ -121,7 +121,9 @@ async function nemesisNames({ nemeses: given = [] }: FaultInput, setting: FaultS
     if (all.some(({ name }) => name === word) || !groups.has(word)) return [word];
     const members = possible.filter(({ needs }) => needs.every((need) => groupOf(need) === word));
     if (members.length === 0)
-      reject(`the deployment "${setting.deployment.name}" can do no fault of the group "${word}"`);
+      reject(
+        `the deployment "${setting.deployment.name}" can do no fault of the group "${word}"${optInHint(word, all, setting)}`,
+      );
     // If none fits, the verdict says that they had no effect.
     return (members.some(fits) ? members.filter(fits) : members).map(({ name }) => name);
   });
@@ -137,11 +139,19 @@ async function nemesisNames({ nemeses: given = [] }: FaultInput, setting: FaultS
   return names;
 }
 
+/** A group leaves out the nemeses that must be named. */
+function optInHint(group: string, all: readonly Nemesis[], setting: FaultSetting): string {
+  const possible = capabilitiesOf(setting).filter((each) => groupOf(each) === group);
+  const names = all.filter(({ needs }) => needs.every((need) => possible.includes(need)));
+  return names.length === 0 ? '' : ` unless it is named: ${names.map(({ name }) => name).join(', ')}`;
+}
+
 /** Those that `all`, a group or a soak may select. */
 export async function supportedNemeses(
   setting: Pick<FaultSetting, 'catalog' | 'target' | 'deployment'>,
 ): Promise<Nemesis[]> {
-  const capabilities = capabilitiesOf(setting);
+  const optIn = isServer(setting.target) ? (setting.deployment.optInCapabilities ?? []) : [];
+  const capabilities = capabilitiesOf(setting).filter((each) => !optIn.includes(each));
   const all = await setting.catalog.all('nemesis');
   return all.filter(({ needs, isOptIn }) => !isOptIn && needs.every((need) => capabilities.includes(need)));
 }

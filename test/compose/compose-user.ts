@@ -71,3 +71,12 @@ export function historyText(user: User): string {
   const file = path.join(user.dir, 'runs', run ?? '', 'history.jsonl');
   return existsSync(file) ? readFileSync(file, 'utf8') : '';
 }
+
+/** The evidence of each completed nemesis operation of this name. */
+export function evidenceOf(user: User, name: string) {
+  return historyText(user)
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+    .flatMap(({ f, value }) => (f === name ? (value?.effect?.evidence ?? []) : []));
+}

@@ -33,6 +33,8 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'disk.crash-point': true,
   'disk.error': true,
   'disk.loss': true,
+  'resource.cpu': true,
+  'resource.memory': true,
   membership: true,
 };
 

@@ -11,6 +11,7 @@ import { EchoCluster, NODES, until } from './echo-cluster.ts';
 /** Faults whose prerequisites a machine may lack, by error code. */
 const BEYOND_MACHINES: Readonly<Record<string, readonly Capability[]>> = {
   'no-disk-image': ['disk.full', 'disk.slow', 'disk.power-failure'],
+  'no-cgroup': ['resource.cpu', 'resource.memory'],
   'no-faketime': ['clock.skew'],
 };
 
@@ -259,6 +260,14 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await addMs()) > stallMs / 2);
       await disk.unslow!(['n1']);
       await until(async () => (await addMs()) < stallMs / 2);
+    });
+
+    test.runIf(has('resource.cpu'))('only a node with a CPU quota is throttled', async () => {
+      const resources = echo.cluster.faults.resources!;
+      await resources.throttle(['n1'], 0.01);
+      for (let i = 0; i < 10; i++) await Promise.all([echo.ask('n1', 'add'), echo.ask('n2', 'add')]);
+      expect((await resources.unthrottle(['n2'])).count).toBe(0);
+      expect((await resources.unthrottle(['n1'])).count).toBeGreaterThan(0);
     });
 
     test.runIf(has('disk.corrupt'))('corrupted files of a stopped node can be repaired', async () => {

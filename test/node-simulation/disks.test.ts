@@ -41,7 +41,6 @@ it('lost-disk wipes a data directory only if the target declares that it survive
   const options = '--nemesis lost-disk --nodes 3 --seeds 1';
   expect((await soak(options)).stderr).toContain('survivesLostDisks');
   const declared = tutorial.target().replace('ports:', 'survivesLostDisks: true, ports:');
-  expect((await soak(`${options} --on local`, declared)).stderr).toContain('"local" cannot');
   expect((await soak(options, declared)).stdout).toMatch(/lost-disk .*files removed [1-9]/);
 });
 

@@ -50,6 +50,16 @@ export function eligibleNodes({ nodes }: ClusterView): readonly NodeView[] {
   return nodes.filter((node) => node.isSpared !== true);
 }
 
+/**
+ * The size of the largest minority. If three or more nodes are eligible, it is a minority of those: they
+ * may be the replicas of one service, among other services.
+ */
+export function minorityOf(cluster: ClusterView): number {
+  const eligible = eligibleNodes(cluster).length;
+  const count = eligible >= 3 ? eligible : cluster.nodes.length;
+  return count - majorityOf(count);
+}
+
 /** A live view of the cluster in which only the `eligible` nodes can be selected. */
 export function restrictedView(view: ClusterView, eligible: readonly NodeId[]): ClusterView {
   return {

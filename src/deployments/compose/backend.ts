@@ -20,6 +20,7 @@ import { holdPauseLease } from './pause-lease.ts';
 import { outputDirectory } from './project.ts';
 import { QuietPeriods, quietRequestIn } from './quiet-periods.ts';
 import { RunningProject } from './running-project.ts';
+import { ServiceFaults } from './service-faults.ts';
 import { ServiceNode } from './service-node.ts';
 import { ServiceProber } from './service-prober.ts';
 import { listIn } from './sharing.ts';
@@ -50,6 +51,7 @@ export class ComposeBackend implements NodeBackend {
   #isSetUp: boolean;
   readonly #quiet = new QuietPeriods();
   #net: AgentNetwork | undefined;
+  readonly #serviceFaults: ServiceFaults;
   #started: Promise<void> | undefined;
   #endPauseLease = (): void => {};
 
@@ -59,6 +61,7 @@ export class ComposeBackend implements NodeBackend {
     this.#project = project;
     this.#jobs = jobsOf(spec, stack);
     this.#upgrades = new ServiceUpgrades(project, stack, spec.versions);
+    this.#serviceFaults = new ServiceFaults(spec, project, this.#quiet);
     this.#isSetUp = spec.settings.waitForSetup !== 'yes';
     this.#events = {
       ...spec.events,
@@ -126,7 +129,10 @@ export class ComposeBackend implements NodeBackend {
       settings: spec.settings,
       installFolder: '',
     }));
-    await project.watch((id, action, exitCode) => this.#containers.get(id)?.onEvent(action, exitCode));
+    await project.watch((id, action, exitCode) => {
+      this.#serviceFaults.onEvent(id, action);
+      this.#containers.get(id)?.onEvent(action, exitCode);
+    });
   }
 
   #commandRunner(found: readonly FoundCommand[]): CommandRunner | ServiceProber {
@@ -199,14 +205,17 @@ export class ComposeBackend implements NodeBackend {
       hostOf: new Map(this.#stack.replicas.map(({ id, pod }) => [id, pod])),
       inject: (act) => this.#quiet.inject(act),
     });
-    this.faults = { ...this.#net.faults };
-    if (needs.includes('process.pause')) this.#endPauseLease = holdPauseLease(this.#project.run);
+    this.faults = { ...this.#net.faults, ...(await this.#serviceFaults.faultsFor(this.nodes)) };
+    const { ownLimits } = this.#serviceFaults;
+    if (needs.includes('process.pause') || ownLimits !== undefined)
+      this.#endPauseLease = holdPauseLease(this.#project.run, ownLimits);
   }
 
   async #stopFaults(id: NodeId, seconds: number, reply: string): Promise<void> {
     await this.#quiet.request(seconds, async () => {
       if (!this.#quiet.hasInjected) return;
       await this.#net?.lift();
+      await this.#serviceFaults.heal();
       // A service that does not start is reported by its nemesis, which tries again.
       await Promise.allSettled([...this.nodes.values()].map((node) => this.#revive(node)));
     });
@@ -254,6 +263,7 @@ export class ComposeBackend implements NodeBackend {
   }
 
   async heal(): Promise<void> {
+    await this.#serviceFaults.heal();
     await this.#net?.heal();
   }
 

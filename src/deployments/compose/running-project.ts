@@ -94,6 +94,10 @@ export class RunningProject {
     });
   }
 
+  get engine(): Engine {
+    return this.#parts.engine;
+  }
+
   /** Fires when the run ends. */
   get signal(): AbortSignal {
     return this.#ended.signal;
@@ -223,11 +227,11 @@ export class RunningProject {
     return { input: stream, output, errors, ended };
   }
 
-  /** Reports when a container of the project starts, is killed or exits. */
+  /** Reports when a container of the project starts, is killed, runs out of memory or exits. */
   async watch(listener: (id: string, action: string, exitCode: number) => void): Promise<void> {
     const filters = {
       type: ['container' as const],
-      event: ['start', 'kill', 'die'],
+      event: ['start', 'kill', 'die', 'oom'],
       label: [`${RUN_LABEL}=${this.run}`],
     };
     const lines = new LineSplitter((line) => {

@@ -187,6 +187,13 @@ export class ServiceNode implements ManagedNode {
     );
   }
 
+  /** Waits until the latest exit is reported. No event says that a restart by its policy has failed. */
+  async catchUp(): Promise<void> {
+    await this.#exiting;
+    await this.#starting?.catch(() => {});
+    if (this.#state === 'up' && !this.hasFinished && !(await this.state()).Running) this.#state = 'down';
+  }
+
   #restartsAfter(exitCode: number): boolean {
     const { Name: policy = '', MaximumRetryCount: limit = 0 } =
       this.#options.info.HostConfig.RestartPolicy ?? {};

@@ -3,6 +3,7 @@
  */
 import type { HostConfig } from 'dockerode';
 import type { Capability } from '../../core/cluster.ts';
+import { controllersFor } from '../linux/agent/node-cgroup.ts';
 import { needsOwnFileSystem } from '../linux/agent/node-disk.ts';
 
 /** Needed to chown the node's files, start its process as another user, signal it and read its files. */
@@ -22,11 +23,16 @@ export type Privileges = Pick<
 export function privilegesFor(needs: readonly Capability[]): Privileges {
   const filters = needs.some((need) => need.startsWith('net.') || need === 'disk.power-failure');
   const mounts = needsOwnFileSystem(needs);
+  const mountsOrRemounts = mounts || controllersFor(needs).length > 0;
   return {
     CapDrop: ['ALL'],
-    CapAdd: [...ALWAYS, ...(filters ? ['NET_ADMIN', 'NET_RAW'] : []), ...(mounts ? ['SYS_ADMIN'] : [])],
+    CapAdd: [
+      ...ALWAYS,
+      ...(filters ? ['NET_ADMIN', 'NET_RAW'] : []),
+      ...(mountsOrRemounts ? ['SYS_ADMIN'] : []),
+    ],
     // The default AppArmor profile forbids every mount.
-    SecurityOpt: ['no-new-privileges', ...(mounts ? ['apparmor=unconfined'] : [])],
+    SecurityOpt: ['no-new-privileges', ...(mountsOrRemounts ? ['apparmor=unconfined'] : [])],
     ...(mounts ? MOUNTS : {}),
   };
 }

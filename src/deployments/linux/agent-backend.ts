@@ -16,6 +16,7 @@ import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
 import { AgentNetwork } from './agent-net.ts';
 import { AgentNode } from './agent-node.ts';
+import { agentResourceFaults } from './agent-resources.ts';
 import type { BackendSpec, NodeBackend } from './backend.ts';
 import type { Machine, Machines } from './machine.ts';
 import { NETWORK_CAPABILITIES } from './network/protocol.ts';
@@ -49,10 +50,15 @@ export const SERVER_CAPABILITIES: readonly Capability[] = [
   'process.pause',
   ...SERVER_DEPLOY_CAPABILITIES,
   'clock.skew',
+  'disk.corrupt',
   'disk.full',
   'disk.slow',
   'disk.power-failure',
+  'disk.loss',
 ];
+
+/** A server need not survive corruption, and may have no file in which it could detect any. */
+export const OPT_IN_CAPABILITIES: readonly Capability[] = ['disk.corrupt'];
 
 const ANY_ADDRESS = '0.0.0.0';
 
@@ -72,6 +78,7 @@ export class AgentBackend implements NodeBackend {
     this.faults = {
       ...(has('net.') ? new AgentNetwork({ hosts: nodes }).faults : {}),
       ...(has('clock.') ? { clock: new AgentClockFaults(this.nodes) } : {}),
+      ...(has('resource.') ? { resources: agentResourceFaults(this.nodes) } : {}),
       ...(has('disk.') ? { disk: new AgentDiskFaults(this.nodes) } : {}),
     };
   }

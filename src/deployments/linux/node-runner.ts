@@ -1,18 +1,18 @@
 /** Manages a node whose process runs on this machine, across restarts: starts, signals and observes it. */
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
-import { assert, FaultlineError } from '../../core/errors.ts';
+import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostClocks, HostSpec } from '../../env/real/host-protocol.ts';
 import { DEFAULT_STOP, type NodeStop, type StopRequest, statusOf } from '../deploys/stops.ts';
+import { wipeDirectory } from './agent/own-files.ts';
 import type { ManagedNode } from './backend.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ProcessRef, stateOf } from './proc.ts';
 import { removeResources } from './resources.ts';
-import { prepareServer } from './server/prepare.ts';
+import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
 import { unreadRequests } from './unread-requests.ts';
@@ -156,12 +156,18 @@ export class NodeRunner implements ManagedNode {
   }
 
   wipe(): Promise<number> {
+    return this.whileDown((setUpFiles) => wipeDirectory(this.#options.spec().dataDirectory, setUpFiles));
+  }
+
+  /**
+   * Acts on the files of a node that has been killed. A server that was still being prepared then has
+   * started since. `setUpFiles` are those that faultline has written for it.
+   */
+  whileDown<T>(act: (setUpFiles: readonly string[]) => T): Promise<T> {
     return this.#inOrder(async () => {
-      assert(this.#process === null, `node ${this.id} is not down`);
-      const { dataDirectory } = this.#options.spec();
-      const names = readdirSync(dataDirectory);
-      for (const name of names) rmSync(join(dataDirectory, name), { recursive: true });
-      return names.length;
+      await this.kill();
+      const spec = this.#options.spec();
+      return act(isServerSpec(spec) ? setUpFilesOf(spec) : []);
     });
   }
 

@@ -9,6 +9,7 @@ import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { User } from './machine.ts';
 import type { NetworkCalls } from './network/protocol.ts';
+import type { LimitCalls } from './resource-faults.ts';
 import type { ServerSpec } from './server/spec.ts';
 
 /** How often the control process renews the lease, and after how much silence the agent heals all faults. */
@@ -76,7 +77,7 @@ export interface DiskSlowness {
 }
 
 /** Each call's argument and result. */
-export interface AgentCalls extends NetworkCalls {
+export interface AgentCalls extends NetworkCalls, LimitCalls {
   prepare(setup: AgentSetup): null;
   start(spec: HostSpec | ServerSpec): NodeStarted;
   kill(): number | null;

@@ -194,7 +194,7 @@ class SimClockFaults implements ClockFaults {
 }
 
 export interface SimFaults
-  extends Required<Omit<Faults, 'deploys' | 'members' | 'failpoints' | 'connections' | 'dns'>> {
+  extends Required<Omit<Faults, 'deploys' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns'>> {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;
 }

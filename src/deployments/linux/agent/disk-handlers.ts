@@ -14,7 +14,10 @@ export interface NodeWithDisk {
 
 export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls> {
   return {
-    damage: (damage) => node().disk.corruption.damage(damage),
+    damage: (damage) => {
+      const { runner, disk } = node();
+      return runner.whileDown((setUpFiles) => disk.corruption.damage(damage, setUpFiles));
+    },
     repair: () => node().disk.repair(),
     fill: () => node().disk.fill(),
     free: async () => {

@@ -57,9 +57,10 @@ export class FileCorruption {
     this.#directory = directory;
   }
 
-  /** Null if no file is suitable for this kind of corruption. */
-  damage(damage: DiskDamage): Damage | null {
-    const candidates = this.#files().flatMap((path) => candidate(path, damage) ?? []);
+  /** Null if no file is suitable for this kind of corruption. `spared` are absolute paths. */
+  damage(damage: DiskDamage, spared: readonly string[] = []): Damage | null {
+    const files = this.#files().filter((path) => !spared.includes(path));
+    const candidates = files.flatMap((path) => candidate(path, damage) ?? []);
     if (candidates.length === 0) return null;
     const hit =
       damage === 'flip' || damage === 'truncate'

@@ -12,7 +12,9 @@ import { checkPortsFree } from '../server/prepare.ts';
 import { isServerSpec, type ServerSpec } from '../server/spec.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import { diskHandlers } from './disk-handlers.ts';
+import { limitHandlers } from './limit-handlers.ts';
 import { agentNetworkHandlers, networkSetupOf } from './network-handlers.ts';
+import { NodeCgroup } from './node-cgroup.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
 import { runCommand } from './run-command.ts';
@@ -31,6 +33,7 @@ interface Prepared {
   readonly running: RunningList;
   readonly clock: NodeClock | null;
   readonly disk: NodeDisk;
+  readonly cgroup: NodeCgroup;
 }
 
 export class AgentHandlers {
@@ -53,6 +56,7 @@ export class AgentHandlers {
     ...agentNetworkHandlers(() => this.#node),
     ...clockHandlers(() => this.#node),
     ...diskHandlers(() => this.#node),
+    ...limitHandlers(() => this.#node),
     heal: async () => {
       await this.heal();
       return null;
@@ -63,14 +67,16 @@ export class AgentHandlers {
   /** Heals every fault except a kill; the control process restarts the nodes that it killed. */
   async heal(): Promise<void> {
     if (this.#prepared === null) return;
-    const { runner, network, shaper, clock, disk } = this.#prepared;
+    const { runner, network, shaper, clock, disk, cgroup } = this.#prepared;
+    cgroup.heal();
     clock?.reset();
     await Promise.all([runner.resume(), network.heal(), shaper?.unshape(), disk.heal()]);
   }
 
   async close(): Promise<void> {
     if (this.#prepared === null) return;
-    const { runner, network, shaper, disk, running } = this.#prepared;
+    const { runner, network, shaper, disk, cgroup, running } = this.#prepared;
+    cgroup.heal();
     await Promise.all([runner.retire(), network.remove(), shaper?.remove()]);
     await disk.close();
     running.remove();
@@ -81,7 +87,8 @@ export class AgentHandlers {
     await checkPortsFree(setup.node, setup.hosts[setup.node]!, setup.serverPorts ?? []);
     mkdirSync(join(setup.directory, 'modules'), { recursive: true });
     for (const { name, text } of setup.modules) writeFileSync(join(setup.directory, 'modules', name), text);
-    const wrapper = await nodeWrapper(setup.user);
+    const cgroup = await NodeCgroup.make(setup.node, setup.needs);
+    const wrapper = [...cgroup.wrapper, ...(await nodeWrapper(setup.user))];
     const clock = setup.needs.includes('clock.skew') ? await NodeClock.make(setup, wrapper) : null;
     const disk = await NodeDisk.make(setup);
     const running = new RunningList(setup.directory);
@@ -91,7 +98,7 @@ export class AgentHandlers {
     const network = new NodeNetwork(await networkSetupOf(setup), willMake);
     const isEnv = setup.serverPorts === undefined;
     const shaper = isEnv && setup.needs.includes('net.shape') ? new Shaper(setup, willMake) : null;
-    this.#prepared = { setup, network, shaper, running, clock, disk, runner };
+    this.#prepared = { setup, network, shaper, running, clock, disk, cgroup, runner };
     await network.prepare();
     await shaper?.prepare();
     return null;

@@ -1,13 +1,25 @@
 /** Lists the files that a disk fault may hit. */
-import { lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The regular files below `directory`, except those that a symbolic or hard link shares with the outside. */
 export function ownFiles(directory: string): string[] {
-  const files = filesBelow(directory);
+  const files = isDirectory(directory) ? filesBelow(directory) : [];
   const names = new Map<bigint, bigint>();
   for (const { ino } of files) names.set(ino, (names.get(ino) ?? 0n) + 1n);
   return files.filter(({ ino, nlink }) => names.get(ino)! >= nlink).map(({ path }) => path);
+}
+
+/** Empties the directory, and follows no link. Returns the number of files that are not among `uncounted`. */
+export function wipeDirectory(directory: string, uncounted: readonly string[] = []): number {
+  if (!isDirectory(directory)) return 0;
+  const files = filesBelow(directory).filter(({ path }) => !uncounted.includes(path));
+  for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
+  return files.length;
+}
+
+function isDirectory(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function filesBelow(directory: string): { path: string; ino: bigint; nlink: bigint }[] {

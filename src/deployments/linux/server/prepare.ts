@@ -34,6 +34,11 @@ export async function checkPortsFree(id: NodeId, host: string, ports: readonly n
   }
 }
 
+/** What faultline itself writes into the data directory. */
+export function setUpFilesOf({ dataDirectory, command }: ServerSpec): string[] {
+  return [MARK, ...Object.keys(command.files ?? {})].map((name) => join(dataDirectory, name));
+}
+
 export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]): Promise<void> {
   const { id, dataDirectory, command, user } = spec;
   if (existsSync(join(dataDirectory, MARK))) return;
