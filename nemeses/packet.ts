@@ -39,6 +39,21 @@ const KINDS: Readonly<Record<string, string>> = {
   rough: 'a little of everything at once, as on a bad wireless link',
 };
 
+/** `Env` promises that messages arrive in order, so this kind applies only if the user or the target asks. */
+const LATE_DUPLICATE = 'late-duplicate';
+const LATE_DUPLICATE_MS = 1500;
+const LATE_DUPLICATE_RATIOS = [0.3, 1] as const;
+
+function lateDuplicates(duplicateDelayMs: number, random: Random): LinkShape {
+  return { duplicateRatio: random.pick(LATE_DUPLICATE_RATIOS), duplicateDelayMs };
+}
+
+function drawShape({ targets, lateDuplicatesMs = 0 }: NemesisOptions, random: Random): LinkShape {
+  if (lateDuplicatesMs > 0 && random.chance(0.5)) return lateDuplicates(lateDuplicatesMs, random);
+  const kinds = targets.includes(LATE_DUPLICATE) ? { ...KINDS, [LATE_DUPLICATE]: '' } : KINDS;
+  return shapeOf(random.pick(selectorsFrom(targets, kinds)), random);
+}
+
 function shapeOf(kind: string, random: Random): LinkShape {
   switch (kind) {
     case 'delay':
@@ -49,6 +64,8 @@ function shapeOf(kind: string, random: Random): LinkShape {
       return { lossRatio: random.pick([0.01, 0.05, 0.2, 0.5]) };
     case 'duplicate':
       return { duplicateRatio: random.pick([0.05, 0.3, 1]) };
+    case LATE_DUPLICATE:
+      return lateDuplicates(LATE_DUPLICATE_MS, random);
     case 'rate':
       return { bytesPerSecond: random.pick([20_000, 100_000, 1_000_000]) };
     default:
@@ -91,6 +108,14 @@ const SHAPE_PARAMETERS: Readonly<Record<keyof LinkShape, FaultParameter>> = {
   },
   lossRatio: { unit: 'ratio', alias: 'loss', min: 0, max: 1, doc: 'share of the packets that is lost' },
   duplicateRatio: { unit: 'ratio', alias: 'duplicates', min: 0, max: 1, doc: 'share that is duplicated' },
+  duplicateDelayMs: {
+    unit: 'ms',
+    alias: 'duplicateDelay',
+    min: 0,
+    max: DELAY_MS_MAX,
+    needs: 'net.late-duplicates',
+    doc: 'a duplicate arrives up to this much later, after newer messages',
+  },
   bytesPerSecond: { unit: 'bytes/s', alias: 'bandwidth', min: 1, doc: 'bandwidth of each link' },
 };
 
@@ -116,7 +141,7 @@ function begin(options: NemesisOptions) {
     const links = isForClients
       ? clientLinksOf(nodes, direction)
       : linksOf(nodes, all, direction).map(({ from, to }) => [from, to]);
-    const shape = givenShape(parameters) ?? shapeOf(random.pick(selectorsFrom(targets, KINDS)), random);
+    const shape = givenShape(parameters) ?? drawShape(options, random);
     const aimed = aimedLinks(parameters, cluster);
     const value = aimed ? { ...aimed, shape } : { nodes, target, shape, links, ...portOf(parameters) };
     return { f: 'start-packet', value };
@@ -130,11 +155,22 @@ const packet: Nemesis = {
   summary: 'adds delay, jitter, loss, duplication or a bandwidth limit to links',
   needs: ['net.shape'],
   nodesMin: 2,
-  faults: [{ begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs'] }],
-  targets: { ...VICTIMS, ...KINDS, [CLIENTS_TARGET]: 'the links between clients and nodes, and no others' },
-  optInTargets: [CLIENTS_TARGET],
-  targetNeeds: { [CLIENTS_TARGET]: 'net.clients' },
+  faults: [
+    { begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs', 'duplicateDelayMs'] },
+  ],
+  targets: {
+    ...VICTIMS,
+    ...KINDS,
+    [LATE_DUPLICATE]: 'duplicates arrive up to 1.5 s later, after newer messages',
+    [CLIENTS_TARGET]: 'the links between clients and nodes, and no others',
+  },
+  optInTargets: [CLIENTS_TARGET, LATE_DUPLICATE],
+  targetNeeds: { [CLIENTS_TARGET]: 'net.clients', [LATE_DUPLICATE]: 'net.late-duplicates' },
   parameters: { ...SHAPE_PARAMETERS, ...LINK_PARAMETERS },
+  problemWith: ({ duplicateDelayMs, duplicateRatio }) =>
+    duplicateDelayMs !== undefined && duplicateRatio === undefined
+      ? '"duplicateDelay" needs "duplicates"'
+      : undefined,
   uses: ['net.clients'],
   aimedAt(nodes, cluster, options) {
     if (options?.targets.includes(CLIENTS_TARGET)) return { links: clientLinks(nodes) };

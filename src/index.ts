@@ -13,7 +13,7 @@ export {
   mergeAssertions,
   parseAssertionLine,
 } from './core/assertion.ts';
-export type { AsyncClient, Client } from './core/client.ts';
+export type { AsyncClient, Client, ClientFaults } from './core/client.ts';
 export type {
   Capability,
   ClockFaults,

@@ -207,6 +207,7 @@ async function startCluster(
     nodes: parts.nodes,
     ...(scenario.hosts === undefined ? {} : { hosts: scenario.hosts }),
     concurrency: scenario.concurrency,
+    opTimeoutMs: scenario.opTimeoutS * 1000,
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,

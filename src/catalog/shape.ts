@@ -46,6 +46,7 @@ const TARGET_FIELDS = pluginFields(
     membership: v.optional(fn),
     failpoints: v.optional(object),
     survivesLostDisks: v.optional(v.boolean()),
+    lateDuplicatesMs: v.optional(fn),
     operator: v.optional(fn),
     isReady: v.optional(fn),
     gateway: v.optional(fn),

@@ -29,6 +29,8 @@ export type Capability =
   // Links may have `CLIENTS` at one end; links may have a port.
   | 'net.clients'
   | 'net.ports'
+  | 'net.late-duplicates'
+  | 'client.disconnect'
   | 'process.kill'
   | 'process.pause'
   | 'process.stop'
@@ -81,6 +83,8 @@ export interface LinkShape {
   readonly lossRatio?: number;
   /** The fraction of messages duplicated. */
   readonly duplicateRatio?: number;
+  /** A duplicate arrives up to this much later, and so after newer messages. Needs `net.late-duplicates`. */
+  readonly duplicateDelayMs?: number;
   readonly bytesPerSecond?: number;
 }
 
@@ -121,7 +125,7 @@ export interface ConnectionFaults {
   drop(links: readonly Link[]): MaybePromise<Effect>;
   /**
    * Ends `drop`. Its connections stay dead: an end that sends now receives a reset, and one that only waits
-   * never finds out. Counts 0.
+   * never finds out. Counts 0, unless `drop` found no connection and has taken the next one instead.
    */
   stopDrops(): MaybePromise<Effect>;
 }

@@ -17,6 +17,7 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
   crash: { definite: false, doc: 'The client or the node failed while the request was in flight.' },
   'connection-lost': { definite: false, doc: 'The connection broke after the request was sent.' },
   'client-error': { definite: false, doc: 'The client threw an error of its own.' },
+  disconnected: { definite: false, doc: 'The `disconnect` fault made the client abandon the request.' },
   'run-ended': { definite: false, doc: 'The run ended while the operation was in flight.' },
   killed: { definite: false, doc: 'A test command was ended by a fault or at the time limit.' },
   'connection-refused': { definite: true, doc: 'No connection could be made, so nothing was sent.' },

@@ -17,6 +17,7 @@ import type { NewOp } from './history/history.ts';
 import type { Completion, Op, OpType } from './history/op.ts';
 import { ClientPool } from './interpreter/client-pool.ts';
 import { Deadlines } from './interpreter/deadlines.ts';
+import { Disconnects } from './interpreter/disconnects.ts';
 import { NemesisRouter } from './interpreter/nemesis-router.ts';
 import { OpenOp } from './interpreter/open-op.ts';
 import { Sleepers } from './interpreter/sleepers.ts';
@@ -63,6 +64,8 @@ export class Interpreter {
   /** Indexed by thread number plus one: the nemesis comes first. */
   readonly #openOn: (OpenOp | undefined)[];
   readonly #deadlines = new Deadlines();
+  /** Only if a nemesis needs it. */
+  readonly #disconnects: Disconnects | undefined;
   readonly #sleepers = new Sleepers();
   #generator: Combinator | null;
   #openCount = 0;
@@ -85,7 +88,9 @@ export class Interpreter {
     this.#context = new ThreadView(this.#state);
     this.#openOn = new Array(options.concurrency + 1).fill(undefined);
     this.#clients = new ClientPool(options.cluster, this.#state.processes);
-    this.#router = new NemesisRouter(options.cluster, options.nemeses);
+    const hasDisconnects = options.nemeses.some(({ needs }) => needs.includes('client.disconnect'));
+    this.#disconnects = hasDisconnects ? new Disconnects(options.seed) : undefined;
+    this.#router = new NemesisRouter(options.cluster, options.nemeses, this.#disconnects);
     this.#generator = lift(options.generator);
   }
 
@@ -146,10 +151,19 @@ export class Interpreter {
       if (open.deadlineNs > nowNs) break;
       this.#complete(open, { type: 'info', error: 'timeout' });
     }
+    this.#disconnectDue(nowNs);
     const nextOpNs = this.#beginDue();
     const isBusy = this.#openCount > 0 || this.#sleepers.count > 0;
     if (this.#generator === null && !isBusy) this.#finish();
-    return Math.min(nextOpNs, this.#deadlines.firstNs(), this.#sleepers.firstNs());
+    const disconnectNs = this.#disconnects?.firstNs() ?? Infinity;
+    return Math.min(nextOpNs, this.#deadlines.firstNs(), this.#sleepers.firstNs(), disconnectNs);
+  }
+
+  #disconnectDue(nowNs: number): void {
+    for (let open = this.#disconnects?.takeDue(nowNs); open; open = this.#disconnects?.takeDue(nowNs)) {
+      this.#clients.clientOf(open.op.thread).disconnect?.();
+      this.#complete(open, { type: 'info', error: 'disconnected' });
+    }
   }
 
   #finish(): void {
@@ -273,7 +287,7 @@ export class Interpreter {
     const isNemesis = op.thread === NEMESIS_THREAD;
     const process = isNemesis ? 'nemesis' : this.#context.processOf(op.thread);
     const timeoutNs = isNemesis ? Infinity : this.#options.opTimeoutMs * 1e6;
-    const open = new OpenOp(op, process, this.#state.timeNs + timeoutNs);
+    const open = new OpenOp(op, process, this.#state.timeNs, timeoutNs);
     if (!isNemesis) this.#deadlines.push(open);
     this.#openOn[op.thread + 1] = open;
     this.#openCount++;
@@ -282,6 +296,7 @@ export class Interpreter {
 
   #invokeClient(open: OpenOp): void {
     const { op } = open;
+    this.#disconnects?.onInvoke(open, this.#clients.nodeOf(op.thread));
     try {
       this.#clients.clientOf(op.thread).invoke(op, (completion) => this.#onDone(open, completion));
     } catch (error) {
@@ -303,6 +318,7 @@ export class Interpreter {
     if (!open.isOpen) return;
     try {
       checkCompletion(completion, open.op);
+      if (completion.type === 'ok') this.#disconnects?.onResponse(open, this.#options.cluster.time.nowNs());
       this.#complete(open, completion);
     } catch (error) {
       this.#failure ??= error;

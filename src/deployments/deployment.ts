@@ -32,6 +32,8 @@ export interface ClusterSpec {
   readonly hosts?: Hosts;
   /** Client threads; process p runs on thread p mod concurrency. */
   readonly concurrency: number;
+  /** How long a client waits for a response. */
+  readonly opTimeoutMs?: number;
   readonly seed: number;
   /** Simulated runs: re-seeded continuations. */
   readonly forks?: readonly Fork[] | undefined;

@@ -15,6 +15,8 @@ import { whyNotSimulated } from './sim/server-support.ts';
 const CAPABILITIES: readonly Capability[] = [
   'net.partition',
   'net.shape',
+  'net.clients',
+  'net.late-duplicates',
   'process.kill',
   'process.pause',
   'process.stop',
@@ -27,11 +29,14 @@ const CAPABILITIES: readonly Capability[] = [
   'disk.error',
 ];
 
+/** Programs on `Env` exchange messages, and have no connections, ports or names. */
+const OF_CONNECTIONS: readonly Capability[] = ['net.reset', 'net.drop', 'net.dns', 'net.ports'];
+
 const sim: Deployment = {
   name: SIMULATOR,
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
   capabilities: CAPABILITIES,
-  serverCapabilities: [...CAPABILITIES, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
+  serverCapabilities: [...CAPABILITIES, ...OF_CONNECTIONS, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
   whyNotServer: whyNotSimulated,
   deterministic: true,
   defaultRate: 200,

@@ -56,10 +56,11 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     scenario.nemeses.map(async (name) => (await catalog.find('nemesis', name)).plugin),
   );
   checkDeployment({ target: target.plugin, deployment });
-  for (const nemesis of nemeses) checkCapabilities(nemesis, { target: target.plugin, deployment });
+  const setup = { target: target.plugin, deployment, workload: workload.name };
+  for (const nemesis of nemeses) checkCapabilities(nemesis, setup);
   const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
-  const capabilities = capabilitiesOf({ target: target.plugin, deployment });
+  const capabilities = capabilitiesOf(setup);
   for (const nemesis of nemeses) {
     const scheduled =
       scenario.schedule?.faults.filter((fault) => nemesisFor(fault, nemeses) === nemesis) ?? [];

@@ -4,6 +4,7 @@ import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
 import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
@@ -11,11 +12,17 @@ import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 export interface TargetDeployment {
   readonly target: LoadedTarget;
   readonly deployment: Deployment;
+  readonly workload?: string | undefined;
 }
 
-export function capabilitiesOf({ target, deployment }: TargetDeployment): readonly Capability[] {
+/** The simulator has these for programs on `Env`, but Maelstrom nodes have their own network. */
+const NOT_FOR_MAELSTROM: readonly Capability[] = ['net.clients', 'net.late-duplicates'];
+
+export function capabilitiesOf({ target, deployment, workload }: TargetDeployment): readonly Capability[] {
+  // Test commands are programs in the containers, and not clients of the control process.
+  const hasClients = (workload ?? Object.keys(target.clients)[0]) !== TEST_COMMANDS;
   if (isServer(target))
-    return (deployment.serverCapabilities ?? [])
+    return [...(deployment.serverCapabilities ?? []), ...(hasClients ? (['client.disconnect'] as const) : [])]
       .filter(
         (each) =>
           each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
@@ -26,7 +33,7 @@ export function capabilitiesOf({ target, deployment }: TargetDeployment): readon
   if (target.membership !== undefined) own.push('membership');
   if (target.survivesLostDisks) own.push('disk.loss');
   // Maelstrom's protocol has no shutdown and no versions.
-  const lacking = target.kind === 'maelstrom' ? DEPLOY_CAPABILITIES : [];
+  const lacking = target.kind === 'maelstrom' ? [...DEPLOY_CAPABILITIES, ...NOT_FOR_MAELSTROM] : [];
   return [...deployment.capabilities.filter((each) => !lacking.includes(each)), ...own];
 }
 
@@ -74,6 +81,7 @@ function checkMaelstromDeployment(command: MaelstromCommand, deployment: Deploym
 
 /** Capabilities that the target must provide. */
 const OF_TARGETS: Readonly<Partial<Record<Capability, string>>> = {
+  'client.disconnect': 'whose nodes are servers with clients in the control process (client.disconnect)',
   membership: 'whose nodes can leave and join (membership)',
   'disk.loss': 'whose nodes may lose their disks (disk.loss, which it declares by survivesLostDisks)',
 };

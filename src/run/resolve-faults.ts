@@ -31,6 +31,7 @@ export interface FaultSetting {
   readonly catalog: Catalog;
   readonly target: LoadedTarget;
   readonly deployment: Deployment;
+  readonly workload?: string;
   readonly nodes: number;
   /** They may name the nodes. */
   readonly settings?: Settings | undefined;

@@ -147,6 +147,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     catalog,
     target: target.plugin,
     deployment,
+    workload: workload.workload,
     nodes,
     settings: input.settings,
     timeLimitS,

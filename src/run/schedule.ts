@@ -20,6 +20,7 @@ import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
+import { settingsInForce } from '../core/setting.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
@@ -44,6 +45,9 @@ export interface LiveRun {
 export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers }: LiveRun): GeneratorLike {
   const { nemeses, workload, workloadOptions } = parts;
   const target = parts.target.plugin;
+  const hasLateDuplicates = target.kind === 'env' && parts.capabilities.includes('net.late-duplicates');
+  const settings = settingsInForce(target.settings, scenario.settings);
+  const lateDuplicatesMs = hasLateDuplicates ? (target.lateDuplicatesMs?.(settings) ?? 0) : 0;
   const recoveryS = nemeses.length === 0 || workload.recoversWithoutLoad ? 0 : scenario.recoveryS;
   const faultsOf = workload.recoversWithoutLoad ? faultsUntilLastUpdate : regularFaults;
   const optionsOf: OptionsOf = (nemesis, given) => ({
@@ -55,6 +59,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
       parts.layout,
     ),
     capabilities: parts.capabilities,
+    lateDuplicatesMs,
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
   const faults = (startNs: number) =>

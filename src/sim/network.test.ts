@@ -61,3 +61,18 @@ it('a bandwidth limit serializes messages, and drops those that would queue too 
   expect(arrivals.at(-1)!.atMs).toBeGreaterThan(900);
   expect(arrivals.at(-1)!.atMs).toBeLessThan(1500);
 });
+
+it('a delay of seconds is met within 10 %', () => {
+  const times = sendOver({ delayMs: 5000 }).arrivals.map(({ atMs }) => atMs);
+  expect(Math.min(...times)).toBeGreaterThanOrEqual(5000);
+  expect(Math.max(...times)).toBeLessThan(5500);
+});
+
+it('late duplicates arrive after newer messages, and delay none of them', () => {
+  const { arrivals } = sendOver({ duplicateRatio: 1, duplicateDelayMs: 10_000 });
+  const firsts = arrivals.filter(({ n }, i) => arrivals.findIndex((each) => each.n === n) === i);
+  expect(arrivals).toHaveLength(2 * COUNT);
+  expect(firsts).toEqual(firsts.toSorted((a, b) => a.n - b.n));
+  expect(firsts.at(-1)!.atMs).toBeLessThan(1000);
+  expect(arrivals.at(-1)!.atMs).toBeGreaterThan(9000);
+});

@@ -32,6 +32,10 @@ export interface Packet {
   describe(): unknown;
   /** It carries nothing of the program's, like a bare TCP acknowledgement. */
   readonly isControl?: boolean;
+  /** Its source and destination port. */
+  readonly ports?: readonly number[];
+  /** A fault of its connection makes it vanish. */
+  readonly isDropped?: boolean;
 }
 
 const HELD_MAX = 256;
@@ -46,7 +50,9 @@ export class Link {
   readonly #conditions: Conditions;
   #lastArrivalNs = 0;
   #holds = false;
+  /** For all traffic. */
   cut = false;
+  #cutPorts: number[] = [];
   /** Extra latency from the distance between the two ends. */
   distanceMs = 0;
   /** Messages blocked since the link was cut. */
@@ -54,6 +60,7 @@ export class Link {
   /** Messages held until the link is healed. */
   held: Envelope[] = [];
   #shape: LinkShape | null = null;
+  #shapedPort: number | undefined;
   #counts = { ...NOTHING_SHAPED };
   /** When a rate-limited link finishes sending what is queued. */
   #freeAtNs = 0;
@@ -66,10 +73,10 @@ export class Link {
   }
 
   /** Cuts the link; half of the cuts hold messages instead of dropping them. */
-  sever(nowNs: number): void {
-    if (this.cut) return;
+  sever(nowNs: number, port?: number): void {
+    if (port !== undefined) this.#cutPorts.push(port);
+    if (this.cut || port !== undefined) return;
     this.cut = true;
-    this.stopped = 0;
     this.#holds = (hashString(`${this.from.label}>${this.to.label}@${nowNs}`) & 1) === 1;
   }
 
@@ -77,6 +84,8 @@ export class Link {
   heal(): Envelope[] {
     const held = this.held;
     this.cut = false;
+    this.#cutPorts = [];
+    this.stopped = 0;
     this.held = [];
     return held;
   }
@@ -87,8 +96,18 @@ export class Link {
     if (this.#holds && this.held.length < HELD_MAX) this.held.push(envelope);
   }
 
-  shape(shape: LinkShape): void {
+  /** Whether it is cut for a packet with these ports. */
+  blocks(ports: Packet['ports']): boolean {
+    return this.cut || this.#cutPorts.some((port) => ports?.includes(port));
+  }
+
+  shape(shape: LinkShape, port?: number): void {
     this.#shape = shape;
+    this.#shapedPort = port;
+  }
+
+  #shapeFor(packet?: Packet): LinkShape | null {
+    return this.#shapedPort === undefined || packet?.ports?.includes(this.#shapedPort) ? this.#shape : null;
   }
 
   unshape(): ShapeCounts {
@@ -101,7 +120,7 @@ export class Link {
 
   /** The arrival time of a message sent now; LOST if the shape drops it. */
   arrivalNs(nowNs: number, bytes: number, override: MessageOverride = NO_OVERRIDE): number {
-    const delayNs = this.#delayNs(nowNs, bytes, override);
+    const delayNs = this.#delayNs(nowNs, bytes, override, this.#shapeFor());
     if (delayNs === LOST) return LOST;
     this.#lastArrivalNs = Math.max(nowNs + delayNs, this.#lastArrivalNs);
     return this.#lastArrivalNs;
@@ -109,22 +128,27 @@ export class Link {
 
   /** The arrival time of a packet sent now; LOST if the link is cut or its shape drops the packet. */
   packetArrivalNs(nowNs: number, packet: Packet, override: MessageOverride): number {
-    if (this.cut && !override.isForced) {
+    if (this.blocks(packet.ports) && !override.isForced) {
       this.stopped++;
       return LOST;
     }
-    const delayNs = this.#delayNs(nowNs, packet.bytes, override);
+    const delayNs = this.#delayNs(nowNs, packet.bytes, override, this.#shapeFor(packet));
     return delayNs === LOST ? LOST : Math.max(nowNs + delayNs, packet.notBeforeNs);
   }
 
-  #delayNs(nowNs: number, bytes: number, { isForced, lateMs }: MessageOverride): number {
+  #delayNs(
+    nowNs: number,
+    bytes: number,
+    { isForced, lateMs }: MessageOverride,
+    shape: LinkShape | null,
+  ): number {
     const conditions = this.#conditions;
     const random = this.#random;
     let ms = lateMs + this.distanceMs + conditions.netBaseMs + random.exponential(conditions.netMeanMs);
     if (conditions.tailRatio > 0 && random.chance(conditions.tailRatio))
       ms += random.exponential(conditions.tailMs);
-    if (this.#shape !== null && !isForced) {
-      const extraMs = this.#extraMs(this.#shape, nowNs, bytes);
+    if (shape !== null && !isForced) {
+      const extraMs = this.#extraMs(shape, nowNs, bytes);
       if (extraMs === LOST) {
         this.#counts.lost++;
         return LOST;
@@ -152,10 +176,16 @@ export class Link {
   }
 
   /** Whether the shape duplicates this message. */
-  doubles(): boolean {
-    const ratio = this.#shape?.duplicateRatio;
+  doubles(packet?: Packet): boolean {
+    const ratio = this.#shapeFor(packet)?.duplicateRatio;
     if (ratio === undefined || !this.#random.chance(ratio)) return false;
     this.#counts.doubled++;
     return true;
+  }
+
+  /** How long after the original a duplicate arrives. It does not hold up later messages. */
+  duplicateDelayNs(): number {
+    const delayMs = this.#shape?.duplicateDelayMs;
+    return delayMs === undefined ? 0 : Math.ceil(this.#random.unit() * delayMs * 1e6);
   }
 }

@@ -64,6 +64,10 @@ export interface Machine {
   process: Process | null;
   /** How often a fault has wiped its disk. */
   diskLosses: number;
+  /** `failing` only while a power failure ends its process. */
+  power: 'on' | 'failing' | 'off';
+  /** Called when it has lost power. */
+  onPowerOff: (() => void) | null;
 }
 
 /**

@@ -74,6 +74,9 @@ export class SimWorld {
   readonly trace: Trace;
   readonly exits: NodeExit[] = [];
   readonly observers: WorldObserver[] = [];
+  /** The machines of the workload's clients. */
+  readonly clients = new Set<Machine>();
+  onClient: ((client: Machine) => void) | null = null;
   nowNs = 0;
   eventCount = 0;
   /** Until the first fault, or the first message that a counterfactual drops or delays. */
@@ -142,8 +145,18 @@ export class SimWorld {
       links: [],
       process: null,
       diskLosses: 0,
+      power: 'on',
+      onPowerOff: null,
     };
     this.#machines.set(id, machine);
+    return machine;
+  }
+
+  /** Adds a machine that faults of the clients' links affect. */
+  addClient(id: NodeId, label: string): Machine {
+    const machine = this.addMachine(id, label, null);
+    this.clients.add(machine);
+    this.onClient?.(machine);
     return machine;
   }
 
@@ -159,11 +172,13 @@ export class SimWorld {
     this.#end(machine);
     for (const other of machine.links) if (other !== undefined) delete other.to.links[machine.index];
     this.#machines.delete(id);
+    this.clients.delete(machine);
   }
 
   /** Starts a new incarnation; the caller creates its `Env` and handler, then calls `begin`. */
   spawn(machine: Machine): Process {
     assert(machine.process === null, `${machine.id} runs already`);
+    machine.power = 'on';
     // Assertions stay out of the trace: adding one to a program must not change its runs.
     machine.process = new Process(machine, (event) => this.#onLog?.(machine.id, this.nowNs, event));
     this.trace.add(this.nowNs, KIND.start, machine.index, 0);
@@ -186,7 +201,10 @@ export class SimWorld {
 
   /** Power failure of one machine: its process is gone, unsynced data may be. Returns the bytes lost. */
   crash(machine: Machine): number {
+    machine.power = 'failing';
     this.kill(machine);
+    machine.power = 'off';
+    machine.onPowerOff?.();
     if (this.#whatIf.isDurable(machine.id)) machine.storage?.keepAll();
     const bytes = machine.storage?.crash(machine.random, this.conditions.loseAllRatio) ?? 0;
     if (bytes > 0) this.emit(machine, { kind: 'lost-writes', bytes });
@@ -294,7 +312,7 @@ export class SimWorld {
     }
     const arrivalNs = link.arrivalNs(this.nowNs, envelope.bytes, override);
     if (arrivalNs === LOST) return LOST;
-    if (link.doubles()) this.#enqueue(to, from.id, envelope, arrivalNs);
+    if (link.doubles()) this.#enqueue(to, from.id, envelope, arrivalNs + link.duplicateDelayNs());
     return this.#enqueue(to, from.id, envelope, arrivalNs);
   }
 
@@ -318,9 +336,11 @@ export class SimWorld {
     const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
     const override = number === null ? NO_OVERRIDE : this.#whatIf.overrideOf(number);
     const link = this.link(from, to);
-    const arrivalNs = override.isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, override);
+    const isLost = override.isLost || packet.isDropped === true || to.power === 'off';
+    const arrivalNs = isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, override);
     if (arrivalNs !== LOST) {
-      if (link.doubles()) this.#enqueuePacket(from, receiver, packet, arrivalNs);
+      if (link.doubles(packet))
+        this.#enqueuePacket(from, receiver, packet, arrivalNs + link.duplicateDelayNs());
       this.#enqueuePacket(from, receiver, packet, arrivalNs);
     }
     if (number !== null)
@@ -356,7 +376,7 @@ export class SimWorld {
 
   /** Heals a link and delivers what it held. Returns the number of messages that it blocked. */
   heal(link: Link): number {
-    const stopped = link.cut ? link.stopped : 0;
+    const { stopped } = link;
     for (const envelope of link.heal()) this.#carry(link.from, link.to, envelope);
     return stopped;
   }

@@ -76,6 +76,11 @@ export interface Target<M = any> {
   /** A minority of the nodes may restart with an empty disk without losing acknowledged data. */
   readonly survivesLostDisks?: boolean;
   /**
+   * The target survives duplicates that arrive up to this much later, after newer messages, although `Env`
+   * rules them out. In the simulator, half of the `packet` faults then include them.
+   */
+  lateDuplicatesMs?(settings: Settings): number;
+  /**
    * The command-line client of a real cluster (see `host/operate.ts`); the value is the argument list. It
    * throws `BadInputError` with a message for the user.
    */

@@ -14,7 +14,7 @@ function patch(method, wrapper) {
   });
 }
 
-async function violations(settings) {
+async function violations(settings, faults = {}) {
   const scenario = await compiled.resolveScenario({
     ...{
       target: 'stream',
@@ -26,6 +26,7 @@ async function violations(settings) {
       recoveryS: 1,
       seed: 2,
     },
+    ...faults,
     settings: { keyGroups: 2, upgradeAfter: 1, effects: 'single', ...settings },
   });
   const { results } = await compiled.run({ scenario });
@@ -47,6 +48,7 @@ it.each([
   expect(await violations(settings)).toContain(invariant);
 });
 
-it('late duplicates of deployment and checkpoint messages violate nothing', async () => {
-  expect(await violations({ duplicateMs: 1500, checkpointMs: 20 })).toEqual([]);
+it('late duplicates violate nothing', async () => {
+  const faults = { nemeses: ['packet'], nemesisTargets: ['late-duplicate'], nemesisIntervalS: 0.5 };
+  expect(await violations({ checkpointMs: 20 }, faults)).toEqual([]);
 });

@@ -5,7 +5,11 @@ import { invariants } from './invariants/index.ts';
 import type { Message } from './messages.ts';
 import system from './system.ts';
 
-const stream: Target<Message> = { ...system, invariants };
+const stream: Target<Message> = {
+  ...system,
+  invariants,
+  lateDuplicatesMs: ({ duplicateMs }) => Number(duplicateMs),
+};
 
 export * from './system.ts';
 export default stream;

@@ -12,7 +12,6 @@ import { outputTopic } from './runtime/topics.ts';
 import { settingsOf } from './settings.ts';
 
 const TICK_MS = 100;
-const DUPLICATED: readonly StreamMessage['kind'][] = ['deploy', 'deployed', 'checkpoint', 'written'];
 
 export class StreamNode implements NodeProgram<Message> {
   /** For invariants. */
@@ -82,14 +81,8 @@ export class StreamNode implements NodeProgram<Message> {
     runner.start();
   }
 
-  /** A network fault that delays a message also stalls the job, so it hardly ever makes one stale. */
   #send(to: NodeId, job: number, message: StreamMessage): void {
-    const env = this.#env;
-    const { duplicateMs } = settingsOf(env);
-    const send = () => env.send(to, { kind: 'stream', job, message });
-    send();
-    if (duplicateMs > 0 && DUPLICATED.includes(message.kind))
-      env.after(duplicateMs * env.random.unit(), send);
+    this.#env.send(to, { kind: 'stream', job, message });
   }
 
   /** For invariants. */

@@ -52,7 +52,7 @@ export const SETTINGS = {
     sampled: [0, 5, 30],
   },
   duplicateMs: {
-    doc: 'fault injection: repeats deployment and checkpoint messages up to this much later; 0 for never',
+    doc: 'in the simulator, the `packet` nemesis repeats messages up to this much later; 0 for never',
     default: 0,
     sampled: [0, 0, 1500],
   },

@@ -20,6 +20,8 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.dns': true,
   'net.clients': true,
   'net.ports': true,
+  'net.late-duplicates': true,
+  'client.disconnect': true,
   'process.kill': true,
   'process.pause': true,
   'process.stop': true,

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, it } from 'vitest';
+import { simConnectionFaults, simDnsFaults } from '../../src/deployments/sim/connection-faults.ts';
 import { simFaults } from '../../src/deployments/sim/faults.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
 import { seedDataDirectory } from '../../src/runtimes/data-directory.ts';
@@ -45,6 +46,12 @@ class TwoNodes {
   });
   readonly faults = simFaults(this.world, { boot: () => {}, hasExited: () => false });
   readonly #runtime = new NodeRuntime(new Kernel(this.world, REAL_DISK));
+  readonly connections = simConnectionFaults(
+    this.world,
+    this.#runtime.kernel.network,
+    this.world.machine('n1'),
+  );
+  readonly dns = simDnsFaults(this.world, this.#runtime.kernel.network);
   readonly #time = new SimTime(this.world, this.#runtime.turns);
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-network-'));
   #scripts = 0;
@@ -277,5 +284,97 @@ describe('faults', () => {
     (runInNewContext('gc') as () => void)();
     expect(nodes.recorded).toContain('n1 GET /pending');
     expect(killed.deref() === undefined).toBe(true);
+  });
+});
+
+describe('connection faults', () => {
+  const LINK = [{ from: 'n1', to: 'n2' }];
+  const SERVER = `net.createServer((socket) => socket
+    .on('data', (data) => (log('request'), socket.write(data)))
+    .on('error', (error) => log('server', error.code))).listen(80);`;
+  const client = (then = '') => `const socket = net.connect(80, 'n2')
+    .on('data', () => log('response')).on('end', () => log('end'))
+    .on('error', (error) => log('client', error.code, seconds())); ${then}`;
+  const writeAt = (seconds) => `setTimeout(() => socket.write('x'), ${seconds * 1000});`;
+
+  async function connected(then) {
+    const nodes = new TwoNodes();
+    await nodes.start('n2', SERVER);
+    await nodes.start('n1', client(then));
+    return nodes;
+  }
+
+  it('a reset reaches both ends, whichever of them the link names first', async () => {
+    const nodes = await connected();
+    expect(nodes.connections.reset([{ from: 'n2', to: 'n1', port: 81 }]).count).toBe(0);
+    expect(nodes.connections.reset([{ from: 'n2', to: 'n1', port: 80 }]).count).toBe(1);
+    await nodes.run(1);
+    expect(nodes.output.sort()).toEqual(['client ECONNRESET 1', 'server ECONNRESET']);
+    expect(nodes.connections.reset(LINK).count).toBe(0);
+  });
+
+  it('a reset of responses lets the request through', async () => {
+    const nodes = await connected(writeAt(2));
+    nodes.connections.resetResponses(LINK);
+    await nodes.run(2);
+    expect(nodes.output.sort()).toEqual(['client ECONNRESET 2', 'request', 'server ECONNRESET']);
+    expect(nodes.connections.stopResets().count).toBe(1);
+  });
+
+  it.each([
+    ['waits', '', 10, []],
+    ['writes after the heal', writeAt(20), 10, ['client ECONNRESET 20']],
+    ['retransmits after the heal', writeAt(2), 10, ['client ECONNRESET 15']],
+    ['retransmits in vain', writeAt(2), 1000, ['client ETIMEDOUT 927']],
+    ['probes in vain', 'socket.setKeepAlive(true, 5000);', 100, ['client ETIMEDOUT 15']],
+    ['probes after the heal', 'socket.setKeepAlive(true, 5000);', 1, ['client ECONNRESET 5']],
+  ])('the end of a dropped connection that %s', async (_, then, seconds, expected) => {
+    const nodes = await connected(then);
+    expect(nodes.connections.drop(LINK).count).toBe(1);
+    await nodes.run(seconds);
+    nodes.connections.stopDrops();
+    await nodes.run(1000);
+    expect(nodes.output).toEqual(expected);
+  });
+
+  it('a drop that finds no connection takes the next one, and no other', async () => {
+    const nodes = new TwoNodes();
+    await nodes.start('n2', SERVER);
+    expect(nodes.connections.drop(LINK).count).toBe(0);
+    await nodes.start('n1', `{ ${client(writeAt(0.5))} } { ${client(writeAt(0.5))} }`);
+    expect(nodes.output).toEqual(['request', 'response']);
+    expect(nodes.connections.stopDrops().count).toBe(1);
+  });
+
+  it.each([
+    ['waits', '', []],
+    ['writes', writeAt(2), ['client ECONNRESET 15']],
+    ['probes', 'socket.setKeepAlive(true, 30_000);', ['client ECONNRESET 30']],
+  ])('a machine that loses power sends nothing to a peer that %s', async (_, then, expected) => {
+    const nodes = await connected(then);
+    nodes.faults.disk.cutPower(['n2']);
+    await nodes.run(10);
+    expect(nodes.output).toEqual([]);
+    await nodes.start('n2', SERVER);
+    await nodes.run(1000);
+    expect(nodes.output).toEqual(expected);
+  });
+
+  it.each([
+    ['servfail', 'EAI_AGAIN ESERVFAIL EAI_AGAIN 127.0.0.1 0', 3],
+    ['nxdomain', 'ENOTFOUND ENOTFOUND ENOTFOUND 127.0.0.1 0', 3],
+    ['timeout', 'EAI_AGAIN ETIMEOUT EAI_AGAIN 127.0.0.1 10', 6],
+  ])('lookups under %s', async (failure, expected, count) => {
+    const nodes = new TwoNodes();
+    nodes.dns.fail(['n1'], failure);
+    await nodes.start(
+      'n1',
+      `const asked = [dns.lookup('n2'), dns.resolve4('n2'), once(net.connect(80, 'n2'), 'connect')];
+      const codes = await Promise.all(asked.map((each) => each.catch(codeOf)));
+      log(...codes, (await dns.lookup('localhost')).address, seconds());`,
+    );
+    await nodes.run(20);
+    expect(nodes.output).toEqual([expected]);
+    expect(nodes.dns.heal(['n1']).count).toBe(count);
   });
 });

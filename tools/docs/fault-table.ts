@@ -18,7 +18,9 @@ function declarationFor(need: Capability): string | undefined {
 function cell({ needs }: Nemesis, { capabilities, serverCapabilities = [] }: Deployment): string {
   const programs =
     capabilities.length > 0 && needs.every((need) => capabilities.includes(need) || declarationFor(need));
-  const servers = needs.every((need) => serverCapabilities.includes(need));
+  // The interpreter injects it, wherever servers run.
+  const offered = serverCapabilities.length > 0 ? [...serverCapabilities, 'client.disconnect'] : [];
+  const servers = needs.every((need) => offered.includes(need));
   if (programs) return servers ? 'all' : 'Env';
   return servers ? 'servers' : '-';
 }

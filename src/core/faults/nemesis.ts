@@ -3,6 +3,7 @@
  * The generator chooses the nodes from the cluster view and records them in the operation, so the plan
  * states what was really done and a replay makes no choices.
  */
+import type { ClientFaults } from '../client.ts';
 import type { Capability, Cluster, Effect, Link } from '../cluster.ts';
 import type { ClusterView, NodeView } from '../context.ts';
 import type { Eventual } from '../eventual.ts';
@@ -25,6 +26,8 @@ export interface NemesisOptions {
   readonly parameters?: FaultParameters;
   /** What the deployment can do to this target. */
   readonly capabilities?: readonly Capability[];
+  /** The target is meant to survive duplicates that are this late. Default: 0. */
+  readonly lateDuplicatesMs?: number;
   /** The nodes that clients connect to. Default: all. */
   readonly clientNodes?: readonly NodeId[];
 }
@@ -119,7 +122,7 @@ export interface Nemesis {
   generator(options: NemesisOptions): GeneratorLike;
   /** Heals every fault that may still be active. Runs after each round of faults. */
   finalGenerator(options: NemesisOptions): GeneratorLike;
-  invoke(op: Invocation, cluster: Cluster): MaybePromise<Effect> | Eventual<Effect>;
+  invoke(op: Invocation, cluster: Cluster, clients?: ClientFaults): MaybePromise<Effect> | Eventual<Effect>;
 }
 
 /** The value of every nemesis operation. A nemesis may add fields of its own. */

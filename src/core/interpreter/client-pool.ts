@@ -26,11 +26,16 @@ export class ClientPool {
   clientOf(thread: ThreadId): Client {
     let client = this.#clients[thread];
     if (client === undefined) {
-      const nodes = this.#cluster.clientNodes ?? this.#cluster.nodes;
-      client = this.#cluster.client(this.#processes[thread]!, nodes[thread % nodes.length]!);
+      client = this.#cluster.client(this.#processes[thread]!, this.nodeOf(thread));
       this.#clients[thread] = client;
     }
     return client;
+  }
+
+  /** The node that the thread's clients are opened for. */
+  nodeOf(thread: ThreadId): NodeId {
+    const nodes = this.#cluster.clientNodes ?? this.#cluster.nodes;
+    return nodes[thread % nodes.length]!;
   }
 
   servingNodeOf(thread: ThreadId): NodeId | undefined {

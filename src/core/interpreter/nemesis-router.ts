@@ -1,4 +1,5 @@
 /** Routes an operation to its nemesis. */
+import type { ClientFaults } from '../client.ts';
 import type { Cluster, Effect } from '../cluster.ts';
 import { FaultlineError, messageOf } from '../errors.ts';
 import type { Eventual } from '../eventual.ts';
@@ -10,11 +11,13 @@ import { HealWaiter } from './heal-waiter.ts';
 
 export class NemesisRouter {
   readonly #cluster: Cluster;
+  readonly #clients: ClientFaults | undefined;
   readonly #byF = new Map<string, Nemesis>();
   readonly #heals: HealWaiter | undefined;
 
-  constructor(cluster: Cluster, nemeses: readonly Nemesis[]) {
+  constructor(cluster: Cluster, nemeses: readonly Nemesis[], clients?: ClientFaults) {
     this.#cluster = cluster;
+    this.#clients = clients;
     this.#heals = cluster.recovery && new HealWaiter(cluster.recovery, cluster.time, nemeses);
     for (const nemesis of nemeses) {
       for (const { begin, end } of nemesis.faults) {
@@ -57,7 +60,7 @@ export class NemesisRouter {
 
   #perform(op: PlannedOp): MaybePromise<Completion> | Eventual<Completion> {
     try {
-      const effect = this.#byF.get(op.f)!.invoke(op, this.#cluster);
+      const effect = this.#byF.get(op.f)!.invoke(op, this.#cluster, this.#clients);
       if (typeof effect === 'function') return (done) => effect((settled) => done(completed(op, settled)));
       if (!isPromise(effect)) return completed(op, effect);
       const completion = effect.then(

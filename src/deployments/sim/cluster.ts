@@ -133,6 +133,9 @@ export class SimCluster implements Cluster {
   heal(): void {
     this.faults.net.mend();
     this.faults.net.unshape?.();
+    this.faults.connections?.stopResets();
+    this.faults.connections?.stopDrops();
+    this.faults.dns?.heal(this.nodes);
     this.faults.process.resume?.(this.nodes);
     this.faults.clock.reset();
     this.faults.disk.free(this.nodes);

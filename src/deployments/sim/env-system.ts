@@ -96,12 +96,15 @@ export class EnvSystem implements SimSystem {
 
   /** The label keys its noise. */
   #open<M>(id: string, factory: ClientFactory<M>, node: NodeId, label = id): Client {
-    const running = this.#world.spawn(this.#world.addMachine(id, label, null));
+    const isOfWorkload = factory === this.#target.clients[this.#spec.workload];
+    const world = this.#world;
+    const running = world.spawn(
+      isOfWorkload ? world.addClient(id, label) : world.addMachine(id, label, null),
+    );
     const env = new SimEnv<M>(this.#world, running, this.#target.protocol);
     const own = asProgram(running.assertionSink, () => factory(env, node));
     // The other clients belong to the harness.
-    const isMonitored =
-      factory === this.#target.clients[this.#spec.workload] || factory === this.#target.membership;
+    const isMonitored = isOfWorkload || factory === this.#target.membership;
     const program =
       this.#invariants && isMonitored ? new MonitoredClient(own, running, this.#invariants) : own;
     const tracker = new ServingNodeTracker(env, program);

@@ -1,79 +1,17 @@
 /** Faults of the simulated world. Each says how much it did; noise is keyed by node and time. */
-import type {
-  ClockFaults,
-  Effect,
-  Faults,
-  Link,
-  LinkShape,
-  NetFaults,
-  ProcessFaults,
-  StartOptions,
-  Strobe,
-} from '../../core/cluster.ts';
-import { shapeEffect, sumOfCounts } from '../../core/faults/shape-counts.ts';
+import type { ClockFaults, Effect, Faults, ProcessFaults, StartOptions, Strobe } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
-import type { Link as SimLink } from '../../sim/network.ts';
 import type { Clock } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { type NodeSwitch, SimDiskFaults } from './disk-faults.ts';
+import { SimNetFaults } from './net-faults.ts';
 
 const KILL_DELAY_NS_MAX = 1_000_000;
 const KILL_CALLS_MAX = 8;
 
 function effect(count: number, evidence: Readonly<Record<string, unknown>>): Effect {
   return { count, evidence };
-}
-
-class SimNetFaults implements NetFaults {
-  readonly #world: SimWorld;
-  readonly #cut = new Set<SimLink>();
-  readonly #shaped = new Set<SimLink>();
-
-  constructor(world: SimWorld) {
-    this.#world = world;
-  }
-
-  #find({ from, to }: Link): SimLink {
-    return this.#world.link(this.#world.machine(from), this.#world.machine(to));
-  }
-
-  /** Proof comes with the heal: a cut that nothing ran into had no effect. */
-  cut(links: readonly Link[]): Effect {
-    for (const each of links) {
-      const link = this.#find(each);
-      link.sever(this.#world.nowNs);
-      this.#cut.add(link);
-    }
-    return effect(0, { links: links.length });
-  }
-
-  heal(): Effect {
-    let stopped = 0;
-    for (const link of this.#cut) stopped += this.#world.heal(link);
-    this.#cut.clear();
-    return effect(stopped, { messagesStopped: stopped });
-  }
-
-  /** @deprecated Use `heal`. */
-  mend(): Effect {
-    return this.heal();
-  }
-
-  shape(links: readonly Link[], shape: LinkShape): Effect {
-    for (const each of links) {
-      const link = this.#find(each);
-      link.shape(shape);
-      this.#shaped.add(link);
-    }
-    return effect(0, { links: links.length });
-  }
-
-  unshape(): Effect {
-    const counts = [...this.#shaped].map((link) => link.unshape());
-    this.#shaped.clear();
-    return shapeEffect(sumOfCounts(counts));
-  }
 }
 
 /** `boot` starts a new incarnation of a node that is down. */
@@ -121,6 +59,7 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
 
   start(nodes: readonly NodeId[], { skipsExited }: StartOptions = {}): Effect {
     const down = nodes.filter((node) => this.isDown(node) && !(skipsExited && this.#booter.hasExited(node)));
+    for (const node of nodes) this.#world.machine(node).power = 'on';
     for (const node of down) {
       this.end(node);
       this.#booter.boot(node);

@@ -6,7 +6,7 @@
 import path from 'node:path';
 import type * as Timers from 'node:timers';
 import type { Client } from '../../core/client.ts';
-import type { NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
+import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { HangError } from '../../core/hang-error.ts';
@@ -36,6 +36,7 @@ import { type LifeCycle, lifeCycleOf } from '../server/definition.ts';
 import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
+import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes } from './runtimes.ts';
 import { SimServer, type SimServerHost } from './server.ts';
@@ -49,6 +50,7 @@ const PORT_POLL_MS = 5;
 
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
+  readonly faults: Pick<Faults, 'connections' | 'dns'>;
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
     onFault: () => this.supervisor!.onFault(),
@@ -80,6 +82,8 @@ export class ServerSystem implements SimSystem {
   readonly #invariants: ServerInvariants | undefined;
   /** The indices of the world's exits after which a policy restarts the node. */
   readonly #restarted = new Set<number>();
+  /** When each process invoked its operation in flight. */
+  readonly #inFlight = new Map<number, number>();
   #access: ServerAccess | undefined;
 
   constructor(world: SimWorld, spec: ClusterSpec, runtimes: LoadedRuntimes) {
@@ -108,6 +112,11 @@ export class ServerSystem implements SimSystem {
     this.#nodes = serverNodes({ ...spec, versions: this.versions }, machines);
     this.#control = this.#startControl();
     this.#stops = new ServerStops(this.#control, this.#runtime.turns);
+    const { network } = this.#kernel;
+    this.faults = {
+      connections: simConnectionFaults(world, network, world.machine(CLIENT)),
+      dns: simDnsFaults(world, network),
+    };
     // A crash point ends a node without a call of the nemesis.
     world.observers.push({
       afterTurn: () => {},
@@ -131,9 +140,16 @@ export class ServerSystem implements SimSystem {
     );
   }
 
-  /** A connection that backed off during a fault stays silent until its next retransmission. */
+  /**
+   * A connection that backed off during a fault stays silent until its next retransmission. An operation that
+   * waits on a half-open connection holds its client until it times out.
+   */
   #backoffEvidence(): { readonly retransmitsAtMs?: number } {
-    const timeNs = this.#kernel.network.lastRetransmissionNs;
+    const { lastRetransmissionNs, middlebox } = this.#kernel.network;
+    const usedNs = middlebox.lastHalfOpenUseNs;
+    const stuckNs = [...this.#inFlight.values()].filter((invokedNs) => invokedNs <= usedNs);
+    const timeoutNs = (this.#spec.opTimeoutMs ?? 0) * 1e6;
+    const timeNs = Math.max(lastRetransmissionNs, ...stuckNs.map((invokedNs) => invokedNs + timeoutNs));
     return timeNs > this.#world.nowNs ? { retransmitsAtMs: Math.ceil(timeNs / 1e6) } : {};
   }
 
@@ -148,7 +164,7 @@ export class ServerSystem implements SimSystem {
 
   #startControl(): NodeProgram {
     const { targetPath, onUserError } = this.#spec;
-    const machine = this.#world.addMachine(CLIENT, CLIENT, null);
+    const machine = this.#world.addClient(CLIENT, CLIENT);
     return this.#runtime.start(this.#world.spawn(machine), {
       command: {
         script: path.join(path.dirname(targetPath), '[faultline]'),
@@ -300,19 +316,29 @@ export class ServerSystem implements SimSystem {
     const { turns } = this.#runtime;
     let isClosed = false;
     return {
-      invoke: (op, done) =>
-        void this.#control.later(0, () =>
+      invoke: (op, done) => {
+        this.#inFlight.set(process, this.#world.nowNs);
+        this.#control.later(0, () =>
           client.invoke(op, (completion) => {
             if (isClosed) return;
+            this.#inFlight.delete(process);
             this.#invariants?.onCompletion(`c${process}`, op, completion);
             turns.outside(() => done(completion));
           }),
-        ),
+        );
+      },
+      // The client may ignore its signal, and share its connections with others, as `fetch` does.
+      disconnect: () => {
+        const [own, peer] = [this.#world.machine(CLIENT), client.servingNode ?? node];
+        const server = this.#world.machine(this.#servers.has(peer) ? peer : node);
+        this.#kernel.network.stackOf(own).disconnect(server, this.#inFlight.get(process)!);
+      },
       get servingNode() {
         return client.servingNode;
       },
       close: () => {
         isClosed = true;
+        this.#inFlight.delete(process);
         this.#control.later(0, () => void client.close());
       },
     };

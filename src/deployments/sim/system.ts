@@ -19,7 +19,7 @@ import type { SliceGuard } from './time.ts';
 export interface SimSystem {
   readonly guard: SliceGuard;
   /** The faults that the target itself provides. */
-  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net'>;
+  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net' | 'connections' | 'dns'>;
   readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;

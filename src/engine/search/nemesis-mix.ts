@@ -18,6 +18,9 @@ const OUTAGE_WEIGHTS: Partial<Record<Capability, number>> = {
   'disk.power-failure': 4,
   'process.pause': 2,
   'process.stop': 2,
+  'net.reset': 4,
+  'net.drop': 2,
+  'client.disconnect': 2,
 };
 /** The share of the seeds that have each distortion. */
 const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {

@@ -12,6 +12,7 @@ import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
 import { sampleScenario } from '../search/sampler.ts';
+import { allowingForSilence } from './silent-failures.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
@@ -31,7 +32,9 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   if ('scenario' in spec) return spec.scenario;
   const { input, seed, open } = spec;
   if (open === 'default') return resolveScenario({ ...input, seed }, catalog);
-  return failingOnErrors(await (open === 'guided' ? sampleScenario : swarm)(input, seed, catalog), catalog);
+  const sampled = await (open === 'guided' ? sampleScenario : swarm)(input, seed, catalog);
+  const isRecoveryOpen = input.recoveryS === undefined && input.recoveryRate === undefined;
+  return failingOnErrors(isRecoveryOpen ? await allowingForSilence(sampled, catalog) : sampled, catalog);
 }
 
 export async function runSeed(

@@ -28,6 +28,8 @@ export class ServerClientProcess implements Client {
   #client: Promise<AsyncClient> | null = null;
   /** The client of the current operation, once it has connected. */
   #connected: AsyncClient | undefined;
+  /** That of the operation in flight. */
+  #abort: AbortController | undefined;
   #isClosed = false;
 
   constructor(options: ServerClientOptions) {
@@ -39,7 +41,9 @@ export class ServerClientProcess implements Client {
   }
 
   invoke(op: Invocation, done: (completion: Completion) => void): void {
-    void this.#completionOf(op).then((completion) => {
+    this.#abort = new AbortController();
+    void this.#completionOf(op, this.#abort.signal).then((completion) => {
+      this.#abort = undefined;
       if (this.#isClosed) return;
       done(completion);
       this.#options.onDone();
@@ -48,6 +52,7 @@ export class ServerClientProcess implements Client {
 
   close(): Promise<void> {
     this.#isClosed = true;
+    this.#abort?.abort();
     this.#drop();
     return Promise.resolve();
   }
@@ -59,7 +64,7 @@ export class ServerClientProcess implements Client {
     open?.then((client) => client.close?.()).catch(() => {});
   }
 
-  async #completionOf(op: Invocation): Promise<Completion> {
+  async #completionOf(op: Invocation, signal: AbortSignal): Promise<Completion> {
     let client: AsyncClient;
     this.#connected = undefined;
     try {
@@ -74,8 +79,9 @@ export class ServerClientProcess implements Client {
       return { type: 'fail', error: 'connection-refused', message };
     }
     try {
-      return await client.invoke(op);
+      return await client.invoke(op, signal);
     } catch (error) {
+      if (signal.aborted) return { type: 'info', error: 'disconnected' };
       this.#drop();
       const { errors, onError } = this.#options;
       const declared = codesOf(error).find((code) => Object.hasOwn(errors, code));

@@ -5,7 +5,7 @@ import { Errno } from '../../../sim/kernel/errno.ts';
 import { LOOPBACK, type SocketAddress } from '../../../sim/kernel/net/addresses.ts';
 import { DatagramSocket } from '../../../sim/kernel/net/datagram-socket.ts';
 import type { Handle, NodeHost } from '../host.ts';
-import { codedError, dnsError, invalidType, systemError, validPort } from './errors.ts';
+import { codedError, invalidType, lookupError, systemError, validPort } from './errors.ts';
 import { ProgramNetwork } from './program-network.ts';
 import { addressInfo } from './socket.ts';
 
@@ -57,12 +57,10 @@ class UdpSocket extends EventEmitter {
     const name = address || (this.type === 'udp4' ? '0.0.0.0' : '::');
     const wanted = validPort(port ?? 0);
     this.#state = 'binding';
-    this.#network.lookup(name, (found) => {
+    this.#network.lookup(name, (found, failure) => {
       if (this.#state === 'closed' || !this.#network.host.live()) return;
       const error =
-        found === undefined
-          ? dnsError('getaddrinfo', 'ENOTFOUND', name)
-          : this.#bindTo({ address: found, port: wanted });
+        found === undefined ? lookupError(failure, name) : this.#bindTo({ address: found, port: wanted });
       this.#state = error === null ? 'bound' : 'unbound';
       const waiting = this.#waiting.splice(0);
       if (error !== null) this.emit('error', error);
@@ -126,10 +124,10 @@ class UdpSocket extends EventEmitter {
     this.#assertRunning();
     const name = given || (this.type === 'udp4' ? LOOPBACK : '::1');
     const lookUp = () =>
-      this.#network.lookup(name, (address) => {
+      this.#network.lookup(name, (address, failure) => {
         if (this.#state === 'closed') return;
         if (address !== undefined) then(address);
-        else (onError ?? ((error) => this.emit('error', error)))(dnsError('getaddrinfo', 'ENOTFOUND', name));
+        else (onError ?? ((error) => this.emit('error', error)))(lookupError(failure, name));
       });
     if (this.#state === 'unbound') this.bind();
     if (this.#state === 'bound') lookUp();

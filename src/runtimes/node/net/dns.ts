@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
 import type { NodeHost } from '../host.ts';
-import { dnsError, invalidType } from './errors.ts';
+import { dnsError, invalidType, lookupError, QUERY_CODES } from './errors.ts';
 import { ProgramNetwork } from './program-network.ts';
 
 type Callback = (error: Error | null, ...results: unknown[]) => void;
@@ -28,11 +28,11 @@ function lookupFunction(network: ProgramNetwork): Query {
     const { family, all } = (
       typeof args[0] === 'number' ? { family: args[0] } : (args[0] ?? {})
     ) as LookupOptions;
-    network.lookup(name, (found) => {
+    network.lookup(name, (found, failure) => {
       let address = found;
       if ((family === 6 || family === 'IPv6') && isIP(name) === 0)
         address = found === LOOPBACK ? '::1' : undefined;
-      if (address === undefined) callback(dnsError('getaddrinfo', 'ENOTFOUND', name));
+      if (address === undefined) callback(lookupError(failure, name));
       else if (all) callback(null, [{ address, family: isIP(address) }]);
       else callback(null, address, isIP(address));
     });
@@ -46,8 +46,8 @@ function queries(network: ProgramNetwork): Record<string, Query> {
     (name, ...args) => {
       const callback = callbackOf(name, args);
       const hasTtl = (args[0] as { ttl?: boolean } | undefined)?.ttl;
-      network.lookup(name, (address) => {
-        if (address === undefined) callback(dnsError(`query${type}`, 'ENOTFOUND', name));
+      network.lookup(name, (address, failure) => {
+        if (address === undefined) callback(dnsError(`query${type}`, QUERY_CODES[failure], name));
         else if (type !== 'A') callback(dnsError(`query${type}`, 'ENODATA', name));
         else callback(null, [hasTtl ? { address, ttl: TTL_S } : address]);
       });

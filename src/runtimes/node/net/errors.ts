@@ -1,5 +1,6 @@
 /** Errors with the codes, fields and messages that Node gives them on Linux. */
 import { inspect } from 'node:util';
+import type { DnsFailure } from '../../../core/cluster.ts';
 import { type ErrnoCode, errnoNumber } from '../../../sim/kernel/errno.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 
@@ -27,8 +28,19 @@ function withFields(text: string, syscall: string, code: ErrnoCode, at?: SocketA
   return Object.assign(new Error(`${text} ${address}:${port}`), fields, { address, port });
 }
 
-export function dnsError(syscall: string, code: 'ENOTFOUND' | 'ENODATA', hostname: string): Error {
-  const errno = syscall.startsWith('get') ? -3008 : undefined;
+/** The codes of c-ares, which `dns.resolve` uses. */
+export const QUERY_CODES = { nxdomain: 'ENOTFOUND', servfail: 'ESERVFAIL', timeout: 'ETIMEOUT' } as const;
+
+export function lookupError(failure: DnsFailure, hostname: string): Error {
+  return dnsError('getaddrinfo', failure === 'nxdomain' ? 'ENOTFOUND' : 'EAI_AGAIN', hostname);
+}
+
+export function dnsError(
+  syscall: string,
+  code: (typeof QUERY_CODES)[DnsFailure] | 'ENODATA' | 'EAI_AGAIN',
+  hostname: string,
+): Error {
+  const errno = code === 'EAI_AGAIN' ? -3001 : syscall.startsWith('get') ? -3008 : undefined;
   return Object.assign(new Error(`${syscall} ${code} ${hostname}`), { errno, code, syscall, hostname });
 }
 

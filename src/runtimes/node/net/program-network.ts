@@ -1,7 +1,9 @@
 /** What the network modules of one program share: its network stack, its send queue and name resolution. */
 import { isIP } from 'node:net';
+import type { DnsFailure } from '../../../core/cluster.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { addressOf, LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
+import { DNS_ATTEMPTS, DNS_TIMEOUT_NS } from '../../../sim/kernel/net/resolver.ts';
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import { vfsOf } from '../fs/vfs.ts';
 import type { NodeHost } from '../host.ts';
@@ -9,6 +11,10 @@ import { SendQueue } from './send-queue.ts';
 
 const LOOKUP_NS = 50_000;
 const NETWORKS = new WeakMap<NodeHost, ProgramNetwork>();
+
+function canonical(name: string): string {
+  return name.toLowerCase().replace(/\.$/, '');
+}
 
 export class ProgramNetwork {
   readonly host: NodeHost;
@@ -45,9 +51,14 @@ export class ProgramNetwork {
     });
   }
 
-  /** Resolves a host name, after the delay of a lookup. */
-  lookup(name: string, done: (address: string | undefined) => void): void {
-    this.defer(() => done(this.#resolve(name)), LOOKUP_NS);
+  /** Resolves a host name, after the delay of a lookup. `failure` says why there is no address. */
+  lookup(name: string, done: (address: string | undefined, failure: DnsFailure) => void, attempt = 1): void {
+    const local = this.#resolveLocally(name);
+    const failure = local === undefined ? this.stack.resolver.query(this.host.world.nowNs) : null;
+    if (failure === null) this.defer(() => done(local ?? this.#resolve(name), 'nxdomain'), LOOKUP_NS);
+    else if (failure !== 'timeout') this.defer(() => done(undefined, failure), LOOKUP_NS);
+    else if (attempt === DNS_ATTEMPTS) this.defer(() => done(undefined, failure), DNS_TIMEOUT_NS);
+    else this.defer(() => this.lookup(name, done, attempt + 1), DNS_TIMEOUT_NS);
   }
 
   /** The host name of an address. */
@@ -55,12 +66,17 @@ export class ProgramNetwork {
     return address === LOOPBACK || address === '::1' ? 'localhost' : this.stack.route(address)?.machine.id;
   }
 
-  #resolve(name: string): string | undefined {
+  /** What needs no name server: an address, or a name in `/etc/hosts`. */
+  #resolveLocally(name: string): string | undefined {
     if (isIP(name) !== 0) return name;
-    const wanted = name.toLowerCase().replace(/\.$/, '');
+    const wanted = canonical(name);
     if (wanted === 'localhost') return LOOPBACK;
+    return wanted === this.stack.machine.id.toLowerCase() ? this.stack.address : undefined;
+  }
+
+  #resolve(name: string): string | undefined {
     const { world } = this.host;
-    if (wanted === this.stack.machine.id.toLowerCase()) return this.stack.address;
+    const wanted = canonical(name);
     const node = world.nodes.find((id) => id.toLowerCase() === wanted);
     if (node !== undefined) return addressOf(world.machine(node));
     this.reportUnknownHost(name);

@@ -5,7 +5,7 @@ import { Errno } from '../../../sim/kernel/errno.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import type { Handle } from '../host.ts';
-import { codedError, dnsError, invalidType, listenError, validPort } from './errors.ts';
+import { codedError, invalidType, listenError, lookupError, validPort } from './errors.ts';
 import type { ProgramNetwork } from './program-network.ts';
 import {
   addressInfo,
@@ -100,9 +100,9 @@ export abstract class Server extends EventEmitter {
     if (isUnix) bind(this, unixAddress(network, path), { address: path, port });
     else if (!host) bind(this, { address: '::', port });
     else
-      network.lookup(host, (address) => {
+      network.lookup(host, (address, failure) => {
         if (generation !== state.generation) return;
-        if (address === undefined) this.emit('error', dnsError('getaddrinfo', 'ENOTFOUND', host));
+        if (address === undefined) this.emit('error', lookupError(failure, host));
         else bind(this, { address, port });
       });
     return this;

@@ -83,6 +83,7 @@ export class DatagramSocket extends Channel {
         digest: hashBytes(data, 0, data.length),
         bytes: HEADER_BYTES + data.length,
         notBeforeNs: 0,
+        ports: [from.port, to.port],
         describe: () => ({ kind: 'udp', port: to.port, bytes: data.length }),
         arrive: () => peer.udp.find(to)?.receive(data, from),
       }),

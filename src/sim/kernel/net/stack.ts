@@ -1,16 +1,18 @@
 /**
  * The network stack of one simulated machine. It outlives the machine's programs and is never paused, so it
  * refuses connections to a dead program, accepts them for a paused one, and still sends what a killed one
- * had written.
+ * had written. Only a power failure silences it, and makes it forget its connections.
  */
 import type { NodeId } from '../../../core/node.ts';
 import type { Random } from '../../../core/random.ts';
 import type { SimEvent } from '../../event-queue.ts';
-import type { Packet } from '../../network.ts';
+import { LOST, type Packet } from '../../network.ts';
 import { type Machine, Process } from '../../process.ts';
 import type { SimWorld } from '../../world.ts';
 import { addressOf, isLoopback, type SocketAddress } from './addresses.ts';
+import { Middlebox } from './middlebox.ts';
 import { PortTable } from './port-table.ts';
+import { Resolver } from './resolver.ts';
 import type { Acceptor, Endpoint } from './tcp.ts';
 
 /** A packet that knows what happens when it arrives. No program code may run then. */
@@ -32,11 +34,19 @@ export class NetworkStack {
   readonly udp: PortTable<DatagramReceiver>;
   /** The endpoints that wait to retransmit a lost segment. */
   readonly backingOff = new Set<Endpoint>();
+  readonly middlebox: Middlebox;
+  readonly resolver = new Resolver();
   /** Owns the kernel's events. It is not the machine's process, so no fault kills or pauses it. */
   readonly #process: Process;
   readonly #stacks: ReadonlyMap<string, NetworkStack>;
 
-  constructor(world: SimWorld, machine: Machine, stacks: ReadonlyMap<string, NetworkStack>) {
+  constructor(
+    world: SimWorld,
+    machine: Machine,
+    stacks: ReadonlyMap<string, NetworkStack>,
+    middlebox: Middlebox,
+  ) {
+    this.middlebox = middlebox;
     this.#stacks = stacks;
     this.world = world;
     this.machine = machine;
@@ -46,6 +56,19 @@ export class NetworkStack {
     this.udp = new PortTable(this.address);
     this.#process = new Process(machine);
     this.#process.handler = { onMessage: (_: NodeId, packet: KernelPacket) => packet.arrive() };
+    machine.onPowerOff = () => {
+      for (const endpoint of this.#endpoints()) endpoint.vanish();
+    };
+  }
+
+  #endpoints(): Endpoint[] {
+    return [...this.middlebox.endpoints].filter(({ machine }) => machine === this.machine);
+  }
+
+  /** Closes the connections to `peer` that its programs have opened or written to since then. */
+  disconnect(peer: Machine, sinceNs: number): void {
+    for (const endpoint of this.#endpoints())
+      if (endpoint.peerMachine === peer && endpoint.lastUsedNs >= sinceNs) endpoint.disconnect();
   }
 
   /** The stack that owns `address`, as seen from this machine. */
@@ -61,14 +84,16 @@ export class NetworkStack {
 
   /** Returns the arrival time, or LOST. */
   transmit(to: NetworkStack, packet: KernelPacket): number {
+    if (this.machine.power === 'off') return LOST;
     return this.world.transmit(this.machine, to.#process, packet);
   }
 
   /** Whether a probe and its response get through. A cut link counts the probe as blocked. */
-  probe(to: NetworkStack): boolean {
+  probe(to: NetworkStack, ports: readonly number[]): boolean {
     if (to === this) return true;
+    if (to.machine.power === 'off') return false;
     const links = [this.world.link(this.machine, to.machine), this.world.link(to.machine, this.machine)];
-    const cut = links.find((link) => link.cut);
+    const cut = links.find((link) => link.blocks(ports));
     if (cut !== undefined) cut.stopped++;
     return cut === undefined;
   }
@@ -80,6 +105,7 @@ export class NetworkStack {
 
 /** The stacks of one world. */
 export class Network {
+  readonly middlebox = new Middlebox();
   readonly #world: SimWorld;
   /** By address. */
   readonly #stacks = new Map<string, NetworkStack>();
@@ -91,7 +117,8 @@ export class Network {
 
   stackOf(machine: Machine): NetworkStack {
     const address = addressOf(machine);
-    const stack = this.#stacks.get(address) ?? new NetworkStack(this.#world, machine, this.#stacks);
+    const stack =
+      this.#stacks.get(address) ?? new NetworkStack(this.#world, machine, this.#stacks, this.middlebox);
     this.#stacks.set(address, stack);
     return stack;
   }
@@ -99,8 +126,10 @@ export class Network {
   /** The time of the latest pending retransmission that a program may be waiting for, or 0. */
   get lastRetransmissionNs(): number {
     let lastNs = 0;
-    for (const stack of this.#stacks.values())
+    for (const stack of this.#stacks.values()) {
       for (const endpoint of stack.backingOff) lastNs = Math.max(lastNs, endpoint.awaitedRetransmissionNs);
+      lastNs = Math.max(lastNs, stack.resolver.silentUntilNs);
+    }
     return lastNs;
   }
 

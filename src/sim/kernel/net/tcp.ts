@@ -6,6 +6,7 @@
 import { hashBytes, hashString } from '../../../core/random.ts';
 import type { SimEvent } from '../../event-queue.ts';
 import { LOST } from '../../network.ts';
+import type { Machine } from '../../process.ts';
 import type { ErrnoCode } from '../errno.ts';
 import { MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import { ByteQueue } from './byte-queue.ts';
@@ -33,6 +34,12 @@ const DATA_BACKOFF = { firstMs: 200, retries: 15 } as const;
 const BACKOFF_MS_MAX = 120_000;
 /** Shorter than the defaults of Linux, as libuv configures them. */
 const KEEP_ALIVE = { intervalMs: 1000, probes: 10 } as const;
+
+/** The time that a middlebox takes to respond with a reset. */
+const MIDDLEBOX_MS = 0.2;
+
+/** A middlebox discards the packets of a `dropped` connection, and rejects those of a `forgotten` one. */
+type Path = 'open' | 'dropped' | 'forgotten';
 
 type SegmentType = 'SYN' | 'SYN-ACK' | 'data' | 'window update' | 'FIN' | 'RST';
 
@@ -63,6 +70,14 @@ class Segment implements KernelPacket {
     return this.data === null;
   }
 
+  get ports(): readonly number[] {
+    return [this.sender.local.port, this.sender.remote.port];
+  }
+
+  get isDropped(): boolean {
+    return this.sender.path === 'dropped';
+  }
+
   describe(): unknown {
     if (this.data === null) return { kind: `tcp ${this.type}` };
     return { ...nameOfData(this.unsplit!), bytes: this.data.length };
@@ -87,6 +102,11 @@ export class Endpoint {
   hasFin = false;
   /** Why the connection has failed. Data that arrived earlier can still be read. */
   error: ErrnoCode | null = null;
+  /** This end has opened the connection. */
+  isActiveOpen = false;
+  path: Path = 'open';
+  /** When its program last opened it or wrote to it. */
+  lastUsedNs: number;
 
   readonly #stack: NetworkStack;
   readonly #peerStack: NetworkStack;
@@ -105,6 +125,7 @@ export class Endpoint {
   #isFlushing = false;
   /** No program holds this end any more. */
   #isClosed = false;
+  #hasVanished = false;
   #keepAlive: SimEvent | null = null;
   #lastReceivedNs = 0;
 
@@ -119,6 +140,7 @@ export class Endpoint {
         ? remote
         : { address: stack.sourceFor(remote.address), port: localPort || stack.listeners.ephemeralPort() };
     const endpoint = new Endpoint(stack, peerStack, local, remote);
+    endpoint.isActiveOpen = true;
     endpoint.#sendControl('SYN');
     return endpoint;
   }
@@ -133,6 +155,20 @@ export class Endpoint {
     this.#peerStack = peerStack;
     this.local = local;
     this.remote = remote;
+    this.lastUsedNs = stack.world.nowNs;
+    stack.middlebox.endpoints.add(this);
+  }
+
+  get machine(): Machine {
+    return this.#stack.machine;
+  }
+
+  get peer(): Endpoint | null {
+    return this.#peer;
+  }
+
+  get peerMachine(): Machine {
+    return this.#peerStack.machine;
   }
 
   // ---- calls of its socket ----------------------------------------------------------------------
@@ -167,6 +203,7 @@ export class Endpoint {
   /** Returns how much fitted into the send buffer. The caller must not modify `data` afterwards. */
   write(data: Uint8Array): number {
     const count = Math.min(data.length, this.roomBytes);
+    this.lastUsedNs = this.#stack.world.nowNs;
     this.#unsent.push(count === data.length ? data : data.subarray(0, count));
     this.#flush();
     return count;
@@ -179,16 +216,21 @@ export class Endpoint {
 
   /** As on Linux, closing with unread data resets the connection. */
   close(): void {
-    if (this.#received.length > 0) this.abort();
+    if (this.#received.length > 0 || this.machine.power !== 'on') this.abort();
     else {
       this.#release();
       if (this.#control === 'SYN') this.#fail('ECONNRESET');
       else this.shutdown();
+      this.#forgetIfDone();
     }
   }
 
   /** Sends one RST. If it is lost, the peer stays half-open until it sends something. */
   abort(): void {
+    if (this.machine.power !== 'on') {
+      this.vanish();
+      return;
+    }
     this.#release();
     if (this.error === null && this.#peer !== null) this.#transmit(this.#segment('RST'));
     this.#fail('ECONNRESET');
@@ -205,6 +247,50 @@ export class Endpoint {
     this.onChange = null;
     this.#received.clear();
     this.setKeepAlive(0);
+  }
+
+  #forgetIfDone(): void {
+    if (this.#isClosed && this.#fin === 'sent') this.#stack.middlebox.endpoints.delete(this);
+  }
+
+  // ---- faults -----------------------------------------------------------------------------------
+
+  /** Both ends are established and can reach each other, and a program holds one of them. */
+  get isIntact(): boolean {
+    if (this.#peer === null || this.path !== 'open') return false;
+    const ends = [this, this.#peer];
+    return ends.every((end) => end.isEstablished && end.error === null) && ends.some((end) => !end.#isClosed);
+  }
+
+  /** A program holds this end, and nothing will arrive on it. */
+  get isHalfOpen(): boolean {
+    if (this.#isClosed || this.hasFin || this.error !== null || this.#peer === null) return false;
+    return this.path !== 'open' || this.#peer.#hasVanished;
+  }
+
+  setPath(path: Path): void {
+    this.path = path;
+    this.#peer!.path = path;
+  }
+
+  resetBothEnds(): void {
+    this.#onReset();
+    this.#peer!.#onReset();
+  }
+
+  /** Its machine has lost power. */
+  vanish(): void {
+    this.#hasVanished = true;
+    this.#release();
+    this.#fail('ECONNRESET');
+  }
+
+  /** The peer sees an ordinary close, and the program that holds this end an error. */
+  disconnect(): void {
+    if (this.#isClosed) return;
+    const isDrained = this.#unsent.length === 0 && this.#received.length === 0;
+    if (this.isEstablished) this.#transmit(this.#segment(isDrained ? 'FIN' : 'RST'));
+    this.#fail('ECONNRESET');
   }
 
   // ---- sending ----------------------------------------------------------------------------------
@@ -257,6 +343,16 @@ export class Endpoint {
   }
 
   #transmit(segment: Segment): boolean {
+    const isResponse = segment.data !== null && !this.isActiveOpen && this.isIntact;
+    if (isResponse && this.#stack.middlebox.resetsResponse(this)) {
+      this.setPath('forgotten');
+      this.#stack.after(MIDDLEBOX_MS, () => this.#peer!.#onReset());
+    }
+    // A pending RST stands for the peer's retransmission, which the middlebox rejects.
+    if (this.path === 'forgotten' && this.#control !== 'RST') {
+      this.#stack.after(MIDDLEBOX_MS, () => this.#onReset());
+      return true;
+    }
     const arrivalNs = this.#stack.transmit(this.#peerStack, segment);
     if (arrivalNs !== LOST) this.#lastArrivalNs = arrivalNs;
     return arrivalNs !== LOST;
@@ -266,8 +362,10 @@ export class Endpoint {
     this.#losses = 0;
     this.#control = null;
     this.#creditOwed -= credit;
-    if (type === 'FIN') this.#fin = 'sent';
-    else if (type === 'SYN-ACK') this.#enterBacklog();
+    if (type === 'FIN') {
+      this.#fin = 'sent';
+      this.#forgetIfDone();
+    } else if (type === 'SYN-ACK') this.#enterBacklog();
     else if (data !== null) {
       const wasFull = this.roomBytes === 0;
       this.#unsent.drop(data.length);
@@ -305,8 +403,12 @@ export class Endpoint {
     if (!this.isEstablished || this.#retransmission !== null) next(idleMs, 0);
     else if (quietMs < idleMs) next(idleMs - quietMs, 0);
     else if (failures === KEEP_ALIVE.probes) this.#fail('ETIMEDOUT');
-    else if (!this.#stack.probe(this.#peerStack)) next(KEEP_ALIVE.intervalMs, failures + 1);
-    else if (this.#peer!.error !== null) this.#onReset();
+    else if (
+      this.path === 'dropped' ||
+      !this.#stack.probe(this.#peerStack, [this.local.port, this.remote.port])
+    )
+      next(KEEP_ALIVE.intervalMs, failures + 1);
+    else if (this.path === 'forgotten' || this.#peer!.error !== null) this.#onReset();
     else next(idleMs, 0);
   }
 
@@ -316,6 +418,7 @@ export class Endpoint {
     this.#unsent.clear();
     this.#retransmission?.cancel();
     this.#stack.backingOff.delete(this);
+    this.#stack.middlebox.endpoints.delete(this);
     this.#retransmission = null;
     this.setKeepAlive(0);
     this.onChange?.();
@@ -330,7 +433,7 @@ export class Endpoint {
   }
 
   #createPeer(): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.error !== null) return;
     const peer = new Endpoint(this.#peerStack, this.#stack, this.remote, this.local);
     this.#peer = peer;
     peer.#peer = this;
@@ -363,6 +466,7 @@ export class Endpoint {
       else if (type === 'FIN') this.hasFin = true;
       else {
         this.isEstablished = true;
+        if (type === 'SYN-ACK') this.#stack.middlebox.onConnected(this);
         this.#credit += credit;
         this.#flush();
       }

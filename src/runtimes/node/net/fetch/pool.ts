@@ -1,7 +1,7 @@
 /** The keep-alive connections of one program's `fetch`, with undici's default timeouts. */
 import { isIP } from 'node:net';
 import { Connection, type ConnectionListener } from '../connection.ts';
-import { dnsError } from '../errors.ts';
+import { lookupError } from '../errors.ts';
 import { IdleTimer } from '../idle-timer.ts';
 import type { ProgramNetwork } from '../program-network.ts';
 import { type UndiciErrorName, undiciError } from './errors.ts';
@@ -61,12 +61,12 @@ export class HttpConnection implements ConnectionListener {
     this.#timer = new IdleTimer(network.host, () => this.onError(undiciError(this.#timeoutError)));
     this.#expect('ConnectTimeoutError');
     const name = url.hostname.replace(/^\[|\]$/g, '');
-    const connect = (address: string | undefined) => {
-      if (address === undefined) this.onError(dnsError('getaddrinfo', 'ENOTFOUND', name));
-      else this.#connection.connect({ address, port: Number(url.port || 80) });
-    };
-    if (isIP(name) === 0) network.lookup(name, connect);
-    else connect(name);
+    const connect = (address: string) => this.#connection.connect({ address, port: Number(url.port || 80) });
+    if (isIP(name) !== 0) connect(name);
+    else
+      network.lookup(name, (address, failure) =>
+        address === undefined ? this.onError(lookupError(failure, name)) : connect(address),
+      );
   }
 
   start(exchange: Exchange): void {
