@@ -160,6 +160,16 @@ test('what a run writes is healed once its control process is gone', () => {
   expect(calls()).toEqual(['ip netns del faultline-0123abcd']);
 });
 
+test('a run is left alone while its file is fresh, if only one of the two processes has /proc', () => {
+  const resources = [{ kind: 'netns', name: 'faultline-0123abcd' }];
+  const other = bootId() === 'unknown' ? randomUUID() : 'unknown';
+  current({ bootId: other, pidNamespace: other, control: { pid: 1, startTicks: 'none' }, resources });
+  expect(healLeftovers(dir)).toEqual([expect.stringContaining('left alone')]);
+  utimesSync(join(dir, 'running.json'), 1, 1);
+  healLeftovers(dir);
+  expect(calls()).toEqual(['ip netns del faultline-0123abcd']);
+});
+
 describe('a run in another PID namespace, whose control process is invisible here', () => {
   const resources = [{ kind: 'netns', name: 'faultline-0123abcd' }];
   const elsewhere = { pidNamespace: 'pid:[1]', control: { pid: 1, startTicks: 'none' }, resources };

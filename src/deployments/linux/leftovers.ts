@@ -146,7 +146,9 @@ function isThisBoot(running: Running): boolean {
 }
 
 function isInProgress(running: Running, path: string): boolean {
-  if (!isThisBoot(running) || running.control === null) return false;
+  // Without /proc on one side, different boot ids do not prove a reboot.
+  const isOtherBoot = !isThisBoot(running) && ![running.bootId, bootId()].includes('unknown');
+  if (isOtherBoot || running.control === null) return false;
   if ((running.pidNamespace ?? pidNamespace()) === pidNamespace()) return isAlive(running.control);
   const modifiedMs = lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
   return Date.now() - modifiedMs < SILENCE_MS_MAX;
