@@ -103,8 +103,21 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
     const run = await new Laptop('linux').pass('test redis-cluster --on docker --rate 50 -t 3 --recovery 0');
     expect(run.output).toContain(TUNNEL);
     expect(run.counts).toMatchObject({ info: 0 });
-    const served = run.history.filter(({ process, type }) => process === 0 && type === 'ok');
-    expect(new Set(served.map(({ node }) => node)).size).toBeGreaterThan(1);
+    // Process 3 starts at n4, a replica, which redirects every request.
+    const served = run.history.filter(({ process, type }) => process === 3 && type === 'ok');
+    expect(served.length).toBeGreaterThan(0);
+    expect(served.map(({ node }) => node)).not.toContain('n4');
+  });
+
+  it.runIf(EXHAUSTIVE)('faults between clients and nodes reach the tunnelled connections', async () => {
+    const laptop = laptopWith('test/fixtures/http-kv', 'linux');
+    const faults = schedule(
+      laptop,
+      'at: 1, fault: partition, from: clients, to: n1, for: 1',
+      'at: 4, fault: reset, from: clients, to: n1, for: 1',
+    );
+    const run = await laptop.pass(`test my-server.ts --on docker --rate 50 -t 6 --recovery 3 ${faults}`);
+    expect(effective(run)).toEqual(['partition', 'reset']);
   });
 
   it.runIf(EXHAUSTIVE)('a broken tunnel is not blamed on the system', async () => {
