@@ -28,6 +28,7 @@ const OPTIONS = strictFields({
   jobs: v.optional(listOf(text)),
   startTimeoutS: v.optional(integerFrom(1)),
   waitForSetup: v.optional(flag),
+  survivesLostDisks: v.optional(flag),
   share: v.optional(listOf(text)),
   empty: v.optional(listOf(text)),
 });
@@ -36,6 +37,8 @@ const { name, summary, clients, workloads, setUp, role, errors, settings, readyT
 const TARGET = strictFields({
   ...{ name, summary, clients, workloads, setUp, role, errors, settings, readyTimeoutS },
   compose: v.union([text, v.pipe(listOf(text), v.minLength(1))], 'a path or a list of paths'),
+  readClock: COMMON_FIELDS.readClock,
+  survivesLostDisks: COMMON_FIELDS.survivesLostDisks,
   environment: v.optional(v.record(v.string(), v.string())),
   clientService: v.optional(text),
   upgrade: UPGRADE,
@@ -86,6 +89,7 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   };
   return {
     summary: `the services of ${files.join(' and ')}`,
+    ...(options.survivesLostDisks === true && { survivesLostDisks: true }),
     ...shared,
     ...(clientService === undefined ? {} : { clientRole: clientService }),
     nodeCount: layout.length,

@@ -4,6 +4,7 @@
 
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { ComposeBackend } from './compose/backend.ts';
+import { EQUIPPED_CAPABILITIES } from './compose/equip.ts';
 import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
 import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
@@ -25,7 +26,10 @@ const compose: Deployment = {
     'process.pause',
     ...SERVER_DEPLOY_CAPABILITIES,
     ...LIMIT_CAPABILITIES,
+    ...EQUIPPED_CAPABILITIES,
+    'disk.loss',
   ],
+  optInCapabilities: EQUIPPED_CAPABILITIES,
   defaultRate: 200,
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,

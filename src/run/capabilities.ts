@@ -25,7 +25,10 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
     return [...(deployment.serverCapabilities ?? []), ...(hasClients ? (['client.disconnect'] as const) : [])]
       .filter(
         (each) =>
-          each !== 'clock.skew' || deployment.deterministic === true || target.readClock !== undefined,
+          each !== 'clock.skew' ||
+          deployment.deterministic === true ||
+          target.kind === 'compose' ||
+          target.readClock !== undefined,
       )
       .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
       .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);

@@ -1,7 +1,17 @@
 /** A target that names a Compose file and brings clients for it. See docs/guides/compose.md. */
 import type { ServerTarget } from './server-target.ts';
 
-type Shared = 'name' | 'clients' | 'workloads' | 'setUp' | 'role' | 'errors' | 'settings' | 'readyTimeoutS';
+type Shared =
+  | 'name'
+  | 'clients'
+  | 'workloads'
+  | 'setUp'
+  | 'role'
+  | 'errors'
+  | 'settings'
+  | 'readyTimeoutS'
+  | 'readClock'
+  | 'survivesLostDisks';
 
 export interface ComposeTarget extends Pick<ServerTarget, Shared> {
   readonly summary?: string;

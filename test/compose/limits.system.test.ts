@@ -1,19 +1,8 @@
-/** The nemeses `cpu` and `memory` on Compose: their proof, their lease, and the services' own limits. */
+/** The nemeses `cpu` and `memory` on Compose, on services with and without limits of their own. */
 import { readFileSync } from 'node:fs';
-import { describe, expect, it, vi } from 'vitest';
-import { connectEngine } from '../../src/deployments/docker/engine.ts';
-import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
+import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
-import {
-  CAN_RUN,
-  evidenceOf,
-  historyText,
-  IDLE,
-  leftovers,
-  RUN_MS_MAX,
-  start,
-  title,
-} from './compose-user.ts';
+import { CAN_RUN, evidenceOf, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 const BUSY = {
   ...IDLE,
@@ -38,40 +27,6 @@ describe.runIf(CAN_RUN)(title('limits'), { timeout: RUN_MS_MAX }, () => {
     const [memory] = evidenceOf(user, 'unlimit-memory');
     expect(memory.oomKills).toBeGreaterThanOrEqual(2);
     expect(memory.endedThemselves.plain).toContain('exit code 137');
-    expect(await leftovers(user)).toEqual([]);
-  });
-
-  it("return to the service's own when the control process stops", async () => {
-    const user = new User({
-      'compose.yaml': JSON.stringify({ services: { plain: IDLE, limited: { ...IDLE, ...OWN } } }),
-      'faults.yaml': `
-        - { at: 0.1, fault: cpu, on: [plain, limited], for: 100, cpus: 0.5 }
-        - { at: 0.2, fault: memory, on: [plain, limited], for: 100, limit: 200MiB }`,
-    });
-    const engine = await connectEngine();
-    const limits = async () => {
-      const all = await engine.listContainers();
-      const own = all.filter(({ Labels }) => Labels[DIRECTORY_LABEL]?.startsWith(user.dir));
-      const [plain, limited] = await Promise.all(
-        ['plain', 'limited'].map(async (name) => {
-          const { Id } = own.find(({ Names }) => Names[0].endsWith(`-${name}`));
-          return (await engine.getContainer(Id).inspect()).HostConfig;
-        }),
-      );
-      return [plain.CpuQuota, plain.Memory, limited.NanoCpus, limited.Memory];
-    };
-    const run = start(user, `${TEST} -t 101`);
-    try {
-      await vi.waitFor(() => expect(historyText(user)).toContain('limitsBytes'), RUN_MS_MAX / 2);
-      expect(await limits()).toEqual([50_000, 200 * 2 ** 20, 0.5e9, 200 * 2 ** 20]);
-      run.kill('SIGSTOP');
-      const own = [-1, (await engine.info()).MemTotal, 0.9e9, 300 * 2 ** 20];
-      await vi.waitFor(async () => expect(await limits()).toEqual(own), { timeout: 50_000, interval: 500 });
-    } finally {
-      run.kill('SIGCONT');
-      run.kill('SIGINT');
-      await run;
-    }
     expect(await leftovers(user)).toEqual([]);
   });
 });

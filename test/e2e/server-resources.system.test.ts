@@ -6,6 +6,7 @@ import docker from '../../src/deployments/docker.ts';
 import netns from '../../src/deployments/netns.ts';
 import { User } from '../cli/user.ts';
 import { evidenceOf, RUN_MS_MAX, start } from '../compose/compose-user.ts';
+import { scaled } from '../tiers.ts';
 import { tutorial } from './tutorial.ts';
 
 const CONTENT = 'x'.repeat(100_000);
@@ -55,7 +56,7 @@ async function tested(on: string, faults: string): Promise<User> {
   return user;
 }
 
-for (const deployment of [docker, netns]) {
+for (const deployment of scaled([docker], [docker, netns])) {
   const { available, reason } = await deployment.available();
   const title = `a server on ${deployment.name}${available ? '' : `: NOT TESTED, ${reason}`}`;
   describe.runIf(available)(title, { timeout: RUN_MS_MAX }, () => {

@@ -35,7 +35,7 @@ export async function withFaultTable(page: string, catalog: Catalog): Promise<st
     `\`${nemesis.name}\``,
     ...deployments.map((deployment) => cell(nemesis, deployment)),
     nemesis.needs.includes('clock.skew')
-      ? '`readClock`, if it is a real server'
+      ? '`readClock`, if it is a real server outside Compose'
       : nemesis.needs.includes('process.upgrade')
         ? '`versions`, if it is a server'
         : nemesis.needs.flatMap((need) => declarationFor(need) ?? []).join(', '),

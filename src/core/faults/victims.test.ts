@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { KeyedRandom } from '../random.ts';
-import { victims } from './victims.ts';
+import { minorityOf, victims } from './victims.ts';
 
 it.each(['leader', 'primary', 'master', 'coordinator', 'controller', 'manager'])(
   'selects the %s as the leader',
@@ -11,3 +11,12 @@ it.each(['leader', 'primary', 'master', 'coordinator', 'controller', 'manager'])
     expect(victims('followers', { nodes }, random).sort()).toEqual(['n1', 'n3']);
   },
 );
+
+it.each([
+  [5, 2],
+  [3, 1],
+  [1, 2],
+])('with %i of five nodes eligible, a minority has at most %i', (eligible, size) => {
+  const nodes = [0, 1, 2, 3, 4].map((i) => ({ id: `n${i}`, state: 'up', role: '', isSpared: i >= eligible }));
+  expect(minorityOf({ nodes })).toBe(size);
+});

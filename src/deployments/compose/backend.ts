@@ -68,6 +68,7 @@ export class ComposeBackend implements NodeBackend {
       onLog: (id, text) => {
         this.#isSetUp ||= SETUP_COMPLETE.test(text);
         spec.events.onLog(id, text);
+        this.#serviceFaults.onLog(id, text);
         const request = quietRequestIn(text);
         if (request === undefined) return;
         this.#stopFaults(id, request.seconds, request.reply).catch((error: unknown) => {
@@ -107,6 +108,7 @@ export class ComposeBackend implements NodeBackend {
     ).flat();
     if (spec.workload === TEST_COMMANDS) this.commands = this.#commandRunner(found);
     const spared = sparedOf(spec, running, found);
+    await this.#serviceFaults.equipment.install(replicas, spared);
 
     await project.startSidecars();
     const pods = new Map<NodeId, Addresses>();
@@ -178,6 +180,10 @@ export class ComposeBackend implements NodeBackend {
       isOneShot: isJob,
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
+      isAloneInPod: this.#stack.replicas.every(
+        (other) => other.isJob || (other.pod === id) === (other === replica),
+      ),
+      wipe: () => this.#serviceFaults.wipe(id),
       upgrades: this.#upgrades,
     });
     this.#containers.set(id, node);
@@ -207,7 +213,7 @@ export class ComposeBackend implements NodeBackend {
     });
     this.faults = { ...this.#net.faults, ...(await this.#serviceFaults.faultsFor(this.nodes)) };
     const { ownLimits } = this.#serviceFaults;
-    if (needs.includes('process.pause') || ownLimits !== undefined)
+    if (needs.includes('process.pause') || needs.includes('disk.power-failure') || ownLimits !== undefined)
       this.#endPauseLease = holdPauseLease(this.#project.run, ownLimits);
   }
 
@@ -252,8 +258,9 @@ export class ComposeBackend implements NodeBackend {
       timeoutS: Number(this.#spec.settings.startTimeoutS),
       isSetUp: () => this.#isSetUp,
       signal: this.#project.signal,
-    });
+    }).finally(() => this.#serviceFaults.checkClashes());
     await Promise.all([...this.nodes.values()].map((node) => node.onReady()));
+    await this.#serviceFaults.checkClocks();
   }
 
   /** Before the services are stopped, nothing may start them or run in them any more. */
@@ -271,6 +278,7 @@ export class ComposeBackend implements NodeBackend {
     this.#endPauseLease();
     await Promise.all([...this.#containers.values()].map((each) => each.retire()));
     await Promise.all([...this.#agents.values()].map((agent) => agent.close()));
+    await this.#serviceFaults.close();
     await this.#project.remove();
   }
 }

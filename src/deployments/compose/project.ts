@@ -20,7 +20,7 @@ import { STOP_FAULTS } from './quiet-periods.ts';
 
 /** Where every container has the volume for assertion files. */
 const OUTPUT_ROOT = '/faultline';
-const OUTPUT_VOLUME = 'faultline-output';
+export const OUTPUT_VOLUME = 'faultline-output';
 const OUTPUT_MOUNT = { type: 'volume', source: OUTPUT_VOLUME, target: OUTPUT_ROOT };
 
 /** Properties of the network namespace, which move from the service to its sidecar. */

@@ -18,10 +18,12 @@ import { hostRoutes } from '../linux/routes.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
 import { HelperContainers } from './helper-containers.ts';
 import { type Isolation, isolate } from './isolation.ts';
-import { type ComposeModel, unescaped } from './model.ts';
+import { type ComposeModel, type Replica, unescaped } from './model.ts';
 import type { Addresses } from './network.ts';
+import type { CreatedService } from './own-volumes.ts';
 import type { UsedSubnet } from './private-networks.ts';
-import { containerName, projectOf, sidecarOf } from './project.ts';
+import { containerName, OUTPUT_VOLUME, projectOf, sidecarOf } from './project.ts';
+import type { RunEngine } from './service-equipment.ts';
 import { listIn } from './sharing.ts';
 import type { Stack } from './stack.ts';
 
@@ -94,8 +96,9 @@ export class RunningProject {
     });
   }
 
-  get engine(): Engine {
-    return this.#parts.engine;
+  get runEngine(): RunEngine {
+    const { engine, sidecarImage: image } = this.#parts;
+    return { engine, image, name: this.#name, labels: this.#labels };
   }
 
   /** Fires when the run ends. */
@@ -170,6 +173,29 @@ export class RunningProject {
       id,
     ];
     return this.#compose(`replace "${id}"`, command, isNext ? this.#nextModel : this.#model);
+  }
+
+  async created(replica: Replica): Promise<CreatedService> {
+    const info = await this.container(replica.id).inspect();
+    return { replica, service: this.#model.services![replica.id]!, info };
+  }
+
+  /** The keys of the services' volumes that the run has created, by name. Those in memory are left out. */
+  get plainVolumes(): Map<string, string> {
+    return new Map(
+      Object.entries(this.#model.volumes ?? {})
+        .filter(([key, each]) => key !== OUTPUT_VOLUME && !each?.external && !each?.driver_opts?.device)
+        .map(([key]) => [`${this.#name}_${key}`, key]),
+    );
+  }
+
+  /** Changes the model, also that of the next version, and creates the services again. None has started. */
+  async amend(change: (model: ComposeModel) => ComposeModel): Promise<void> {
+    // Compose would leave their anonymous volumes behind.
+    for (const { id } of this.#stack.replicas) await this.container(id).remove({ v: true });
+    this.#model = change(this.#model);
+    this.#nextModel = change(this.#nextModel);
+    await this.#compose('create the services', ['create', '--no-build']);
   }
 
   /** Those with fixed addresses first, or the engine could give such an address to another. */

@@ -42,6 +42,10 @@ export interface ServiceNodeOptions {
   readonly project: { start(): Promise<void>; halt(): Promise<void> };
   readonly quiet: QuietPeriods;
   readonly upgrades: ServiceUpgrades;
+  /** No other node uses its network namespace. */
+  readonly isAloneInPod: boolean;
+  /** Empties its volumes, and resolves to the number of files. */
+  wipe(): Promise<number>;
 }
 
 export function jobHint({ service }: Replica): string {
@@ -66,6 +70,8 @@ export class ServiceNode implements ManagedNode {
   #pid: number | null = null;
   #hasBeenReady = false;
   #isRetired = false;
+  /** Its sidecar drops all traffic until it restarts. */
+  #isSilent = false;
   /** It has finished, but may as well be a worker that a fault made give up. */
   #mayHaveGivenUp = false;
   /** The engine has reported a kill, and no start since. */
@@ -217,6 +223,8 @@ export class ServiceNode implements ManagedNode {
     await this.#exiting;
     if (this.#state !== 'down' || this.#isRetired) return;
     await this.#updateVersion();
+    if (this.#isSilent) await this.agent.call('powerOn', undefined);
+    this.#isSilent = false;
     if (this.#isRetired) return;
     this.#state = 'up';
     try {
@@ -269,6 +277,14 @@ export class ServiceNode implements ManagedNode {
 
   kill(): Promise<number | null> {
     return this.#options.quiet.inject(() => this.#kill());
+  }
+
+  /** Kills it without a word to its peers. */
+  async powerOff(): Promise<{ pid: number | null; isSilent: boolean }> {
+    await this.catchUp();
+    if (this.hasFinished) return { pid: null, isSilent: true };
+    this.#isSilent = this.#options.isAloneInPod && (await this.agent.call('powerOff', undefined));
+    return { pid: await this.#kill(), isSilent: this.#isSilent };
   }
 
   async #kill(): Promise<number | null> {
@@ -326,7 +342,7 @@ export class ServiceNode implements ManagedNode {
   }
 
   wipe(): Promise<number> {
-    throw new FaultlineError('no-capability', 'the volumes of a Compose service cannot be wiped');
+    return this.#options.wipe();
   }
 
   /** Stops the container and reads the rest of its output. Never throws: removal must follow. */

@@ -10,6 +10,9 @@ export interface SidecarCalls extends NetworkCalls {
   prepare(setup: SidecarSetup): null;
   /** The incoming connections with data that the pod has not read. */
   unreadRequests(): number | null;
+  /** Drops all traffic, as a machine without power does. Returns false if it cannot. */
+  powerOff(): boolean;
+  powerOn(): null;
   /** Confirms a request for a quiet period. */
   reply(file: string): null;
   /** Creates the assertion file of a test command. */

@@ -24,6 +24,8 @@ const handlers: Handlers<SidecarCalls> = {
     return network;
   }),
   unreadRequests: () => unreadRequests() ?? null,
+  powerOff: () => network!.powerOff(),
+  powerOn: () => network!.powerOn().then(() => null),
   reply(file) {
     output?.reply(file);
     return null;

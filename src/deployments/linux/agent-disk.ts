@@ -1,17 +1,25 @@
 /** Disk faults injected through agents. */
 import type { DiskDamage, DiskFaults, Effect, Repair } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { AgentClient } from './agent-client.ts';
 import type { AgentNode } from './agent-node.ts';
+import type { AgentCalls } from './protocol.ts';
 
 /** A disk counts as slow if a sync exceeds its baseline by this fraction of the requested stall. */
 const SLOWER_RATIO = 0.5;
 
+type DiskCalls = Pick<AgentCalls, 'damage' | 'repair' | 'fill' | 'free' | 'slow' | 'unslow'>;
+
+interface DiskNode extends Pick<AgentNode, 'view' | 'pause' | 'cutPower'> {
+  readonly agent: Pick<AgentClient<DiskCalls>, 'call'>;
+}
+
 export class AgentDiskFaults
   implements Required<Omit<DiskFaults, 'crashAt' | 'crashRest' | 'fail' | 'unfail'>>
 {
-  readonly #nodes: ReadonlyMap<NodeId, AgentNode>;
+  readonly #nodes: ReadonlyMap<NodeId, DiskNode>;
 
-  constructor(nodes: ReadonlyMap<NodeId, AgentNode>) {
+  constructor(nodes: ReadonlyMap<NodeId, DiskNode>) {
     this.#nodes = nodes;
   }
 
@@ -67,13 +75,15 @@ export class AgentDiskFaults
     const cut = all.filter(([, { pid }]) => pid !== null).map(([id]) => id);
     const lost = all.reduce((sum, [, { lostBytes }]) => sum + lostBytes, 0);
     const isSilent = all.every(([, each]) => each.isSilent);
-    const unsupported = isSilent ? {} : { unsupported: 'silence on the network (it needs iptables)' };
+    const unsupported = isSilent
+      ? {}
+      : { unsupported: 'silence on the network (it needs iptables and an own address)' };
     return { count: cut.length, evidence: { cut, unsyncedBytesLost: lost, ...unsupported } };
   }
 
   #each<T>(
     nodes: readonly NodeId[],
-    ask: (node: AgentNode) => Promise<T>,
+    ask: (node: DiskNode) => Promise<T>,
   ): Promise<readonly (readonly [NodeId, T])[]> {
     return Promise.all(nodes.map(async (id) => [id, await ask(this.#nodes.get(id)!)] as const));
   }

@@ -35,6 +35,13 @@ export async function faketimeWrapper(
   controlFile: string,
   inside: readonly string[],
 ): Promise<readonly string[]> {
+  // It creates shared memory for the program's children, and leaks it if the program is killed.
+  const ownMemory = await ifPossible(OWN_SHARED_MEMORY);
+  return [...ownMemory, ...inside, 'env', ...faketimeVariables(library, controlFile)];
+}
+
+/** As `NAME=VALUE`. */
+export function faketimeVariables(library: string, controlFile: string): string[] {
   const variables = {
     LD_PRELOAD: library,
     FAKETIME_TIMESTAMP_FILE: controlFile,
@@ -43,8 +50,5 @@ export async function faketimeWrapper(
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
     NO_FAKE_STAT: '1',
   };
-  // It creates shared memory for the program's children, and leaks it if the program is killed.
-  const ownMemory = await ifPossible(OWN_SHARED_MEMORY);
-  const settings = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
-  return [...ownMemory, ...inside, 'env', ...settings];
+  return Object.entries(variables).map(([name, value]) => `${name}=${value}`);
 }

@@ -42,7 +42,12 @@ export class NodeDisk {
     this.#makeDirectory();
   }
 
-  static async make({ node, directory, needs, user }: AgentSetup): Promise<NodeDisk> {
+  static async make({
+    node,
+    directory,
+    needs,
+    user,
+  }: Pick<AgentSetup, 'node' | 'directory' | 'needs' | 'user'>): Promise<NodeDisk> {
     if (!needsOwnFileSystem(needs)) return new NodeDisk(directory, null, user);
     const image = await DiskImage.make(node, directory);
     return new NodeDisk(image.mountPoint, { image, slow: new SlowDisk(image.mountPoint) }, user);
