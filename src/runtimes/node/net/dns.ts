@@ -1,8 +1,9 @@
 /** One program's `node:dns`. The only names are those of the nodes and `localhost`; each has one A record. */
-import real, { type LookupAddress, type LookupOptions } from 'node:dns';
+import real, { type LookupAddress, type LookupOptions, type ResolverOptions } from 'node:dns';
 import { isIP } from 'node:net';
 import { promisify } from 'node:util';
 import { LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
+import type { LookupLimits } from '../../../sim/kernel/net/resolver.ts';
 import type { NodeHost } from '../host.ts';
 import { dnsError, invalidType, lookupError, QUERY_CODES } from './errors.ts';
 import { ProgramNetwork } from './program-network.ts';
@@ -40,17 +41,21 @@ function lookupFunction(network: ProgramNetwork): Query {
 }
 
 /** The methods of a resolver that send a query. */
-function queries(network: ProgramNetwork): Record<string, Query> {
+function queries(network: ProgramNetwork, limits?: LookupLimits): Record<string, Query> {
   const query =
     (type: string): Query =>
     (name, ...args) => {
       const callback = callbackOf(name, args);
       const hasTtl = (args[0] as { ttl?: boolean } | undefined)?.ttl;
-      network.lookup(name, (address, failure) => {
-        if (address === undefined) callback(dnsError(`query${type}`, QUERY_CODES[failure], name));
-        else if (type !== 'A') callback(dnsError(`query${type}`, 'ENODATA', name));
-        else callback(null, [hasTtl ? { address, ttl: TTL_S } : address]);
-      });
+      network.lookup(
+        name,
+        (address, failure) => {
+          if (address === undefined) callback(dnsError(`query${type}`, QUERY_CODES[failure], name));
+          else if (type !== 'A') callback(dnsError(`query${type}`, 'ENODATA', name));
+          else callback(null, [hasTtl ? { address, ttl: TTL_S } : address]);
+        },
+        limits,
+      );
     };
   return {
     ...Object.fromEntries(RECORD_TYPES.map((type) => [`resolve${type}`, query(type)])),
@@ -83,12 +88,31 @@ function settings(): Record<string, unknown> {
   };
 }
 
-function resolverClass(methods: object): new () => object {
+/** `queriesWith` makes the queries of a resolver that has limits of its own. */
+function resolverClass(
+  methods: object,
+  queriesWith: (limits: LookupLimits) => object,
+): new (
+  options?: ResolverOptions,
+) => object {
+  const limited = new WeakMap<object, object>();
   class Resolver {
+    constructor({ timeout = -1, tries = 0 }: ResolverOptions = {}) {
+      const limits = {
+        ...(timeout >= 0 && { timeoutNs: timeout * 1e6 }),
+        ...(tries > 0 && { attempts: tries }),
+      };
+      if (Object.keys(limits).length > 0) limited.set(this, queriesWith(limits));
+    }
     cancel(): void {}
     setLocalAddress(): void {}
   }
-  Object.assign(Resolver.prototype, methods);
+  for (const [name, method] of Object.entries(methods))
+    Object.assign(Resolver.prototype, {
+      [name](this: object, ...args: unknown[]): unknown {
+        return (Reflect.get(limited.get(this) ?? methods, name) ?? method)(...args);
+      },
+    });
   return Resolver;
 }
 
@@ -119,20 +143,23 @@ export function createDns(host: NodeHost): object {
     );
   const shared = settings();
   const callbacks = { ...shared, ...queries(network) };
-  const promised = Object.entries(queries(network)).map(([name, query]) => [name, promisify(query)]);
-  const promises = { ...shared, ...Object.fromEntries(promised) };
+  const promised = (limits?: LookupLimits): object =>
+    Object.fromEntries(
+      Object.entries(queries(network, limits)).map(([name, query]) => [name, promisify(query)]),
+    );
+  const promises = { ...shared, ...promised() };
   return {
     ...CONSTANTS,
     ...callbacks,
     lookup: Object.assign(lookup, { [promisify.custom]: lookupPromise }),
     lookupService: Object.assign(lookupService, { [promisify.custom]: lookupServicePromise }),
-    Resolver: resolverClass(callbacks),
+    Resolver: resolverClass(callbacks, (limits) => queries(network, limits)),
     promises: {
       ...CONSTANTS,
       ...promises,
       lookup: lookupPromise,
       lookupService: lookupServicePromise,
-      Resolver: resolverClass(promises),
+      Resolver: resolverClass(promises, promised),
     },
   };
 }

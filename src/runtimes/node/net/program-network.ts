@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { DnsFailure } from '../../../core/cluster.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { addressOf, LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
-import { DNS_ATTEMPTS, DNS_TIMEOUT_NS } from '../../../sim/kernel/net/resolver.ts';
+import { DNS_ATTEMPTS, DNS_TIMEOUT_NS, type LookupLimits } from '../../../sim/kernel/net/resolver.ts';
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import { vfsOf } from '../fs/vfs.ts';
 import type { NodeHost } from '../host.ts';
@@ -52,13 +52,17 @@ export class ProgramNetwork {
   }
 
   /** Resolves a host name, after the delay of a lookup. `failure` says why there is no address. */
-  lookup(name: string, done: (address: string | undefined, failure: DnsFailure) => void, attempt = 1): void {
+  lookup(
+    name: string,
+    done: (address: string | undefined, failure: DnsFailure) => void,
+    { attempts = DNS_ATTEMPTS, timeoutNs = DNS_TIMEOUT_NS }: LookupLimits = {},
+  ): void {
     const local = this.#resolveLocally(name);
-    const failure = local === undefined ? this.stack.resolver.query(this.host.world.nowNs) : null;
+    const failure = local === undefined ? this.stack.resolver.query(this.host.world.nowNs, timeoutNs) : null;
     if (failure === null) this.defer(() => done(local ?? this.#resolve(name), 'nxdomain'), LOOKUP_NS);
     else if (failure !== 'timeout') this.defer(() => done(undefined, failure), LOOKUP_NS);
-    else if (attempt === DNS_ATTEMPTS) this.defer(() => done(undefined, failure), DNS_TIMEOUT_NS);
-    else this.defer(() => this.lookup(name, done, attempt + 1), DNS_TIMEOUT_NS);
+    else if (attempts === 1) this.defer(() => done(undefined, failure), timeoutNs);
+    else this.defer(() => this.lookup(name, done, { attempts: attempts - 1, timeoutNs }), timeoutNs);
   }
 
   /** The host name of an address. */

@@ -5,6 +5,12 @@ import type { DnsFailure } from '../../../core/cluster.ts';
 export const DNS_ATTEMPTS = 2;
 export const DNS_TIMEOUT_NS = 5_000_000_000;
 
+/** Replaces those defaults. The timeout is that of one attempt. */
+export interface LookupLimits {
+  readonly attempts?: number;
+  readonly timeoutNs?: number;
+}
+
 export class Resolver {
   /** When the latest unanswered query times out. No program can hasten that. */
   silentUntilNs = 0;
@@ -24,9 +30,9 @@ export class Resolver {
   }
 
   /** How a query that is sent now fails; null if it is answered. */
-  query(nowNs: number): DnsFailure | null {
+  query(nowNs: number, timeoutNs: number = DNS_TIMEOUT_NS): DnsFailure | null {
     if (this.#failure !== null) this.#failures++;
-    if (this.#failure === 'timeout') this.silentUntilNs = nowNs + DNS_TIMEOUT_NS;
+    if (this.#failure === 'timeout') this.silentUntilNs = Math.max(this.silentUntilNs, nowNs + timeoutNs);
     return this.#failure;
   }
 }
