@@ -2,6 +2,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
+import { LEASE_MS } from '../../src/deployments/linux/protocol.ts';
+import { EXHAUSTIVE } from '../tiers.ts';
 import { NODES, until } from './echo-cluster.ts';
 import { eventsOf, OTHER_PORT, PORT, ProbeCluster } from './probe-cluster.ts';
 
@@ -177,6 +179,20 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       await expectMs(fresh.echoMs, 0);
       for (const { ofAcceptor } of dropped) expect(await ofAcceptor()).toEqual([]);
     });
+
+    // It takes as long as the lease, so one deployment stands for all.
+    test.runIf(EXHAUSTIVE || deployment.name === 'netns')(
+      'faults heal by themselves if the control process stops responding',
+      async () => {
+        const [slow, dropped] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n3')];
+        await faults.connections.drop([{ from: 'n1', to: 'n3' }]);
+        await faults.connections.resetResponses(N1_TO_N2);
+        await faults.net.shape(N1_TO_N2, { delayMs: 600_000 });
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS * 1.5);
+        await expectMs(slow.echoMs, 0);
+        expect(await dropped.echoMs()).toBe('ECONNRESET');
+      },
+    );
 
     test.runIf(needs.includes('net.dns'))('the lookups of one node fail', async () => {
       const resolve = (node: string) => probes.ask(node, 'resolve', probes.hosts.n3);

@@ -1,0 +1,77 @@
+/** One Node program observes the same errors under each connection fault in the simulator and on Linux. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import netns from '../../src/deployments/netns.ts';
+import { User } from '../cli/user.ts';
+
+const TARGET = fileURLToPath(new URL('../fixtures/connection-errors/target.mjs', import.meta.url));
+const LINK = 'from: opener, to: acceptor';
+const { available, reason } = await netns.available();
+
+/** The errors in the last report of each node. */
+async function observe(deployment: string, mode: string, faults: readonly string[]) {
+  const schedule = faults.map((fault, i) => `- { at: ${0.5 + i * 0.6}, for: 0.5, fault: ${fault} }`);
+  const user = new User({ 'faults.yaml': schedule.join('\n') });
+  // TCP backs off while a node restarts, and its peer finds out only with the next retransmission.
+  const recoveryS = faults[0].startsWith('power') ? 8 : 1;
+  const load = `-t 3 --recovery ${recoveryS} --rate 20 --concurrency 4 --op-timeout 1 --seed 1 --no-report`;
+  const result = await user.runJson(
+    `test ${TARGET} --on ${deployment} --set mode=${mode} --schedule faults.yaml ${load}`,
+  );
+  expect(result.valid, JSON.stringify(result)).toBe(true);
+  const history = user.read('runs', 'latest', 'history.jsonl').trim().split('\n');
+  const reports = history
+    .map((line) => JSON.parse(line))
+    .filter(({ type, f }) => type === 'ok' && f === 'generate')
+    .map(({ value }) => JSON.parse(value));
+  return Object.fromEntries(reports.map(({ role, seen }) => [role, seen]));
+}
+
+describe.runIf(available)(available ? 'sim and netns' : `sim and netns: NOT TESTED, ${reason}`, () => {
+  it.each([
+    {
+      name: 'a reset',
+      mode: 'connections',
+      faults: [`reset-now, ${LINK}`],
+      opener: [
+        'busy: ECONNRESET',
+        'fetch /pending: fetch failed, read ECONNRESET',
+        'http /pending: ECONNRESET, read ECONNRESET',
+        'idle: read ECONNRESET',
+      ],
+      acceptor: ['busy: ECONNRESET', 'idle: read ECONNRESET', 'request: ECONNRESET, aborted'],
+    },
+    {
+      name: 'a reset before the response',
+      mode: 'requests',
+      faults: [`reset-responses, ${LINK}`],
+      opener: ['fetch /quick: fetch failed, read ECONNRESET', 'http /quick: ECONNRESET, read ECONNRESET'],
+      acceptor: [],
+    },
+    {
+      name: 'a drop',
+      mode: 'connections',
+      faults: [`drop, ${LINK}`],
+      opener: ['busy: ECONNRESET'],
+      acceptor: [],
+    },
+    {
+      name: 'a power failure',
+      mode: 'connections',
+      faults: ['power, on: acceptor-1'],
+      opener: ['busy: ECONNRESET'],
+      acceptor: [],
+    },
+    {
+      name: 'DNS failures',
+      mode: 'lookups',
+      faults: ['servfail', 'nxdomain', 'timeout'].map((failure) => `${failure}, on: opener-1`),
+      opener: ['ENOTFOUND', 'ESERVFAIL', 'ETIMEOUT'].map((code) => `queryA ${code} acceptor-1`),
+      acceptor: [],
+    },
+  ])('agree on $name', async ({ mode, faults, opener, acceptor }) => {
+    const [real, simulated] = await Promise.all(['netns', 'sim'].map((on) => observe(on, mode, faults)));
+    expect(real).toEqual({ opener, acceptor });
+    expect(simulated).toEqual(real);
+  });
+});
