@@ -45,7 +45,7 @@ export class NodeNetwork {
       if (has('net.reset', 'net.drop')) await this.connections.prepare();
       if (has('net.dns')) await this.dns.prepare();
       // The kernel tracks connections only while a rule asks for it, and must see who opens each.
-      if (has('net.clients') && clientPorts === undefined)
+      if (has('net.clients', 'disk.power-failure') && clientPorts === undefined)
         await this.#tracking.replace({ in: ['-m conntrack --ctstate NEW -j RETURN'], out: [] });
     });
   }
