@@ -28,6 +28,7 @@ import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
 import type { CheckResult } from './core/verdict/verdict.ts';
+import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
@@ -105,13 +106,19 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
   const logs: LogLine[] = [];
   let logLines = 0;
+  const { scenario, plan, catalog = new Catalog() } = request;
+  const activity =
+    scenario.pace === 'adaptive' && plan === undefined
+      ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
+      : undefined;
   const onLog = (line: LogLine): void => {
     logLines++;
+    activity?.onLog(line);
     if (readsLogs || mayBeAssertionLine(line.text)) logs.push(line);
     request.recorder?.log(line);
   };
   const cluster = await startCluster(request, parts, onLog, userErrors);
-  const stage = { request, parts, cluster, history, userErrors };
+  const stage = { request, parts, cluster, history, activity, userErrors };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
@@ -127,7 +134,6 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   };
   const faults = faultsOf(history, parts.nemeses);
   const counts = countOutcomes(history);
-  const { scenario, catalog = new Catalog() } = request;
   const input = { history, faults, logs, evidence };
   const results: CheckResult[] = [];
   if (isCheckable(evidence, counts)) {
@@ -245,6 +251,7 @@ interface Stage {
   readonly parts: Parts;
   readonly cluster: Cluster;
   readonly history: History;
+  readonly activity: Activity | undefined;
   readonly userErrors: UserErrors;
 }
 
@@ -254,13 +261,15 @@ async function drive({
   parts,
   cluster,
   history,
+  activity,
   userErrors,
 }: Stage): Promise<FaultlineError | undefined> {
   const { scenario, plan, recorder } = request;
   const { triggers } = cluster;
   const counts = { ok: 0, fail: 0, info: 0 };
   const interpreter = new Interpreter({
-    generator: plan === undefined ? scheduleOf(scenario, parts, { history, triggers }) : planGenerator(plan),
+    generator:
+      plan === undefined ? scheduleOf(scenario, parts, { history, triggers, activity }) : planGenerator(plan),
     concurrency: scenario.concurrency,
     cluster,
     nemeses: parts.nemeses,
@@ -278,6 +287,7 @@ async function drive({
     },
   });
   if (triggers !== undefined) triggers.onFire = () => interpreter.poll();
+  if (activity !== undefined) activity.onEvent = () => interpreter.poll();
   request.onBegin?.({
     nowNs: () => cluster.time.nowNs(),
     counts: () => counts,

@@ -118,6 +118,10 @@ export const FAULT_OPTIONS = {
     takes: 'S',
     doc: `Mean seconds between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}; longer with many kinds)`,
   },
+  pace: {
+    takes: 'adaptive',
+    doc: "Let the load and the faults follow the system's progress and its leader (default: at random times)",
+  },
   trigger: {
     list: true,
     takes: 'EVENTS',
@@ -166,6 +170,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     nemesisTargets: options.list('nemesis-targets'),
     nemesisOptions: options.pairs('nemesis-option'),
     nemesisIntervalS: options.number('nemesis-interval'),
+    pace: options.text('pace') as ScenarioInput['pace'],
     triggers: options.list('trigger'),
     forks: options.list('branch')?.map(forkOf),
     quiet: quietOf(options),

@@ -40,6 +40,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly schedule?: FaultSchedule;
   /** Events at which further faults are injected; see `trigger.ts`. */
   readonly triggers?: readonly string[];
+  /** Set if the load and the faults follow the system's progress, instead of the clock. */
+  readonly pace?: 'adaptive';
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */

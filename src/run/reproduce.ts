@@ -21,6 +21,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
   if (scenario.quiet !== undefined) option('quiet', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
   if (scenario.rotates === true) words.push('--rotate');
+  option('pace', scenario.pace ?? '');
   option('trigger', scenario.triggers?.join(',') ?? '');
   option('schedule', scenario.schedule?.file ?? '');
   option('bug', scenario.bug ?? '');

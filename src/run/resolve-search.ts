@@ -8,7 +8,7 @@ import { unknownName } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 
-type SearchOptions = Pick<Scenario, 'triggers' | 'forks'>;
+type SearchOptions = Pick<Scenario, 'triggers' | 'forks' | 'pace'>;
 
 interface Setting {
   readonly catalog: Catalog;
@@ -21,6 +21,14 @@ function reject(message: string): never {
 }
 
 export async function resolveSearch(input: SearchOptions, setting: Setting): Promise<SearchOptions> {
+  const { pace } = input;
+  if (pace === undefined) return simulatorOptions(input, setting);
+  if (pace !== 'adaptive') reject(`--pace must be "adaptive", not "${pace}"`);
+  if (setting.faults.schedule !== undefined) reject('--schedule fixes the times of all faults; omit --pace');
+  return { ...(await simulatorOptions(input, setting)), pace };
+}
+
+async function simulatorOptions(input: SearchOptions, setting: Setting): Promise<SearchOptions> {
   const { triggers = [], forks = [] } = input;
   const option = triggers.length > 0 ? '--trigger' : forks.length > 0 ? '--branch' : null;
   if (option === null) return {};

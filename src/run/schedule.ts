@@ -23,6 +23,9 @@ import type { Scenario } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
+import type { Activity } from './adaptive/activity.ts';
+import { adaptiveFaults } from './adaptive/faults.ts';
+import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { optionsFor, parametersOf } from './fault-parameters.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
@@ -40,9 +43,12 @@ export interface LiveRun {
   /** The workload's final reads may depend on it. */
   readonly history: History;
   readonly triggers?: TriggerSource | undefined;
+  /** Set if the pace is adaptive. */
+  readonly activity?: Activity | undefined;
 }
 
-export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers }: LiveRun): GeneratorLike {
+export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
+  const { history, triggers, activity } = live;
   const { nemeses, workload, workloadOptions } = parts;
   const target = parts.target.plugin;
   const hasLateDuplicates = target.kind === 'env' && parts.capabilities.includes('net.late-duplicates');
@@ -63,9 +69,9 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, optionsOf }, startNs));
+    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf }, startNs));
   const main = mainPhase({
-    load: paced(scenario, workload.generator(workloadOptions)),
+    load: loadOf(scenario, workload.generator(workloadOptions), activity),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
@@ -79,6 +85,13 @@ export function scheduleOf(scenario: Scenario, parts: Parts, { history, triggers
     main,
     lazy(() => clients(workload.finalGenerator!(workloadOptions, history))),
   );
+}
+
+function loadOf(scenario: Scenario, load: GeneratorLike, activity: Activity | undefined): GeneratorLike {
+  const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, rest);
+  if (activity === undefined) return paceRest(load);
+  const endNs = scenario.timeLimitS * NS_PER_S;
+  return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load);
 }
 
 function paced({ rate, recoveryRate, timeLimitS }: Scenario, load: GeneratorLike): GeneratorLike {
@@ -95,7 +108,7 @@ function lazy(create: () => GeneratorLike): Generator {
 }
 
 /** The nemeses, and what they are run with. */
-interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers'> {
+interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
 }
 
@@ -125,7 +138,7 @@ function faultsUntilLastUpdate(scenario: Scenario, injection: Injection, startNs
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
-  { triggers, optionsOf }: Injection,
+  { triggers, activity, optionsOf }: Injection,
 ): GeneratorLike {
   const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
@@ -133,14 +146,28 @@ function faultsOfRound(
   const triggerable = nemeses.filter(
     (each) => each.triggered !== undefined && Object.keys(optionsOf(each).parameters ?? {}).length === 0,
   );
-  const regular = nemeses.filter((each) => !areReplaced || !triggerable.includes(each));
+  const adaptive = activity === undefined ? [] : nemeses.filter((each) => each.triggered !== undefined);
+  const regular = nemeses.filter(
+    (each) => !adaptive.includes(each) && !(areReplaced && triggerable.includes(each)),
+  );
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faults = regular.map((each, i) => {
     const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
     return between({ beginNs: firstNs, endNs }, each.generator(optionsOf(each)));
   });
-  const triggered = triggers === undefined ? null : triggeredFaults(triggers, triggerable, intervalMs);
-  return concat(between({ beginNs, endNs }, any(...faults, triggered)), healing({ nemeses, optionsOf }));
+  const aimed =
+    activity !== undefined
+      ? adaptiveFaults({
+          activity,
+          nemeses: adaptive,
+          optionsOf,
+          triggers,
+          intervalNs: Math.round(intervalNs),
+        })
+      : triggers === undefined
+        ? null
+        : triggeredFaults(triggers, triggerable, intervalMs);
+  return concat(between({ beginNs, endNs }, any(...faults, aimed)), healing({ nemeses, optionsOf }));
 }
 
 /** Attempts are sized so that a nemesis that cannot take effect costs about one more time limit at most. */

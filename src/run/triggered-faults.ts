@@ -3,9 +3,9 @@
  * ordinary nemesis operations, so a plan replays and shrinks them without knowing of triggers.
  */
 import type { Link } from '../core/cluster.ts';
-import type { Context } from '../core/context.ts';
+import type { ClusterView, Context } from '../core/context.ts';
 import { isHealedByName } from '../core/faults/faults.ts';
-import type { FaultValue, Nemesis } from '../core/faults/nemesis.ts';
+import type { FaultValue, Nemesis, TriggerAim } from '../core/faults/nemesis.ts';
 import {
   ANY_TRIGGER,
   areTriggeredFaultsLong,
@@ -80,11 +80,9 @@ class TriggeredFaults implements Generator {
   }
 
   #inject(trigger: Trigger, context: Context): Asked {
-    const { random, cluster, timeNs } = context;
-    const eligible = eligibleNodes(cluster).map(({ id }) => id);
-    const all = cluster.nodes.map(({ id }) => id);
-    const { node, event } = trigger;
-    const aim = { nodes: victimsOf(trigger, eligible, random), node, links: linksOf(trigger, all, random) };
+    const { random, timeNs } = context;
+    const { event } = trigger;
+    const aim = aimAt(trigger, context);
     const count = random.chance(COMPOUND_RATIO) ? 2 : 1;
     const endNs = timeNs + Math.round(durationMs(this.#state.intervalMs, random) * 1e6);
     const [first, ...later] = random
@@ -117,6 +115,12 @@ function durationMs(intervalMs: number, random: Random): number {
     : random.pick(DURATIONS_MS) * (0.5 + random.unit());
 }
 
+export function aimAt(trigger: Trigger, { cluster, random }: Context): TriggerAim {
+  const eligible = eligibleNodes(cluster).map(({ id }) => id);
+  const nodes = victimsOf(trigger, eligible, random);
+  return { nodes, node: trigger.node, links: linksAround(trigger, cluster, random) };
+}
+
 /** Mostly the node itself; sometimes the receiver of its message, or every node. */
 function victimsOf({ node, peer }: Trigger, eligible: readonly NodeId[], random: Random): readonly NodeId[] {
   const draw = random.unit();
@@ -125,8 +129,12 @@ function victimsOf({ node, peer }: Trigger, eligible: readonly NodeId[], random:
 }
 
 /** All links of the node, those of one direction, or a single one. */
-function linksOf({ node, peer }: Trigger, all: readonly NodeId[], random: Random): Link[] {
-  const others = all.filter((id) => id !== node);
+export function linksAround(
+  { node, peer }: Pick<Trigger, 'node' | 'peer'>,
+  cluster: ClusterView,
+  random: Random,
+): Link[] {
+  const others = cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
   const outgoing = others.map((to) => ({ from: node, to }));
   const incoming = others.map((from) => ({ from, to: node }));
   const other = peer ?? random.pick(others);

@@ -1,0 +1,112 @@
+/** What the clients have seen of the system so far, from the history of the run in progress and the logs. */
+import { isRejection } from '../../core/errors.ts';
+import type { History } from '../../core/history/history.ts';
+import { logEventName } from '../../core/log-event-name.ts';
+import type { LogLine } from '../../core/log-line.ts';
+import type { NodeId } from '../../core/node.ts';
+
+/** A line that a program logs more often than this says nothing about a change of its state. */
+const ROUTINE_NS = 300e6;
+/** Bounds the table if a program puts values into its log lines. */
+const LOG_NAMES_MAX = 256;
+
+/** A node that clients connect to. */
+export interface Endpoint {
+  readonly node: NodeId;
+  /** Its latest operation succeeded, or was rejected because of the system's state. */
+  isServing: boolean;
+  /** The invocation time of its latest successful update. */
+  updatedNs: number;
+  /** The latest event after which its operations are most likely to expose a bug. */
+  eventNs: number;
+}
+
+export class Activity {
+  readonly endpoints: readonly Endpoint[];
+  /** The completion times of the successful updates that were invoked after the latest nemesis operation. */
+  progressNs: number[] = [];
+  /** When the latest nemesis operation completed. */
+  faultNs = 0;
+  /** When the latest update was sent to a serving node, and when the latest one succeeded. */
+  sentNs = -Infinity;
+  acknowledgedNs = -Infinity;
+  /** How long that one took. */
+  latencyNs = 0;
+  /** Called when a log line makes operations due. */
+  onEvent: () => void = () => {};
+  readonly #history: History;
+  readonly #concurrency: number;
+  readonly #loggedNs = new Map<string, number>();
+  #next = 0;
+
+  constructor(history: History, nodes: readonly NodeId[], concurrency: number) {
+    this.#history = history;
+    this.#concurrency = concurrency;
+    this.endpoints = nodes
+      .slice(0, concurrency)
+      .map((node) => ({ node, isServing: true, updatedNs: -Infinity, eventNs: -Infinity }));
+  }
+
+  /** Reads what the history has gained since the last call. */
+  refresh(): this {
+    for (; this.#next < this.#history.length; this.#next++) this.#read(this.#next);
+    return this;
+  }
+
+  onLog({ node, text, timeNs }: LogLine): void {
+    const endpoint = this.endpoints.find((each) => each.node === node);
+    if (endpoint === undefined) return;
+    const name = `${node} ${logEventName(text)}`;
+    const previousNs = this.#loggedNs.get(name);
+    if (previousNs === undefined && this.#loggedNs.size >= LOG_NAMES_MAX) return;
+    this.#loggedNs.set(name, timeNs);
+    if (timeNs - (previousNs ?? -Infinity) < ROUTINE_NS) return;
+    endpoint.eventNs = timeNs;
+    this.onEvent();
+  }
+
+  /** The node that accepted the latest update, if some others refuse them: a leader, whatever it is called. */
+  get leader(): NodeId | undefined {
+    const serving = this.endpoints.filter(({ isServing }) => isServing);
+    if (serving.length === 0 || serving.length === this.endpoints.length) return undefined;
+    return serving.reduce((a, b) => (b.updatedNs > a.updatedNs ? b : a)).node;
+  }
+
+  #read(index: number): void {
+    const history = this.#history;
+    const [type, timeNs, process] = [
+      history.typeAt(index),
+      history.timeNsAt(index),
+      history.processAt(index),
+    ];
+    if (process === 'nemesis') {
+      this.faultNs = timeNs;
+      this.progressNs = [];
+      return;
+    }
+    const endpoint = this.endpoints[(process % this.#concurrency) % this.endpoints.length]!;
+    // A deposed leader may go on serving reads.
+    const isUpdate = history.fAt(index) !== 'read';
+    if (type === 'invoke') {
+      if (isUpdate && endpoint.isServing) this.sentNs = timeNs;
+      return;
+    }
+    const invokedNs = history.timeNsAt(history.pairOf(index));
+    const error = history.errorAt(index);
+    const isServed = type === 'ok' || isRejection(error) || error === 'empty';
+    // An operation that times out is older than what the node has served since.
+    if (isServed || invokedNs > endpoint.updatedNs) this.#setServing(endpoint, isServed, timeNs);
+    if (type !== 'ok' || !isUpdate) return;
+    endpoint.updatedNs = Math.max(endpoint.updatedNs, invokedNs);
+    this.acknowledgedNs = timeNs;
+    this.latencyNs = timeNs - invokedNs;
+    if (invokedNs <= this.faultNs || this.progressNs.push(timeNs) > 1) return;
+    // The first update after a fault makes what the other nodes know stale.
+    for (const each of this.endpoints) if (each.isServing) each.eventNs = timeNs;
+  }
+
+  #setServing(endpoint: Endpoint, isServing: boolean, timeNs: number): void {
+    if (isServing && !endpoint.isServing) endpoint.eventNs = timeNs;
+    endpoint.isServing = isServing;
+  }
+}
