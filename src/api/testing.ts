@@ -40,6 +40,8 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   /** Default: 20. */
   readonly seeds?: number;
   readonly firstSeed?: number;
+  /** Runs seeds for this many seconds, or until `seeds` are done if that is given too. */
+  readonly budgetS?: number;
   /** Default: `guided` in the simulator. `random`: independent seeds, with faults at random times. */
   readonly search?: 'guided' | 'random';
 }
@@ -71,18 +73,21 @@ export async function run(tested: Tested): Promise<TestOutcome> {
 
 /** Runs seeds until one is invalid. Throws `BadInputError` if they cannot be run. */
 export async function soak({
-  seeds = SEEDS,
+  budgetS,
+  seeds = budgetS === undefined ? SEEDS : Infinity,
   firstSeed = 0,
   search,
   ...tested
 }: TestedSeeds): Promise<TestOutcome> {
   if (!(seeds >= 1)) throw new BadInputError('bad-option', `seeds must be at least 1, not ${seeds}`);
-  return execute(tested, { open: 'sampled', search, firstSeed, seeds });
+  if (budgetS !== undefined && !(budgetS > 0))
+    throw new BadInputError('bad-option', `budgetS must be above 0, not ${budgetS}`);
+  return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs: budgetS && budgetS * 1000 });
 }
 
 async function execute(
   { target, bug = null, runsDir = RUNS_DIR, signal, ...options }: Tested,
-  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds'>,
+  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds' | 'budgetMs'>,
 ): Promise<TestOutcome> {
   const input = { ...options, target: nameOf(target), bug: bug === null ? null : nameOf(bug) };
   const recording = { runsDir, report: isSimulated({ on: input.on ?? DEFAULTS.on }) };
@@ -94,7 +99,8 @@ async function execute(
   const shown =
     counted.find((each) => each.valid === valid && valid !== true) ?? counted.at(-1) ?? results.at(-1);
   // Without any result there is no scenario to describe: the signal was aborted before the first seed.
-  if (shown === undefined) throw context.signal.reason;
+  if (shown === undefined && context.signal.aborted) throw context.signal.reason;
+  if (shown === undefined) throw new BadInputError('no-time', 'no seed finished within budgetS');
   const { anomalies, counts, scenario, reproduce } = shown;
   const gaps = range.open === 'sampled' ? soaked.gaps : [];
   const reasons = valid === true ? [] : [...new Set([...shown.reasons, ...gaps])];

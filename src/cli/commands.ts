@@ -95,6 +95,10 @@ const soak: CommandSpec = {
   groups: {
     'Seeds:': {
       seeds: { takes: 'N', doc: 'Seeds to run (default: 100, or the budget of a planted bug)' },
+      budget: {
+        takes: 'TIME',
+        doc: 'Run seeds for this long, as in 90s or 10m; valid if none has failed by then',
+      },
       'first-seed': { takes: 'N', doc: 'The first seed (default: 0)' },
       jobs: {
         short: 'j',
@@ -103,7 +107,7 @@ const soak: CommandSpec = {
       },
       search: {
         takes: 'NAME',
-        doc: 'guided (default in the simulator): triggers, and branches from rare states; random: neither',
+        doc: 'guided (default in the simulator): adaptive pace, triggers and branches; random: none of these',
       },
       'keep-going': {
         short: 'k',

@@ -350,6 +350,8 @@ export interface NodeHealth {
 export interface TraceView {
   /** A hash of every event, as sixteen hex digits. */
   readonly hash: string;
+  /** The number of events. */
+  readonly length?: number;
   /** Index of the first entry in which the other differs, or -1; both must have been recorded. */
   firstDifference(other: TraceView): number;
   /** A human-readable description of an entry. */

@@ -35,6 +35,8 @@ export interface RecordingRequest extends Recording {
   readonly plan?: Plan;
   readonly inherited?: Partial<RunEvidence>;
   readonly position?: Position | undefined;
+  /** The trace hash of an earlier run that is known to replay, which this one then need not prove. */
+  readonly replayedHash?: string | null;
 }
 
 type RecordedSeed = RecordedRun & { readonly seed: SeedResult };
@@ -69,7 +71,7 @@ interface Destination {
 }
 
 async function record(
-  { scenario, plan, inherited = {}, verify = false, report }: RecordingRequest,
+  { scenario, plan, inherited = {}, verify = false, report, replayedHash }: RecordingRequest,
   { writer, tracker, startedAt }: Destination,
   context: Context,
 ): Promise<RecordedSeed> {
@@ -101,9 +103,10 @@ async function record(
     }
   };
   const hasPlan = store(() => writer.file(FILES.plan, `${JSON.stringify(planOfRun(outcome, scenario))}\n`));
-  const mustReplay = needsReplay(outcome, request);
+  const isProven = outcome.trace !== undefined && outcome.trace.hash === replayedHash;
+  const mustReplay = !isProven && needsReplay(outcome, request);
   if (mustReplay) tracker.phase('replaying');
-  const replayed = mustReplay ? await checkReplay(outcome, request) : null;
+  const replayed = mustReplay ? await checkReplay(outcome, request) : isProven ? { same: true } : null;
   const result = await resultOf({ scenario, outcome, startedAt, wallMs, replayed });
   const isStored = hasPlan && store(() => writer.result(result));
   const recorded = { dir: writer.dir, result, replayed, seed: seedResultOf(scenario, outcome, replayed) };

@@ -18,12 +18,13 @@ import {
 } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
-import { type Recording, storeFailure } from './recorded-run.ts';
+import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
-import { GuidedSearch } from './search/guided-search.ts';
+import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
+import { TimeBudget } from './time-budget.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
 import { verdictOf } from './verdict.ts';
 
@@ -37,7 +38,10 @@ export interface SoakRequest {
   /** How sampled seeds are chosen. Default: `guided` in the simulator, where alone it is possible. */
   readonly search?: Search | undefined;
   readonly firstSeed: number;
+  /** Infinity: as many as the budget allows. */
   readonly seeds: number;
+  /** No seed starts after this time, and simulated seeds in flight are dropped. */
+  readonly budgetMs?: number | undefined;
   /** Worker processes for simulated seeds; by default one per core. With 0 they run in this process. */
   readonly workers?: number | undefined;
   /** Continue after an invalid seed. */
@@ -49,8 +53,8 @@ export interface SoakRequest {
 
 /** Throws if a seed cannot be run, unless an invalid one was found before it. */
 export async function soak(request: SoakRequest, context: Context): Promise<SoakResult> {
-  const { input, open, firstSeed, seeds } = request;
-  const { observer, signal } = context;
+  const { input, open, firstSeed, seeds, budgetMs } = request;
+  const { observer, signal, catalog } = context;
   const { subject, execution, isGuided } = await planSoak(request, context);
   request.onStart?.(subject);
   const startMs = performance.now();
@@ -58,15 +62,27 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   const coverage = new CoverageTotals();
   const runs = new Map<number, RecordedRun>();
   const errors: SeedError[] = [];
-  const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds({ seeds, budgetMs: null });
-  const search = isGuided ? new GuidedSearch(input) : null;
+  const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
+  const { plugin: target } = await catalog.target(input.target);
+  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed)) : null;
+  const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, signal).signal();
+  const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   await runSeeds(
     {
       jobs: search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds),
       execution,
       ...(tracker && { tracker }),
-      onOutcome(outcome) {
-        search?.add(outcome);
+      ...(deadline && { deadline }),
+      storing: {
+        recording: request.recording,
+        seed: () => (signal.aborted ? undefined : firstInvalid()),
+        onStored(run) {
+          const failed = firstInvalid()!;
+          if (isSameRun(failed, run, context)) runs.set(failed.seed, run);
+        },
+      },
+      onOutcome(outcome, job) {
+        search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
         results.push(coverage.take(result));
@@ -80,19 +96,15 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
     context,
   ).finally(() => tracker?.end());
 
-  const invalid = results.find(({ valid }) => valid === false);
+  const invalid = firstInvalid();
   for (const { error } of errors) {
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
   }
-  if (invalid !== undefined && !runs.has(invalid.seed) && !signal.aborted) {
-    const run = await rerun(invalid, request.recording, context);
-    if (run !== null) runs.set(invalid.seed, run);
-  }
   return {
     ...verdictOf({
       results,
-      planned: seeds,
+      planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
       interrupted: signal.aborted,
       ...(open === 'sampled' && { campaign: results, drawsFaults: areFaultsDrawn(input) }),
     }),
@@ -108,7 +120,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
 
 /** Validates what can be validated before the first seed. */
 async function planSoak(
-  { input, open, search, firstSeed, seeds, workers, recording }: SoakRequest,
+  { input, open, search, firstSeed, seeds, budgetMs, workers, recording }: SoakRequest,
   context: Context,
 ): Promise<{ readonly subject: SoakSubject; readonly execution: Execution; readonly isGuided: boolean }> {
   if (search !== undefined && !SEARCHES.includes(search))
@@ -122,7 +134,18 @@ async function planSoak(
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
   const otherWorkloads = input.workload === undefined ? Object.keys(found.plugin.clients).length - 1 : 0;
   const hasCodeCoverage = deployment.deterministic === true && traitsOf(found.plugin).hasCodeCoverage;
-  const subject = { target, workload, bug, on, firstSeed, seeds, otherWorkloads, hasCodeCoverage, jobs: 1 };
+  const subject = {
+    target,
+    workload,
+    bug,
+    on,
+    firstSeed,
+    seeds,
+    budgetMs,
+    otherWorkloads,
+    hasCodeCoverage,
+    jobs: 1,
+  };
   if (deployment.deterministic !== true) {
     if (search === 'guided')
       throw new BadInputError(
@@ -145,16 +168,15 @@ async function planSoak(
   };
 }
 
-async function rerun(
-  failed: SeedResult,
-  recording: Recording,
-  context: Context,
-): Promise<RecordedRun | null> {
-  const run = await storeFailure({ scenario: failed.scenario, ...recording }, context);
-  if (run === null || run.result.traceHash === failed.traceHash) return run;
+function limitsOf({ seeds, budgetMs }: SoakRequest): Parameters<Context['observer']['trackSeeds']>[0] {
+  return { seeds: seeds === Infinity ? null : seeds, budgetMs: budgetMs ?? null };
+}
+
+function isSameRun(failed: SeedResult, { result }: RecordedRun, { signal, observer }: Context): boolean {
+  if (result.traceHash === failed.traceHash) return true;
   // An interrupted rerun is not the failure, and must not be shown in its place.
-  if (context.signal.aborted) return null;
-  const hashes = `trace hash ${failed.traceHash} in the soak, ${run.result.traceHash} now`;
-  context.observer.note(`faultline: seed ${failed.seed} does not replay: ${hashes}`);
-  return run;
+  if (signal.aborted) return false;
+  const hashes = `trace hash ${failed.traceHash} in the soak, ${result.traceHash} now`;
+  observer.note(`faultline: seed ${failed.seed} does not replay: ${hashes}`);
+  return true;
 }

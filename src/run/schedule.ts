@@ -37,6 +37,8 @@ import { triggeredFaults } from './triggered-faults.ts';
 const NS_PER_S = 1e9;
 /** The longest make-up attempt: the fault lasts two thirds of it, and the system settles in the rest. */
 const ATTEMPT_S_MAX = 3;
+/** Under an adaptive pace, the nemeses that cannot follow it act this much less often, to allow progress. */
+const ADAPTIVE_SLOWDOWN = 2;
 
 /** What the schedule may read of the run in progress. */
 export interface LiveRun {
@@ -153,7 +155,8 @@ function faultsOfRound(
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faults = regular.map((each, i) => {
     const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
-    return between({ beginNs: firstNs, endNs }, each.generator(optionsOf(each)));
+    const slowed = activity !== undefined && { intervalMs: ADAPTIVE_SLOWDOWN * intervalMs };
+    return between({ beginNs: firstNs, endNs }, each.generator({ ...optionsOf(each), ...slowed }));
   });
   const aimed =
     activity !== undefined

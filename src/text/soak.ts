@@ -18,9 +18,12 @@ import { type JsonObject, runJson } from './run-json.ts';
 
 const SEEDS_SHOWN_MAX = 8;
 
-export function soakAnnouncement({ target, workload, bug, on, seeds, firstSeed, jobs }: SoakSubject): string {
+export function soakAnnouncement(subject: SoakSubject): string {
+  const { target, workload, bug, on, seeds, firstSeed, budgetMs, jobs } = subject;
   const planted = bug === null ? '' : ` with bug ${bug}`;
-  const range = `seeds ${firstSeed} to ${firstSeed + seeds - 1}`;
+  const span =
+    seeds === Infinity ? `seeds from ${firstSeed}` : `seeds ${firstSeed} to ${firstSeed + seeds - 1}`;
+  const range = budgetMs === undefined ? span : `${span} for ${duration(budgetMs)}`;
   return `${target} ${workload}${planted} on ${on}: ${range}, ${jobs} at a time`;
 }
 
@@ -64,11 +67,12 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
 function searchLines(results: readonly SeedResult[]): string[] {
   const triggered = results.filter(({ scenario }) => scenario.triggers !== undefined).length;
   const branches = results.filter(({ scenario }) => scenario.forks !== undefined).length;
-  if (triggered + branches === 0) return [];
+  const adaptive = results.filter(({ scenario }) => scenario.pace !== undefined).length;
+  if (triggered + branches + adaptive === 0) return [];
   return [
     labelled(
       'search',
-      `${plural(triggered, 'seed')} with triggers, ${grouped(branches)} branched from rare states`,
+      `${plural(adaptive, 'seed')} with adaptive pace, ${grouped(triggered)} with triggers, ${grouped(branches)} branched from rare states`,
     ),
   ];
 }
@@ -81,7 +85,7 @@ function totalsText({ seeds }: SoakSubject, totals: SeedTotals): string {
   const parts = (['valid', 'invalid', 'unknown'] as const)
     .filter((verdict) => totals[verdict] > 0)
     .map((verdict) => `${grouped(totals[verdict])} ${verdict}`);
-  const of = totals.seeds === seeds ? '' : ` of ${grouped(seeds)}`;
+  const of = totals.seeds === seeds || seeds === Infinity ? '' : ` of ${grouped(seeds)}`;
   return [`${plural(totals.seeds, 'seed')}${of}`, ...parts].join(', ');
 }
 

@@ -41,6 +41,8 @@ export interface SeedResult {
   readonly traceHash: string | null;
   readonly counts: Counts;
   readonly faultCount: number;
+  /** The number of events of a simulated seed, as a measure of its cost. */
+  readonly events?: number;
   /** Length of the run; virtual time in the simulator. */
   readonly durationMs: number;
   readonly figures: Metrics;
@@ -117,6 +119,7 @@ export interface SoakSubject {
   readonly bug: string | null;
   readonly on: string;
   readonly firstSeed: number;
+  readonly budgetMs?: number | undefined;
   readonly seeds: number;
   /** The target's workloads that are not run because the user chose none. */
   readonly otherWorkloads: number;

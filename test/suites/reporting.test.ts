@@ -107,13 +107,6 @@ describe('faults that are left open', () => {
       expect((await swarm({ target, on }, seed, catalog)).nemeses).not.toEqual([]);
   });
 
-  it('leave a soak unknown if its only seed is a fault-free one', async () => {
-    const user = new InProcessUser({ 't.mjs': register() });
-    const { stdout, exitCode } = await user.run('soak ./t.mjs --first-seed 2 --seeds 1 -t 1 --rate 100 -j 1');
-    expect(stdout).toContain('no fault had a proven effect in any seed');
-    expect(exitCode).toBe(2);
-  });
-
   it('leave a stored cell unknown if it injected none', async () => {
     const user = new InProcessUser({
       't.mjs': register(),

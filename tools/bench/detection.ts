@@ -1,7 +1,8 @@
 /**
  * Mistakes found per CPU-minute by the default soak, in Node programs without invariants. Linux only.
  * `FAULTLINE_ROWS` is a regular expression that selects rows, `FAULTLINE_BASELINE` another built checkout to
- * measure beside this one, `FAULTLINE_BUDGET` the CPU seconds of each soak, and `FAULTLINE_FIRST_SEED` its seed.
+ * measure beside this one, `FAULTLINE_BUDGET` the CPU seconds of each soak, and `FAULTLINE_FIRST_SEED` its
+ * first seed.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

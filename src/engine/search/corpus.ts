@@ -24,9 +24,9 @@ const BRANCHES_MAX = 6;
 export class Corpus {
   readonly #entries = new Map<number, Entry>();
 
-  /** The number of distinct states so far. */
-  get size(): number {
-    return this.#entries.size;
+  get canBranch(): boolean {
+    for (const { prefix } of this.#entries.values()) if (prefix !== null) return true;
+    return false;
   }
 
   add(scenario: Scenario, states: readonly ReachedState[]): void {

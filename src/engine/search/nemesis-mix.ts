@@ -9,6 +9,8 @@ import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
 import { rivalOf } from '../../run/resolve-faults.ts';
+import { inTurn } from './in-turn.ts';
+import type { Choice } from './strategies.ts';
 
 const OUTAGE_COUNTS = [1, 1, 1, 1, 2, 2, 2, 3, 5];
 /** Partitions and crashes expose the most bugs. Other outages have the weight 1. */
@@ -30,6 +32,14 @@ const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {
   membership: 0.3,
 };
 
+const CORES: readonly (readonly Capability[])[] = [
+  ['net.partition'],
+  ['net.partition', 'process.kill'],
+  ['net.partition', 'disk.power-failure'],
+  ['net.partition', 'disk.power-failure'],
+  ['process.kill', 'disk.power-failure'],
+];
+
 const STALLS = ['process.pause', 'net.partition'] as const satisfies readonly Capability[];
 
 /** By the first capability that it needs; any others are auxiliary. */
@@ -41,6 +51,23 @@ function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis):
 export function stallNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
   const stalls = possible.filter(({ needs }) => STALLS.some((each) => each === needs[0]));
   return stalls.length > 0 ? [random.pick(stalls)] : mixNemeses(possible, random);
+}
+
+/**
+ * An adaptive run takes its nemeses one or two at a time, so it can have several. Most have a partition and a
+ * crash, and each of the other nemeses joins them in turn, which covers the pairs.
+ */
+export function adaptiveNemeses(
+  possible: readonly Nemesis[],
+  { turn, isEarly }: Choice,
+  random: Random,
+): readonly Nemesis[] {
+  const needing = (capability: Capability) => possible.filter(({ needs }) => needs[0] === capability);
+  const core = inTurn(CORES, turn, 'core').flatMap(needing);
+  const others = possible.filter((each) => !CORES.flat().includes(each.needs[0]!));
+  const guests = others.length === 0 || isEarly ? [] : [inTurn(others, turn, 'guest')];
+  const chosen = [...core, ...guests];
+  return chosen.length > 0 ? chosen : mixNemeses(possible, random);
 }
 
 export function mixNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {

@@ -6,26 +6,30 @@ import { sampleScenario } from './sampler.ts';
 
 const catalog = new Catalog();
 
-function sample(input, count = 20) {
-  return Promise.all(Array.from({ length: count }, (_, seed) => sampleScenario(input, seed, catalog)));
+function sample(input, count = 20, strategy = 'timed') {
+  const one = (seed) => sampleScenario(input, { strategy, seed, turn: seed, isEarly: false }, catalog);
+  return Promise.all(Array.from({ length: count }, (_, seed) => one(seed)));
 }
 
-async function faultFree(input) {
-  return (await sample(input)).filter(({ nemeses }) => nemeses.length === 0);
-}
-
-it('checks that operations are answered in every tenth seed, which has no faults', async () => {
-  const scenarios = await faultFree({ target: 'log', workload: 'set' });
-  expect(scenarios.map(({ seed }) => seed)).toEqual([2, 12]);
-  expect(reproduceCommand(scenarios[0])).toContain(' --also-check answered ');
-  const withOwnChecker = await faultFree({ target: 'log', workload: 'queue' });
-  expect(withOwnChecker.map(({ extraCheckers }) => extraCheckers)).toEqual([undefined, undefined]);
+it('checks that operations are answered in a seed without faults', async () => {
+  const [scenario] = await sample({ target: 'log', workload: 'set' }, 1, 'fault-free');
+  expect(scenario.nemeses).toEqual([]);
+  expect(reproduceCommand(scenario)).toContain(' --also-check answered ');
+  const [withOwnChecker] = await sample({ target: 'log', workload: 'queue' }, 1, 'fault-free');
+  expect([withOwnChecker.nemeses, withOwnChecker.extraCheckers]).toEqual([[], undefined]);
 });
 
-it("has no seeds without faults if the faults are given, or for a user's workload", async () => {
-  expect(await faultFree({ target: 'log', workload: 'queue', nemeses: ['kill'] })).toEqual([]);
+it("has no seeds without faults for a user's workload on a bundled target", async () => {
   const workload = fileURLToPath(new URL('../../../workloads/register.ts', import.meta.url));
-  expect(await faultFree({ target: 'raft', workload })).toEqual([]);
+  const [scenario] = await sample({ target: 'raft', workload }, 1, 'fault-free');
+  expect(scenario.nemeses).not.toEqual([]);
+});
+
+it('pairs every nemesis with a partition or a crash within one round of adaptive seeds', async () => {
+  const all = new Set((await sample({ target: 'raft' }, 150)).flatMap(({ nemeses }) => nemeses));
+  const mixes = (await sample({ target: 'raft' }, all.size, 'adaptive')).map(({ nemeses }) => nemeses);
+  expect(new Set(mixes.flat())).toEqual(all);
+  for (const mix of mixes) expect(mix.join()).toMatch(/partition|kill/);
 });
 
 it('samples a nemesis that `all` leaves out, but never together with its rival', async () => {
@@ -43,20 +47,12 @@ it('tries the sampled values of a setting only in their workloads, and only unle
   expect(await valuesOf({ workload: 'crdt', settings: { delivery: 'causal' } })).toEqual(new Set(['causal']));
 });
 
-it('gives some seeds long outages and time to recover from them, unless the pace is given', async () => {
-  const long = async (input) =>
-    (await sample({ target: 'raft', ...input })).filter(({ nemesisIntervalS }) => nemesisIntervalS > 3);
-  const scenarios = await long({});
-  expect(scenarios.map(({ seed, triggers }) => [seed, triggers])).toEqual([
-    [5, undefined],
-    [15, undefined],
-    [18, ['any']],
-  ]);
-  expect(scenarios[2].nemeses.join()).toMatch(/^(pause|partition)$/);
+it.each(['long', 'very-long'])('gives %s outages time to recover, and stalls in turn', async (strategy) => {
+  const scenarios = await sample({ target: 'raft' }, 2, strategy);
+  expect(scenarios.map(({ triggers }) => triggers)).toEqual([undefined, ['any']]);
+  expect(scenarios[1].nemeses.join()).toMatch(/^(pause|partition)$/);
   for (const { recoveryS, nemesisIntervalS } of scenarios)
     expect(recoveryS).toBeGreaterThan(2 * nemesisIntervalS);
-  for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }, { nemesisIntervalS: 1 }])
-    expect(await long(given)).toEqual([]);
 });
 
 it('combines every membership change with an outage', async () => {

@@ -14,9 +14,10 @@ import { rivalOf, supportedNemeses } from '../../run/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve-search.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws } from '../../target/resolve-settings.ts';
-import { ALL, swarm } from '../seeds/swarm.ts';
-import { longOutages } from './long-outages.ts';
-import { mixNemeses, stallNemeses } from './nemesis-mix.ts';
+import { ALL, type NemesisChoice, swarm } from '../seeds/swarm.ts';
+import { inTurn } from './in-turn.ts';
+import { adaptiveNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
+import { areOpen, type Choice } from './strategies.ts';
 
 interface Load {
   readonly rate: number;
@@ -40,50 +41,111 @@ const RECOVERY_RATE = 25;
 const TRIGGERED_RATIO = 0.5;
 /** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
 const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
-/** The third seed of a workload has no faults, and then every tenth. */
-const FAULT_FREE = { first: 2, every: 10 };
+
+/** Enough clients that some are free while others wait for an isolated node. */
+const ADAPTIVE_THREADS = ['4n', '4n', '6n'];
+const ADAPTIVE_RATES = [20, 30, 30, 60];
+/** The first seeds are short, so that a bug which any run shows is reported at once. */
+const ADAPTIVE_TIME_LIMITS_S = { early: 10, later: 30 } as const;
+/** About the time in which systems fail over. The pace adapts if they need less. */
+const ADAPTIVE_INTERVALS_S = [1, 1, 1, 2];
+const ADAPTIVE_RECOVERY_RATE = 10;
+
+/**
+ * Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. These last up to
+ * twice the interval. Exponential backoff, as in TCP, can wait as long again after the heal.
+ */
+const LONG_PACES = {
+  long: { nemesisIntervalS: 8, timeLimitS: 40, recoveryS: 30, rate: 5 },
+  'very-long': { nemesisIntervalS: 30, timeLimitS: 180, recoveryS: 130, rate: 2 },
+} as const;
+
+export interface SeedRequest extends Choice {
+  readonly seed: number;
+}
+
+/** What a strategy samples; the user's input overrides it. */
+interface Sample {
+  readonly defaults: Partial<ScenarioInput>;
+  readonly choose: NemesisChoice;
+  readonly isTriggered: boolean;
+}
+
+interface Subject {
+  readonly input: ScenarioInput;
+  readonly target: LoadedTarget;
+  readonly workload: string;
+}
 
 /** Explicit inputs are kept; the rest is sampled from the seed. */
 export async function sampleScenario(
   input: ScenarioInput,
-  seed: number,
+  request: SeedRequest,
   catalog: Catalog,
 ): Promise<Scenario> {
-  const random = new KeyedRandom(seed, 'search').at(0);
+  const { seed, strategy, turn } = request;
   const { plugin: target } = await catalog.target(input.target);
   const served = Object.keys(target.clients);
-  const workload = input.workload === ALL ? inTurn(served, seed) : input.workload;
-  // Triggers choose their own victims and times.
-  const areFaultsOpen = areOpen(input.triggers, input.nemesisTargets, input.schedule);
-  const turn = input.workload === ALL ? Math.floor(seed / served.length) : seed;
-  const isCalm = areFaultsOpen && input.nemeses === undefined && turn % FAULT_FREE.every === FAULT_FREE.first;
-  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
-  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  const isPaceOpen = isLoadOpen && areOpen(input.triggers, input.nemesisIntervalS, input.recoveryS);
-  const long = isPaceOpen && !isCalm ? longOutages(target, seed) : undefined;
-  const load =
-    long?.pace ??
-    (isLoadOpen
-      ? sampleLoad(isCalm ? CALM_LOADS : LOADS, { target, workload: workload ?? served[0]! }, random)
-      : {});
-  const isTriggered = areFaultsOpen && (long?.areStalls ?? random.chance(TRIGGERED_RATIO));
-  const pace = areFaultsOpen && !long && !isTriggered && { nemesisIntervalS: sampleIntervalS(load, random) };
-  const draw = { given: input.settings ?? {}, workload: workload ?? served[0]!, seed };
-  const settings = withGuidedDraws(target, draw);
+  const workload = input.workload === ALL ? inTurn(served, turn, strategy) : input.workload;
+  const subject = { input, target, workload: workload ?? served[0]! };
+  const { defaults, choose, isTriggered } = sample(request, subject, new KeyedRandom(seed, 'search').at(0));
+  const settings = withGuidedDraws(target, { given: input.settings ?? {}, workload: subject.workload, seed });
   const rivals = await rivalsIn(target, catalog);
-  const choose = long?.areStalls ? stallNemeses : mixNemeses;
   const scenario = await swarm(
-    { ...load, ...pace, ...input, settings, ...(workload && { workload }) },
+    { ...defaults, ...input, settings, ...(workload && { workload }) },
     seed,
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
-  if (isCalm) {
-    const faultFree = await withoutFaults(scenario, target, catalog);
-    if (faultFree !== undefined) return faultFree;
-  }
-  if (!isTriggered || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
+  const faultFree = strategy === 'fault-free' ? await withoutFaults(scenario, target, catalog) : undefined;
+  if (faultFree !== undefined) return faultFree;
+  // Triggers choose their own victims and times.
+  const mayTrigger = areOpen(input.triggers, input.nemesisTargets, input.schedule);
+  if (!isTriggered || !mayTrigger || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+function sample(request: SeedRequest, subject: Subject, random: Random): Sample {
+  const { strategy, turn } = request;
+  const { input } = subject;
+  if (strategy === 'long' || strategy === 'very-long') {
+    // Triggers stall a node in the middle of a procedure, such as between checking a lease and using it.
+    const areStalls = turn % 2 === 1;
+    const choose = areStalls ? stallNemeses : mixNemeses;
+    return { defaults: LONG_PACES[strategy], choose, isTriggered: areStalls };
+  }
+  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
+  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
+  const isTriggered = random.chance(TRIGGERED_RATIO);
+  if (strategy === 'adaptive') {
+    const defaults = adaptiveDefaults(request, subject, random);
+    const choose: NemesisChoice = (possible, choices) => adaptiveNemeses(possible, request, choices);
+    return { defaults, choose, isTriggered: isTriggered && !request.isEarly };
+  }
+  const load = isLoadOpen ? sampleLoad(strategy === 'timed' ? LOADS : CALM_LOADS, subject, random) : {};
+  const isPaceOpen = !isTriggered && areOpen(input.triggers, input.nemesisTargets, input.schedule);
+  const pace = isPaceOpen && { nemesisIntervalS: sampleIntervalS(load, random) };
+  return { defaults: { ...load, ...pace }, choose: mixNemeses, isTriggered };
+}
+
+function adaptiveDefaults(
+  { isEarly }: SeedRequest,
+  subject: Subject,
+  random: Random,
+): Partial<ScenarioInput> {
+  const { input, target, workload } = subject;
+  const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
+  const rate = Math.min(random.pick(ADAPTIVE_RATES), rateMaxOf(subject));
+  return {
+    pace: 'adaptive',
+    nemesisTargets: [],
+    nemesisIntervalS: random.pick(ADAPTIVE_INTERVALS_S),
+    opTimeoutS: Math.max(random.pick([1, 1, 3]), slowestOpS),
+    concurrency: random.pick(ADAPTIVE_THREADS),
+    rate,
+    timeLimitS: isEarly ? ADAPTIVE_TIME_LIMITS_S.early : ADAPTIVE_TIME_LIMITS_S.later,
+    ...(input.rate === undefined && { recoveryRate: Math.min(rate, ADAPTIVE_RECOVERY_RATE) }),
+  };
 }
 
 /**
@@ -124,27 +186,17 @@ function sampleIntervalS({ timeLimitS = Infinity }: Partial<ScenarioInput>, rand
   return random.pick(UNTRIGGERED_INTERVALS_S.filter((intervalS) => 2.5 * intervalS <= timeLimitS));
 }
 
-function areOpen(...options: readonly unknown[]): boolean {
-  return options.every((given) => given === undefined);
+function rateMaxOf({ target, workload }: Subject): number {
+  const own = target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined;
+  return own ?? traitsOf(target).sampledRateMax;
 }
 
-function sampleLoad(
-  loads: readonly Load[],
-  { target, workload }: { target: LoadedTarget; workload: string },
-  random: Random,
-): Partial<ScenarioInput> {
-  const { hasOwnPace, sampledRateMax } = traitsOf(target);
-  if (hasOwnPace) return {};
-  const rateMax = (target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined) ?? sampledRateMax;
+function sampleLoad(loads: readonly Load[], subject: Subject, random: Random): Partial<ScenarioInput> {
+  if (traitsOf(subject.target).hasOwnPace) return {};
+  const rateMax = rateMaxOf(subject);
   const { rate, timeLimitS, threads } = random.pick(
     loads.filter((each) => each === LIGHT || each.rate <= rateMax),
   );
   const recovery = rate > RECOVERY_RATE && { recoveryRate: RECOVERY_RATE };
   return { rate, timeLimitS, concurrency: random.pick(threads), ...recovery };
-}
-
-/** Each item once in every block of seeds, in random order. Independent draws would miss some for long. */
-function inTurn(items: readonly string[], seed: number): string {
-  const block = Math.floor(seed / items.length);
-  return new KeyedRandom(block, 'workload order').at(0).shuffle(items)[seed % items.length]!;
 }

@@ -6,14 +6,14 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
-import { assert, FaultlineError } from '../../core/errors.ts';
+import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position, SeedTracker } from '../context.ts';
 import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
-import { type Recording, recordedRun } from '../recorded-run.ts';
+import { type Recording, type RecordingRequest, recordedRun, storeFailure } from '../recorded-run.ts';
 import { runUnrecorded, type SeedSpec, scenarioOf } from './seed.ts';
 import type { ReachedState } from './state-coverage.ts';
 
@@ -50,7 +50,7 @@ export interface SeedError {
 export type SeedOutcome = SeedSuccess | SeedError;
 
 /** What a worker returns; null for a seed that was cancelled while it was making progress. */
-export type WorkerOutcome = SeedSuccess | { readonly error: SerializedError } | null;
+export type WorkerOutcome = SeedSuccess | StoreOutcome | { readonly error: SerializedError } | null;
 
 export type Execution =
   /** One at a time in this process, each with a run directory. */
@@ -63,6 +63,23 @@ export type Execution =
    */
   | { readonly kind: 'parallel'; readonly workers: number; readonly ordered: boolean };
 
+/** Runs a failed simulated seed again with a run directory. A worker does that, because it is warm. */
+export interface Storing {
+  readonly recording: Recording;
+  /** Called after the last outcome. */
+  seed(): SeedResult | undefined;
+  onStored(run: RecordedRun): void;
+}
+
+/** What a worker gets in place of a seed to store one, and what it returns. */
+export interface StoreJob {
+  readonly store: RecordingRequest;
+}
+export interface StoreOutcome {
+  readonly stored: RecordedRun | null;
+  readonly notes: readonly string[];
+}
+
 export interface SeedLoop<Job extends SeedJob> {
   /** Consumed lazily: a job may depend on the outcomes so far. */
   readonly jobs: Iterable<Job | typeof WAIT>;
@@ -70,13 +87,29 @@ export interface SeedLoop<Job extends SeedJob> {
   /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have hung. */
   readonly deadline?: AbortSignal;
   readonly tracker?: SeedTracker;
+  readonly storing?: Storing;
   /** Returns true to stop. */
   onOutcome(outcome: SeedOutcome, job: Job): boolean;
 }
 
 export async function runSeeds<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
-  const { execution, deadline, tracker } = loop;
+  const { execution, storing } = loop;
   if (execution.kind === 'parallel') return runInWorkers(loop, execution, context);
+  await runInProcess(loop, context);
+  const store = execution.kind === 'inline' ? storeRequest(storing) : undefined;
+  const run = store && (await storeFailure(store, context));
+  if (run) storing!.onStored(run);
+}
+
+function storeRequest(storing: Storing | undefined): RecordingRequest | undefined {
+  const failed = storing?.seed();
+  if (failed === undefined) return undefined;
+  const replayedHash = failed.verified ? failed.traceHash : null;
+  return { scenario: failed.scenario, ...storing!.recording, replayedHash };
+}
+
+async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
+  const { execution, deadline, tracker } = loop;
   for (const job of loop.jobs) {
     if (context.signal.aborted || deadline?.aborted) return;
     assert(job !== WAIT, 'no outcome is outstanding');
@@ -104,24 +137,19 @@ async function runHere(job: SeedJob, recording: Recording | null, context: Conte
 async function runInWorkers<Job extends SeedJob>(
   loop: SeedLoop<Job>,
   { workers, ordered }: Extract<Execution, { kind: 'parallel' }>,
-  { catalog, signal }: Context,
+  { catalog, signal, observer }: Context,
 ): Promise<void> {
-  const pool = new WorkerPool<Job, SeedOutcome | null, WorkerOutcome>({
+  const pool = new WorkerPool<Job | StoreJob, SeedOutcome | StoreOutcome | null, WorkerOutcome>({
     module: WORKER,
     size: workers,
     purpose: 'runs seeds',
     timeoutMs: () => WORKER_SILENCE_MS,
-    decode: (outcome, { spec }) =>
-      outcome !== null && 'error' in outcome
-        ? seedError(deserializeError(outcome.error), spec, catalog)
-        : outcome,
-    async onCrash({ spec }, cause) {
-      const { reproduce } = await seedError(null, spec, catalog);
-      const seed = 'scenario' in spec ? (spec.seed ?? spec.scenario.seed) : spec.seed;
-      const message = `the worker that ran seed ${seed} died (${cause})`;
-      const hint = reproduce === null ? '' : `; to run it alone: ${reproduce}`;
-      return { error: new FaultlineError('worker-died', message + hint), reproduce };
+    decode(outcome, job) {
+      if (outcome === null || !('error' in outcome)) return outcome;
+      const error = deserializeError(outcome.error);
+      return 'store' in job ? notStored(job, messageOf(error)) : seedError(error, job.spec, catalog);
     },
+    onCrash: (job, cause) => ('store' in job ? notStored(job, cause) : workerDied(job.spec, cause, catalog)),
   });
   const deliver = (outcome: SeedOutcome | null, job: Job) => outcome !== null && loop.onOutcome(outcome, job);
   try {
@@ -129,15 +157,36 @@ async function runInWorkers<Job extends SeedJob>(
       jobs: loop.jobs,
       signal,
       deadline: loop.deadline,
-      onResult(outcome, job) {
+      onResult(result, job) {
+        const outcome = result as SeedOutcome | null;
         if (outcome !== null) loop.tracker?.add('error' in outcome ? null : outcome.result);
-        return !ordered && deliver(outcome, job);
+        return !ordered && deliver(outcome, job as Job);
       },
-      inOrder: (outcome, job) => ordered && deliver(outcome, job),
+      inOrder: (outcome, job) => ordered && deliver(outcome as SeedOutcome | null, job as Job),
     });
+    const store = storeRequest(loop.storing);
+    if (store === undefined) return;
+    const onStored = ({ stored, notes }: StoreOutcome): boolean => {
+      for (const note of notes) observer.note(note);
+      if (stored !== null) loop.storing!.onStored(stored);
+      return true;
+    };
+    await pool.run({ jobs: [{ store }], signal, inOrder: (outcome) => onStored(outcome as StoreOutcome) });
   } finally {
     pool.close();
   }
+}
+
+function notStored({ store }: StoreJob, cause: string): StoreOutcome {
+  return { stored: null, notes: [`faultline: seed ${store.scenario.seed} could not be stored: ${cause}`] };
+}
+
+async function workerDied(spec: SeedSpec, cause: string, catalog: Catalog): Promise<SeedError> {
+  const { reproduce } = await seedError(null, spec, catalog);
+  const seed = 'scenario' in spec ? (spec.seed ?? spec.scenario.seed) : spec.seed;
+  const message = `the worker that ran seed ${seed} died (${cause})`;
+  const hint = reproduce === null ? '' : `; to run it alone: ${reproduce}`;
+  return { error: new FaultlineError('worker-died', message + hint), reproduce };
 }
 
 async function seedError(error: unknown, spec: SeedSpec, catalog: Catalog): Promise<SeedError> {
@@ -149,6 +198,6 @@ async function seedError(error: unknown, spec: SeedSpec, catalog: Catalog): Prom
 export function* seedRange(first: Extract<SeedSpec, { input: unknown }>, count: number): Generator<SeedJob> {
   for (let i = 0; i < count; i++) {
     const spec = { ...first, seed: first.seed + i };
-    yield count === 1 ? { spec } : { spec, position: { number: i + 1, count } };
+    yield count === 1 || count === Infinity ? { spec } : { spec, position: { number: i + 1, count } };
   }
 }

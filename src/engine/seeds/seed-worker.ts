@@ -1,15 +1,24 @@
 /** A worker process of the seed loop: runs simulated seeds, one at a time. */
 import { Catalog } from '../../catalog.ts';
 import { HANG } from '../../core/hang-error.ts';
+import { quietContext } from '../context.ts';
 import { serializeError } from '../pool/serialized-error.ts';
 import { serveJobs } from '../pool/worker.ts';
 import { runUnrecorded } from './seed.ts';
-import type { SeedJob, WorkerOutcome } from './seed-loop.ts';
+import type { SeedJob, StoreJob, StoreOutcome, WorkerOutcome } from './seed-loop.ts';
 
 const catalog = new Catalog();
 
-async function handle(job: SeedJob, signal: AbortSignal): Promise<WorkerOutcome> {
+async function store({ store }: StoreJob, signal: AbortSignal): Promise<StoreOutcome> {
+  const notes: string[] = [];
+  const context = { ...quietContext(signal, (note) => notes.push(note)), catalog };
+  const { storeFailure } = await import('../recorded-run.ts');
+  return { stored: await storeFailure(store, context), notes };
+}
+
+async function handle(job: SeedJob | StoreJob, signal: AbortSignal): Promise<WorkerOutcome> {
   try {
+    if ('store' in job) return await store(job, signal);
     const outcome = await runUnrecorded(job, { catalog, signal });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);

@@ -13,6 +13,7 @@ import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import { allowingForSilence } from './silent-failures.ts';
+import type { Choice } from '../search/strategies.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
@@ -21,10 +22,14 @@ const VERIFY_EVERY = 20;
 
 export type SeedSpec =
   /**
-   * Unspecified inputs are sampled from the seed in a guided or random soak, and otherwise take their
-   * defaults.
+   * Unspecified inputs are sampled from the seed, by a strategy of the search or as in a random soak, or
+   * take their defaults.
    */
-  | { readonly input: ScenarioInput; readonly seed: number; readonly open: 'guided' | 'sampled' | 'default' }
+  | {
+      readonly input: ScenarioInput;
+      readonly seed: number;
+      readonly open: Choice | 'sampled' | 'default';
+    }
   /** A branch has its own `seed`, which identifies it within the soak. */
   | { readonly scenario: Scenario; readonly plan?: Plan; readonly seed?: number };
 
@@ -32,7 +37,9 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   if ('scenario' in spec) return spec.scenario;
   const { input, seed, open } = spec;
   if (open === 'default') return resolveScenario({ ...input, seed }, catalog);
-  const sampled = await (open === 'guided' ? sampleScenario : swarm)(input, seed, catalog);
+  const sampled = await (open === 'sampled'
+    ? swarm(input, seed, catalog)
+    : sampleScenario(input, { ...open, seed }, catalog));
   const isRecoveryOpen = input.recoveryS === undefined && input.recoveryRate === undefined;
   return failingOnErrors(isRecoveryOpen ? await allowingForSilence(sampled, catalog) : sampled, catalog);
 }
@@ -97,6 +104,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     counts: outcome.counts,
     faultCount: outcome.faults.length,
     durationMs: outcome.durationMs,
+    ...(outcome.trace?.length !== undefined && { events: outcome.trace.length }),
     figures: metricsOf(results),
     anomalies: anomaliesOf(results),
     ...(assertions.length > 0 && { assertions }),

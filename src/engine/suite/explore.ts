@@ -5,8 +5,8 @@
  */
 import type { Context, SeedTracker } from '../context.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
+import { CellSearches } from './cell-searches.ts';
 import { isInvalid } from './failure-kind.ts';
-import { Guide, mutantOf } from './guide.ts';
 import { hasEnded, type SuiteStore } from './suite-store.ts';
 import {
   type Cell,
@@ -14,7 +14,7 @@ import {
   isError,
   keyOf,
   lineOf,
-  specOf,
+  retryOf,
   type Unit,
   type UnitLine,
   unitsOf,
@@ -59,7 +59,8 @@ export async function explore(request: Exploration, context: Context): Promise<v
     seeds: remainingSeeds(request),
     budgetMs: budgetS === null ? null : budgetMs,
   });
-  const explorer = new Explorer(request, tracker, context);
+  const searches = await CellSearches.of(simulatedCells, context.catalog);
+  const explorer = new Explorer(request, { tracker, searches }, context);
   try {
     // They had their turn within the budget. Without them, the suite could never become valid.
     for (const group of [simulated, real]) await explorer.retry(group);
@@ -81,13 +82,18 @@ class Explorer {
   readonly #tracker: SeedTracker;
   readonly #context: Context;
   readonly #cells: ReadonlyMap<string, Cell>;
-  readonly #guide = new Guide();
+  readonly #searches: CellSearches;
   readonly #done = new Set<string>();
   /** The cells that have a result, and those that have an invalid one. */
   readonly #started = new Set<string>();
   readonly #failed = new Set<string>();
 
-  constructor(request: Exploration, tracker: SeedTracker, context: Context) {
+  constructor(
+    request: Exploration,
+    { tracker, searches }: { readonly tracker: SeedTracker; readonly searches: CellSearches },
+    context: Context,
+  ) {
+    this.#searches = searches;
     this.#request = request;
     this.#tracker = tracker;
     this.#context = context;
@@ -98,12 +104,9 @@ class Explorer {
   /** Runs the seeds again that an earlier attempt could not run, each with the scenario that it had then. */
   async retry(group: Group): Promise<void> {
     const { lines } = this.#request.store;
-    const units = lines.filter(isError).flatMap(({ cell, place, parent }) => {
-      const work = group.cells.find(({ id }) => id === cell)?.work;
-      if (work === undefined || this.#failed.has(cell)) return [];
-      const source = lines.find((line) => line.cell === cell && line.place === parent);
-      const unit = { cell, place, work };
-      return [source === undefined || isError(source) ? unit : mutantOf(unit, source)];
+    const units = lines.filter(isError).flatMap((line) => {
+      const work = group.cells.find(({ id }) => id === line.cell)?.work;
+      return work === undefined || this.#failed.has(line.cell) ? [] : [retryOf(line, work, lines)];
     });
     if (units.length > 0) await this.#runUnits(group, units, after(Infinity));
   }
@@ -116,19 +119,13 @@ class Explorer {
     const isDone = (cell: string, place: number) => this.#done.has(keyOf(cell, place));
     const units = () =>
       unitsOf({ cells: group.cells, shard: this.#request.store.head.shard, isDone, isOver });
-    if (units().next().done !== true) await this.#runUnits(group, this.#guided(units()), deadline);
+    if (units().next().done !== true) await this.#runUnits(group, units(), deadline);
   }
 
-  /** Lazy, so that each unit is guided by all results so far. */
-  *#guided(units: Iterable<Unit>): Generator<Unit> {
-    for (const unit of units) yield this.#guide.guided(unit, this.#cells.get(unit.cell)!);
-  }
-
-  *#jobsOf(units: Iterable<Unit>, isSimulated: boolean): Generator<UnitJob> {
-    for (const unit of units) {
-      const spec = specOf(unit, isSimulated && this.#cells.get(unit.cell)!.seeds === null);
-      yield { unit, spec, coverage: 'input' in unit.work };
-    }
+  /** Lazy, so that each seed is chosen in the light of all results so far. */
+  *#jobsOf(units: Iterable<Unit>): Generator<UnitJob> {
+    for (const unit of units)
+      yield { unit, spec: this.#searches.specOf(unit), coverage: this.#searches.learns(unit) };
   }
 
   async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
@@ -136,15 +133,16 @@ class Explorer {
     const { signal } = this.#context;
     const mustStop = () => signal.aborted || (failFast && this.#failed.size > 0);
     if (mustStop()) return;
-    const onOutcome = (outcome: SeedOutcome, { unit }: UnitJob) => {
-      const line = lineOf(unit, outcome);
+    const onOutcome = (outcome: SeedOutcome, { unit, spec }: UnitJob) => {
+      const line = lineOf(unit, spec, outcome);
       // A seed that the user cut short is left to `--resume`.
       if (signal.aborted && (isError(line) || line.valid === 'unknown')) return true;
       store.add(line);
+      this.#searches.learn(unit, spec, outcome);
       this.#learn(line);
       return mustStop();
     };
-    const jobs = this.#jobsOf(units, execution.kind === 'parallel');
+    const jobs = this.#jobsOf(units);
     await run({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
   }
 
@@ -152,7 +150,6 @@ class Explorer {
     this.#done.add(keyOf(line.cell, line.place));
     this.#started.add(line.cell);
     if (isInvalid(line)) this.#failed.add(line.cell);
-    this.#guide.learn(line);
   }
 }
 

@@ -1,10 +1,12 @@
 /** Schemas of the files in a suite directory (docs/reference/formats.md). Unknown fields are kept. */
+
 import * as v from 'valibot';
 import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
 import { causes, provenance, SCENARIO_FORMAT, verdict } from '../../store/run-formats.ts';
 import type { StoredFormat } from '../../store/stored-json.ts';
 import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
+import { SAMPLED_STRATEGIES } from '../search/strategies.ts';
 import type { FailureRecord, SuiteHead } from './suite-store.ts';
 import type { UnitLine } from './unit.ts';
 
@@ -51,7 +53,10 @@ const errorLine = v.object({
   place: count,
   trouble: string,
   reproduce: v.nullable(string),
-  parent: v.optional(count),
+  choice: v.optional(
+    v.object({ strategy: v.picklist(SAMPLED_STRATEGIES, 'a strategy'), turn: number, isEarly: v.boolean() }),
+  ),
+  branch: v.optional(v.object({ seed: number, atNs: number })),
 });
 
 const resultLine = v.pipe(
@@ -68,7 +73,6 @@ const resultLine = v.pipe(
     durationMs: number,
     wallMs: number,
     figures: metrics,
-    states: v.optional(v.array(number)),
     run: v.optional(fileName),
   }),
   v.check(

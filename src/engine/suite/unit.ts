@@ -2,6 +2,7 @@
  * A unit is one seed of one cell. Regressions run first; after that the cells take turns, so that all have
  * had their share whenever the budget ends.
  */
+
 import path from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -9,6 +10,8 @@ import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { SuiteCell } from '../../views/suite.ts';
+import { branchOf } from '../search/search.ts';
+import type { Choice } from '../search/strategies.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
 import { countOf, isOf, type Shard } from './shard.ts';
@@ -35,16 +38,14 @@ export interface Unit {
   /** Its index in the cell, from 0. The name is that of the stored field. */
   readonly place: number;
   readonly work: CellWork;
-  /** The `place` of the seed whose scenario it mutates. */
-  readonly parent?: number;
+  /** Set if it is run again after an error. */
+  readonly spec?: SeedSpec;
 }
 
 /** What is stored of a seed; of its anomalies, only the kinds. */
 export type UnitResult = Omit<SeedResult, 'anomalies'> & {
   readonly anomalies: readonly { readonly checker: string; readonly type: string }[];
   readonly wallMs: number;
-  /** Hashes of the states that a simulated seed reached. */
-  readonly states?: readonly number[];
   /** Name of its run directory, if it was stored as it ran. */
   readonly run?: string;
 };
@@ -55,8 +56,10 @@ export interface UnitError {
   readonly trouble: string;
   /** The command that runs it alone, if known. */
   readonly reproduce: string | null;
-  /** As in `Unit`. */
-  readonly parent?: number;
+  /** How the search chose it, so that `--resume` runs the same scenario again. */
+  readonly choice?: Choice;
+  /** For a branch: the seed that it repeats, and until when. */
+  readonly branch?: { readonly seed: number; readonly atNs: number };
 }
 
 /** A line of `results.jsonl`. */
@@ -67,16 +70,16 @@ export function isError(line: UnitLine): line is UnitLine & UnitError {
 }
 
 /** Witnesses are omitted: a rerun reproduces them. */
-export function lineOf({ cell, place, parent }: Unit, outcome: SeedOutcome): UnitLine {
+export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutcome): UnitLine {
   if ('error' in outcome)
     return {
       cell,
       place,
       trouble: messageOf(outcome.error),
       reproduce: outcome.reproduce,
-      ...(parent !== undefined && { parent }),
+      ...originOf(spec),
     };
-  const { wallMs, states, run } = outcome;
+  const { wallMs, run } = outcome;
   const { coverage: _, ...result } = outcome.result;
   const kinds = result.anomalies.map(({ checker, type }) => JSON.stringify({ checker, type }));
   return {
@@ -86,17 +89,28 @@ export function lineOf({ cell, place, parent }: Unit, outcome: SeedOutcome): Uni
     reasons: result.reasons.slice(0, REASONS_MAX),
     anomalies: [...new Set(kinds)].map((kind) => JSON.parse(kind)),
     wallMs: Math.round(wallMs),
-    ...(states && { states: states.map(([state]) => state) }),
     ...(run && { run: path.basename(run.dir) }),
   };
 }
 
-/** `isGuided`: sample as a guided soak does, with triggers. For simulated cells only. */
-export function specOf({ work, place, parent }: Unit, isGuided = false): SeedSpec {
-  if ('scenario' in work) return work;
-  // A guided seed may be fault-free, and the first may be the only one that fits into the budget.
-  const open = parent !== undefined ? 'default' : isGuided && place > 0 ? 'guided' : 'sampled';
-  return { input: work.input, seed: work.firstSeed + place, open };
+function originOf(spec: SeedSpec): Pick<UnitError, 'choice' | 'branch'> {
+  if ('input' in spec) return typeof spec.open === 'object' ? { choice: spec.open } : {};
+  const { forks = [], seed } = spec.scenario;
+  return spec.seed === undefined
+    ? {}
+    : { branch: { seed: forks.at(-2)?.seed ?? seed, atNs: forks.at(-1)!.atNs } };
+}
+
+/** The unit of a seed that could not be run, with the scenario that it had then. */
+export function retryOf(line: UnitLine & UnitError, work: CellWork, lines: readonly UnitLine[]): Unit {
+  const { cell, place, choice, branch } = line;
+  const unit = { cell, place, work };
+  if (!('input' in work)) return unit;
+  const seed = work.firstSeed + place;
+  if (choice !== undefined) return { ...unit, spec: { input: work.input, seed, open: choice } };
+  const parent = lines.find((each) => each.cell === cell && !isError(each) && each.seed === branch?.seed);
+  if (parent === undefined || isError(parent)) return unit;
+  return { ...unit, spec: branchOf(parent.scenario, { atNs: branch!.atNs, seed }) };
 }
 
 export function keyOf(cell: string, place: number): string {

@@ -9,6 +9,8 @@ import type { NodeId } from '../../core/node.ts';
 const ROUTINE_NS = 300e6;
 /** Bounds the table if a program puts values into its log lines. */
 const LOG_NAMES_MAX = 256;
+/** The nodes of about one in this many network faults are muted. */
+const MUTE_EVERY = 3;
 
 /** A node that clients connect to. */
 export interface Endpoint {
@@ -19,6 +21,8 @@ export interface Endpoint {
   updatedNs: number;
   /** The latest event after which its operations are most likely to expose a bug. */
   eventNs: number;
+  /** It gets no operations until the rest of the system has made progress, or the faults change. */
+  isMuted: boolean;
 }
 
 export class Activity {
@@ -44,7 +48,7 @@ export class Activity {
     this.#concurrency = concurrency;
     this.endpoints = nodes
       .slice(0, concurrency)
-      .map((node) => ({ node, isServing: true, updatedNs: -Infinity, eventNs: -Infinity }));
+      .map((node) => ({ node, isServing: true, updatedNs: -Infinity, eventNs: -Infinity, isMuted: false }));
   }
 
   /** Reads what the history has gained since the last call. */
@@ -65,7 +69,7 @@ export class Activity {
     this.onEvent();
   }
 
-  /** The node that accepted the latest update, if some others refuse them: a leader, whatever it is called. */
+  /** The node that accepted the latest update, if others refuse them: a leader, whatever it is called. */
   get leader(): NodeId | undefined {
     const serving = this.endpoints.filter(({ isServing }) => isServing);
     if (serving.length === 0 || serving.length === this.endpoints.length) return undefined;
@@ -82,6 +86,7 @@ export class Activity {
     if (process === 'nemesis') {
       this.faultNs = timeNs;
       this.progressNs = [];
+      if (type === 'invoke') this.#mute(history.valueAt(index), index);
       return;
     }
     const endpoint = this.endpoints[(process % this.#concurrency) % this.endpoints.length]!;
@@ -102,7 +107,17 @@ export class Activity {
     this.latencyNs = timeNs - invokedNs;
     if (invokedNs <= this.faultNs || this.progressNs.push(timeNs) > 1) return;
     // The first update after a fault makes what the other nodes know stale.
-    for (const each of this.endpoints) if (each.isServing) each.eventNs = timeNs;
+    for (const each of this.endpoints) {
+      each.isMuted = false;
+      if (each.isServing) each.eventNs = timeNs;
+    }
+  }
+
+  /** A failed operation tells a node that it is cut off. Without one, it keeps its stale beliefs. */
+  #mute(fault: unknown, index: number): void {
+    const { nodes = [], links } = (fault ?? {}) as { readonly nodes?: NodeId[]; readonly links?: unknown };
+    const mutes = links !== undefined && nodes.length < this.endpoints.length && index % MUTE_EVERY === 0;
+    for (const each of this.endpoints) each.isMuted = mutes && nodes.includes(each.node);
   }
 
   #setServing(endpoint: Endpoint, isServing: boolean, timeNs: number): void {

@@ -1,6 +1,6 @@
 /** Chooses the next fault of an adaptive run: mostly one that hits the node on which the system depends. */
 import type { Context } from '../../core/context.ts';
-import type { Nemesis, NemesisOptions } from '../../core/faults/nemesis.ts';
+import type { Nemesis, NemesisOptions, TriggerAim } from '../../core/faults/nemesis.ts';
 import type { Trigger } from '../../core/faults/trigger.ts';
 import { eligibleNodes, majorityOf, someLeader } from '../../core/faults/victims.ts';
 import type { GeneratorLike } from '../../core/generator.ts';
@@ -10,20 +10,26 @@ import { aimAt, linksAround } from '../triggered-faults.ts';
 import type { Activity } from './activity.ts';
 
 /** The nemesis chooses this share of its faults itself, which covers all of its shapes and sizes. */
-const OWN_RATIO = 0.25;
+const OWN_RATIO = 0.15;
+/** The share of the other network faults that hit all links of a node, and so force a failover. */
+const ISOLATION_RATIO = 0.6;
 
 export interface Aiming {
   readonly activity: Activity;
-  readonly options: NemesisOptions;
   /** The share of the faults that hit the leader. */
   readonly leaderRatio: number;
   readonly trigger: Trigger | null;
 }
 
-export function aimedFault(nemesis: Nemesis, aiming: Aiming, context: Context): GeneratorLike {
-  const { options, trigger } = aiming;
+export function aimedFault(
+  nemesis: Nemesis,
+  options: NemesisOptions,
+  aiming: Aiming,
+  context: Context,
+): GeneratorLike {
+  const { trigger } = aiming;
   const { random, cluster } = context;
-  const inject = (aim: Parameters<NonNullable<Nemesis['triggered']>>[0], more?: object): GeneratorLike => ({
+  const inject = (aim: TriggerAim, more?: object): GeneratorLike => ({
     f: nemesis.faults[0]!.begin,
     value: { nodes: aim.nodes, ...nemesis.triggered!(aim, random), ...more },
   });
@@ -33,7 +39,14 @@ export function aimedFault(nemesis: Nemesis, aiming: Aiming, context: Context): 
   if (random.chance(OWN_RATIO)) return firstFault(nemesis, options);
   const nodes = victimsOf(aiming, context);
   const node = nodes[0]!;
-  return inject({ nodes, node, links: linksAround({ node, peer: null }, cluster, random) });
+  if (!random.chance(ISOLATION_RATIO))
+    return inject({ nodes, node, links: linksAround({ node, peer: null }, cluster, random) });
+  const others = cluster.nodes.filter(({ id }) => id !== node);
+  const links = others.flatMap(({ id }) => [
+    { from: node, to: id },
+    { from: id, to: node },
+  ]);
+  return inject({ nodes, node, links });
 }
 
 /** The first is the one whose links a network fault cuts. */

@@ -3,6 +3,7 @@
  * shows none either. So each fault lasts until the system has accepted updates under it, and the next one
  * follows soon after, often at the instant of the heal: that chains faults across successive leaders.
  */
+import type { Capability } from '../../core/cluster.ts';
 import type { Context } from '../../core/context.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Trigger, TriggerSource } from '../../core/faults/trigger.ts';
@@ -30,6 +31,7 @@ interface Style {
   readonly leaderRatio: number;
   /** The share of the heals that the next fault follows at once. */
   readonly shiftRatio: number;
+  readonly favorite: Nemesis;
 }
 
 /** What happens before the next step. */
@@ -57,11 +59,18 @@ interface State {
 
 const ACTIVE_MAX = 2;
 /** The share of the steps that add a fault to an active one. */
-const ADD_RATIO = 0.2;
+const ADD_RATIO = 0.25;
+const FAVORITE_RATIO = 0.6;
 const TRIGGER_RATIO = 0.4;
 /** The share of the waits that ignore the system's progress, and last at most a restart or an election. */
-const BRIEF_RATIO = 0.25;
+const BRIEF_RATIOS = { second: 0.7, crash: 0.4, other: 0.08 } as const;
+const CRASHES: readonly (Capability | undefined)[] = ['process.kill', 'disk.power-failure'];
 const BRIEF_NS = [2e6, 20e6, 150e6, 600e6] as const;
+/**
+ * The longest wait for progress, in intervals, by the number of active faults. After a heal the system must
+ * recover, and a fault before that would only prolong the outage. Under two faults it seldom can.
+ */
+const LIMITS = [4, 2.5, 1.2] as const;
 /** Progress that resumes within this share of the interval was never interrupted. */
 const UNDISTURBED_RATIO = 0.15;
 /** The longest wait for an update to aim at. */
@@ -118,32 +127,33 @@ class AdaptiveFaults extends Combinator {
 
   /** Starts the next step: a heal, a further fault, or a heal and a fault. */
   #start(trigger: Trigger | null, context: Context): Step | NoStep {
-    const { nemeses, optionsOf, activity, intervalNs } = this.#options;
+    const { optionsOf, activity, intervalNs } = this.#options;
     const { style, active } = this.#state;
     const { random } = context;
-    const adds = active.length < ACTIVE_MAX && (trigger !== null || random.chance(ADD_RATIO));
     // A trigger's moment would pass during a heal.
-    const healed = adds || trigger !== null ? [] : active;
-    const injects = healed.length === 0 || random.chance(style.shiftRatio);
+    const healed = trigger === null ? healedNext(active, random) : [];
     const kept = active.filter((each) => !healed.includes(each));
-    const others = nemeses.filter((each) => !kept.includes(each));
-    const nemesis = injects ? random.pick(others.length > 0 ? others : nemeses) : undefined;
-    const aiming = nemesis && {
-      activity,
-      options: optionsOf(nemesis),
-      leaderRatio: style.leaderRatio,
-      trigger,
-    };
+    const injects = healed.length === 0 || (kept.length === 0 && random.chance(style.shiftRatio));
+    const nemesis = injects ? this.#nemesis(kept, random) : undefined;
+    const aiming = { activity, leaderRatio: style.leaderRatio, trigger };
     const step = lift([
       ...healed.map((each) => each.finalGenerator(optionsOf(each))),
-      aiming === undefined ? null : aimedFault(nemesis!, aiming, context),
+      nemesis === undefined ? null : aimedFault(nemesis, optionsOf(nemesis), aiming, context),
     ]);
     const now = nemesis === undefined || kept.includes(nemesis) ? kept : [...kept, nemesis];
-    const wait = drawWait(now.length, intervalNs, random);
+    const wait = drawWait(now, intervalNs, random);
     const answer = step?.op(context) ?? null;
     // A nemesis without a fault to offer gets another turn after the next event.
     if (!isStep(answer)) return answer ?? 'pending';
     return [answer[0], this.#with({ active: now, wait, step: answer[1] })];
+  }
+
+  #nemesis(active: readonly Nemesis[], random: Random): Nemesis {
+    const { nemeses } = this.#options;
+    const { favorite } = this.#state.style;
+    if (active.length === 0 && random.chance(FAVORITE_RATIO)) return favorite;
+    const others = nemeses.filter((each) => !active.includes(each));
+    return random.pick(others.length > 0 ? others : nemeses);
   }
 
   #with(changes: Partial<State>): AdaptiveFaults {
@@ -151,18 +161,37 @@ class AdaptiveFaults extends Combinator {
   }
 }
 
-function drawWait(active: number, intervalNs: number, random: Random): Wait {
+/** If only the later of two faults is healed, the system goes through it while the first one lasts. */
+function healedNext(active: readonly Nemesis[], random: Random): readonly Nemesis[] {
+  if (active.length < ACTIVE_MAX) return random.chance(ADD_RATIO) ? [] : active;
+  return random.pick([active, active.slice(1), active.slice(1), active.slice(0, 1)]);
+}
+
+function drawWait(active: readonly Nemesis[], intervalNs: number, random: Random): Wait {
   const upTo = (ns: number): number => random.int(Math.max(1, Math.round(ns)));
-  const isBrief = random.chance(BRIEF_RATIO);
+  const isCrash = CRASHES.includes(active.at(-1)?.needs[0]);
+  const isBrief = random.chance(
+    active.length >= ACTIVE_MAX ? BRIEF_RATIOS.second : isCrash ? BRIEF_RATIOS.crash : BRIEF_RATIOS.other,
+  );
   return {
     updates: isBrief ? 0 : random.pick([1, 1, 2, 4]),
-    // After a heal the system must recover, and a fault before that would only prolong the outage.
-    limitNs: isBrief ? upTo(random.pick(BRIEF_NS)) : Math.round((active === 0 ? 4 : 2.5) * intervalNs),
+    limitNs: isBrief
+      ? upTo(random.pick(BRIEF_NS))
+      : Math.round(LIMITS[Math.min(active.length, ACTIVE_MAX)]! * intervalNs),
     recoveredNs: upTo(random.pick([0, 0.02, 0.1, 0.5]) * intervalNs),
-    undisturbedNs: upTo((active === 0 ? 0.3 : random.pick([0.3, 1, 2.5])) * intervalNs),
+    undisturbedNs: upTo((active.length === 0 ? 0.2 : random.pick([0.3, 0.3, 2])) * intervalNs),
     moment: random.pick(['any', 'sent', 'acknowledged'] as const),
     latencyRatio: random.unit(),
-    takesTrigger: active <= ACTIVE_MAX && random.chance(TRIGGER_RATIO),
+    takesTrigger: active.length < ACTIVE_MAX && random.chance(TRIGGER_RATIO),
+  };
+}
+
+function drawStyle(nemeses: readonly Nemesis[], random: Random): Style {
+  const partition = nemeses.find(({ needs }) => needs[0] === 'net.partition');
+  return {
+    leaderRatio: random.pick([0.6, 0.8, 0.95]),
+    shiftRatio: random.pick([0.2, 0.5, 0.8]),
+    favorite: random.pick([partition, partition, undefined]) ?? random.pick(nemeses),
   };
 }
 
@@ -172,9 +201,13 @@ export function adaptiveFaults(options: AdaptiveFaultsOptions): GeneratorLike {
   options.triggers?.start();
   return ({ random }: Context) =>
     new AdaptiveFaults(options, {
-      style: { leaderRatio: random.pick([0.4, 0.7, 0.9]), shiftRatio: random.pick([0.1, 0.4, 0.7]) },
+      style: drawStyle(options.nemeses, random),
       active: [],
-      wait: { ...drawWait(0, options.intervalNs, random), updates: 1, limitNs: 4 * options.intervalNs },
+      wait: {
+        ...drawWait([], options.intervalNs, random),
+        updates: 1,
+        limitNs: LIMITS[0] * options.intervalNs,
+      },
       step: null,
     });
 }

@@ -58,7 +58,8 @@ class AdaptiveLoad extends Combinator {
     let wait: NoStep = endNs;
     let areAllDue = true;
     for (const [index, slot] of this.#slots.entries()) {
-      const { eventNs } = endpoints[index]!;
+      const { eventNs, isMuted } = endpoints[index]!;
+      if (isMuted) continue;
       const dueNs = eventNs > slot.eventNs ? eventNs + DELAY_NS : slot.dueNs;
       if (dueNs > context.timeNs) {
         areAllDue = false;
@@ -93,8 +94,8 @@ class AdaptiveLoad extends Combinator {
 
   #meanGapNs(index: number): number {
     const { activity, meanGapNs } = this.#config;
-    const serving = activity.endpoints.filter(({ isServing }) => isServing).length;
-    const share = activity.endpoints[index]!.isServing ? 1 / serving : PROBE_RATIO;
+    const serving = activity.endpoints.filter(({ isServing, isMuted }) => isServing && !isMuted).length;
+    const share = activity.endpoints[index]!.isServing ? 1 / Math.max(1, serving) : PROBE_RATIO;
     return Math.ceil(meanGapNs / share);
   }
 }

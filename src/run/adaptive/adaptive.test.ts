@@ -1,0 +1,64 @@
+/** The adaptive pace, on a replicated Node server and on every workload of a bundled one. */
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { sample } from '../../../test/tiers.ts';
+import { Catalog } from '../../catalog.ts';
+import { run } from '../../run.ts';
+import { planOfRun } from '../plan-of-run.ts';
+import { resolveScenario } from '../resolve.ts';
+
+const CONSENSUS = fileURLToPath(new URL('../../../test/fixtures/node-systems/consensus.ts', import.meta.url));
+const BASE = { on: 'sim', nemesisIntervalS: 1, rate: 30, concurrency: '4n', opTimeoutS: 1, seed: 1 };
+const catalog = new Catalog();
+
+async function test(input) {
+  return run({ scenario: await resolveScenario({ ...BASE, ...input }, catalog), catalog });
+}
+
+async function replays(outcome) {
+  const { scenario, trace } = outcome;
+  const replay = await run({ scenario, catalog, plan: planOfRun(outcome, scenario) });
+  return replay.trace.hash === trace.hash;
+}
+
+/** The share of the operations before the time limit that succeeded. */
+function successRatio({ history, scenario }) {
+  const ops = [...history].filter((op) => op.process !== 'nemesis' && op.timeNs < scenario.timeLimitS * 1e9);
+  return ops.filter(({ type }) => type === 'ok').length / ops.filter(({ type }) => type === 'invoke').length;
+}
+
+describe('on a Node server with a leader', () => {
+  const input = { target: CONSENSUS, nemeses: ['partition', 'kill'], timeLimitS: 10, recoveryRate: 5 };
+
+  it('gets more operations through than random times do, and replays from its plan', async () => {
+    const adaptive = await test({ ...input, pace: 'adaptive', triggers: ['any'] });
+    expect([adaptive.valid, await replays(adaptive)]).toEqual([true, true]);
+    expect(successRatio(adaptive)).toBeGreaterThan(1.5 * successRatio(await test(input)));
+  });
+
+  it('keeps to the nodes that the user has named', async () => {
+    const { faults } = await test({ ...input, nemeses: ['kill'], nemesisTargets: ['n2'], pace: 'adaptive' });
+    expect(new Set(faults.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));
+  });
+});
+
+const { clients } = (await catalog.target('raft')).plugin;
+
+it.each(sample(Object.keys(clients), 3))('the workload %s is valid, and replays', async (workload) => {
+  const nemeses = ['partition', 'power', 'clock'];
+  const outcome = await test({
+    target: 'raft',
+    workload,
+    nemeses,
+    pace: 'adaptive',
+    timeLimitS: 6,
+    nodes: 3,
+  });
+  expect([outcome.reasons, await replays(outcome)]).toEqual([[], true]);
+});
+
+it('rejects another pace, and a schedule', async () => {
+  await expect(test({ target: 'raft', pace: 'fast' })).rejects.toThrow('--pace must be "adaptive"');
+  const schedule = { file: 's', faults: [{ atS: 1, forS: 1, fault: 'kill', on: [], settings: {}, line: 1 }] };
+  await expect(test({ target: 'raft', pace: 'adaptive', schedule })).rejects.toThrow('omit --pace');
+});
