@@ -47,12 +47,11 @@ it('tries the sampled values of a setting only in their workloads, and only unle
   expect(await valuesOf({ workload: 'crdt', settings: { delivery: 'causal' } })).toEqual(new Set(['causal']));
 });
 
-it.each(['long', 'very-long'])('gives %s outages time to recover, and stalls in turn', async (strategy) => {
+it.each(['long', 'very-long'])('samples %s outages, and stalls in turn', async (strategy) => {
   const scenarios = await sample({ target: 'raft' }, 2, strategy);
   expect(scenarios.map(({ triggers }) => triggers)).toEqual([undefined, ['any']]);
   expect(scenarios[1].nemeses.join()).toMatch(/^(pause|partition)$/);
-  for (const { recoveryS, nemesisIntervalS } of scenarios)
-    expect(recoveryS).toBeGreaterThan(2 * nemesisIntervalS);
+  for (const { nemesisIntervalS } of scenarios) expect(nemesisIntervalS).toBeGreaterThan(5);
 });
 
 it('combines every membership change with an outage', async () => {

@@ -51,13 +51,10 @@ const ADAPTIVE_TIME_LIMITS_S = { early: 10, later: 30 } as const;
 const ADAPTIVE_INTERVALS_S = [1, 1, 1, 2];
 const ADAPTIVE_RECOVERY_RATE = 10;
 
-/**
- * Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. These last up to
- * twice the interval. Exponential backoff, as in TCP, can wait as long again after the heal.
- */
+/** Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. */
 const LONG_PACES = {
-  long: { nemesisIntervalS: 8, timeLimitS: 40, recoveryS: 30, rate: 5 },
-  'very-long': { nemesisIntervalS: 30, timeLimitS: 180, recoveryS: 130, rate: 2 },
+  long: { nemesisIntervalS: 8, timeLimitS: 40, rate: 5 },
+  'very-long': { nemesisIntervalS: 30, timeLimitS: 180, rate: 2 },
 } as const;
 
 export interface SeedRequest extends Choice {

@@ -10,6 +10,7 @@ import type { LoadedTarget } from '../../target/kinds.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedJob, SeedOutcome } from '../seeds/seed-loop.ts';
+import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { type Strategy, sharesOf } from './strategies.ts';
@@ -38,7 +39,7 @@ export class Search {
     if (strategy === 'branch') {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
-      return branchOf(scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
+      return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
     const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
     return { input: this.#input, seed, open };
@@ -53,8 +54,9 @@ export class Search {
   }
 }
 
-export function branchOf(scenario: Scenario, fork: Fork): SeedSpec {
-  return { scenario: { ...scenario, forks: [...(scenario.forks ?? []), fork] }, seed: fork.seed };
+export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): SeedSpec {
+  const scenario = { ...parent, forks: [...(parent.forks ?? []), fork] };
+  return { scenario, seed: fork.seed, isRecoveryOpen: isRecoveryOpen(input) };
 }
 
 function strategyOf(spec: SeedSpec): Strategy {

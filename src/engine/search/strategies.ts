@@ -21,8 +21,8 @@ export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
   adaptive: 1,
   timed: 1,
   'fault-free': 0.25,
-  long: 1.2,
-  'very-long': 3,
+  long: 1,
+  'very-long': 2.5,
   branch: 1,
 };
 
@@ -43,7 +43,7 @@ export function sharesOf(input: ScenarioInput, target: LoadedTarget): Shares {
   const { isExternal, hasOwnPace } = traitsOf(target);
   const { triggers, nemesisTargets, schedule, quiet, rotates, pace } = input;
   const isPaceOpen = !hasOwnPace && areOpen(schedule, quiet, rotates, triggers, input.nemesisIntervalS);
-  const isLongOpen = isPaceOpen && areOpen(input.rate, input.timeLimitS, input.recoveryS);
+  const isLongOpen = isPaceOpen && areOpen(input.rate, input.timeLimitS, input.recoveryS, input.recoveryRate);
   const isOpen: Record<Strategy, boolean> = {
     adaptive: isPaceOpen || pace !== undefined,
     timed: pace === undefined,

@@ -12,8 +12,8 @@ import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
 import { sampleScenario } from '../search/sampler.ts';
-import { allowingForSilence } from './silent-failures.ts';
 import type { Choice } from '../search/strategies.ts';
+import { isRecoveryOpen, withCheapRecovery, withLongRecovery } from './slow-recovery.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
@@ -31,7 +31,12 @@ export type SeedSpec =
       readonly open: Choice | 'sampled' | 'default';
     }
   /** A branch has its own `seed`, which identifies it within the soak. */
-  | { readonly scenario: Scenario; readonly plan?: Plan; readonly seed?: number };
+  | {
+      readonly scenario: Scenario;
+      readonly plan?: Plan;
+      readonly seed?: number;
+      readonly isRecoveryOpen?: boolean;
+    };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {
   if ('scenario' in spec) return spec.scenario;
@@ -40,8 +45,10 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   const sampled = await (open === 'sampled'
     ? swarm(input, seed, catalog)
     : sampleScenario(input, { ...open, seed }, catalog));
-  const isRecoveryOpen = input.recoveryS === undefined && input.recoveryRate === undefined;
-  return failingOnErrors(isRecoveryOpen ? await allowingForSilence(sampled, catalog) : sampled, catalog);
+  return failingOnErrors(
+    isRecoveryOpen(input) ? await withCheapRecovery(sampled, catalog) : sampled,
+    catalog,
+  );
 }
 
 export async function runSeed(
@@ -49,13 +56,16 @@ export async function runSeed(
   options: { readonly catalog: Catalog } & Pick<RunRequest, 'signal' | 'recorder'>,
 ): Promise<SeedResult> {
   const scenario = await scenarioOf(spec, options.catalog);
-  if ('scenario' in spec)
-    return { ...(await checkedRun({ ...spec, ...options })), seed: spec.seed ?? scenario.seed };
-  return checkedRun({
-    scenario,
-    ...options,
-    recordTrace: spec.open !== 'default' && spec.seed % VERIFY_EVERY === 0,
-  });
+  const isSampled = 'input' in spec && spec.open !== 'default';
+  const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
+  const request = { scenario, ...plan, ...options, recordTrace: isSampled && spec.seed % VERIFY_EVERY === 0 };
+  const outcome = await run(request);
+  const mayExtend = 'input' in spec ? isSampled && isRecoveryOpen(spec.input) : spec.isRecoveryOpen;
+  const extended = mayExtend ? await withLongRecovery(outcome, options.catalog) : undefined;
+  const result = await (extended
+    ? checkedRun({ ...request, scenario: extended })
+    : checked(outcome, request));
+  return { ...result, seed: spec.seed ?? scenario.seed };
 }
 
 /** Runs a seed, and with `coverage` collects the states that it reaches. */
@@ -75,7 +85,10 @@ export async function runUnrecorded(
 
 /** Runs a scenario, and replays it if it fails or `recordTrace` is set. */
 export async function checkedRun(request: RunRequest): Promise<SeedResult> {
-  const outcome = await run(request);
+  return checked(await run(request), request);
+}
+
+async function checked(outcome: RunOutcome, request: RunRequest): Promise<SeedResult> {
   const { recorder: _, ...unobserved } = request;
   const replayed = needsReplay(outcome, request) ? await checkReplay(outcome, unobserved) : null;
   return seedResultOf(request.scenario, outcome, replayed);

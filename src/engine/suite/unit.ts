@@ -110,7 +110,7 @@ export function retryOf(line: UnitLine & UnitError, work: CellWork, lines: reado
   if (choice !== undefined) return { ...unit, spec: { input: work.input, seed, open: choice } };
   const parent = lines.find((each) => each.cell === cell && !isError(each) && each.seed === branch?.seed);
   if (parent === undefined || isError(parent)) return unit;
-  return { ...unit, spec: branchOf(parent.scenario, { atNs: branch!.atNs, seed }) };
+  return { ...unit, spec: branchOf(work.input, parent.scenario, { atNs: branch!.atNs, seed }) };
 }
 
 export function keyOf(cell: string, place: number): string {

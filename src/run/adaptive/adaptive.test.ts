@@ -30,10 +30,14 @@ function successRatio({ history, scenario }) {
 describe('on a Node server with a leader', () => {
   const input = { target: CONSENSUS, nemeses: ['partition', 'kill'], timeLimitS: 10, recoveryRate: 5 };
 
-  it('gets more operations through than random times do, and replays from its plan', async () => {
+  it('gets more operations through than random times do', async () => {
+    const adaptive = await test({ ...input, pace: 'adaptive' });
+    expect(successRatio(adaptive)).toBeGreaterThan(1.5 * successRatio(await test(input)));
+  });
+
+  it('is valid, and replays from its plan, with triggers too', async () => {
     const adaptive = await test({ ...input, pace: 'adaptive', triggers: ['any'] });
     expect([adaptive.valid, await replays(adaptive)]).toEqual([true, true]);
-    expect(successRatio(adaptive)).toBeGreaterThan(1.5 * successRatio(await test(input)));
   });
 
   it('keeps to the nodes that the user has named', async () => {

@@ -1,0 +1,62 @@
+/**
+ * After some faults a correct system may need minutes to recover. Most need a second, and waiting for minutes
+ * would be most of a seed's cost. So such a seed runs with the default recovery period first. If it does not
+ * pass, it runs with the long one, which is the same run continued, and only that verdict counts.
+ */
+import type { Catalog } from '../../catalog.ts';
+import type { Capability } from '../../core/cluster.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import { isIdle } from '../../core/verdict/reason.ts';
+import type { ScenarioInput } from '../../run/resolve.ts';
+import type { RunOutcome } from '../../run.ts';
+import { isServer } from '../../target/kinds.ts';
+
+/** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
+const SILENT: readonly Capability[] = ['net.drop', 'disk.power-failure', 'disk.crash-point'];
+const SILENT_RECOVERY_S = 130;
+/** A fault lasts up to twice the interval, and exponential backoff can wait as long again after the heal. */
+const BACKOFF_RECOVERIES = [
+  { intervalS: 30, recoveryS: 130 },
+  { intervalS: 8, recoveryS: 30 },
+] as const;
+/** Keeps a long recovery period cheap. */
+const RECOVERY_RATE_MAX = 5;
+
+/** Rounds and schedules have their own fault-free periods, which must fit the bound. */
+export function isRecoveryOpen({
+  recoveryS,
+  recoveryRate,
+  quiet,
+  rotates,
+  schedule,
+}: ScenarioInput): boolean {
+  return [recoveryS, recoveryRate, quiet, rotates, schedule].every((given) => given === undefined);
+}
+
+async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
+  const { plugin: target } = await catalog.target(scenario.target);
+  const { plugin: deployment } = await catalog.find('deployment', scenario.on);
+  if (!deployment.deterministic || scenario.nemeses.length === 0) return 0;
+  const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
+  if (isServer(target) && nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need))))
+    return SILENT_RECOVERY_S;
+  return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
+}
+
+/** Lowers the load after the time limit, if the recovery period may have to be extended. */
+export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): Promise<Scenario> {
+  const isCheap = (scenario.recoveryRate ?? scenario.rate) <= RECOVERY_RATE_MAX;
+  if (isCheap || (await longRecoveryS(scenario, catalog)) <= scenario.recoveryS) return scenario;
+  return { ...scenario, recoveryRate: RECOVERY_RATE_MAX };
+}
+
+/** The scenario with the long recovery period, if that could change the verdict of this run. */
+export async function withLongRecovery(outcome: RunOutcome, catalog: Catalog): Promise<Scenario | undefined> {
+  const { scenario, causes, results, evidence } = outcome;
+  if (causes.every(isIdle) || evidence.interrupted || evidence.notReady !== undefined) return undefined;
+  const recoveryS = await longRecoveryS(scenario, catalog);
+  if (recoveryS <= scenario.recoveryS) return undefined;
+  // Final reads, invariants and checks of health may all have come too early. A wrong response stays wrong.
+  const isWrong = results.some(({ checker, valid }) => checker === 'linearizable' && valid === false);
+  return isWrong ? undefined : { ...scenario, recoveryS };
+}
