@@ -17,6 +17,12 @@ it('blames a request that the node had read', () => {
   expect(anomalies).toMatchObject([{ type: 'lost-in-flight', ops: [0] }]);
 });
 
+it('takes no response for proof that may have come before the signal', () => {
+  const late = { ...STOP, evidence: { ...STOP.evidence, signalDelayMs: 5 } };
+  expect(check([ANSWERED], [late]).valid).toBe('unknown');
+  expect(check([LOST], [late]).valid).toBe(false);
+});
+
 it('needs more lost requests than connections with unread data', () => {
   expect(check([LOST, LOST, ANSWERED], [stopOf(5000, 2)])).toMatchObject({
     valid: true,

@@ -42,6 +42,8 @@ interface Stop {
   readonly fault: FaultRecord;
   readonly node: NodeId;
   readonly unread: number;
+  /** The latest times at which it got the signal, and had ended. */
+  readonly signalMs: number;
   readonly endMs: number;
   /** The requests that were in flight at the signal, and that no other fault touched. */
   readonly inFlight: ClientOp[];
@@ -91,7 +93,10 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
   if (stops.length === 0)
     return unknownResult(NAME, 'no server was stopped gracefully by itself; add --nemesis restart');
   if (readCount === 0)
-    return unknownResult(NAME, 'no node was working on a request when it was asked to stop; raise --rate');
+    return unknownResult(
+      NAME,
+      'no node was working on a request when it was asked to stop; raise --rate, or lower --nemesis-interval',
+    );
   const summary = `${scope}; no node lost a request that it is known to have read`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
@@ -100,8 +105,9 @@ function stopOf(fault: FaultRecord): Stop[] {
   const [node, ...others] = fault.nodes;
   const unread = node && evidenceOf(fault, 'unreadRequests', node);
   if (typeof unread !== 'number' || others.length > 0) return [];
-  const endMs = fault.atMs + Number(evidenceOf(fault, 'shutdownMs', node!));
-  return [{ fault, node: node!, unread, endMs, inFlight: [] }];
+  const signalMs = fault.atMs + Number(fault.evidence.signalDelayMs ?? 0);
+  const endMs = signalMs + Number(evidenceOf(fault, 'shutdownMs', node!));
+  return [{ fault, node: node!, unread, signalMs, endMs, inFlight: [] }];
 }
 
 function evidenceOf({ evidence }: FaultRecord, name: string, node: NodeId): unknown {
@@ -123,9 +129,11 @@ function collectInFlight(
   eachClientOp(history, (op) => {
     if (op.completion === NONE) return;
     const span = spanOf(history, op);
-    for (const { fault, node, inFlight } of stops) {
+    for (const { fault, node, signalMs, inFlight } of stops) {
       if (span.fromMs + sendMs > fault.atMs || span.untilMs < fault.atMs) continue;
       if (history.nodeOf(op.completion) !== node) continue;
+      // A response that may have come before the signal proves nothing.
+      if (op.outcome !== 'info' && span.untilMs < signalMs) continue;
       // The next step of a rollout may begin before a lost request times out.
       const open = {
         fromMs: span.fromMs,
@@ -163,7 +171,7 @@ function explain(history: History, { fault, node, unread }: Stop, lost: readonly
   return {
     message:
       `${node} got ${fault.evidence.signal} at ${seconds(fault.atMs)} and lost ` +
-      `${counted(lost.length, 'request')} in flight, such as ${describeOp(history, lost[0]!.index)}`,
+      `${counted(lost.length, 'request')} in flight, among them operation ${lost[0]!.index}`,
     steps: [...shown, `At the signal, ${proof}.`, `It ended (${ended}). No other fault was active.`],
     ops: witness.map(({ index }) => index),
     detail: { node, atMs: fault.atMs, unread, lost: lost.length },

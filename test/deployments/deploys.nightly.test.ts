@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import docker from '../../src/deployments/docker.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
-import { scheduled, shutdownTests } from './shutdown.ts';
+import { installationTest, scheduled, shutdownTests } from './shutdown.ts';
 import { SshHosts, whyNoHosts } from './ssh-hosts.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
@@ -21,7 +21,10 @@ const noRelease = await execa('git', ['cat-file', '-e', RELEASE], { cwd: ROOT })
   () => `this checkout lacks the commit ${RELEASE}`,
 );
 
-describe.skipIf(noEngine)(titled('docker', noEngine), () => shutdownTests('docker', ['close', 'keep-alive']));
+describe.skipIf(noEngine)(titled('docker', noEngine), () => {
+  shutdownTests('docker', ['close', 'keep-alive']);
+  installationTest('docker');
+});
 
 describe.skipIf(noHosts)(titled('ssh', noHosts), () => {
   let hosts: SshHosts;
@@ -30,6 +33,7 @@ describe.skipIf(noHosts)(titled('ssh', noHosts), () => {
     return () => hosts.close();
   }, TIMEOUT_MS);
   shutdownTests('ssh', ['close', 'keep-alive'], () => ({ hosts: hosts.hosts }));
+  installationTest('ssh', () => ({ hosts: hosts.hosts }));
 });
 
 describe.skipIf(noEngine ?? noRelease)(titled(`from release ${RELEASE}`, noEngine ?? noRelease), () => {

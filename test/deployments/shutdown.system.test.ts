@@ -1,8 +1,12 @@
 import { describe } from 'vitest';
 import netns from '../../src/deployments/netns.ts';
-import { shutdownTests } from './shutdown.ts';
+import { inFlightTests, installationTest, shutdownTests } from './shutdown.ts';
 
 const { available, reason } = await netns.available();
 
 describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () => shutdownTests('netns'));
-describe('local', () => shutdownTests('local', ['close']));
+describe('local', () => {
+  shutdownTests('local', ['close']);
+  inFlightTests('local');
+  installationTest('local');
+});

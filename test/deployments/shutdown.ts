@@ -1,5 +1,5 @@
 /** What a Node program and its peer observe in a graceful stop: the same on every deployment. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -20,10 +20,12 @@ export async function runShutdown(input) {
   const catalog = new Catalog();
   const defaults = { target, seed: 1, rate: 10, timeLimitS: 1, recoveryS: 1 };
   const scenario = await resolveScenario({ ...defaults, ...input }, catalog);
-  const saw = { 'server-1': [], 'peer-1': [] };
-  const log = ({ node, text }) => text.startsWith('saw ') && saw[node].push(text.slice(4));
+  const saw = {};
+  const log = ({ node, text }) => {
+    if (text.startsWith('saw ')) saw[node] = [...(saw[node] ?? []), text.slice(4)];
+  };
   const outcome = await run({ scenario, catalog, recorder: { dir, op() {}, log } });
-  return { ...outcome, server: saw['server-1'], peer: saw['peer-1'] };
+  return { ...outcome, saw, server: saw['server-1'], peer: saw['peer-1'] };
 }
 
 const ANSWERED = ['busy response late', 'busy closed false'];
@@ -89,5 +91,47 @@ export function shutdownTests(on: string, modes = Object.keys(CASES), more = () 
       undefined,
       'v3 to v2',
     ]);
+  });
+}
+
+/** The other installation is this one, with an entry point that logs a line. */
+export function installationTest(on: string, more = () => ({})) {
+  it('a program on Env starts from another installation', { timeout: TIMEOUT_MS }, async () => {
+    const installation = mkdtempSync(path.join(tmpdir(), 'installation-'));
+    onTestFinished(() => rmSync(installation, { recursive: true, force: true }));
+    for (const part of ['package.json', 'dist/checkers', 'dist/src', 'dist/targets', 'dist/workloads'])
+      cpSync(path.join(import.meta.dirname, '../..', part), path.join(installation, part), {
+        recursive: true,
+      });
+    appendFileSync(path.join(installation, 'dist/src/host.js'), "\nconsole.error('saw previous');\n");
+    const schedule = scheduled({ fault: 'upgrade', atS: 0.2 }, { fault: 'rollback', on: ['n2'], atS: 0.5 });
+    const input = {
+      target: 'crdt',
+      on,
+      nodes: 2,
+      rate: 200,
+      schedule,
+      recoveryS: 3,
+      nemesisOptions: { installation },
+    };
+    const { valid, reasons, saw } = await runShutdown({ ...input, ...more() });
+    expect(valid, reasons.join()).toBe(true);
+    expect(saw).toEqual({ n1: ['previous'], n2: ['previous', 'previous'] });
+  });
+}
+
+/** Each request takes 500 ms, so several are in flight at the signal. */
+export function inFlightTests(on: string) {
+  it.each([
+    ['close', true],
+    ['default', false],
+  ])('graceful-shutdown finds the mode "%s" valid: %s', { timeout: TIMEOUT_MS }, async (mode, isValid) => {
+    const { results } = await runShutdown({
+      ...{ on, settings: { mode }, extraCheckers: ['graceful-shutdown'], timeLimitS: 2 },
+      target: path.join(target, '../slow.mjs'),
+      schedule: scheduled({ fault: 'restart', atS: 0.7 }),
+    });
+    const { valid, summary } = results.find(({ checker }) => checker === 'graceful-shutdown');
+    expect(valid, summary).toBe(isValid);
   });
 }

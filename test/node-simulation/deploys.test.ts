@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
 import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
 import { runLifeCycle } from '../deployments/life-cycle.ts';
-import { runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';
+import { inFlightTests, runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '../../examples/upgrade/target.ts');
 const catalog = new Catalog();
@@ -16,6 +16,7 @@ async function runExample(input) {
 }
 
 shutdownTests('sim');
+inFlightTests('sim');
 
 describe('a rolling restart', () => {
   it('waits for a node to be ready, also while another fault is active', async () => {
@@ -81,7 +82,8 @@ describe('an upgrade', () => {
     const load = '--rate 8 --time-limit 3 --recovery 1 --nemesis-interval 0.5 --seed 1 --no-report';
     const tested = await user.run(`test ${EXAMPLE} --on sim --nemesis upgrade --set next=renamed ${load}`);
     expect(tested.exitCode, tested.stdout).toBe(1);
-    const shrunk = await user.run('shrink runs/latest -j 1');
+    const shrunk = await user.run(`shrink runs/latest -j 1 --module ${EXAMPLE}`);
+    expect(shrunk.stdout, shrunk.stderr).toContain('Shrunk to 1 fault');
     const { ops } = JSON.parse(user.read('runs', user.runs()[0], 'shrunk.json')).plan;
     expect(
       ops.filter(({ f }) => ['upgrade', 'rollback'].includes(f)),

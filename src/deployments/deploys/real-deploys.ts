@@ -1,5 +1,5 @@
 /** Stops real nodes gracefully, wherever they run. */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DeployFaults, Effect, StopOptions } from '../../core/cluster.ts';
 import type { ClusterView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -27,8 +27,9 @@ export class RealDeployFaults implements DeployFaults {
   async stop(nodes: readonly NodeId[], options: StopOptions): Promise<Effect> {
     const { nodeOf, supervisor, versions } = this.#parts;
     const { signal, graceMs } = options;
+    const startMs = performance.now();
     // The clients run in this process: what they have been asked to send reaches the node before the signal.
-    for (let turn = 0; turn < SEND_TURNS; turn++) await sleep(1);
+    for (let turn = 0; turn < SEND_TURNS; turn++) await nextTurn();
     const stops = await Promise.all(
       stoppable(nodes, options, this.#parts).map(async (id) => {
         const node = nodeOf(id);
@@ -36,7 +37,8 @@ export class RealDeployFaults implements DeployFaults {
         const stop = await node.stop!({ signal, graceMs });
         // It was left running, so the supervisor must watch it again.
         if (stop === null && node.view.state !== 'down') supervisor?.start([id]);
-        return stop === null ? [] : [[id, stop] as const];
+        if (stop === null) return [];
+        return [[id, { ...stop, delayMs: performance.now() - startMs - stop.tookMs }] as const];
       }),
     );
     return concludeStops(new Map(stops.flat()), options, versions);

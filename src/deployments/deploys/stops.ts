@@ -22,6 +22,8 @@ export interface NodeStop {
   /** `exit code 0`, or the signal that ended it. */
   readonly status: string;
   readonly tookMs: number;
+  /** The longest that the signal can have followed the start of the fault. Default: 0. */
+  readonly delayMs?: number;
   /** It outlasted the grace period, and was killed. */
   readonly isOverdue: boolean;
   /** Its connections with a request that it had not read at the signal. Undefined if that is not known. */
@@ -52,6 +54,7 @@ export function concludeStops(
   const byNode = (of: (stop: NodeStop, node: NodeId) => unknown): Record<NodeId, unknown> =>
     Object.fromEntries([...stops].map(([node, stop]) => [node, of(stop, node)]));
   const overdue = nodes.filter((node) => stops.get(node)!.isOverdue);
+  const delayMs = Math.max(0, ...[...stops.values()].map((stop) => stop.delayMs ?? 0));
   const hasUnread = nodes.some((node) => stops.get(node)!.unread !== undefined);
   const evidence = {
     stopped: nodes,
@@ -60,6 +63,7 @@ export function concludeStops(
       ended: byNode(({ isOverdue, status }) => (isOverdue ? 'SIGKILL after the grace period' : status)),
       shutdownMs: byNode(({ tookMs }) => Math.floor(tookMs)),
     }),
+    ...(delayMs > 0 && { signalDelayMs: Math.ceil(delayMs) }),
     ...(overdue.length > 0 && { killedAfterGrace: overdue }),
     ...(hasUnread && { unreadRequests: byNode(({ unread }) => unread ?? null) }),
     ...(versionStep &&
