@@ -84,7 +84,7 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     const user = new User();
     const login = `--ssh-private-key ${privateKey} --known-hosts ${knownHosts}`;
     const run = user.start(
-      `test raft --on ssh --nodes ${names} ${login} --nemesis partition --nemesis-interval 1`,
+      `test raft --on ssh --nodes ${names} ${login} --nemesis partition,drop --nemesis-interval 1`,
     );
     await until(() => here!.leftovers().some((line) => line.endsWith('-j DROP')));
     before();
