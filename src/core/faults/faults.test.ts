@@ -150,6 +150,18 @@ describe('faultsOf', () => {
     expect(faultsOf(history, [KILL])[0]?.evidence).toEqual({ pid: 7, signal: 'SIGKILL', 'start.pid': 9 });
   });
 
+  it('keeps the evidence of each heal if a fault is healed in steps', () => {
+    const nodes = ['n1', 'n2', 'n3'];
+    const starts = nodes.map((node, i) => ({
+      f: 'start',
+      atMs: 20 + 5 * i,
+      nodes: [node],
+      evidence: { started: [node] },
+    }));
+    const [{ evidence }] = faultsOf(historyOf([{ f: 'kill', atMs: 10, nodes, count: 3 }, ...starts]), [KILL]);
+    expect(Object.values(evidence).flat()).toEqual(nodes);
+  });
+
   it('does not heal a fault twice, and ignores client operations and unknown functions', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },

@@ -123,13 +123,15 @@ function end(history: History, completion: number, drafts: readonly Draft[], beg
 
 /**
  * Keeps both. A field of the heal that conflicts with one of the injection is prefixed with the heal's
- * name.
+ * name, and numbered if that is taken too.
  */
 function merged(begin: Evidence, end: Evidence, f: string): Evidence {
   const all = { ...begin };
   for (const [name, value] of Object.entries(end)) {
     const differs = name in all && JSON.stringify(all[name]) !== JSON.stringify(value);
-    all[differs ? `${f}.${name}` : name] = value;
+    let key = differs ? `${f}.${name}` : name;
+    for (let heal = 2; differs && key in all; heal++) key = `${f}.${heal}.${name}`;
+    all[key] = value;
   }
   return all;
 }
