@@ -143,6 +143,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   const timeLimitS = checked('time-limit', input.timeLimitS ?? DEFAULTS.timeLimitS, RANGES.timeLimitS);
   await checkBug(input.bug, target, catalog);
   const workload = await chooseWorkload(input, target.plugin, catalog);
+  const workloadPlugin = await catalog.workload(workload);
   const faults = await resolveFaults(input, {
     catalog,
     target: target.plugin,
@@ -158,7 +159,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     given: input.settings ?? {},
     seed,
     isSimulated,
-    workload: (await catalog.workload(workload)).name,
+    workload: workloadPlugin.name,
   });
   if (target.plugin.kind === 'maelstrom')
     target.plugin.checkSettings(settingValues(settings), workload.workload);
@@ -198,7 +199,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
-    ...resolveKeyOptions(input, await catalog.workload(workload)),
+    ...resolveKeyOptions(input, workloadPlugin),
     consistencyModels: await consistencyModels(input.consistencyModels ?? [], workload, catalog),
     seed,
   };

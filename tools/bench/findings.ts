@@ -2,15 +2,15 @@
  * The time and reliability of reproducing the published anomalies of third-party servers. Each file in
  * `targets/external/NAME/findings` and `controls` runs three times through the CLI.
  */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { PROJECT } from '../paths.ts';
 import { type Bench, median, type Row } from './main.ts';
 
 const TIMES = 3;
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
-const SERVERS = path.join(ROOT, 'targets/external');
+const SERVERS = path.join(PROJECT, 'targets/external');
 /** The expected exit codes. */
 const RIGHT: Readonly<Record<string, number>> = { findings: 1, controls: 0 };
 
@@ -33,8 +33,8 @@ export default bench;
 function rowOf(file: string, exitCode: number): Row {
   const runs = Array.from({ length: TIMES }, () => {
     const startMs = performance.now();
-    const command = [path.join(ROOT, 'dist/src/cli.js'), 'test', '--config', file, '--no-report'];
-    const { status } = spawnSync(process.execPath, command, { cwd: ROOT, stdio: 'ignore' });
+    const command = [path.join(PROJECT, 'dist/src/cli.js'), 'test', '--config', file, '--no-report'];
+    const { status } = spawnSync(process.execPath, command, { cwd: PROJECT, stdio: 'ignore' });
     return { isRight: status === exitCode, seconds: (performance.now() - startMs) / 1000 };
   });
   return {

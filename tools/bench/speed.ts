@@ -3,6 +3,7 @@
  * speed`. `FAULTLINE_ROWS` is a regular expression that selects rows. The two builds alternate, so both see
  * the same load on the machine.
  */
+
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -16,9 +17,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { KeyedRandom } from '../../src/core/random.ts';
 import { exportedText } from '../../src/formats/export.ts';
+import { PROJECT } from '../paths.ts';
 import { type Bench, median, type Row } from './main.ts';
 import { serialHistory } from './shared/txn-history.ts';
 
@@ -58,7 +59,6 @@ const COMMANDS: readonly Command[] = [
 ];
 
 const CLI = 'dist/src/cli.js';
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /**
  * Preloaded into each command and inherited by its workers; its figures include all threads. A worker ends by
  * SIGKILL, so it reports with each message that it sends.
@@ -119,7 +119,7 @@ function rowOf(command: Command, baseline: string, directory: string): Row {
   command.prepare?.(directory);
   const pairs = Array.from({ length: command.repeats }, () => ({
     before: usageOf(baseline, command, directory),
-    now: usageOf(ROOT, command, directory),
+    now: usageOf(PROJECT, command, directory),
   }));
   const figure = (of: (pair: (typeof pairs)[number]) => number) => median(pairs.map(of));
   return {
