@@ -1,7 +1,8 @@
 /**
  * I/O errors: writes or syncs fail with `EIO`. After a failed sync, Linux marks the dirty pages clean: reads
- * still see them and the next sync succeeds, but they never reach the disk. A node may exit. It must not
- * retry the sync and acknowledge, nor trust what it reads back after a restart without writing it again.
+ * still see them and the next sync succeeds, but they never reach the disk. A node may exit or stop
+ * serving, so the heal restarts it. It must not retry the sync and acknowledge, nor trust what it reads back
+ * after a restart without writing it again.
  *
  * It is opt-in, because few systems promise that: see Rebello et al., "Can Applications Recover from fsync
  * Failures?", USENIX ATC 2020.
@@ -61,9 +62,9 @@ const diskError: Nemesis = {
     const { nodes, call, errorRatio, aftermath } = op.value as DiskErrors & { nodes: readonly NodeId[] };
     const { disk, process } = cluster.faults;
     if (op.f === PAIR.begin) return disk!.fail!(nodes, { call, errorRatio, aftermath });
-    return whenDone(disk!.unfail!(nodes), ({ nodes: rebooted, ...effect }) =>
+    return whenDone(disk!.unfail!(nodes), ({ nodes: killed, ...effect }) =>
       whenDone(restartExited(nodes, cluster, effect), (healed) =>
-        whenDone(process!.start(rebooted), () => healed),
+        whenDone(process!.start(killed), () => healed),
       ),
     );
   },

@@ -265,7 +265,7 @@ export interface DiskFaults {
   crashRest?(nodes: readonly NodeId[]): MaybePromise<Crashes>;
   /** Makes calls fail with `EIO`. Counts 0. */
   fail?(nodes: readonly NodeId[], errors: DiskErrors): MaybePromise<Effect>;
-  /** Heals `fail`. Counts the calls that have failed, and names the nodes that it has powered off. */
+  /** Heals `fail`. Counts the calls that have failed. Kills the nodes that made them, and names those. */
   unfail?(nodes: readonly NodeId[]): MaybePromise<Crashes>;
 }
 

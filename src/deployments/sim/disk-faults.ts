@@ -95,20 +95,21 @@ export class SimDiskFaults implements Required<DiskFaults> {
   }
 
   unfail(nodes: readonly NodeId[]): Crashes {
-    const rebooted: NodeId[] = [];
+    const failed = nodes.filter((node) => this.#disk(node).failedCalls > 0);
+    const restarted = failed.filter((node) => !this.#switch.isDown(node));
     let callsFailed = 0;
     let cachedBytesLost = 0;
-    for (const node of nodes) {
+    for (const node of failed) {
       const disk = this.#disk(node);
-      const aftermath = disk.errors?.aftermath ?? 'keep';
+      const { aftermath } = disk.errors!;
       callsFailed += disk.failedCalls;
       disk.failedCalls = 0;
-      disk.errors = null;
+      this.#switch.end(node);
       if (aftermath === 'keep' || !disk.hasUnwrittenBlocks) continue;
-      if (aftermath === 'reboot' && !this.#switch.isDown(node)) rebooted.push(node);
       cachedBytesLost += aftermath === 'reboot' ? this.#switch.cutPower(node) : disk.evict();
     }
-    return { count: callsFailed, evidence: { callsFailed, cachedBytesLost, rebooted }, nodes: rebooted };
+    for (const node of nodes) this.#disk(node).errors = null;
+    return { count: callsFailed, evidence: { callsFailed, cachedBytesLost, restarted }, nodes: restarted };
   }
 
   crashAt(nodes: readonly NodeId[], point: CrashPoint): Effect {
