@@ -1,8 +1,10 @@
 /** Graceful restarts and upgrades in the simulator. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import restart from '../../nemeses/restart.ts';
 import { User } from '../cli/user.ts';
 import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
+import { draw } from '../contract/draws.ts';
 import { runLifeCycle } from '../deployments/life-cycle.ts';
 import { inFlightTests, runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';
 
@@ -35,6 +37,17 @@ describe('a rolling restart', () => {
     );
     expect(gaps.length).toBeGreaterThan(0);
     expect(Math.min(...gaps)).toBeGreaterThan(12_000);
+  });
+
+  it('passes over a node that is down', () => {
+    const nodes = ['n1', 'n2', 'n3'].map((id) => ({
+      id,
+      state: id === 'n2' ? 'down' : 'up',
+      role: 'unknown',
+    }));
+    const generator = restart.generator({ intervalMs: 1000, targets: ['rolling'] });
+    const { ops } = draw(generator, { seed: 1, count: 40, view: () => nodes });
+    expect(new Set(ops.flatMap(({ value }) => value.nodes))).toEqual(new Set(['n1', 'n3']));
   });
 
   it('of a schedule goes through a role in its time', async () => {

@@ -64,14 +64,14 @@ class RolloutGenerator implements Generator {
   }
 
   op(context: Context): Asked {
-    const { dueNs, steps, nodes, phase } = this.#progress;
+    const { dueNs, nodes, phase } = this.#progress;
     if (phase === 'stopped')
       return this.#step({ f: this.#config.end, value: { nodes } }, { phase: 'starting' }, context);
     if (context.timeNs < dueNs) return dueNs;
     // As in Kubernetes, a node that never gets ready stalls the rollout.
     if (context.cluster.nodes.some(({ id, isStarting }) => isStarting && nodes.includes(id)))
       return (Math.floor(context.timeNs / READY_POLL_NS) + 1) * READY_POLL_NS;
-    const [first, ...rest] = steps.length > 0 ? steps : this.#config.plan(context);
+    const [first, ...rest] = this.#nextSteps(context);
     if (first === undefined) return null;
     const stopped = (first.value as FaultValue).nodes;
     return this.#step(first, { steps: rest, nodes: stopped, phase: 'stopped' }, context);
@@ -88,6 +88,19 @@ class RolloutGenerator implements Generator {
         ? (holdMs ?? (random.unit() * intervalMs) / 4)
         : Math.max(holdMs ?? 0, 2 * random.unit() * intervalMs);
     return this.#with({ phase: 'started', dueNs: timeNs + Math.round(waitMs * NS_PER_MS) });
+  }
+
+  /** Passes over nodes that another fault has stopped: starting them would heal that fault. */
+  #nextSteps(context: Context): readonly Invocation[] {
+    const up = context.cluster.nodes.filter(({ state }) => state === 'up').map(({ id }) => id);
+    const fromFirstUp = (steps: readonly Invocation[]): readonly Invocation[] | undefined => {
+      const index = steps.findIndex(({ value }) => (value as FaultValue).nodes.some((id) => up.includes(id)));
+      return index === -1 ? undefined : steps.slice(index);
+    };
+    const remaining = fromFirstUp(this.#progress.steps);
+    if (remaining !== undefined) return remaining;
+    const planned = this.#config.plan(context);
+    return fromFirstUp(planned) ?? planned.slice(0, 1);
   }
 
   #step(op: Invocation, changes: Partial<Progress>, context: Context): Asked {
