@@ -53,8 +53,12 @@ function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, ran
   const steps = selectorsFrom(targets, targets.some((target) => target in STEPS) ? STEPS : defaults);
   const point = { before: random.pick(steps) as FileStep, occurrence: random.pick(OCCURRENCES) };
   if (!hasFileCalls) return point;
-  const { callsLater = random.pick(CALLS_LATER), crash = random.pick(CRASHES) } =
-    parameters as Partial<CrashPoint>;
+  // A sync matters only to a power failure, and the other steps reach the calls that follow it.
+  const isSync = point.before.startsWith('sync');
+  const {
+    callsLater = isSync ? 0 : random.pick(CALLS_LATER),
+    crash = isSync ? 'power' : random.pick(CRASHES),
+  } = parameters as Partial<CrashPoint>;
   return { ...point, callsLater, crash };
 }
 
