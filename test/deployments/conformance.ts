@@ -21,7 +21,10 @@ interface Started {
 }
 
 /** A cluster prepared for every fault that is possible here; the others are reported. */
-async function start(deployment: Deployment, needs = deployment.capabilities): Promise<Started> {
+async function start(
+  deployment: Deployment,
+  needs = deployment.capabilities.filter((each) => each !== 'process.upgrade'),
+): Promise<Started> {
   try {
     return { echo: await EchoCluster.start(deployment, needs), needs };
   } catch (error) {
