@@ -7,6 +7,26 @@ it('gives a worker only options that this Node knows', () => {
   expect({ status, stderr: String(stderr) }).toEqual({ status: 0, stderr: '' });
 });
 
+it('may be tuned while the optimizing compiler is at work', () => {
+  const module = new URL('../../../dist/src/engine/pool/v8-flags.js', import.meta.url);
+  const script = `
+    import { setFlagsFromString } from 'node:v8';
+    import { tuneForSingleRun } from '${module}';
+    const step = 'x = (x * 3 + 1) % 1009;'.repeat(8);
+    for (let n = 0; n < 100; n++) {
+      const loop = 'for (let i = 0; i < 50; i++) x = g(x) + g(i) + ' + n;
+      const g = 'const g = (x) => {' + step + 'return x };';
+      const f = new Function(g + 'return (x) => {' + loop + '; return x }')();
+      for (let i = 0; i < 600; i++) {
+        f(i);
+        if (i % 2 === 0) tuneForSingleRun();
+        else setFlagsFromString('--max-inlined-bytecode-size=460 --max-inlined-bytecode-size-cumulative=920');
+      }
+    }`;
+  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);
+  expect({ status, stderr: String(stderr) }).toEqual({ status: 0, stderr: '' });
+});
+
 it.each([[['-e', 'soak()']], [['--eval=soak()']], [['-p', '-e', 'soak()']]])(
   'passes on the options of this process, but not %j',
   (script) => {

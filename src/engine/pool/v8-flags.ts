@@ -14,7 +14,11 @@ const WORKER_FLAGS = [
   '--single-threaded-gc',
 ];
 
-const SINGLE_RUN_FLAGS = ['--max-inlined-bytecode-size=60', '--max-inlined-bytecode-size-cumulative=60'];
+/**
+ * Never lower `--max-inlined-bytecode-size` in a running process: V8 aborts if a function that its compiler
+ * thread has chosen to inline no longer fits.
+ */
+const SINGLE_RUN_FLAG = '--max-inlined-bytecode-size-cumulative=60';
 
 /** Node's options for a worker: those of this process come last and win, but not its `--eval` script. */
 export function workerExecArgv(own: readonly string[] = process.execArgv): string[] {
@@ -28,7 +32,7 @@ export function workerExecArgv(own: readonly string[] = process.execArgv): strin
  * no longer use the code cache of its own modules.
  */
 export function tuneForSingleRun(): void {
-  for (const flag of SINGLE_RUN_FLAGS) setFlagsFromString(flag);
+  setFlagsFromString(SINGLE_RUN_FLAG);
 }
 
 /**
