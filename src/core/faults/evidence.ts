@@ -13,8 +13,8 @@ export interface Total {
   readonly unit: '' | 'ms';
 }
 
-/** Process ids, ratios and previous values cannot be summed. */
-const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$/i;
+/** Process ids, ratios, previous values and points in time cannot be summed. */
+const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$|retransmitsAtMs$/i;
 const OBSTACLE = /^(unsupported|error|reason)$|Failed$/;
 
 /** In the order in which the evidence first names them. */
