@@ -57,9 +57,10 @@ describe.skipIf(noEngine ?? noRelease)(titled(`from release ${RELEASE}`, noEngin
       const catalog = new Catalog();
       const passes = ['upgrade', 'rollback', 'upgrade'];
       const schedule = scheduled(...passes.map((fault, i) => ({ fault, atS: 3 + 15 * i, forS: 15 })));
-      const input = { target, on: 'docker', seed: 1, rate: 200, timeLimitS: 48, schedule };
+      const input = { target, on: 'docker', seed: 1, rate: 200, concurrency: '3n', timeLimitS: 48, schedule };
       const scenario = await resolveScenario({ ...input, nemesisOptions: { installation } }, catalog);
       const { valid, reasons, faults, counts } = await run({ scenario, catalog });
+      expect(faults.flatMap(({ evidence }) => evidence.failed ?? [])).toEqual([]);
       expect(valid, reasons.join()).toBe(true);
       expect(counts.ok).toBeGreaterThan(1000);
       expect(faults.flatMap(({ evidence }) => Object.values(evidence.version))).toEqual(
