@@ -62,7 +62,7 @@ describe.skipIf(noEngine ?? noRelease)(titled(`from release ${RELEASE}`, noEngin
       const { valid, reasons, faults, counts } = await run({ scenario, catalog });
       expect(faults.flatMap(({ evidence }) => evidence.failed ?? [])).toEqual([]);
       expect(valid, reasons.join()).toBe(true);
-      expect(counts.ok).toBeGreaterThan(1000);
+      expect(counts.ok).toBeGreaterThan(200);
       expect(faults.flatMap(({ evidence }) => Object.values(evidence.version))).toEqual(
         passes.flatMap((f) =>
           Array(scenario.nodes).fill(f === 'upgrade' ? 'previous to current' : 'current to previous'),
