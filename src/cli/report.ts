@@ -8,6 +8,7 @@ import { currentResult, partialResult, recheck } from '../engine/recheck.ts';
 import { writeCharts, writeReport } from '../engine/report.ts';
 import { incompleteness } from '../engine/stored-evidence.ts';
 import { displayPath, labelled } from '../text/format.ts';
+import { Painter } from '../text/painter.ts';
 import { caseOf } from '../text/results/case.ts';
 import { headline } from '../text/run.ts';
 import type { Command } from './command.ts';
@@ -28,7 +29,7 @@ export const report: Command = async (options, { terminal }) => {
       ? thrown
       : unrenderable(stored.dir, thrown);
   });
-  terminal.print([headline(result, terminal.paint)]);
+  terminal.note(headline(result, new Painter(false)));
   terminal.out(labelled('report', quoted(displayPath(file))));
   const dir = options.text('charts');
   const charts = dir === undefined ? [] : await writeCharts({ ...stored, result }, dir, catalog);

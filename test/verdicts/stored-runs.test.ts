@@ -101,7 +101,7 @@ it('a run without its history shows no passed check, and `report` prints its ver
   writeFileSync(path.join(run, 'history.jsonl'), '');
   const { stdout, exitCode } = await user.run('check latest');
   expect([exitCode, stdout]).toEqual([2, expect.not.stringContaining('✓')]);
-  expect((await user.run('report latest')).stdout).toMatch(/^UNKNOWN/);
+  expect((await user.run('report latest')).stderr).toMatch(/^UNKNOWN/m);
 });
 
 it('an unknown run of an older release stays unknown', async () => {

@@ -53,7 +53,7 @@ it('runs each command of a server on the first runtime that accepts it, all on o
     beside: [['node', 'client.cjs']],
   };
   const events = { onLog: (text) => lines.push(text), onExit() {} };
-  new SimServer({ world, launcher, projects: [] }, 'n1', command, events).boot();
+  new SimServer({ world, launcher, projects: [] }, 'n1', () => command, events).boot();
   await new SimTime(world, launcher.of(NODE_RUNTIME).turns).runUntil(() => world.exits.length > 0);
   kernel.close();
   expect(lines).toEqual(['descriptors 17 19', 'hello!']);
