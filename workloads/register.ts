@@ -16,6 +16,7 @@
  * - One operation in twenty reads a retired key. Otherwise a last write that is lost in a failover or a
  *   power failure would go unnoticed.
  */
+
 import { linearizable } from '../checkers/linearizable/index.ts';
 import {
   type Asked,
@@ -26,7 +27,10 @@ import {
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
+  type History,
   type Invocation,
+  isRejection,
+  type Key,
   limit,
   nextOp,
   nextOpThen,
@@ -38,6 +42,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { readAll } from './shared/read-all.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const READ: Invocation = { f: 'read', value: null };
@@ -52,6 +57,8 @@ const RECENTLY_RETIRED_KEYS = 8;
  * operation pending forever, which slows down the search for a linearization.
  */
 const PROCESSES_MIN = 20;
+/** Retries outlast the bound of `availability`, so that a key which stays unreadable is an anomaly. */
+const READ_BACK_MARGIN_S = 1;
 
 /** The generator's knowledge of a key. */
 interface Known {
@@ -157,6 +164,18 @@ function generator(options: WorkloadOptions): GeneratorLike {
   return new Revisits(keys, { count: 0, inUse: Math.ceil(options.concurrency / threads) });
 }
 
+/** Keys rotate, so one whose file was destroyed would otherwise only cause a few errors, long ago. */
+function readBack({ recoveryS = 0 }: WorkloadOptions, history: History): GeneratorLike {
+  const keys = new Set<Key>();
+  for (let i = 0; i < history.length; i++)
+    if (history.isClient(i) && history.typeAt(i) === 'ok' && history.fAt(i) !== 'read')
+      keys.add(history.keyAt(i)!);
+  const isDone = ({ type, error }: Op): boolean =>
+    type === 'ok' || isRejection(error) || error === 'not-supported';
+  const reads = [...keys].map((key) => ({ ...READ, key }));
+  return readAll(reads, { recoveryS, marginS: READ_BACK_MARGIN_S, isDone });
+}
+
 const register: Workload = {
   name: 'register',
   summary: 'reads, writes and compare-and-set are linearizable on each key',
@@ -183,6 +202,7 @@ const register: Workload = {
     },
   ],
   generator,
+  readBack,
   simplifiers: [firstKeys, renumbered(valuesOf('write', 'cas'))],
   checkers: (options) => [
     linearizable({ model: 'cas-register', failObserves: true }),

@@ -20,6 +20,7 @@ const FIELDS = {
   operations: v.optional(listOf(v.unknown())),
   generator: fn,
   finalGenerator: v.optional(fn),
+  readBack: v.optional(fn),
   checkers: fn,
   isFair: v.optional(fn),
   simplifiers: v.optional(listOf(v.unknown())),

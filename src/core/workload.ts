@@ -68,6 +68,8 @@ export interface Workload {
   generator(options: WorkloadOptions): GeneratorLike;
   /** Final reads or drains. Called after the load and the last heal, with the history so far. */
   finalGenerator?(options: WorkloadOptions, history?: History): GeneratorLike;
+  /** In place of `finalGenerator`: final reads that only an external server under faults gets. */
+  readBack?(options: WorkloadOptions, history: History): GeneratorLike;
   checkers(options: WorkloadOptions): readonly Checker[];
   /**
    * Whether these operations preserve the assumptions of the checkers. Shrinking removes operations and

@@ -82,10 +82,12 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     required: scenario.schedule === undefined ? nemeses : [],
     makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, optionsOf(nemesis), nowNs),
   });
-  if (workload.finalGenerator === undefined) return main;
+  const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
+  const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);
+  if (final === undefined) return main;
   return phases(
     main,
-    lazy(() => clients(workload.finalGenerator!(workloadOptions, history))),
+    lazy(() => clients(final.call(workload, workloadOptions, history))),
   );
 }
 

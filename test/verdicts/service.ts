@@ -26,6 +26,7 @@ createServer((request, response) => {
   if (defect === 'half-500' && requests % 2 === 0) return response.writeHead(500).end('no row ' + requests);
   if (defect === 'writes-die' && entries.length > 0 && requests > 20 && next)
     return response.writeHead(500).end('pool exhausted');
+  if (defect === 'bad-key' && entries.length > 0 && key === '0') return response.writeHead(500).end('bad file');
   if (defect === 'one-500' && requests === 9) return response.writeHead(500).end('disk hiccup');
   if (defect === 'asserts' && requests === 12)
     console.log(JSON.stringify({ antithesis_assert: { hit: true, must_hit: true, assert_type: 'always',
