@@ -17,6 +17,15 @@ it('blames a request that the node had read', () => {
   expect(anomalies).toMatchObject([{ type: 'lost-in-flight', ops: [0] }]);
 });
 
+it('blames a node that serves on until it is killed, if that cuts a request off', () => {
+  const evidence = { ...STOP.evidence, shutdownMs: { n1: 2000 }, killedAfterGrace: ['n1'] };
+  const overdue = { ...STOP, untilMs: 7100, evidence };
+  const late = { ...LOST, fromMs: 6990, toMs: 7001 };
+  expect(check([ANSWERED, late], [overdue]).anomalies).toMatchObject([{ type: 'killed-after-grace' }]);
+  expect(check([ANSWERED], [overdue]).valid).toBe(true);
+  expect(check([ANSWERED, late], [overdue, faultOf(6000, 6500)]).valid).toBe(true);
+});
+
 it('takes no response for proof that may have come before the signal', () => {
   const late = { ...STOP, evidence: { ...STOP.evidence, signalDelayMs: 5 } };
   expect(check([ANSWERED], [late]).valid).toBe('unknown');

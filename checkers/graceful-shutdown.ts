@@ -63,6 +63,7 @@ const plugin: CheckerPlugin = {
   summary: 'a server that is stopped gracefully responds to the requests that it has already read',
   anomalies: {
     'lost-in-flight': 'A node had read a request before it was asked to stop, and never responded to it.',
+    'killed-after-grace': 'A node outlasted its grace period, and the kill that followed cut requests off.',
   },
   measuresDurations: () => true,
   create(options) {
@@ -87,18 +88,24 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
     readCount += Math.max(0, stop.inFlight.length - stop.unread);
     if (lost.length > stop.unread) findings.add('lost-in-flight', () => explain(history, stop, lost));
     else stats.undecided += lost.length;
+    const cutOff = cutOffByKill(history, stop, faults, options);
+    if (cutOff.length > 0) findings.add('killed-after-grace', () => explainKill(history, stop, cutOff));
   }
   const scope = `${counted(stats.stops, 'graceful stop')} with ${counted(stats.inFlight, 'request')} in flight`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (stops.length === 0)
-    return unknownResult(NAME, 'no server was stopped gracefully by itself; add --nemesis restart');
+    return untested('no server was stopped gracefully by itself; add --nemesis restart');
   if (readCount === 0)
-    return unknownResult(
-      NAME,
-      'no node was working on a request when it was asked to stop; raise --rate, or lower --nemesis-interval',
+    return untested(
+      'no node was working on a request, as far as is known, when it was asked to stop alone and with no other ' +
+        'fault nearby; add --nemesis-targets one, and use a higher --rate or requests that take longer than the signal',
     );
   const summary = `${scope}; no node lost a request that it is known to have read`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
+}
+
+function untested(why: string): CheckResult {
+  return { ...unknownResult(NAME, why), stats: { isUntested: true } };
 }
 
 function stopOf(fault: FaultRecord): Stop[] {
@@ -145,6 +152,50 @@ function collectInFlight(
   });
 }
 
+/** A node that goes on accepting requests after the signal loses those that are in flight at the kill. */
+function cutOffByKill(
+  history: History,
+  stop: Stop,
+  faults: readonly FaultRecord[],
+  { graceMs = GRACE_MS }: GracefulShutdownOptions,
+): ClientOp[] {
+  const { fault, node, endMs } = stop;
+  const stopping = { fromMs: fault.atMs, untilMs: endMs };
+  const isDisturbed = faults.some(
+    (each) => each !== fault && overlapsFault(each, stopping, 'stopped' in each.evidence ? 0 : graceMs),
+  );
+  const cutOff: ClientOp[] = [];
+  if (fault.evidence.killedAfterGrace === undefined || isDisturbed) return cutOff;
+  eachClientOp(history, (op) => {
+    if (op.completion === NONE || history.nodeOf(op.completion) !== node) return;
+    const { fromMs, untilMs } = spanOf(history, op);
+    if (fromMs < endMs && untilMs >= endMs && isLost(history, op, stop)) cutOff.push({ ...op });
+  });
+  return cutOff;
+}
+
+function explainKill(history: History, { fault, node, endMs }: Stop, cutOff: readonly ClientOp[]) {
+  const shown = cutOff.slice(0, SHOWN_OPS);
+  return {
+    message:
+      `${node} got ${fault.evidence.signal} at ${seconds(fault.atMs)}, was still running at ${seconds(endMs)}, ` +
+      `and was killed with ${counted(cutOff.length, 'request')} in flight`,
+    steps: shown.map((op) => describeLoss(history, op)),
+    ops: shown.map(({ index }) => index),
+    detail: { node, atMs: fault.atMs, lost: cutOff.length },
+  };
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1000).toFixed(3)} s`;
+}
+
+function describeLoss(history: History, op: ClientOp): string {
+  const { fromMs, untilMs } = spanOf(history, op);
+  const error = history.messageAt(op.completion) ?? history.errorAt(op.completion);
+  return `${describeOp(history, op.index)} was sent at ${seconds(fromMs)}, and ended at ${seconds(untilMs)}: ${error}`;
+}
+
 /** A definite failure is a response. A client that gave up while the node was draining has lost nothing. */
 function isLost(history: History, op: ClientOp, { endMs }: Stop): boolean {
   const error = history.errorAt(op.completion);
@@ -155,13 +206,8 @@ function isLost(history: History, op: ClientOp, { endMs }: Stop): boolean {
 }
 
 function explain(history: History, { fault, node, unread }: Stop, lost: readonly ClientOp[]) {
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
   const witness = lost.slice(0, unread + 1);
-  const shown = witness.slice(0, SHOWN_OPS).map((op) => {
-    const { fromMs, untilMs } = spanOf(history, op);
-    const error = history.messageAt(op.completion) ?? history.errorAt(op.completion);
-    return `${describeOp(history, op.index)} was sent at ${seconds(fromMs)}, and ended at ${seconds(untilMs)}: ${error}`;
-  });
+  const shown = witness.slice(0, SHOWN_OPS).map((op) => describeLoss(history, op));
   const proof =
     unread === 0
       ? `${node} had read all that was sent to it`

@@ -16,6 +16,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     'half-migrated': 'Partially migrated row',
     internal: 'Internal inconsistency: a transaction contradicts itself',
     interrupted: 'An operation did not succeed under tolerated faults',
+    'killed-after-grace': 'A server outlasted its grace period, and lost requests',
     'log-pattern': 'A log line matches the pattern',
     'lost-in-flight': 'A graceful shutdown lost a request in flight',
     'lost-update': 'Lost update: transactions overwrote the same version',

@@ -66,6 +66,15 @@ it('a function may be always rejected in a few seeds of a soak, but not in most 
   expect(reasonsOf([valid, valid, rejected])).toEqual(['cas never succeeded']);
 });
 
+it('a soak needs only one seed with the situation that a checker looks at', () => {
+  const causes = [{ code: 'untested', message: 'no request met a signal' }];
+  const untested = { ...seed(['restart']), valid: 'unknown', causes };
+  const soakOf = (results) => verdictOf({ results, campaign: results, planned: null }).valid;
+  expect(soakOf([untested, untested, seed(['restart'])])).toBe(true);
+  expect(soakOf([untested, untested])).toBe('unknown');
+  expect(reasonsOf([untested, seed(['restart'])])).toEqual(['no request met a signal']);
+});
+
 it('incomplete work is unknown', () => {
   expect(reasonsOf([seed(['kill'])], 3)).toEqual(['1 of 3 seeds finished']);
   expect(reasonsOf([], null)).toEqual(['0 of 1 seed finished']);

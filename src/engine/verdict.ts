@@ -8,7 +8,8 @@
  * only if it misses again and again, and not because the nodes never talk to each other.
  *
  * Chance may also let the system reject every request of a rare function, such as a compare-and-set. In a
- * campaign, such a seed does not count either, as long as most seeds of its workload are valid.
+ * campaign, such a seed does not count either, as long as most seeds of its workload are valid. Nor does
+ * one that lacked the situation which a checker looks at, if another seed had it.
  *
  * An assertion that must hold at least once, such as `sometimes`, must do so in some seed of the whole soak
  * or suite. A single run is not held to that.
@@ -16,7 +17,7 @@
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
 import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/reason.ts';
 import { plural } from '../text/format.ts';
-import { neverEffective, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
+import { isOnlyUntested, neverEffective, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
 
 /** A sampled nemesis that had no effect in this many seeds does not work on the target. */
 export const SAMPLED_ATTEMPTS_MAX = 10;
@@ -127,9 +128,10 @@ function isOnlyIdle(seed: CheckedSeed): boolean {
   return seed.valid === 'unknown' && causesOf(seed).every(isIdle);
 }
 
-function isUnlucky({ isOnlyRejected, scenario }: CheckedSeed, { results, campaign }: SeedSet): boolean {
-  if (isOnlyRejected !== true || campaign === undefined) return false;
-  const peers = results.filter((each) => each.scenario.workload === scenario.workload);
+function isUnlucky(seed: CheckedSeed, { results, campaign }: SeedSet): boolean {
+  if (campaign === undefined || (seed.isOnlyRejected !== true && !isOnlyUntested(seed))) return false;
+  const peers = results.filter((each) => each.scenario.workload === seed.scenario.workload);
+  if (isOnlyUntested(seed)) return peers.some(({ valid }) => valid === true);
   return 2 * peers.filter(({ valid }) => valid === true).length > peers.length;
 }
 

@@ -3,6 +3,7 @@ import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
+  isOnlyUntested,
   neverEffective,
   type SeedResult,
   type SeedTotals,
@@ -145,10 +146,12 @@ function seedJson(result: SeedResult): JsonObject {
 
 function skippedLines(skipped: readonly SeedResult[]): string[] {
   const rejected = skipped.filter(({ isOnlyRejected }) => isOnlyRejected).length;
+  const untested = skipped.filter(isOnlyUntested).length;
   const line = (count: number, why: string) =>
     count === 0 ? [] : [`  ${plural(count, 'seed')} not counted: ${why}`];
   return [
-    ...line(skipped.length - rejected, 'the sampled faults had no effect'),
+    ...line(skipped.length - rejected - untested, 'the sampled faults had no effect'),
+    ...line(untested, 'the situation that a checker looks at occurred only in other seeds'),
     ...line(rejected, 'the system rejected every request of a function that succeeded in other seeds'),
   ];
 }

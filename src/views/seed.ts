@@ -4,6 +4,7 @@ import type { AssertionSummary } from '../core/assertion.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
+import { isIdle } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
@@ -160,4 +161,10 @@ export function neverEffective(results: readonly Omit<SeedResult, 'anomalies'>[]
   return [...new Set(results.flatMap(({ idleNemeses }) => idleNemeses))]
     .filter((name) => !hadEffect(name))
     .map((name) => ({ name, isSilent: results.some(({ silentNemeses }) => silentNemeses?.includes(name)) }));
+}
+
+/** The seed is unknown only because the situation that a checker looks at did not occur. */
+export function isOnlyUntested({ causes = [] }: Pick<SeedResult, 'causes'>): boolean {
+  const own = causes.filter((cause) => !isIdle(cause));
+  return own.length > 0 && own.every(({ code }) => code === 'untested');
 }
