@@ -1,6 +1,7 @@
 /** Faults with a size and an aim, from the command line and from a schedule. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../../test/cli/in-process.ts';
+import { SERVICE, serviceUser } from '../../test/verdicts/service.ts';
 import { parseQuantity } from '../core/quantity.ts';
 
 const RUN = 'test raft --nodes 3 -t 4 -r 20 --recovery 3 -s 1 --no-report';
@@ -84,6 +85,15 @@ describe('a schedule', () => {
       [{ delayMs: 400 }, 4],
     ]);
     expect(valuesOf(user, 'strobe-clock')).toMatchObject([{ nodes: ['n1'], offsetMs: 2000 }]);
+  });
+
+  it('is unknown if an aimed fault meets no traffic, although another of its nemesis does', async () => {
+    const user = serviceUser({
+      's.yaml': `- { at: 0.2, for: 0.5, fault: packet, from: clients, port: 7392, delay: 50ms }
+- { at: 1, for: 0.5, fault: packet, from: clients, port: 7329, delay: 50ms }`,
+    });
+    const { valid, reasons } = await user.runJson(`test ${SERVICE} --schedule s.yaml -s 1`);
+    expect([valid, reasons]).toEqual(['unknown', [expect.stringMatching(/line 2: the packet fault had no/)]]);
   });
 
   it.each([

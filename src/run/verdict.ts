@@ -35,7 +35,18 @@ export function verdictOfRun(run: RunRecord): Reasoned {
     replayDifference === undefined
       ? []
       : [{ code: 'no-replay', message: `the run does not replay: ${replayDifference}` }];
-  return reasoned([...noReplay, ...findings(run.results), ...gaps(run)]);
+  return reasoned([...noReplay, ...findings(relevantResults(run)), ...gaps(run)]);
+}
+
+/** A shrunk run that ends with its faults does not ask whether the system recovers. */
+function relevantResults(run: RunRecord): readonly CheckResult[] {
+  if (!isShrunk(run) || (lastTimes(run.history).invokedNs ?? 0) / 1e6 >= healedMsOf(run)) return run.results;
+  return run.results.filter(({ checker, valid }) => checker !== 'availability' || valid !== 'unknown');
+}
+
+/** Infinity if a fault was never healed, and -1 without faults. */
+function healedMsOf({ faults }: RunRecord): number {
+  return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -1);
 }
 
 /** A hang or an error in the test's own code comes first, because the rest may follow from it. */
@@ -49,7 +60,11 @@ function findings(results: readonly CheckResult[]): Reason[] {
 function findingOf(result: CheckResult): Reason {
   const { checker: subject, valid, summary, anomalies } = result;
   if (valid !== false) {
-    const code = isOnlyRejected(result) ? 'only-rejected' : 'inconclusive';
+    const code = isOnlyRejected(result)
+      ? 'only-rejected'
+      : result.stats?.isUntested === true
+        ? 'untested'
+        : 'inconclusive';
     return { code, subject, message: `${subject}: ${summary}` };
   }
   const [anomaly] = anomalies;
@@ -126,7 +141,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
   }
   // An anomaly decides the verdict, and often explains the outage.
   if (isShrunk(run) || run.results.some(({ valid }) => valid === false)) return [];
-  const healedMs = run.faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -1);
+  const healedMs = healedMsOf(run);
   if (last.servedNs! / 1e6 >= healedMs) return [];
   const what =
     healedMs === Infinity ? 'a fault was never healed' : 'no operation was served after the last heal';
@@ -154,7 +169,23 @@ function idle(run: RunRecord): Reason[] {
       message: `the trigger "${subject}" injected no fault`,
     }),
   );
-  return [...ofNemeses, ...ofTriggers];
+  return [...ofNemeses, ...ofTriggers, ...(ofNemeses.length === 0 ? missedAims(run) : [])];
+}
+
+/** A scheduled fault with a size or an aim asks its own question, which no other of its nemesis answers. */
+function missedAims({ scenario: { schedule }, faults }: RunRecord): Reason[] {
+  const lines = schedule?.faults.toSorted((a, b) => a.atS - b.atS) ?? [];
+  return lines.flatMap((each): Reason[] => {
+    const { fault, settings, texts, line } = each;
+    if (texts === undefined && !('port' in settings)) return [];
+    const peers = lines.filter((other) => other.fault === fault);
+    const records = faults.filter(({ nemesis, f }) => nemesis === fault || f === fault);
+    // A line may stand for several faults, such as the steps of a rollout.
+    const record = records.length === peers.length ? records[peers.indexOf(each)] : undefined;
+    if (record === undefined || record.effectCount > 0) return [];
+    const message = `${schedule!.file}, line ${line}: the ${fault} fault had no effect; check its nodes and port`;
+    return [{ code: 'missed-aim', subject: record.nemesis, message }];
+  });
 }
 
 function idlenessOf(nemesis: string, run: RunRecord): string | undefined {

@@ -1,4 +1,5 @@
 /** What every system is held to, whatever its workload: no crash, no unexplained errors, recovery. */
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { codesOf, SERVICE, serviceUser } from './service.ts';
@@ -57,6 +58,28 @@ it('writes that fail for good soon after a restart are not valid, also when chec
   expect(found.valid).toBe('unknown');
   expect(found.reasons.join()).toMatch(/partial-outages: .* the last error: .*HTTP 500: pool exhausted/);
   expect((await user.runJson('check latest')).reasons).toEqual(found.reasons);
+});
+
+it('a retired key that stays unreadable after a restart is invalid', async () => {
+  const faults = '--nemesis kill --nemesis-interval 1 --ops-per-key 8';
+  const found = await serviceUser().runJson(`test ${SERVICE} ${faults} --set defect=bad-key -s 1`);
+  expect([found.valid, found.reasons[0]]).toEqual([
+    false,
+    expect.stringMatching(/^availability: no response/),
+  ]);
+});
+
+it('a shrunk run that ends with a heal is valid once its bug is fixed', async () => {
+  const user = serviceUser();
+  const faults = '--nemesis kill --nemesis-interval 0.5';
+  const { run } = await user.runJson(`test ${SERVICE} ${faults} --set defect=forgets -s 1`);
+  await user.run(`shrink ${run} -j 1 --no-report`);
+  const shrunk = JSON.parse(readFileSync(`${run}/shrunk.json`, 'utf8'));
+  shrunk.scenario.settings.defect.value = 'none';
+  shrunk.plan.ops.pop();
+  expect(shrunk.plan.ops.at(-1).f).toBe('start');
+  user.write('fixed.json', JSON.stringify(shrunk));
+  expect(await user.runJson('test fixed.json --no-report')).toMatchObject({ valid: true });
 });
 
 it('a run without a recovery period is valid', async () => {

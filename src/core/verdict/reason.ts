@@ -7,12 +7,14 @@ export type ReasonCode =
   | 'anomaly'
   | 'inconclusive'
   | 'only-rejected'
+  | 'untested'
   // Missing evidence in a run.
   | 'not-ready'
   | 'nothing-succeeded'
   | 'not-recovered'
   | 'idle-nemesis'
   | 'idle-trigger'
+  | 'missed-aim'
   | 'interrupted'
   | 'incomplete'
   | 'no-replay'
@@ -48,7 +50,7 @@ export function reasoned(causes: readonly Reason[]): Reasoned {
 
 /** It repeats the result of a checker. */
 export function isFinding({ code }: Reason): boolean {
-  return code === 'anomaly' || code === 'inconclusive' || code === 'only-rejected';
+  return code === 'anomaly' || code === 'inconclusive' || code === 'only-rejected' || code === 'untested';
 }
 
 /** A nemesis or trigger without an effect. Another seed of the same set can make up for it. */
