@@ -46,6 +46,10 @@ export function ineffectiveFaults(
   const problems =
     schedule === undefined
       ? nemeses.map((nemesis) => problemOf(nemesis, nemesisTargets))
-      : schedule.faults.map((fault) => problemOf(nemesisFor(fault, nemeses), fault.on, fault.texts));
+      : schedule.faults.map((fault) => {
+          const problem = problemOf(nemesisFor(fault, nemeses), fault.on, fault.texts);
+          // Another line may aim the same nemesis at the clients, and have an effect.
+          return problem && `${schedule.file}:${fault.line}: ${problem}`;
+        });
   return [...new Set(problems.filter((problem) => problem !== undefined))];
 }
