@@ -344,6 +344,8 @@ export interface NodeHealth {
   readonly problem?: string;
   /** Why it cannot be decided whether the node is healthy, as a predicate. */
   readonly inconclusive?: string;
+  /** How it failed to start after an upgrade or a rollback, as a predicate. It may be healthy again. */
+  readonly failedDeploy?: string;
 }
 
 /** The trace of a deterministic run. */

@@ -50,9 +50,12 @@ function exitAnomaly({ node, timeNs, reason }: NodeExit): Anomaly {
 
 /** A passing result says what each node was probed with, because that is all that it covers. */
 export function healthResult(nodes: readonly NodeHealth[], atNs: number): CheckResult {
-  const anomalies = nodes.flatMap(({ node, problem }): Anomaly[] => {
-    if (problem === undefined) return [];
-    const message = `at the end of the run, with no fault active, node ${node} ${problem}`;
+  const anomalies = nodes.flatMap(({ node, problem, failedDeploy }): Anomaly[] => {
+    if (problem === undefined && failedDeploy === undefined) return [];
+    const message =
+      failedDeploy === undefined
+        ? `at the end of the run, with no fault active, node ${node} ${problem}`
+        : `node ${node} ${failedDeploy}`;
     return [{ type: 'unhealthy', message, ops: [], detail: { node, atMs: atNs / 1e6 } }];
   });
   const open = nodes.flatMap(({ node, inconclusive }) =>

@@ -23,6 +23,8 @@ function summary(faults: readonly FaultRecord[]): string {
   const why = obstaclesOf(faults.filter((fault) => fault.effectCount === 0)).slice(0, OBSTACLES_MAX);
   if (ineffective > 0)
     parts.push(`${grouped(ineffective)} did not${why.length === 0 ? '' : ` (${why.join(', ')})`}`);
+  const kinds = new Set(proven.map(({ f }) => f));
+  if (kinds.has('upgrade') && !kinds.has('rollback')) parts.push('no rollback was tested');
   if (nodes.size > 0) parts.push(`on ${[...nodes].sort().join(' ')}`);
   const proof = evidenceTotals(proven).map(
     ({ what, value, unit }) => `${what} ${grouped(value)}${unit && ` ${unit}`}`,

@@ -2,6 +2,7 @@
 import type { Capability, Effect, StopOptions } from '../../core/cluster.ts';
 import type { ClusterView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { Supervisor } from '../server/supervisor.ts';
 import type { NodeVersions } from './versions.ts';
 
 export const SERVER_DEPLOY_CAPABILITIES: readonly Capability[] = ['process.stop', 'process.upgrade'];
@@ -34,23 +35,47 @@ export function statusOf({ code, signal }: { code: number | null; signal: string
   return signal ?? `exit code ${code}`;
 }
 
+export interface DeployParts {
+  readonly view: ClusterView;
+  readonly versions: NodeVersions;
+  readonly supervisor: Supervisor | undefined;
+}
+
 /** A paused node could not react to the signal, so it is left alone, as one that is down is. */
 export function stoppable(
   nodes: readonly NodeId[],
   { versionStep }: StopOptions,
-  { view, versions }: { readonly view: ClusterView; readonly versions: NodeVersions },
+  { view, versions }: DeployParts,
 ): NodeId[] {
   const up = view.nodes.filter(({ state }) => state === 'up').map(({ id }) => id);
   return nodes.filter((id) => up.includes(id) && (!versionStep || versions.canMove(id, versionStep)));
 }
 
-/** Moves the stopped nodes to the version that they start with, and returns the effect. */
+/** The nodes that a rollback moves although they are down: they have crashed, or have failed to start. */
+export function stranded(
+  nodes: readonly NodeId[],
+  { versionStep }: StopOptions,
+  { view, versions, supervisor }: DeployParts,
+): NodeId[] {
+  if (versionStep !== -1) return [];
+  const down = view.nodes.filter(({ state }) => state === 'down').map(({ id }) => id);
+  return nodes.filter((id) => down.includes(id) && supervisor?.isUnready(id) && versions.canMove(id, -1));
+}
+
+/** Moves the stopped and the stranded nodes to the version that they start with, and returns the effect. */
 export function concludeStops(
   stops: ReadonlyMap<NodeId, NodeStop>,
+  alreadyDown: readonly NodeId[],
   { versionStep }: StopOptions,
-  versions: NodeVersions,
+  { versions, supervisor }: DeployParts,
 ): Effect {
   const nodes = [...stops.keys()];
+  const all = [...nodes, ...alreadyDown];
+  const move = (node: NodeId, step: number): [NodeId, string] => {
+    const change = versions.move(node, step);
+    supervisor?.onMove(node, versions.nameOf(node)!);
+    return [node, change];
+  };
   const byNode = (of: (stop: NodeStop, node: NodeId) => unknown): Record<NodeId, unknown> =>
     Object.fromEntries([...stops].map(([node, stop]) => [node, of(stop, node)]));
   const overdue = nodes.filter((node) => stops.get(node)!.isOverdue);
@@ -66,8 +91,9 @@ export function concludeStops(
     ...(delayMs > 0 && { signalDelayMs: Math.ceil(delayMs) }),
     ...(overdue.length > 0 && { killedAfterGrace: overdue }),
     ...(hasUnread && { unreadRequests: byNode(({ unread }) => unread ?? null) }),
+    ...(alreadyDown.length > 0 && { alreadyDown }),
     ...(versionStep &&
-      nodes.length > 0 && { version: byNode((_, node) => versions.move(node, versionStep)) }),
+      all.length > 0 && { version: Object.fromEntries(all.map((node) => move(node, versionStep))) }),
   };
-  return { count: nodes.length, evidence };
+  return { count: all.length, evidence };
 }

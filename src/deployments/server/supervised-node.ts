@@ -7,6 +7,7 @@ import type { LifeCycle } from './definition.ts';
 import { hookCheck, type Polling, poll } from './readiness.ts';
 import { Restarts } from './restarts.ts';
 import type { ControlClock } from './timeout.ts';
+import { VersionStarts } from './version-starts.ts';
 
 /** What differs between the simulator and real deployments. */
 export interface NodeDriver {
@@ -43,6 +44,7 @@ export class SupervisedNode {
   readonly lifeCycle: LifeCycle;
   readonly driver: NodeDriver;
   readonly restarts = new Restarts();
+  readonly versionStarts = new VersionStarts();
   phase: Phase = 'down';
   /** Why it has failed or exited. */
   error: FaultlineError | undefined;
@@ -82,6 +84,7 @@ export class SupervisedNode {
   enter(phase: Phase): void {
     this.phase = phase;
     this.#epoch++;
+    if (phase === 'up') this.versionStarts.onReady();
     if (phase === 'down' || phase === 'up') this.failingSinceMs = undefined;
   }
 

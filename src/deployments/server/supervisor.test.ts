@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { FaultlineError } from '../../core/errors.ts';
 import { Supervisor } from './supervisor.ts';
 import { REAL_CLOCK } from './timeout.ts';
 
@@ -42,4 +43,49 @@ it.each([0, 6, 15])('gives up one timeout after the heal of a fault of %i s', as
 
 it.each([0, 6, 15])('allows the whole timeout after the heal of a fault of %i s', async (faultS) => {
   expect(await recover({ db: 9, api: 13 }, faultS)).toEqual([[], 13]);
+});
+
+/** Upgrades `api` to a version that never opens its port, as a real deployment does. */
+async function upgrade({ restartsDb }) {
+  let apiStarts = 0;
+  let isUpgraded = false;
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }, { id: 'api' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    lifeCycleOf: () => ({ startTimeoutS: 10, readyTimeoutS: 10, restart: 'no', after: [] }),
+    driverOf: ({ id }) => ({
+      state: () => 'up',
+      start: async () => {
+        if (!isUpgraded) return;
+        if (id === 'api') apiStarts++;
+        await new Promise((resolve) => setTimeout(resolve, id === 'api' ? 10_000 : 9000));
+        if (id === 'api') throw new FaultlineError('start-timeout', 'no port');
+      },
+      isListening: () => true,
+      lastLines: () => [],
+    }),
+    defer: (fn) => fn(),
+  });
+  const settled = async (promise) => (await Promise.all([promise, vi.runAllTimersAsync()]))[0];
+  await settled(supervisor.startAll());
+  isUpgraded = true;
+  supervisor.onFault();
+  supervisor.onMove('api', 'new');
+  supervisor.start(restartsDb ? ['db', 'api'] : ['api']);
+  if (!restartsDb) await settled(supervisor.untilLaunched());
+  supervisor.onHeal(true);
+  await settled(supervisor.untilRecovered());
+  const [, { failedDeploy }] = await settled(supervisor.health());
+  return { apiStarts, failedDeploy };
+}
+
+it('waits once for a new version that does not open its port', async () => {
+  expect(await upgrade({ restartsDb: false })).toEqual({
+    apiStarts: 1,
+    failedDeploy: 'did not get ready in version "new", with no fault active: no port',
+  });
+});
+
+it('does not blame a new version while another node is starting', async () => {
+  expect((await upgrade({ restartsDb: true })).failedDeploy).toBeUndefined();
 });

@@ -45,6 +45,8 @@ export class Supervisor {
   #faultCount = 0;
   /** When the nodes were ready after the last heal; undefined until they are. */
   #recoveredMs: number | undefined;
+  /** The nodes that the nemesis operation in progress has started in another version. */
+  #deployed: SupervisedNode[] = [];
   #isClosed = false;
   #failure: { readonly error: unknown } | undefined;
 
@@ -80,7 +82,9 @@ export class Supervisor {
 
   /** Starts these nodes, which are down, as soon as their order allows. */
   start(ids: readonly NodeId[]): void {
-    for (const node of ids.map((id) => this.#node(id))) if (node.phase !== 'backoff') node.enter('waiting');
+    const nodes = ids.map((id) => this.#node(id));
+    for (const node of nodes) if (node.phase !== 'backoff') node.enter('waiting');
+    this.#deployed.push(...nodes.filter(({ versionStarts }) => versionStarts.isPending));
     this.#options.defer(() => this.#launchDue());
   }
 
@@ -96,6 +100,17 @@ export class Supervisor {
   /** Whether it has exited by itself, for good. */
   hasExited(id: NodeId): boolean {
     return this.#node(id).phase === 'exited';
+  }
+
+  /** Whether it is not ready, although no fault has ended it. */
+  isUnready(id: NodeId): boolean {
+    return !['up', 'down'].includes(this.#node(id).phase);
+  }
+
+  /** The node is down, and next starts in this version, even if it has exited by itself. */
+  onMove(id: NodeId, version: string): void {
+    this.#node(id).enter('down');
+    this.#node(id).versionStarts.onMove(version);
   }
 
   /** What nemeses may know of its phase. */
@@ -127,6 +142,7 @@ export class Supervisor {
   onFault(): void {
     this.#isQuiet = false;
     this.#faultCount++;
+    this.#deployed = [];
     for (const node of this.#nodes.values()) {
       if (node.phase === 'starting' || this.#isOverdue(node)) node.wasDisturbed = true;
       if (node.phase === 'starting') node.wasInterrupted = true;
@@ -135,7 +151,10 @@ export class Supervisor {
 
   /** `isLast`: no other fault is active. */
   onHeal(isLast: boolean): void {
+    const deployed = this.#deployed.splice(0);
     if (!isLast || this.#isQuiet) return;
+    // The only fault during their start was their own stop, so a failed start needs no second try.
+    for (const node of deployed) node.wasDisturbed = false;
     this.#isQuiet = true;
     this.#quietSinceMs = this.#nowMs;
     this.#recoveredMs = this.isIdle ? this.#nowMs : undefined;
@@ -156,14 +175,27 @@ export class Supervisor {
     const endMs = isQuiet ? Infinity : this.#nowMs + GRACE_MS;
     const faultCount = this.#faultCount;
     const isCutShort = (): boolean => this.#faultCount !== faultCount;
+    const unready = new Set<SupervisedNode>();
     await this.#until(() => {
       if (isCutShort()) return true;
       for (const node of nodes)
         if (isQuiet && node.phase === 'failed' && node.wasDisturbed) node.enter('waiting');
       this.#launchDue();
+      for (const node of nodes) if (node.phase !== 'up' && node.phase !== 'waiting') unready.add(node);
       return this.#nowMs >= endMs || !nodes.some((node) => this.#isPending(node));
     });
-    if (isQuiet && !isCutShort()) this.#recoveredMs ??= this.#nowMs;
+    if (!isQuiet || isCutShort()) return;
+    this.#recoveredMs ??= this.#nowMs;
+    for (const node of unready)
+      if (unready.size > 1) node.versionStarts.excuse();
+      else this.#recordFailedStart(node);
+  }
+
+  #recordFailedStart(node: SupervisedNode): void {
+    const { phase, wasDisturbed, error, restarts, versionStarts } = node;
+    if (this.#isGivenUp(node)) versionStarts.onFailure(`it kept exiting: ${restarts.lastReason}`);
+    else if ((phase === 'failed' || phase === 'exited') && !wasDisturbed)
+      versionStarts.onFailure(error!.message);
   }
 
   /** All faults have been healed. */
@@ -178,7 +210,8 @@ export class Supervisor {
     for (const node of nodes) if (this.#isOverdue(node)) overdue.set(node, await check(node, true));
     // The others have had as long, and may be waiting for the one that has failed.
     const hasFailed = [...overdue.values()].some(({ problem }) => problem !== undefined);
-    return Promise.all(nodes.map((node) => overdue.get(node) ?? check(node, hasFailed)));
+    const all = await Promise.all(nodes.map((node) => overdue.get(node) ?? check(node, hasFailed)));
+    return all.map((health, i) => ({ ...health, ...nodes[i]!.versionStarts.findings }));
   }
 
   close(): void {

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../core/context.ts';
 import type { Eventual } from '../../core/eventual.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { concludeStops, DEFAULT_STOP, type NodeStop, stoppable } from '../deploys/stops.ts';
+import { concludeStops, DEFAULT_STOP, type NodeStop, stoppable, stranded } from '../deploys/stops.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import type { SimSystem } from './system.ts';
 
@@ -21,12 +21,15 @@ export class SimDeployFaults implements DeployFaults {
 
   stop(nodes: readonly NodeId[], options: StopOptions): Eventual<Effect> {
     const { signal = DEFAULT_STOP.signal, graceMs = DEFAULT_STOP.graceMs } = options;
-    const { versions = new NodeVersions([], []) } = this.#system;
-    const up = stoppable(nodes, options, { view: this.#view, versions });
+    const { versions = new NodeVersions([], []), supervisor } = this.#system;
+    const parts = { view: this.#view, versions, supervisor };
+    const up = stoppable(nodes, options, parts);
+    const down = stranded(nodes, options, parts);
+    for (const node of down) supervisor!.onKill(node);
     return (done) => {
       const stops = new Map<NodeId, NodeStop>();
       const finishIfDone = (): void => {
-        if (stops.size === up.length) done(concludeStops(stops, options, versions));
+        if (stops.size === up.length) done(concludeStops(stops, down, options, parts));
       };
       finishIfDone();
       for (const node of up)
