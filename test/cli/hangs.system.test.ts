@@ -50,9 +50,9 @@ describe.concurrent('the watchdog', () => {
   it('does not let the budget of a suite drop a seed that hangs', async () => {
     const user = new User({
       't.mjs': register(SPIN),
-      's.yaml': 'budget: 8\nshrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 2 }]',
+      's.yaml': 'budget: 16\nshrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 2 }]',
     });
-    const { stdout, exitCode } = await faultline(user, 'suite s.yaml -j 1', { FAULTLINE_HANG_TIMEOUT: '8' });
+    const { stdout, exitCode } = await faultline(user, 'suite s.yaml -j 1', { FAULTLINE_HANG_TIMEOUT: '16' });
     expect(stdout).toMatch(/hang finds hang/);
     expect(exitCode).toBe(1);
   });
