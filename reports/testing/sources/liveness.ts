@@ -5,6 +5,11 @@ import { type Draft, type Sources, scheduled, times, unreliable } from './source
 
 const TIMEOUT = { outcome: 'info', error: 'timeout' } as const;
 
+function overdue(stop: ReturnType<typeof stopOf>) {
+  const evidence = { ...stop.evidence, shutdownMs: { n1: 30 }, killedAfterGrace: ['n1'] };
+  return { ...stop, untilMs: stop.atMs + 50, evidence };
+}
+
 export const LIVENESS: Sources = {
   answered(random) {
     const refused = times(random.int(30), (): Draft => ({ f: 'cas', outcome: 'fail', error: 'unavailable' }));
@@ -108,7 +113,7 @@ export const LIVENESS: Sources = {
         ...(random.chance(0.6) && ({ outcome: 'info', error: 'client-error' } as const)),
       })),
     ),
-    faults: [stopOf(35, random.int(2))],
+    faults: [random.chance(0.7) ? stopOf(35, random.int(2)) : overdue(stopOf(5, 1))],
   }),
 
   unbroken: (random) => ({
