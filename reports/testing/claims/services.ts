@@ -106,6 +106,12 @@ const LIVENESS: Claims = {
     named.every(
       (op) => op.outcome === 'info' && 1000 * op.fromS < stop!.atMs && 1000 * op.toS! >= stop!.atMs,
     ),
+  'A server outlasted its grace period, and lost requests'({ named, faults: [stop] }) {
+    const killedMs = stop!.atMs + fieldOf(stop!.evidence.shutdownMs, 'n1');
+    const isCutOff = (op: PlainOp) =>
+      op.outcome === 'info' && 1000 * op.fromS < killedMs && 1000 * op.toS! >= killedMs - 1e-6;
+    return 'killedAfterGrace' in stop!.evidence && named.length > 0 && named.every(isCutOff);
+  },
   'Low availability'({ says, ops }) {
     const [ok, all, required] = says(/(\d+) of (\d+) .* is (\S+)$/) as [number, number, number];
     return ops.all.filter(isOk).length === ok && ops.all.length === all && ok / all < required;
