@@ -112,3 +112,9 @@ describe('TCP backoff', () => {
     expect(availabilityOf(outcome)).toMatchObject({ valid: false, anomalies: [{ type: 'unavailable' }] });
   });
 });
+
+it.each(['reset-responses', 'drop'])('a restart waits for a dependency under %s', async (name) => {
+  const aimed = { ...fault(name, [], 0.6, 2), texts: { from: 'front', to: 'back' } };
+  const { exits, problems } = await runLifeCycle({ faults: [fault('kill', ['front'], 0.5, 0.3), aimed] });
+  expect({ exits, problems }).toEqual({ exits: [], problems: [] });
+});

@@ -1,17 +1,16 @@
 /** Lets the supervisor see the faults that end a node, or keep it from reaching another. */
 import type { Faults, Link } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { Supervisor } from './supervisor.ts';
+import type { LinkFault, Supervisor } from './supervisor.ts';
 
 /** `supervisor` is called for each fault: a simulated one exists only once the target has been loaded. */
 export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => Supervisor | undefined): F {
   const onKill = (nodes: readonly NodeId[]): void => {
     for (const node of nodes) supervisor()?.onKill(node);
   };
-  const add = (kind: 'cut' | 'shaped') => (links: readonly Link[]) =>
-    supervisor()?.faultyLinks[kind].push(...links);
-  const clear = (kind: 'cut' | 'shaped') => () => supervisor()?.faultyLinks[kind].splice(0);
-  const { net, process, disk } = faults;
+  const add = (kind: LinkFault) => (links: readonly Link[]) => supervisor()?.faultyLinks[kind].push(...links);
+  const clear = (kind: LinkFault) => () => supervisor()?.faultyLinks[kind].splice(0);
+  const { net, connections, dns, process, disk } = faults;
   const ofNet = {
     cut: add('cut'),
     heal: clear('cut'),
@@ -19,8 +18,20 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
     shape: add('shaped'),
     unshape: clear('shaped'),
   };
+  const ofConnections = {
+    resetResponses: add('reset'),
+    stopResets: clear('reset'),
+    drop: add('dropped'),
+    stopDrops: clear('dropped'),
+  };
+  const ofDns = {
+    fail: (nodes: readonly NodeId[]) => nodes.map((node) => supervisor()?.unresolving.add(node)),
+    heal: (nodes: readonly NodeId[]) => nodes.map((node) => supervisor()?.unresolving.delete(node)),
+  };
   return {
     ...faults,
+    ...(connections && { connections: observed(connections, ofConnections) }),
+    ...(dns && { dns: observed(dns, ofDns) }),
     ...(net && { net: observed(net, ofNet) }),
     ...(process && { process: observed(process, { kill: onKill }) }),
     ...(disk && { disk: observed(disk, { cutPower: onKill }) }),

@@ -34,9 +34,13 @@ export interface SupervisorOptions {
   onFailure(error: unknown): void;
 }
 
+export type LinkFault = 'cut' | 'shaped' | 'reset' | 'dropped';
+
 export class Supervisor {
   /** The links that network faults affect. */
-  readonly faultyLinks: Record<'cut' | 'shaped', Link[]> = { cut: [], shaped: [] };
+  readonly faultyLinks: Record<LinkFault, Link[]> = { cut: [], shaped: [], reset: [], dropped: [] };
+  /** The nodes whose lookups fail. */
+  readonly unresolving = new Set<NodeId>();
   readonly #options: SupervisorOptions;
   readonly #nodes: ReadonlyMap<NodeId, SupervisedNode>;
   /** No fault is active. */
@@ -248,7 +252,8 @@ export class Supervisor {
     const ends = [node.id, dependency.id];
     const isBetween = ({ from, to }: Link): boolean => ends.includes(from) && ends.includes(to);
     const isStopped = dependency.phase === 'up' && dependency.driver.state() !== 'up';
-    return !isStopped && !Object.values(this.faultyLinks).some((links) => links.some(isBetween));
+    if (isStopped || this.unresolving.has(node.id)) return false;
+    return !Object.values(this.faultyLinks).some((links) => links.some(isBetween));
   }
 
   /** Whether it is on its way up, and needs no further heal for that. */
