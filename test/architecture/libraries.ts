@@ -26,6 +26,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   '@resvg/resvg-js': { home: /^reports\//, heavy: true },
   yazl: { home: /^src\/serve\//, heavy: true },
   esbuild: { home: /^src\/(catalog[./]|runtimes\/node\/loader\/)/, heavy: true },
+  '@jridgewell/sourcemap-codec': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
   'import-meta-resolve': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
   ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },

@@ -2,17 +2,26 @@
  * Compiles a source file into a function that evaluates it. The result is cached for the life of this
  * process, so a restart of a node reads and parses nothing.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { SourceMap } from 'node:module';
 import { Script } from 'node:vm';
 import type { FileSites } from '../../../core/code-coverage.ts';
+import { isDebugged } from '../../../env/real/stall-monitor.ts';
 import { SIMULATED_GLOBALS } from '../global-names.ts';
 import { type CompilerSettings, tsconfigOf } from './compiler-settings.ts';
 import type { ProbeArguments } from './coverage-log.ts';
-import { columnWithoutProbes, type Insertions, PROBE_PARAMETERS, withProbes } from './coverage-probes.ts';
+import {
+  columnWithoutProbes,
+  IN_PACKAGE,
+  type Insertions,
+  PROBE_PARAMETERS,
+  withProbes,
+} from './coverage-probes.ts';
+import { fileOf } from './module-id.ts';
 import { withProjectCompiler } from './project-compiler.ts';
 import { rewritten } from './rewrite.ts';
 import { type Assignment, assignmentsIn, globalsIn } from './scan.ts';
+import { inlineMapOf, LinkedMap, type SourceLocation, withoutLink } from './source-maps.ts';
 import { GENERATED, type Transformed, transform } from './transform.ts';
 import { nearestFile } from './tsconfig.ts';
 
@@ -61,15 +70,23 @@ interface Entry {
   readonly version: string;
   readonly compiled: Compiled;
   sourceMap: string | SourceMap | null;
+  /** Null if the file has none; undefined until it is needed. */
+  linkedMap?: LinkedMap | null;
 }
 
 const cache = new Map<string, Entry>();
+let isForStepping = false;
+
+/** From now on, modules get source maps, and no probes: in a debugger, each would be a step. */
+export function compileForStepping(): void {
+  isForStepping = true;
+}
 
 /** Compiles the file, unless it is unchanged since the last time. */
 export function compileFile(file: string, { text, settings }: CompileOptions): Compiled {
   const stats = text === undefined ? statSync(file) : undefined;
   const variant = NEEDS_COMPILER.test(file) && JSON.stringify(settings);
-  const version = `${variant} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
+  const version = `${variant} ${isForStepping} ${text ?? `${stats!.mtimeMs} ${stats!.size}`}`;
   if (cache.get(file)?.version !== version) cache.set(file, { version, ...compile(file, text, settings) });
   return cache.get(file)!.compiled;
 }
@@ -89,15 +106,29 @@ export function sourcePosition(file: string, line: number, evaluated: number): r
   return 'originalLine' in found ? [found.originalLine + 1, found.originalColumn + 1] : [line, column];
 }
 
+/**
+ * Takes a position as a stack trace has it, and follows the source map of the user's own build, if the file
+ * has one: from `dist/store.js` to `src/store.ts`. It reads the real disk.
+ */
+export function authoredLocation(location: SourceLocation): SourceLocation {
+  const entry = cache.get(location.file);
+  if (entry === undefined) return location;
+  if (entry.linkedMap === undefined) {
+    const file = fileOf(location.file);
+    entry.linkedMap = (existsSync(file) && LinkedMap.of(file, readFileSync(file, 'utf8'))) || null;
+  }
+  return entry.linkedMap?.locate(location) ?? location;
+}
+
 function compile(
   file: string,
   replacement: string | undefined,
   settings: CompilerSettings,
 ): Omit<Entry, 'version'> {
   const content = replacement ?? readFileSync(file, 'utf8');
-  // Positions in a replacement say nothing about the file.
-  const origin = { file, isFileText: replacement === undefined };
   const text = content.replace(/^\uFEFF/, '').replace(/^#!/, '//');
+  // Positions in a replacement say nothing about the file.
+  const origin = { file, text, isFileText: replacement === undefined };
   const evaluatesText = EVALUATES_TEXT.test(text);
   const plain = {
     hasTopLevelAwait: false,
@@ -130,7 +161,7 @@ function compile(
       : undefined;
   // Applied a second time, the tsconfig.json would undo what ts-node's own options have overridden.
   const { code, sourceMap, hasTopLevelAwait, imports } =
-    precompiled === undefined ? transform(text, file, tsconfig) : transform(precompiled, file);
+    precompiled === undefined ? transform(withoutLink(text), file, tsconfig) : transform(precompiled, file);
   const isEsModule = isModule || /^module\.exports = __toCommonJS/m.test(code) || imports.length > 0;
   const wrapped = wrap(
     code,
@@ -151,6 +182,7 @@ function compile(
 
 interface Origin {
   readonly file: string;
+  readonly text: string;
   readonly isFileText: boolean;
   readonly sourceMap: string | null;
 }
@@ -158,23 +190,29 @@ interface Origin {
 /** Nested functions, so that the code may declare its own `process` or `__dirname`. */
 function wrap(
   original: string,
-  { file: filename, isFileText, sourceMap }: Origin,
+  { file: filename, text, isFileText, sourceMap }: Origin,
   keyword: string,
   isStrict = false,
 ): Pick<Compiled, 'instantiate' | 'assignments' | 'probes'> {
   const code = rewritten(original, filename, sourceMap);
-  const probed = isFileText && code === original ? withProbes(code, filename, sourceMap) : undefined;
+  const probed =
+    !isForStepping && isFileText && code === original ? withProbes(code, filename, sourceMap) : undefined;
   const globals = `{${[...SIMULATED_GLOBALS, ...globalsIn(code)].join(',')}}`;
   const head =
     `(function (${globals}, ${PROBE_PARAMETERS}) { return { rebind(g) { (${globals} = g); }, ` +
     `body: function ${WRAPPER}(${PARAMETERS}) { ` +
-    `return (${keyword} () {${isStrict ? '"use strict";' : ''}\n`;
-  const instantiate = new Script(`${head}${probed?.code ?? code}\n}).call(this); } }; })`, {
-    filename,
-    lineOffset: -1,
-  }).runInThisContext();
+    `return (${keyword} () {${isStrict ? '"use strict";' : ''}`;
+  const body = `${probed?.code ?? code}\n}).call(this); } }; })`;
+  let script: Script;
+  if (isForStepping || isDebugged()) {
+    const layout = { text, sourceMap, insertions: probed?.insertions, headLength: head.length };
+    const isMapped = sourceMap !== null || !IN_PACKAGE.test(filename);
+    const map = isMapped ? inlineMapOf({ ...layout, file: fileOf(filename) }) : '';
+    // The positions are the same as below, but not every debugger applies a line offset to a source map.
+    script = new Script(`${head}${body}\n${map}`, { filename, columnOffset: -head.length });
+  } else script = new Script(`${head}\n${body}`, { filename, lineOffset: -1 });
   return {
-    instantiate,
+    instantiate: script.runInThisContext(),
     assignments: assignmentsIn(code, keyword !== 'function'),
     ...(probed && { probes: { sites: probed.sites, insertions: probed.insertions } }),
   };

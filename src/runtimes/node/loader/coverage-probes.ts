@@ -13,7 +13,7 @@ export const PROBE_PARAMETERS = ['__sim_ran', '__sim_now'] as const;
 
 /** A larger file is a bundle, which takes long to parse and consists mostly of libraries. */
 const CHARS_MAX = 1_000_000;
-const IN_PACKAGE = /[\\/]node_modules[\\/]/;
+export const IN_PACKAGE = /[\\/]node_modules[\\/]/;
 /** What esbuild calls an anonymous one. */
 const DEFAULT_EXPORT = 'stdin_default';
 const LINE_BREAK = /\r\n|[\n\r\u2028\u2029]/g;
