@@ -8,7 +8,7 @@ import { scaled } from '../tiers.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-systems', import.meta.url));
 const MISTAKES = { consensus, 'primary-backup': primaryBackup };
-/** No run is known in which these reach a client. */
+/** A soak is not known to find these. `scripted-mistakes.test.ts` shows that they reach a client. */
 const NOT_FOUND = [
   'consensus forgets-vote',
   'consensus commits-old-terms',
