@@ -17,8 +17,7 @@ import type { MessageEvent } from './core/message-event.ts';
 import type { NodeEvent } from './core/node-event.ts';
 import { unexcused } from './core/node-exits.ts';
 import { NodeFailure } from './core/node-failure.ts';
-import type { Plan } from './core/plan.ts';
-import { planGenerator } from './core/plan.ts';
+import type { Plan, PlannedLoad } from './core/plan.ts';
 import { loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
@@ -36,7 +35,7 @@ import { usedCapabilities } from './run/capabilities.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { freeCheckResults } from './run/free-checks.ts';
-import { scheduleOf } from './run/schedule.ts';
+import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
 import { traitsOf } from './target/kinds.ts';
@@ -54,6 +53,8 @@ export interface RunRequest {
   readonly catalog?: Catalog;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
+  /** With a plan that has only faults. */
+  readonly load?: PlannedLoad;
   /** For a replay: the gaps in the evidence of the run whose plan it follows. */
   readonly inherited?: Partial<RunEvidence>;
   readonly recorder?: Recorder;
@@ -269,7 +270,9 @@ async function drive({
   const counts = { ok: 0, fail: 0, info: 0 };
   const interpreter = new Interpreter({
     generator:
-      plan === undefined ? scheduleOf(scenario, parts, { history, triggers, activity }) : planGenerator(plan),
+      plan === undefined
+        ? scheduleOf(scenario, parts, { history, triggers, activity })
+        : plannedSchedule(plan, request.load, parts),
     concurrency: scenario.concurrency,
     cluster,
     nemeses: parts.nemeses,

@@ -11,12 +11,16 @@ import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
 import { quietContext } from '../engine/context.ts';
+import { readShrunk } from '../engine/fix/known-failure.ts';
+import { checkFix as checkKnown, verdictOfCheck } from '../engine/fix-check.ts';
 import { type SoakRequest, soak as soakSeeds } from '../engine/soak.ts';
+import { reproduceCommand } from '../run/reproduce.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
 import { RUNS_DIR } from '../store/run-directory.ts';
-import { plural, verdictWord } from '../text/format.ts';
+import { labelled, plural, verdictWord } from '../text/format.ts';
 import { Painter } from '../text/painter.ts';
 import { runLines } from '../text/run.ts';
+import { anomaliesOf } from '../views/seed.ts';
 
 const SEEDS = 20;
 
@@ -83,6 +87,36 @@ export async function soak({
   if (budgetS !== undefined && !(budgetS > 0))
     throw new BadInputError('bad-option', `budgetS must be above 0, not ${budgetS}`);
   return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs: budgetS && budgetS * 1000 });
+}
+
+/** Options of `checkFix`. */
+export type FixOptions = Pick<Tested, 'runsDir' | 'signal'>;
+
+/**
+ * Checks a regression that `faultline keep` wrote, or a `shrunk.json`: runs it exactly, and then its variants
+ * until one fails. Throws `BadInputError` if it cannot be run.
+ */
+export async function checkFix(
+  file: string | URL,
+  { runsDir = RUNS_DIR, signal }: FixOptions = {},
+): Promise<TestOutcome> {
+  const known = readShrunk({ source: nameOf(file) });
+  const check = await checkKnown({ known, recording: { runsDir, report: true } }, quietContext(signal));
+  const { outcome, run: stored, now } = check;
+  const { valid, reasons, causes } = verdictOfCheck(check, stored?.result ?? outcome);
+  const lines = stored === null ? [verdictWord(valid), ...reasons] : runLines(stored, new Painter(false));
+  return {
+    valid,
+    reasons,
+    causes,
+    anomalies: anomaliesOf(outcome.results),
+    counts: outcome.counts,
+    scenario: outcome.scenario,
+    seeds: 1 + now.runs,
+    reproduce: reproduceCommand(known.scenario),
+    run: stored?.dir ?? null,
+    text: [...lines, labelled('variants', check.message)].map(terminalText).join('\n'),
+  };
 }
 
 async function execute(

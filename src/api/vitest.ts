@@ -2,7 +2,15 @@
 import { expect } from 'vitest';
 import type { TestOutcome } from './testing.ts';
 
-export { run, soak, type Tested, type TestedSeeds, type TestOutcome } from './testing.ts';
+export {
+  checkFix,
+  type FixOptions,
+  run,
+  soak,
+  type Tested,
+  type TestedSeeds,
+  type TestOutcome,
+} from './testing.ts';
 
 expect.extend({
   toBeValid: ({ valid, text }: TestOutcome) => ({

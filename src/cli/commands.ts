@@ -12,7 +12,7 @@ import {
 import { HOST_OPTIONS } from './host-options.ts';
 import { maelstrom } from './maelstrom/command.ts';
 import type { OptionSpecs } from './option.ts';
-import { bisect, explain, shrink } from './rca-commands.ts';
+import { bisect, explain, keep, shrink } from './rca-commands.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.ts';
 import { merge, suite } from './suite-commands.ts';
 
@@ -59,6 +59,7 @@ const test: CommandSpec = {
         doc: 'Runs with seeds S, S+1, …; stops at the first that is not valid (default: 1)',
       },
       verify: { doc: 'Run it twice and compare (sim): names the first event that differs' },
+      exact: { doc: 'For the file of a shrunk run: run only its plan, and no variants of it' },
       'no-report': { doc: 'Skip the HTML report' },
       metrics: {
         takes: '[HOST:]PORT',
@@ -359,6 +360,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   replay,
   shrink,
   explain,
+  keep,
   bisect,
   check,
   exportHistory,

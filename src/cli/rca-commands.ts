@@ -1,4 +1,4 @@
-/** `shrink`, `explain` and `bisect` as --help shows them. */
+/** `shrink`, `explain`, `keep` and `bisect` as --help shows them. */
 import type { CommandSpec } from './command.ts';
 import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUNS_OPTION } from './common-options.ts';
 import type { OptionSpecs } from './option.ts';
@@ -26,7 +26,7 @@ export const shrink: CommandSpec = {
   faultline soak raft --bug old-term-commit && faultline shrink latest
       from hundreds of operations and dozens of faults to the few that matter
   faultline test runs/latest/shrunk.json
-      reproduce the shrunk run from a file that fits in a bug report
+      reproduce the shrunk run from a file that fits in a bug report, or check a fix
 
 In the simulator, an interrupted shrink resumes, and the outcome does not depend on --jobs.
 A real run is shrunk by reruns, to a file for "test --schedule" with its reproduction rate.
@@ -49,6 +49,31 @@ A real run is explained in the simulator if its failure occurs there too; otherw
 with and without its faults, and the logs are compared.
 ${EXIT_CODES}`,
   load: async () => (await import('./explain.ts')).explain,
+};
+
+export const keep: CommandSpec = {
+  name: 'keep',
+  stopsGracefully: true,
+  positionals: { run: 'Directory or name of a simulated run, "latest", or the file of a shrunk run' },
+  summary: 'Keep a failure as a regression, for a suite or for vitest',
+  groups: {
+    'Keep:': {
+      out: { takes: 'FILE', doc: 'The .json file to write (default: a new one in regressions/)' },
+      vitest: { doc: 'Also write a vitest test beside it' },
+      ...RERUN_OPTIONS,
+      budget: { takes: 'S', doc: 'Seconds for shrinking, if the run is not shrunk yet (default: 300)' },
+    },
+    'General:': GENERAL_OPTIONS,
+  },
+  epilogue: `Examples:
+  faultline keep latest --out regressions/lost-write.json
+      shrink the run, and count how many of its variants fail
+  faultline test regressions/lost-write.json
+      after the fix: "0 of 60 variants fail; 22 did before"
+
+Exit code 0 means that the regression was written, and 2 that too few of its variants fail to tell a fix
+from chance.`,
+  load: async () => (await import('./keep.ts')).keep,
 };
 
 export const bisect: CommandSpec = {

@@ -1,13 +1,14 @@
-/** `faultline test`: runs one scenario, or a shrunk run from its file. */
+/** `faultline test`: runs one scenario, or a shrunk run and its variants. */
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Observer } from '../engine/context.ts';
+import { readShrunk } from '../engine/fix/known-failure.ts';
 import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
-import { test as runTest, type TestRequest } from '../engine/test.ts';
-import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
-import { authorizeModules } from '../store/scenario-modules.ts';
+import { test as runTest, type TestRequest, testFix } from '../engine/test.ts';
+import { isReproductionFile } from '../store/reproduction-file.ts';
+import { labelled } from '../text/format.ts';
 import { caseOfRun, incompleteCase } from '../text/results/case.ts';
 import { mark, runLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
@@ -18,14 +19,18 @@ import { HOST_OPTIONS } from './host-options.ts';
 import { recordingOf } from './inputs.ts';
 import type { Options } from './option.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, scenarioInput, TARGET_OPTIONS } from './scenario-options.ts';
-import type { Terminal } from './terminal.ts';
 
 /** Up to about this many operations, compiling the simulator takes longer than it saves. */
 const SHORT_RUN_OPS = 50_000;
 
 export const test: Command = async (options, session) => {
   const { terminal } = session;
-  const subject = await subjectOf(options, terminal);
+  const file = options.text('target');
+  if (isReproductionFile(file)) return testFile(file, options, session);
+  const misplaced = ['module', 'exact'].find((name) => options.has(name));
+  if (misplaced !== undefined)
+    throw new BadInputError('bad-option', `--${misplaced} applies only to the file of a shrunk run`);
+  const subject = { input: await scenarioInput(options), count: options.whole('test-count', 1) ?? 1 };
   const address = options.text('metrics');
   const metrics =
     address === undefined ? null : await (await import('./run-metrics.ts')).RunMetrics.serve(address);
@@ -80,23 +85,30 @@ const FIXED_BY_FILE = [
   'metrics',
 ];
 
-async function subjectOf(options: Options, terminal: Terminal): Promise<TestRequest['subject']> {
-  const file = options.text('target');
-  if (!isReproductionFile(file)) {
-    if (options.has('module'))
-      throw new BadInputError('bad-option', '--module applies only to the file of a shrunk run');
-    return { input: await scenarioInput(options), count: options.whole('test-count', 1) ?? 1 };
-  }
+/** Runs the plan, and unless it fails, its variants. */
+async function testFile(file: string, options: Options, session: Session): Promise<CommandOutcome> {
+  const { terminal } = session;
   const other = FIXED_BY_FILE.find((name) => options.has(name));
   if (other !== undefined)
     throw new BadInputError(
       'bad-option',
       `${file} describes the whole run; omit --${other}, or edit the file`,
     );
-  const { scenario: stored, plan } = readReproduction(file);
-  const { scenario, notes } = authorizeModules(stored, { origin: file, given: options.list('module') ?? [] });
-  for (const note of notes) terminal.note(note);
-  return { scenario: { ...scenario, file }, plan };
+  const given = options.list('module') ?? [];
+  const known = readShrunk({ source: file, given, note: (text) => terminal.note(text) });
+  const { scenario, plan } = known;
+  const runStored = (run: RecordedRun): void => terminal.print(runLines(run, terminal.paint));
+  if (options.flag('exact') || !isSimulated(scenario))
+    return testSubject({ scenario, plan }, options, session, { runStored });
+  const { run, ...check } = await testFix({ known, recording: recordingOf(options) }, contextOf(session));
+  runStored(run);
+  terminal.print([labelled('variants', check.message)]);
+  const { status, message, now, before } = check;
+  return {
+    exitCode: exitCodeOf(run.result.valid),
+    json: { ...runJson(run), tests: [testJson(run)], fix: { status, message, now, before } },
+    cases: [caseOfRun(run)],
+  };
 }
 
 function testJson({ dir, result: { scenario, valid, traceHash } }: RecordedRun): object {

@@ -35,6 +35,8 @@ export const YAML_ALIASES_MAX = 1000;
 export const YAML_VALUES_MAX = 1_000_000;
 export const SUITE_CELLS_MAX = 10_000;
 export const SUITE_SHARDS_MAX = 10_000;
+/** Of one family, in the baseline of a regression. */
+export const VARIANTS_MAX = 600;
 
 /** Just below the longest string that V8 can hold. */
 export const STORED_FILE_BYTES_MAX = 500 * 1024 * 1024;

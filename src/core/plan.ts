@@ -33,6 +33,13 @@ export interface Plan {
   readonly endNs?: number;
 }
 
+/** A period in which the workload generates operations, beside those of a plan. */
+export interface PlannedLoad {
+  readonly beginNs: number;
+  readonly endNs: number;
+  readonly meanGapNs: number;
+}
+
 /** The plan of a history, given its number of client threads. */
 export function planOf(history: History, concurrency: number): Plan {
   const ops: PlanOp[] = [];

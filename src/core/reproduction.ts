@@ -21,7 +21,25 @@ export interface Reproduction {
   readonly scenario: Scenario;
   readonly plan: Plan;
   readonly failure: Failure;
+  readonly baseline?: Baseline;
 }
+
+/** The families of variants of a failure, the cheapest first; see `rca/variants.ts`. */
+export const FAMILIES = ['retimed', 'loaded', 'reseeded'] as const;
+export type FamilyName = (typeof FAMILIES)[number];
+
+/** How the variants of a failure fared on the code that had it. The check of a fix runs the same ones. */
+export interface Baseline {
+  /** When the cluster was ready. If it now takes longer to start, the variants begin later too. */
+  readonly readyNs: number;
+  readonly variants: Partial<Record<FamilyName, { readonly failing: number; readonly runs: number }>>;
+}
+
+export type VariantOutcome =
+  /** `idle`: it passes, but no operation succeeded. */
+  | { readonly kind: 'fails' | 'passes' | 'idle' }
+  /** It could not run, or failed in a way that may hide the failure in question. */
+  | { readonly kind: 'masked'; readonly reason: string };
 
 /** The result of running a reproduction. */
 export interface Trial {

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { hashString } from '../core/random.ts';
+import type { VariantOutcome } from '../core/reproduction.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Hunk } from './bisect/hunks.ts';
-import { Sampler, type VariantOutcome } from './bisect/sampler.ts';
-import type { Family } from './bisect/variants.ts';
+import { Sampler } from './bisect/sampler.ts';
 import { bisect, type Revision } from './bisect.ts';
+import type { Family } from './variants.ts';
 
 /**
  * Commits are numbered from 0, the good one, to 30. A variant is a seed; the second family's are negative.

@@ -12,6 +12,10 @@ export function withOutcome({ failing, runs }: Tally, fails: boolean): Tally {
   return { failing: failing + Number(fails), runs: runs + 1 };
 }
 
+export function sumOf(tallies: readonly Tally[]): Tally {
+  return tallies.reduce((a, b) => ({ failing: a.failing + b.failing, runs: a.runs + b.runs }), NO_RUNS);
+}
+
 /**
  * One-sided Fisher exact test: if both had the same failure rate, the probability that at least this many of
  * the failures fall on `higher`.

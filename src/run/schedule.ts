@@ -19,6 +19,7 @@ import { sleep } from '../core/generators/sleep.ts';
 import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history/history.ts';
+import { type Plan, type PlannedLoad, planGenerator } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
@@ -89,6 +90,12 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     main,
     lazy(() => clients(final.call(workload, workloadOptions, history))),
   );
+}
+
+export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts: Parts): GeneratorLike {
+  if (load === undefined) return planGenerator(plan);
+  const generated = stagger(load.meanGapNs, parts.workload.generator(parts.workloadOptions));
+  return any(planGenerator(plan), clients(between(load, generated)));
 }
 
 function loadOf(scenario: Scenario, load: GeneratorLike, activity: Activity | undefined): GeneratorLike {

@@ -3,9 +3,9 @@
  * so that adding a field needs no new format version.
  */
 import * as v from 'valibot';
-import { type Range, SCENARIO_RANGES, WRITES_PER_KEY_MAX } from '../core/limits.ts';
+import { type Range, SCENARIO_RANGES, VARIANTS_MAX, WRITES_PER_KEY_MAX } from '../core/limits.ts';
 import type { Plan } from '../core/plan.ts';
-import type { Reproduction } from '../core/reproduction.ts';
+import { FAMILIES, type Reproduction } from '../core/reproduction.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { finiteNumber, inRange, integerFrom, text } from '../core/schema.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
@@ -226,6 +226,17 @@ const explanation = v.object({
   reproduce: v.optional(string),
 });
 
+const variantCount = inRange({ min: 0, max: VARIANTS_MAX, isInteger: true });
+const tally = v.pipe(
+  v.object({ failing: variantCount, runs: variantCount }),
+  v.check(({ failing, runs }) => failing <= runs, 'at most as many failures as runs'),
+);
+
+const baseline = v.object({
+  readyNs: nanoseconds,
+  variants: v.object(Object.fromEntries(FAMILIES.map((name) => [name, v.optional(tally)]))),
+});
+
 const code = 'malformed-run';
 
 export const SCENARIO_FORMAT: StoredFormat<Scenario> = {
@@ -259,7 +270,12 @@ export const EXPLANATION_FORMAT: StoredFormat<Cause> = {
 
 export const REPRODUCTION_FORMAT: StoredFormat<Reproduction> = {
   format: 'reproduction',
-  schema: v.object({ scenario, plan, failure: v.object({ checker: string, type: string }) }),
+  schema: v.object({
+    scenario,
+    plan,
+    failure: v.object({ checker: string, type: string }),
+    baseline: v.optional(baseline),
+  }),
   code: 'bad-reproduction',
   build: (content) =>
     ({ version: 1, ...content, scenario: buildScenario(content.scenario as object) }) as Reproduction,

@@ -86,6 +86,28 @@ export function authorizeModules(scenario: Scenario, request: ModuleRequest): Au
   };
 }
 
+/**
+ * The scenario for a file that is kept in the project. Each path becomes relative to the nearest directory
+ * that contains both, where `authorizeModules` finds it in any checkout.
+ */
+export function portable(scenario: Scenario, file: string): Scenario {
+  const relocated = (name: string): string => {
+    if (isPluginName(name)) return name;
+    const node = maelstromCommandOf(name);
+    if (node !== undefined) return maelstromTargetName({ ...node, program: relocated(node.program) });
+    const module = path.resolve(name);
+    const base = ancestors(path.resolve(file)).find((dir) => isWithin(dir, module));
+    return base === undefined ? name : relativeTo(base, module).split(path.sep).join('/');
+  };
+  return {
+    ...scenario,
+    target: relocated(scenario.target),
+    workload: relocated(scenario.workload),
+    nemeses: scenario.nemeses.map(relocated),
+    bug: scenario.bug === null ? null : relocated(scenario.bug),
+  };
+}
+
 const ROLES: Readonly<Record<ModuleField, string>> = {
   target: 'target',
   workload: 'workload',

@@ -43,6 +43,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Nesting depth', 'src/core YAML_DEPTH_MAX', '', REJECTED],
     ['Aliases', 'src/core YAML_ALIASES_MAX', '', REJECTED],
     ['Values after aliases are expanded', 'src/core YAML_VALUES_MAX', '', REJECTED],
+    ['Variants of one family in the baseline of a regression', 'src/core VARIANTS_MAX', '', REJECTED],
     ['Cells of a suite', 'src/core SUITE_CELLS_MAX', '', REJECTED],
   ],
   'Histories and stored files': [

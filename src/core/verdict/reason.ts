@@ -23,7 +23,8 @@ export type ReasonCode =
   // Missing evidence in a set of seeds.
   | 'seed-error'
   | 'missing-seeds'
-  | 'unmet-assertion';
+  | 'unmet-assertion'
+  | 'unproven-fix';
 
 export interface Reason {
   readonly code: ReasonCode;

@@ -2,14 +2,9 @@
  * Decides whether a revision has the failure. One failing run proves that it does. That it does not is a
  * statistical statement: it passes as many variants as a failing revision needed to fail several times.
  */
+import type { VariantOutcome } from '../../core/reproduction.ts';
 import { NO_RUNS, pValue, type Tally, withOutcome } from '../tally.ts';
-import type { Family, Variant } from './variants.ts';
-
-export type VariantOutcome =
-  /** `idle`: it passes, but no operation succeeded. */
-  | { readonly kind: 'fails' | 'passes' | 'idle' }
-  /** It could not run, or failed in a way that may hide the failure in question. */
-  | { readonly kind: 'masked'; readonly reason: string };
+import type { Family, Variant } from '../variants.ts';
 
 /**
  * Runs variants on one revision, and reports their outcomes in order until `onOutcome` returns true. `share`
