@@ -48,6 +48,7 @@ const test: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run one scenario: load, faults, heal, verdict',
+  common: ['nemesis', 'time-limit', 'workload', 'on', 'seed', 'set'],
   groups: {
     'What:': TARGET_OPTIONS,
     'Load:': LOAD_OPTIONS,
@@ -93,6 +94,7 @@ const soak: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run many seeds; omitted options are sampled per seed',
+  common: ['budget', 'seeds', 'nemesis', 'workload', 'on', 'set'],
   groups: {
     'Seeds:': {
       seeds: { takes: 'N', doc: 'Seeds to run (default: 100, or the budget of a planted bug)' },

@@ -1,5 +1,5 @@
 /** Lays out --help. It does not use the parser, so that help appears without loading one. */
-import { type CommandSpec, takesOf } from './command.ts';
+import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS, OVERVIEW } from './commands.ts';
 import type { OptionSpec } from './option.ts';
 
@@ -28,9 +28,9 @@ export function helpOf(spec: CommandSpec, columns: number): string {
     left: name.toUpperCase(),
     doc,
   }));
-  const groups = Object.entries(spec.groups).map(([heading, options]) => ({
+  const groups = sectionsOf(spec).map(([heading, options]) => ({
     heading,
-    rows: Object.entries(options).map(([name, option]) => ({
+    rows: options.map(([name, option]) => ({
       left: optionText(name, option),
       doc: option.doc,
     })),
@@ -47,6 +47,23 @@ export function helpOf(spec: CommandSpec, columns: number): string {
     '',
     spec.epilogue,
   ].join('\n');
+}
+
+type Section = readonly [heading: string, options: readonly (readonly [string, OptionSpec])[]];
+
+function sectionsOf(spec: CommandSpec): Section[] {
+  const { common = [] } = spec;
+  const all = optionsOf(spec);
+  const sections: Section[] = [
+    ['Common:', common.map((name) => [name, all[name]!])],
+    ...Object.entries(spec.groups).map(
+      ([heading, options]): Section => [
+        heading,
+        Object.entries(options).filter(([name]) => !common.includes(name)),
+      ],
+    ),
+  ];
+  return sections.filter(([, options]) => options.length > 0);
 }
 
 /** `-c, --concurrency N`, padded if there is no short name. */

@@ -25,8 +25,8 @@ export const TARGET_OPTIONS = {
   on: {
     takes: 'NAME',
     doc:
-      'sim (simulator: replays exactly), local (processes), netns, … (default: local for servers and ' +
-      'non-Node Maelstrom nodes, compose for a Compose file, otherwise sim)',
+      'sim (simulator: replays exactly), local (processes), docker, netns, ssh or compose (default: ' +
+      'local for servers and non-Node Maelstrom nodes, compose for a Compose file, otherwise sim)',
   },
   netns: { doc: "With --on local: a network namespace for each node, and the kernel's faults (root)" },
   nodes: {
@@ -102,7 +102,7 @@ export const FAULT_OPTIONS = {
   nemesis: {
     list: true,
     takes: 'NAMES',
-    doc: 'Faults, as in partition,kill; groups: net, process, clock, disk; or all (default: none)',
+    doc: 'Faults, as in partition,kill; groups: net, process, clock, disk; or all (default: none; a soak samples them)',
   },
   'nemesis-targets': {
     list: true,

@@ -32,6 +32,18 @@ describe.concurrent('help', () => {
     },
   );
 
+  it.each([
+    ['test', '--nemesis --time-limit --workload --on --seed --set'],
+    ['soak', '--budget --seeds --nemesis --workload --on --set'],
+  ])('of %s leads with the common options, and repeats none', async (name, common) => {
+    const { stdout } = await user.run(`${name} --help`);
+    const listed = (text) => [...text.matchAll(/^ {2}(?:-\w, | {4})(--[\w-]+)/gm)].map(([, each]) => each);
+    const [first] = stdout.split('\n\n').filter((section) => listed(section).length > 0);
+    expect(first).toMatch(/^Common:/);
+    expect(listed(first).join(' ')).toBe(common);
+    expect(listed(stdout)).toEqual([...new Set(listed(stdout))]);
+  });
+
   it('prints the version', async () => {
     const { exitCode, stdout } = await user.run('--version');
     expect(stdout).toMatch(/^\d+\.\d+\.\d+$/);
