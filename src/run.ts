@@ -18,6 +18,7 @@ import type { NodeEvent } from './core/node-event.ts';
 import { unexcused } from './core/node-exits.ts';
 import { NodeFailure } from './core/node-failure.ts';
 import type { Plan, PlannedLoad } from './core/plan.ts';
+import type { ProgramAction } from './core/program-action.ts';
 import { loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
@@ -76,6 +77,8 @@ export interface RunRequest {
   readonly wrapInvariants?: (invariants: StateInvariants<unknown>) => StateInvariants<unknown>;
   /** Called for starts, crashes and syncs; simulated runs only. */
   readonly onNodeEvent?: (event: NodeEvent) => void;
+  /** Called for what programs do through the simulated kernel. It slows the run down. */
+  readonly onAction?: (action: ProgramAction) => void;
   /** Called once when the workload starts. */
   onBegin?(progress: Progress): void;
 }
@@ -232,6 +235,7 @@ async function startCluster(
     invariants: scenario.invariants,
     wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
+    onAction: request.onAction,
     needs: usedCapabilities(parts),
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,

@@ -33,6 +33,9 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   const { shrinking, explanation, cause, report } = await explainRun(request, contextOf(session));
   const sections = [
     violationLines(cause.firstViolation),
+    cause.anomaly === undefined || cause.firstViolation?.message === cause.anomaly
+      ? []
+      : [`Anomaly: ${cause.anomaly}`],
     [cause.summary, ...diagramLines(cause)],
     cause.findings,
     curveLines(explanation),

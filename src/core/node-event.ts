@@ -1,9 +1,18 @@
 /** What happens to the process or the disk of a simulated node, whatever its program logs. */
 import type { NodeId } from './node.ts';
 
+/** `stopped`: it has ended after a stop signal. `overdue`: it has outlived its grace period. */
+export type Ending =
+  | { readonly how: 'power' | 'overdue' }
+  | { readonly how: 'stopped'; readonly status: string };
+
 export type NodeHappening =
   /** `exited`: it ended on its own. */
-  | { readonly kind: 'started' | 'killed' | 'exited' }
+  | {
+      readonly kind: 'started' | 'killed' | 'exited';
+      /** For `killed`, unless it was a plain SIGKILL. */
+      readonly ending?: Ending;
+    }
   /** `file` is null for a directory sync. */
   | { readonly kind: 'synced'; readonly file: string | null }
   | { readonly kind: 'lost-writes'; readonly bytes: number }

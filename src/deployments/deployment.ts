@@ -7,6 +7,7 @@ import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { NodeId } from '../core/node.ts';
 import type { NodeEvent } from '../core/node-event.ts';
+import type { ProgramAction } from '../core/program-action.ts';
 import type { Fork } from '../core/random.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
@@ -50,6 +51,8 @@ export interface ClusterSpec {
   readonly wrapInvariants?: ((invariants: StateInvariants<unknown>) => StateInvariants<unknown>) | undefined;
   /** Simulated runs: receives starts, crashes and syncs. */
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
+  /** Simulated runs: receives what programs do through the kernel. */
+  readonly onAction?: ((action: ProgramAction) => void) | undefined;
   /** Receives each send and receipt, if the deployment routes the messages itself. */
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
   /** The faults that will be injected. A deployment prepares only for these. */

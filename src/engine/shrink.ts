@@ -5,6 +5,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Failure, Reproduction } from '../core/reproduction.ts';
+import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { shrink } from '../rca/shrink.ts';
@@ -12,6 +13,7 @@ import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
+import { layoutOf } from '../target/server-target.ts';
 import { displayPath } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
@@ -59,9 +61,10 @@ export async function withShrunk<T>(
   { catalog, signal, observer }: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
-  const original = reproductionOf(stored, anomaly);
+  const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
-  const { nemeses, pairs, simplifiers } = await pluginsOf(original, catalog);
+  const { nemeses, ...plugins } = await pluginsOf(original, catalog);
+  const { pairs } = plugins;
   const budget = new TimeBudget(budgetMs, signal);
   const log = path.join(stored.dir, FILES.trials);
   const pool = new TrialPool({ jobs, signal: budget.part(share).signal(), log });
@@ -70,7 +73,7 @@ export async function withShrunk<T>(
   try {
     const trial = await pool.begin(original);
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
-    const input = { reproduction: original, firstViolation: violation, pairs, simplifiers, onSmaller };
+    const input = { reproduction: original, firstViolation: violation, ...plugins, onSmaller };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
@@ -142,11 +145,22 @@ async function notReproduced(
   return new BadInputError('does-not-fail', message);
 }
 
-/** What shrinking needs from the nemeses and the workload of a run. */
+/** What shrinking needs from the target, the nemeses and the workload of a run. */
 export async function pluginsOf({ scenario }: Reproduction, catalog: Catalog) {
   const nemeses = await nemesesOf(scenario, catalog);
   const { simplifiers = [] } = await catalog.workload(scenario);
-  return { nemeses, pairs: nemeses.flatMap(({ faults }) => faults), simplifiers };
+  const { plugin: target } = await catalog.target(scenario.target);
+  const hasFixedNodes = layoutOf(target, 1).length === layoutOf(target, 2).length;
+  return { nemeses, pairs: nemeses.flatMap(({ faults }) => faults), simplifiers, hasFixedNodes };
+}
+
+/** Earlier versions shrank the node count of a target with roles, which runs all of its nodes regardless. */
+async function withAllNodes(run: Reproduction, catalog: Catalog): Promise<Reproduction> {
+  const { scenario } = run;
+  const { plugin: target } = await catalog.target(scenario.target);
+  const nodeNames = layoutOf(target, scenario.nodes, settingValues(scenario.settings)).map(({ id }) => id);
+  if (nodeNames.length === scenario.nodes) return run;
+  return { ...run, scenario: { ...scenario, nodes: nodeNames.length, nodeNames } };
 }
 
 /** Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved. */

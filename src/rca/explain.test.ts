@@ -20,14 +20,14 @@ const REPLAY: RecordedReplay = {
   valid: false,
 };
 
-/** The run fails if it has the kill, and its first 0.3 s are kept. */
-async function findings(replaysMax: number): Promise<string[]> {
+/** The run fails if it has the kill, and it is kept until `decidedNs`. */
+async function findings(replaysMax: number, decidedNs = 3e8): Promise<string[]> {
   let left = replaysMax;
   const observe = async (runs: readonly Reproduction[]) =>
     runs
       .filter(() => left-- > 0)
       .map((run) => {
-        const fails = run.plan.ops.length > 0 && (run.scenario.forks?.[0]?.atNs ?? Infinity) > 3e8;
+        const fails = run.plan.ops.length > 0 && (run.scenario.forks?.[0]?.atNs ?? Infinity) > decidedNs;
         return { fails, provenNs: 0, witness: [], traceHash: JSON.stringify(run) };
       });
   const trials = {
@@ -43,6 +43,10 @@ async function findings(replaysMax: number): Promise<string[]> {
     await explain({ reproduction: RUN, pairs, trials, replay: REPLAY, record: async () => REPLAY }),
   );
 }
+
+it('does not say that the failure becomes likely in the first millisecond', async () => {
+  expect((await findings(Infinity, 0)).join('\n')).not.toContain('becomes likely');
+});
 
 it('finds the necessary fault, and the millisecond that decides the failure', async () => {
   const text = (await findings(Infinity)).join('\n');

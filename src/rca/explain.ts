@@ -61,7 +61,7 @@ export interface Explanation {
   readonly nearestPassing: PassingRun | null;
   /** In time order, from the start of the run. */
   readonly curve: readonly CurvePoint[];
-  /** The steepest rise of the curve; null if no rise is significant. */
+  /** The steepest rise of the curve; null if it is not significant, or comes with the first start. */
   readonly decided: Decision | null;
 }
 
@@ -79,6 +79,8 @@ export interface ExplainInput {
   readonly trials: Trials;
   /** The events of that run. */
   readonly replay: RecordedReplay;
+  /** The messages to drop, delay or deliver. Default: all of the replay's. */
+  readonly messages?: readonly SentMessage[];
   /** Replays another run and records its events. */
   readonly record: (run: Reproduction) => Promise<RecordedReplay>;
 }
@@ -90,10 +92,13 @@ const PASSING_RUNS_MAX = 30;
 /** The curve starts with this many intervals; its steepest one is then halved this many times. */
 const CURVE = { intervals: 8, halvings: 8 };
 
+/** A rise this early says only that the failure depends on the random choices of the first start. */
+const STARTUP_NS = 20e6;
+
 /** What the budget did not suffice to measure is omitted. */
 export async function explain(input: ExplainInput): Promise<Explanation> {
   const { reproduction, pairs, trials, replay } = input;
-  const { messages } = replay;
+  const { messages = replay.messages } = input;
   const ratioOf = (of: Reproduction, atNs: number) => failureRatio(trials, of, atNs);
   const compared = async (change: Change, atNs: number) => {
     const plain = await ratioOf(reproduction, atNs);
@@ -132,7 +137,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
     isComplete: !trials.isOver,
     nearestPassing: await nearestAmong(input, [...changeResults, ...lost]),
     curve,
-    decided: rise !== null && isHigher(rise.after, rise.before) ? rise : null,
+    decided: rise !== null && rise.toNs > STARTUP_NS && isHigher(rise.after, rise.before) ? rise : null,
   };
 }
 

@@ -7,7 +7,7 @@ import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
 import type { Key } from '../core/history/op.ts';
-import type { NodeEvent } from '../core/node-event.ts';
+import type { Ending, NodeEvent } from '../core/node-event.ts';
 import { messageKind, messageText, type SentMessage } from '../core/sent-message.ts';
 import type { Detail, DiagramRow, LamportDiagram } from '../views/report.ts';
 import type { PassingRun } from './nearest-passing-run.ts';
@@ -34,13 +34,22 @@ export function diagramOf(
   const room = Math.max(0, STEP_ROWS_MAX - shown.length - decisive.length);
   const logged = lines.map((each, i) => logRow(each, i >= lines.length - room ? 'steps' : 'all'));
   const all = [...shown, ...syncRows(events), ...sent, ...logged].sort((a, b) => a.atMs - b.atMs);
+  return limitedDiagram(all, nodes, replay.faults);
+}
+
+/** A diagram of as many of the rows as can be shown. They are in time order. */
+export function limitedDiagram(
+  all: readonly DiagramRow[],
+  nodes: readonly string[],
+  faults: readonly FaultRecord[],
+): LamportDiagram {
   // The witness is at the end.
   const steps = all.filter(({ detail }) => detail !== 'all');
   const kept = new Set([
     ...steps.slice(-STEP_ROWS_MAX),
     ...all.filter(({ detail }) => detail === 'all').slice(-ALL_MAX),
   ]);
-  const rows = withNodeStates(all, replay.faults, nodes).filter((_, i) => kept.has(all[i]!));
+  const rows = withNodeStates(all, faults, nodes).filter((_, i) => kept.has(all[i]!));
   // Clients, and services that nodes exchange messages with.
   const others = rows.flatMap(({ lanes }) => lanes).filter((lane) => !nodes.includes(lane));
   return {
@@ -150,7 +159,7 @@ function eventRow(event: NodeEvent): DiagramRow {
     case 'started':
       return of('start', 'starts');
     case 'killed':
-      return of('crash', 'is killed');
+      return of('crash', endingText(event.ending));
     case 'exited':
       return of('crash', 'exits');
     case 'lost-writes':
@@ -161,6 +170,13 @@ function eventRow(event: NodeEvent): DiagramRow {
     case 'synced':
       return of('sync', `has synced ${event.file ?? 'its directory'}`);
   }
+}
+
+export function endingText(ending: Ending | undefined): string {
+  if (ending === undefined) return 'is killed';
+  if (ending.how === 'stopped')
+    return ending.status.startsWith('SIG') ? `is ended by ${ending.status}` : `stops with ${ending.status}`;
+  return ending.how === 'power' ? 'loses power' : 'is killed after its grace period';
 }
 
 interface At {

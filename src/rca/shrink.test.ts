@@ -48,3 +48,21 @@ it('removes faults although the failure needs a repeated heal', async () => {
   });
   expect(run.plan.ops.map(({ f }) => f).sort()).toEqual(['kill', 'start', 'start']);
 });
+
+it('keeps the nodes of a target that defines them', async () => {
+  const trial = { fails: true, provenNs: 1, witness: [], traceHash: '' };
+  const trials = {
+    isOver: false,
+    async firstFailing(candidates) {
+      const all = [...candidates];
+      const index = all.findIndex(({ plan }) => plan.ops.length > 0);
+      return index === -1 ? null : { reproduction: all[index], trial, index };
+    },
+  };
+  const plan = { ops: [{ thread: 0, timeNs: 0, f: 'read' }], endNs: 1 };
+  const reproduction = { scenario: { seed: 1, nodes: 3, concurrency: 1 }, plan, failure: LOST };
+  const nodesWith = async (hasFixedNodes) =>
+    (await shrink({ reproduction, pairs: PAIRS, simplifiers: [], trials, hasFixedNodes })).reproduction
+      .scenario.nodes;
+  expect([await nodesWith(false), await nodesWith(true)]).toEqual([1, 3]);
+});

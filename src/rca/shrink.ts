@@ -23,6 +23,8 @@ export interface ShrinkInput {
   readonly pairs: readonly FaultPair[];
   /** Those of its workload. */
   readonly simplifiers: readonly Simplifier[];
+  /** The target defines its nodes, as with roles, so a scenario cannot have fewer. */
+  readonly hasFixedNodes?: boolean;
   readonly trials: Pick<Trials, 'firstFailing' | 'isOver'>;
   /**
    * The run's first violated invariant or assertion. It is followed instead if the failure keeps needing many
@@ -106,6 +108,10 @@ class Shrinker {
     return this.#faults().length > FAULTS_READ_MAX;
   }
 
+  #fewerNodes(): Iterable<Reproduction> {
+    return this.#input.hasFixedNodes ? [] : fewerNodes(this.best, this.#input.pairs);
+  }
+
   /** Removes time and faults, in few replays. */
   async coarsePass(): Promise<void> {
     await this.#truncate();
@@ -125,7 +131,7 @@ class Shrinker {
       const before = this.best;
       await this.#minimizeFaults();
       await this.#minimizeOps();
-      await this.#adoptAll(() => fewerNodes(this.best, this.#input.pairs));
+      await this.#adoptAll(() => this.#fewerNodes());
       await this.#adoptAll(() => simplerFaults(this.best, this.#input.pairs));
       await this.#adoptAll(() => shorterTimes(this.best, 'other'));
       await this.#truncate();
@@ -155,7 +161,7 @@ class Shrinker {
         await this.#cutPeriods(this.#lengthNs() / parts);
         await this.#truncate();
       }
-      await this.#adopt(fewerNodes(this.best, this.#input.pairs), PERIOD_ATTEMPTS);
+      await this.#adopt(this.#fewerNodes(), PERIOD_ATTEMPTS);
       await this.#minimizeFaults();
     }
   }

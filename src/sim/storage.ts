@@ -341,6 +341,10 @@ export class Storage {
     return new Map(this.#files().map(([path, inode]) => [path, inode.size]));
   }
 
+  files(): readonly (readonly [path: string, inode: Inode])[] {
+    return this.#files();
+  }
+
   /** Sorted by path. */
   #files(): [string, Inode][] {
     return entriesBelow(this.root)

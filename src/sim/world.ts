@@ -7,7 +7,8 @@ import type { NodeExit } from '../core/cluster.ts';
 import { assert, FaultlineError, messageOf } from '../core/errors.ts';
 import { logEventName } from '../core/log-event-name.ts';
 import type { NodeId } from '../core/node.ts';
-import type { NodeEvent, NodeHappening } from '../core/node-event.ts';
+import type { Ending, NodeEvent, NodeHappening } from '../core/node-event.ts';
+import type { ProgramAction } from '../core/program-action.ts';
 import {
   type Fork,
   hash3,
@@ -24,6 +25,7 @@ import type { WhatIf } from '../core/what-if.ts';
 import { enterProgram } from '../env/assertions/ambient.ts';
 import type { LogEvent, Protocol } from '../env/env.ts';
 import { type Caller, withCause } from '../env/log-cause.ts';
+import { ActionLog } from './action-log.ts';
 import { type Conditions, drawConditions } from './conditions.ts';
 import { Copier } from './copier.ts';
 import { EventQueue, SimEvent } from './event-queue.ts';
@@ -40,6 +42,7 @@ export interface WorldOptions {
   readonly onSend?: ((sent: SentMessage) => void) | undefined;
   readonly onTurn?: ((turn: Turn | null) => void) | undefined;
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
+  readonly onAction?: ((action: ProgramAction) => void) | undefined;
   readonly nodes: readonly NodeId[];
   /** Keep each trace entry, to find the first difference between two runs. */
   readonly recordTrace?: boolean;
@@ -66,12 +69,15 @@ export interface WorldObserver {
 const EVENTS_PER_SECOND_MAX = 400_000;
 const CALLBACK_DIGEST = 0x63616c6c;
 const NO_LINK_NS = 20_000;
+const LIFECYCLE: readonly string[] = ['started', 'killed', 'exited'];
 
 export class SimWorld {
   readonly nodes: readonly NodeId[];
   readonly conditions: Conditions;
   readonly settings: Settings;
   readonly trace: Trace;
+  /** Null unless the run is being explained. */
+  readonly actions: ActionLog | null;
   readonly exits: NodeExit[] = [];
   readonly observers: WorldObserver[] = [];
   /** The machines of the workload's clients. */
@@ -108,6 +114,7 @@ export class SimWorld {
     this.conditions = this.#whatIf.conditions(options.conditions ?? drawConditions(options.seed));
     this.settings = options.settings ?? {};
     this.trace = new Trace(options.recordTrace ?? false);
+    this.actions = options.onAction === undefined ? null : new ActionLog(this, options.onAction);
     this.#onLog = options.onLog;
     this.#onSend = options.onSend;
     this.#onTurn = options.onTurn;
@@ -192,21 +199,23 @@ export class SimWorld {
   }
 
   /** SIGKILL: the process is gone, what it had written is not. */
-  kill(machine: Machine): void {
+  kill(machine: Machine, ending?: Ending): void {
     if (machine.process === null) return;
     this.trace.add(this.nowNs, KIND.crash, machine.index, 0);
-    this.emit(machine, { kind: 'killed' });
+    this.emit(machine, { kind: 'killed', ...(ending && { ending }) });
     this.#end(machine);
   }
 
   /** Power failure of one machine: its process is gone, unsynced data may be. Returns the bytes lost. */
   crash(machine: Machine): number {
     machine.power = 'failing';
-    this.kill(machine);
+    this.kill(machine, { how: 'power' });
     machine.power = 'off';
     machine.onPowerOff?.();
     if (this.#whatIf.isDurable(machine.id)) machine.storage?.keepAll();
+    const recordLosses = this.actions?.watchDisk(machine);
     const bytes = machine.storage?.crash(machine.random, this.conditions.loseAllRatio) ?? 0;
+    recordLosses?.();
     if (bytes > 0) this.emit(machine, { kind: 'lost-writes', bytes });
     return bytes;
   }
@@ -391,12 +400,15 @@ export class SimWorld {
 
   /** Shows observers a line of output of a Node program. */
   observeOutput(machine: Machine, text: string): void {
+    this.actions?.add(machine.id, { kind: 'log', text });
     if (machine.storage !== null)
       for (const each of this.observers) each.onLog?.(machine, { name: logEventName(text), text });
   }
 
   emit(machine: Machine, what: NodeHappening): void {
     if (machine.storage === null) return;
+    if (this.actions !== null && LIFECYCLE.includes(what.kind))
+      this.actions.add(machine.id, { kind: 'lifecycle', what }, []);
     this.#onNodeEvent?.({ ...what, node: machine.id, timeNs: this.nowNs });
     for (const each of this.observers) each.onHappening?.(machine, what);
   }
@@ -439,6 +451,7 @@ export class SimWorld {
     this.#turn = this.eventCount;
     this.#event = event;
     this.#onTurn?.(event.asTurn(this.#turn));
+    this.actions?.onTurn(this.#turn, event);
     const outer = enterProgram(process.assertionSink);
     try {
       if (event.from === null) (payload as () => void)();
@@ -452,6 +465,7 @@ export class SimWorld {
       this.#turn = 0;
       this.#event = null;
       this.#onTurn?.(null);
+      this.actions?.afterTurn();
     }
   }
 

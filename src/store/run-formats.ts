@@ -213,7 +213,37 @@ const storyRows = v.array(
   }),
 );
 
+const runSteps = v.object({
+  steps: v.array(
+    v.object({
+      kind: string,
+      atMs: number,
+      lanes: strings,
+      title: string,
+      body: v.optional(string),
+      response: v.optional(string),
+      notes: v.optional(strings),
+      receivedMs: v.nullish(number),
+      repeats: v.optional(v.object({ count: number, untilMs: number, last: v.optional(string) })),
+      stack: v.optional(v.array(integerFrom(0))),
+      site: v.optional(integerFrom(0)),
+    }),
+  ),
+  frames: v.array(
+    v.object({
+      file: string,
+      line: number,
+      name: string,
+      excerpt: v.optional(v.object({ firstLine: number, lines: strings })),
+    }),
+  ),
+  addresses: v.array(v.object({ node: string, address: string })),
+  omitted: number,
+});
+
 const explanation = v.object({
+  anomaly: v.optional(string),
+  steps: v.optional(runSteps),
   summary: string,
   findings: strings,
   curve: v.array(v.object({ atMs: number, failing: number, futures: number })),

@@ -3,6 +3,7 @@ import type { LogLine } from '../core/cluster.ts';
 import type { History } from '../core/history/history.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
+import type { RunSteps } from './steps.ts';
 
 /** A checked run with everything that was recorded. */
 export interface ReportInput {
@@ -35,6 +36,10 @@ export interface Cause {
   /** The steepest rise of the curve; null if it never rises. */
   readonly decided?: { readonly fromMs: number; readonly toMs: number } | null;
   readonly story: LamportDiagram;
+  /** The message of the shrunk run's anomaly. */
+  readonly anomaly?: string;
+  /** What the programs did in the shrunk run; only for servers, which run on the simulated kernel. */
+  readonly steps?: RunSteps;
   /** The nearest passing run; null if none was found, omitted if none was searched for. */
   readonly twin?: PassingRunDiagram | null;
   /** The most likely first; omitted if none were searched for. */

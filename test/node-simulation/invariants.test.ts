@@ -114,6 +114,7 @@ it('explain blames the program, not the invariant', async () => {
   const user = userWith(monitor, `${server}\nexport const leaked = [];`);
   await user.run(TEST.replace('--rate 20', '--rate 5'));
   const { stdout, stderr } = await user.start('explain latest --jobs 1');
-  expect(stdout, stderr).toMatch(/server\.mjs:\d+ answer/);
-  expect(stdout).not.toMatch(/my-server\.ts:\d/);
+  const suspects = stdout.split('Suspect functions:')[1];
+  expect(suspects, stdout + stderr).toMatch(/server\.mjs:\d+ answer/);
+  expect(suspects).not.toMatch(/my-server\.ts:\d/);
 });

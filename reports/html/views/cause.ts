@@ -3,6 +3,7 @@ import type { Cause } from '../../../src/index.ts';
 import { clip, commandPieces, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
 import { lamportView } from './lamport.ts';
+import { stepsView } from './steps.ts';
 
 const LENGTH_MAX = 300;
 
@@ -10,6 +11,11 @@ export function causeOf(cause: Cause) {
   const { summary, findings, story, suspects = [], basis = '' } = cause;
   return {
     diagram: lamportView(story, cause.twin),
+    steps: cause.steps === undefined ? null : stepsView(cause.steps),
+    anomaly:
+      cause.anomaly === undefined || cause.anomaly === cause.firstViolation?.message
+        ? null
+        : clip(cause.anomaly, LENGTH_MAX),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),
     reproduce: cause.reproduce === undefined ? null : commandPieces(cause.reproduce),

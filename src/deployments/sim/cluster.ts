@@ -52,6 +52,7 @@ export class SimCluster implements Cluster {
       onSend: spec.onSend,
       onTurn: spec.onTurn,
       onNodeEvent: spec.onNodeEvent,
+      onAction: spec.onAction,
       nodes: spec.nodes,
       settings: spec.settings,
       recordTrace: spec.recordTrace ?? false,
@@ -124,6 +125,7 @@ export class SimCluster implements Cluster {
     const words = [op.type, op.f, `${op.key ?? ''}`, valueText(op.value), `${op.error ?? ''}`];
     if (op.process === 'nemesis') this.world.isFaultFree = false;
     this.world.note(kind, process, words);
+    this.world.actions?.onHistory(op.type === 'invoke' ? process : undefined);
   }
 
   ready(): MaybePromise<void> {
@@ -170,6 +172,7 @@ export class SimCluster implements Cluster {
   }
 
   close(): void {
+    this.world.actions?.close();
     this.#system.close?.();
   }
 }

@@ -46,7 +46,7 @@ export class SimDeployFaults implements DeployFaults {
       return;
     }
     // A program on `Env` has no signal handlers.
-    this.#world.kill(this.#world.machine(node));
+    this.#world.kill(this.#world.machine(node), { how: 'stopped', status: request.signal });
     done({ signal: request.signal, status: request.signal, tookMs: 0, isOverdue: false });
   }
 }

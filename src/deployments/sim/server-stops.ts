@@ -44,7 +44,7 @@ export class ServerStops {
     });
     const timer = control.later(Math.round(graceMs * NS_PER_MS), () => {
       isOverdue = machine.process !== null;
-      this.#turns.outside(() => world.kill(machine));
+      this.#turns.outside(() => world.kill(machine, { how: 'overdue' }));
     });
     this.#onEnd.set(node, () => {
       this.#onEnd.delete(node);

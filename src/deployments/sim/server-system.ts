@@ -318,14 +318,15 @@ export class ServerSystem implements SimSystem {
     return {
       invoke: (op, done) => {
         this.#inFlight.set(process, this.#world.nowNs);
-        this.#control.later(0, () =>
+        this.#control.later(0, () => {
+          this.#world.actions?.onInvoke(process);
           client.invoke(op, (completion) => {
             if (isClosed) return;
             this.#inFlight.delete(process);
             this.#invariants?.onCompletion(`c${process}`, op, completion);
             turns.outside(() => done(completion));
-          }),
-        );
+          });
+        });
       },
       // The client may ignore its signal, and share its connections with others, as `fetch` does.
       disconnect: () => {

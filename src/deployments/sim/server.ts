@@ -105,12 +105,12 @@ export class SimServer {
 
   /** The world ends a process whose event throws, and records the message as the reason. */
   #stop(exit: ProgramExit): void {
+    const status = exit.signal ?? `exit code ${exit.code}`;
     if (this.#onStopped !== undefined) {
       this.#onStopped(exit);
-      this.#host.world.kill(this.#machine);
+      this.#host.world.kill(this.#machine, { how: 'stopped', status });
       return;
     }
-    const status = exit.signal ?? `exit code ${exit.code}`;
     const reason =
       'error' in exit ? `uncaught ${describe(exit.error)} (${status})` : exitReason(status, this.#lastLines);
     if (this.#machine.process !== null) this.#events.onExit(reason, exit.code !== 0);

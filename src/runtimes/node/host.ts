@@ -8,6 +8,7 @@ import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { EndCause, Task } from '../../sim/kernel/task.ts';
 import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
+import type { CallStacks } from './call-stacks.ts';
 import type { PollRace } from './poll-race.ts';
 
 /** An open resource that keeps the process from exiting while it is referenced, as a libuv handle does. */
@@ -45,6 +46,8 @@ export interface NodeHost {
   /** When the latest `block` ends, in the time of the world. */
   readonly busyUntilNs: number;
   readonly pollRace: PollRace;
+  /** Set while the world records an action log. */
+  readonly callStacks?: CallStacks | undefined;
   /** A new, referenced handle. */
   handle(): Handle;
   /** Calls `fn` when the program ends. It releases resources in the world and must not run program code. */

@@ -18,6 +18,7 @@ import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { ProgramExit } from '../program-runtime.ts';
 import { createBuiltin } from './builtins.ts';
+import type { CallStacks } from './call-stacks.ts';
 import { CountedHandle } from './counted-handle.ts';
 import { createGlobals } from './globals.ts';
 import type { Handle } from './host.ts';
@@ -128,12 +129,22 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     return this.#runtime.turns.current === this;
   }
 
+  get callStacks(): CallStacks | undefined {
+    return this.#runtime.turns.callStacks;
+  }
+
   later(delayNs: number, fn: () => void, caller?: Caller): SimEvent {
     const bound = this.inContext(fn);
     const busyNs = this.#nowNs() - this.world.nowNs;
     const event = this.world.callLater(this.process, busyNs + delayNs, () => this.enter(run), caller);
     // It may be cancelled while it waits for the program.
-    const run = () => event.payload !== null && bound();
+    const stacks = this.callStacks;
+    const stack = stacks !== undefined && this.isRunning ? stacks.current() : undefined;
+    const run = () => {
+      if (stack !== undefined) stacks!.inherited = stack;
+      if (event.payload !== null) bound();
+      if (stack !== undefined) stacks!.inherited = [];
+    };
     if (!this.isAlive) event.cancel();
     return event;
   }

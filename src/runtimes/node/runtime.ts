@@ -4,6 +4,7 @@ import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { Launcher } from '../program-runtime.ts';
+import { CallStacks } from './call-stacks.ts';
 import { CommandRun } from './command-run.ts';
 import { CoverageLog } from './loader/coverage-log.ts';
 import { Sources } from './loader/sources.ts';
@@ -27,6 +28,13 @@ export class NodeRuntime implements Launcher {
   constructor(kernel: Kernel) {
     this.kernel = kernel;
     this.world = kernel.world;
+    if (this.world.actions !== null) {
+      const stacks = new CallStacks((fn) => this.turns.outside(fn));
+      this.turns.callStacks = stacks;
+      this.world.actions.stackSources.push(() =>
+        this.turns.current === null ? undefined : stacks.current(),
+      );
+    }
     // Starts esbuild's thread now, because its start-up callbacks must not run within a program's turn.
     transform('', 'empty.js');
   }

@@ -5,6 +5,7 @@
  */
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { StallMonitor } from '../../env/real/stall-monitor.ts';
+import type { CallStacks } from './call-stacks.ts';
 import { LeakDetector } from './leak-detector.ts';
 import { toStringWithoutProbes } from './loader/coverage-probes.ts';
 import type { Assignment } from './loader/scan.ts';
@@ -39,6 +40,8 @@ const drain = (process as unknown as { _tickCallback?: () => void })._tickCallba
 
 export class Turns {
   current: Tenant | null = null;
+  /** Set while the world records an action log. */
+  callStacks: CallStacks | undefined;
   readonly #patches = new Patches();
   readonly #leaks = new LeakDetector({
     isWatching: () => this.current !== null && !StallMonitor.shared().isNotifying,
@@ -109,6 +112,8 @@ export class Turns {
       tenant.afterTurn();
     } finally {
       this.current = null;
+      // A callback that throws has not reset it.
+      if (this.callStacks !== undefined) this.callStacks.inherited = [];
     }
     if (this.#error !== null) throw this.#error;
   }
@@ -179,7 +184,16 @@ export class Turns {
     return (callback, ...args) => {
       const tenant = this.current;
       if (tenant === null || typeof callback !== 'function') real(callback, ...args);
-      else real(() => tenant.guarded(() => callback(...args)));
+      else if (this.callStacks === undefined) real(() => tenant.guarded(() => callback(...args)));
+      else {
+        // `CallStacks.bind` would add a frame, and so change the stack traces that the program sees.
+        const [stacks, stack] = [this.callStacks, this.callStacks.current()];
+        real(() => {
+          stacks.inherited = stack;
+          tenant.guarded(() => callback(...args));
+          stacks.inherited = [];
+        });
+      }
     };
   }
 

@@ -14,6 +14,7 @@ import { nodesOf } from '../../rca/planned-faults.ts';
 import type { Cause, DiagramRow } from '../../views/report.ts';
 import { moment, plural } from '../format.ts';
 import { changeLines, changeText, faultAt, timingText } from './counterfactual.ts';
+import { runStepLines } from './steps.ts';
 
 const BAR_WIDTH = 20;
 
@@ -46,21 +47,16 @@ function counterfactualLines(
   changeResults: readonly ChangeResult[],
 ): string[] {
   const measured = all.filter(({ withIt }) => isHigher(withIt, { ...withIt, failing: 0 }));
-  const early = all.length - measured.length;
-  return [
-    ...(early === 0
-      ? []
-      : [`${plural(early, 'fault')} came too early to measure: the failure is still rare at that point.`]),
-    ...measured.map(({ fault, withIt, without }) => {
-      const ratios = `${of(withIt)} with it, ${without.failing}/${without.futures} without`;
-      const verdict = `The fault ${faultAt(fault)} ${necessity(withIt, without)}: ${ratios}.`;
-      return [verdict, timingText(fault, changeResults)].filter((each) => each !== undefined).join(' ');
-    }),
-  ];
+  return measured.map(({ fault, withIt, without }) => {
+    const ratios = `${of(withIt)} with it, ${without.failing}/${without.futures} without`;
+    const verdict = `The fault ${faultAt(fault)} ${necessity(withIt, without)}: ${ratios}.`;
+    return [verdict, timingText(fault, changeResults)].filter((each) => each !== undefined).join(' ');
+  });
 }
 
-/** The Lamport diagram as text, followed by the nearest passing run from where it diverges. */
-export function diagramLines({ story, twin }: Pick<Cause, 'story' | 'twin'>): string[] {
+/** The steps or the Lamport diagram as text, followed by the nearest passing run from where it diverges. */
+export function diagramLines({ story, twin, steps }: Pick<Cause, 'story' | 'twin' | 'steps'>): string[] {
+  if (steps !== undefined) return [...runStepLines(steps), ...(twin ? ['', ...twin.sentences] : [])];
   const { leftOut } = story;
   const rows = story.rows.filter(isShown);
   const earlier = leftOut === 0 ? [] : [`  … after ${plural(leftOut, 'earlier row')}`];
@@ -91,8 +87,8 @@ export function rowLines(rows: readonly DiagramRow[]): string[] {
   });
 }
 
-export function curveLines({ curve }: Explanation): string[] {
-  if (curve.every(({ failing }) => failing === curve[0]!.failing)) return [];
+export function curveLines({ curve, decided }: Explanation): string[] {
+  if (decided === null) return [];
   return ['Probability of the failure, given the run up to this time:', ...cornersOf(curve).map(pointLine)];
 }
 

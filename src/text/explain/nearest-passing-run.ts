@@ -2,7 +2,7 @@
 import type { Explanation } from '../../rca/explain.ts';
 import { invocationText, passingRunRows } from '../../rca/lamport-diagram.ts';
 import type { Difference, Outcome, PassingRun } from '../../rca/nearest-passing-run.ts';
-import type { PassingRunDiagram } from '../../views/report.ts';
+import type { LamportDiagram, PassingRunDiagram } from '../../views/report.ts';
 import { moment } from '../format.ts';
 import { changeText } from './counterfactual.ts';
 
@@ -12,9 +12,13 @@ const DIFFERENCES_MAX = 3;
 export function passingRunDiagramOf(
   { nearestPassing, decisive }: Explanation,
   nodes: readonly string[],
+  /** Of the whole passing run, if it has steps. */
+  diagram?: LamportDiagram,
 ): PassingRunDiagram | null {
   if (nearestPassing === null) return null;
-  const rows = passingRunRows(nearestPassing, nodes, decisive);
+  const rows =
+    diagram?.rows.filter(({ atMs }) => atMs >= nearestPassing.divergesNs / 1e6) ??
+    passingRunRows(nearestPassing, nodes, decisive);
   return { partsMs: nearestPassing.divergesNs / 1e6, sentences: differenceLines(nearestPassing), rows };
 }
 

@@ -36,10 +36,11 @@ export class StepRunner {
     const first = steps.next();
     if (!host.isAlive) return;
     const handle = host.handle();
+    const next = host.world.actions?.deferred(() => steps.next());
     const advance = (): void => {
       let step: IteratorResult<number | undefined, T>;
       try {
-        step = first.done ? first : steps.next();
+        step = first.done ? first : (next?.() ?? steps.next());
       } catch (error) {
         if (error instanceof FaultlineError) throw error;
         handle.close();

@@ -22,6 +22,8 @@ export function createHttp(host: NodeHost): object {
     createConnection: (...args: unknown[]) => host.builtin<NetModule>('net').createConnection(...args),
   });
 
+  /** A request may wait in its agent's queue, and is then sent from the callback of another. */
+  const asCreator = new WeakMap<object, (fn: () => void) => void>();
   // Without a default agent of ours, Node would use its global one, which opens real sockets.
   const ClientRequest = legacyClass('ClientRequest', real.ClientRequest, (request, ...args: unknown[]) => {
     const hasUrl = typeof args[0] === 'string' || args[0] instanceof URL;
@@ -29,11 +31,18 @@ export function createHttp(host: NodeHost): object {
     const [given, callback] = typeof rest[0] === 'function' ? [undefined, rest[0]] : rest;
     const options = Object.assign({}, given as { _defaultAgent?: unknown });
     options._defaultAgent ??= http.globalAgent;
+    if (host.callStacks !== undefined)
+      asCreator.set(
+        request,
+        host.callStacks.bind((fn) => fn()),
+      );
     Reflect.apply(real.ClientRequest, request, hasUrl ? [args[0], options, callback] : [options, callback]);
   });
   ClientRequest.prototype.onSocket = function (this: real.ClientRequest, ...args) {
     if (args[0]) parsers.track(args[0]);
-    Reflect.apply(real.ClientRequest.prototype.onSocket, this, args);
+    const resume = asCreator.get(this);
+    if (resume === undefined) Reflect.apply(real.ClientRequest.prototype.onSocket, this, args);
+    else resume(() => Reflect.apply(real.ClientRequest.prototype.onSocket, this, args));
   };
 
   const http = {

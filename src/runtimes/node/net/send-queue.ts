@@ -28,7 +28,7 @@ export class SendQueue {
       run();
       return;
     }
-    this.#entries.push({ dueNs, run, isClose });
+    this.#entries.push({ dueNs, run: world.actions?.deferred(run) ?? run, isClose });
     world.callLater(process, dueNs - world.nowNs, () => this.#entries.shift()?.run());
   }
 

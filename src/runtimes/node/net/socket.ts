@@ -421,7 +421,10 @@ function send(socket: Socket, data: Buffer, done: WriteCallback): void {
     const message = 'Socket closed before the connection was established';
     const onClose = () => done(codedError('ERR_SOCKET_CLOSED_BEFORE_CONNECTION', message));
     state.bytesPending = data.length;
-    socket.once('close', onClose).once('connect', () => send(socket.off('close', onClose), data, done));
+    const onConnect = () => send(socket.off('close', onClose), data, done);
+    socket
+      .once('close', onClose)
+      .once('connect', state.network.host.callStacks?.bind(onConnect) ?? onConnect);
   } else if (state.connection === null) done(socketClosed());
   else {
     state.bytesPending = 0;

@@ -126,6 +126,9 @@ export class DescriptorCalls {
       const { device } = this.#vfs.tree.attributes(file.entry);
       if (device !== null) return this.#readDevice(device, target);
       const count = file.entry.read(position ?? file.position, target);
+      // Not the program's code and configuration, which are on the shared volume.
+      if (this.#vfs.isLogged && file.volume.machine !== null && (count > 0 || file.entry.size === 0))
+        this.#vfs.log('read', [file.path], file.entry, { data: new Uint8Array(target.subarray(0, count)) });
       if (position === null) file.position += count;
       return count;
     });
@@ -167,10 +170,13 @@ export class DescriptorCalls {
       vfs.crashPoint('write', file);
       if (volume.storage.fails('write', vfs.random)) this.#failed('write', file);
       const count = volume.storage.roomWhileFilling(entry, offset + bytes.length, vfs.random) - offset;
+      if (count <= 0 && vfs.isLogged) vfs.log('write', [file.path], undefined, { error: 'ENOSPC' });
       if (count <= 0) fail('ENOSPC');
       entry.write(offset, bytes.subarray(0, count), count === bytes.length);
       if (position === null) file.position = offset + count;
       this.#changed('write', file, entry);
+      if (vfs.isLogged)
+        vfs.log('write', [file.path], entry, { offset, data: new Uint8Array(bytes.subarray(0, count)) });
       return count;
     });
   }
@@ -187,19 +193,22 @@ export class DescriptorCalls {
   #resize(file: OpenFile, inode: Inode, size: number): void {
     if (this.#vfs.tree.attributes(inode).device !== null) return;
     this.#vfs.crashPoint('truncate', file);
+    const isResized = size !== inode.size;
     inode.resize(size);
     this.#changed('truncate', file, inode);
+    if (this.#vfs.isLogged && isResized) this.#vfs.log('truncate', [file.path], inode, { bytes: size });
   }
 
   #changed(action: string, { volume, path }: OpenFile, inode: Inode): void {
     // The shared volume never loses power, so it needs no undo log.
     if (volume.machine === null) inode.syncUpTo(inode.mark);
     this.#vfs.entryChanged(inode, { mtimeMs: this.#vfs.task.program.wallMs() });
-    this.#vfs.record(action, path);
+    this.#vfs.trace(action, path);
   }
 
   #failed(syscall: string, { path }: OpenFile): never {
-    this.#vfs.record(`${syscall}-failed`, path);
+    this.#vfs.trace(`${syscall}-failed`, path);
+    if (this.#vfs.isLogged) this.#vfs.log(syscall, [path], undefined, { error: 'EIO' });
     return fail('EIO');
   }
 
@@ -229,7 +238,8 @@ export class DescriptorCalls {
           file.errorsSeen = entry.errorCount;
           if (!isReported) this.#failed(syscall, file);
         }
-        vfs.record(syscall, path);
+        vfs.trace(syscall, path);
+        if (vfs.isLogged) vfs.log(syscall, [path], entry);
         if (!hadChanges || machine === null) return;
         world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? vfs.label(path) : null });
       };

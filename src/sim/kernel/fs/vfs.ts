@@ -3,8 +3,10 @@
  * is alive, crash points, timestamps and the trace.
  */
 import type { FileStep } from '../../../core/cluster.ts';
+import type { FileCall } from '../../../core/program-action.ts';
 import type { Random } from '../../../core/random.ts';
 import { Directory, type Entry } from '../../directory.ts';
+import { Inode } from '../../inode.ts';
 import type { Slot } from '../../storage.ts';
 import { attempt, type Errno, fail } from '../errno.ts';
 import type { Task } from '../task.ts';
@@ -21,6 +23,8 @@ export class TaskEndedError extends Error {
 }
 
 export type AttributeChange = Partial<Pick<Attributes, 'mode' | 'uid' | 'gid' | 'atimeMs' | 'mtimeMs'>>;
+
+type FileDetails = Pick<FileCall, 'offset' | 'data' | 'bytes' | 'error'>;
 
 export class Vfs {
   readonly task: Task;
@@ -116,13 +120,40 @@ export class Vfs {
     const point = volume.storage.crashPoint;
     if (point === null || volume.machine === null) return;
     if (!volume.storage.failsBefore(step, this.label(path))) return;
+    this.task.world.actions?.add(volume.machine.id, {
+      kind: 'interrupted',
+      call: step,
+      path: this.label(path),
+    });
     if (point.crash === 'kill') this.task.world.kill(volume.machine);
     else this.task.world.crash(volume.machine);
     if (!this.task.isAlive) throw new TaskEndedError();
   }
 
   record(action: string, ...paths: string[]): void {
+    this.trace(action, ...paths);
+    if (this.isLogged) this.log(action, paths);
+  }
+
+  /** As `record`, for a caller that gives the action log more details. */
+  trace(action: string, ...paths: string[]): void {
     this.task.record('file', `${action} ${paths.map((path) => this.label(path)).join(' to ')}`);
+  }
+
+  get isLogged(): boolean {
+    return this.task.world.actions !== null && this.task.isAlive;
+  }
+
+  /** Adds a call to the action log, if `isLogged`. */
+  log(call: string, paths: readonly string[], entry?: Entry, details: FileDetails = {}): void {
+    const actions = this.task.world.actions!;
+    actions.add(this.task.process.machine.id, {
+      kind: 'file',
+      call,
+      paths: paths.map((path) => this.label(path)),
+      ...(entry instanceof Inode && actions.fileFields(entry)),
+      ...details,
+    });
   }
 
   /** Paths in the task's own data directory are shown relative to it. */

@@ -1,5 +1,6 @@
 /** A UDP socket. Datagrams may be lost, duplicated and reordered. */
 import { hashBytes } from '../../../core/random.ts';
+import { LOST } from '../../network.ts';
 import { Channel } from '../descriptors.ts';
 import { Errno } from '../errno.ts';
 import { destinationOf, familyOf, MAPPED_PREFIX, type SocketAddress } from './addresses.ts';
@@ -63,7 +64,16 @@ export class DatagramSocket extends Channel {
   receive(): Datagram | Errno {
     const datagram = this.#queue.shift();
     this.#queuedBytes -= datagram?.data.length ?? 0;
-    return datagram ?? new Errno('EAGAIN');
+    if (datagram === undefined) return new Errno('EAGAIN');
+    const { world, machine } = this.#stack;
+    const { data } = datagram;
+    world.actions?.onReceive(data);
+    world.actions?.add(
+      machine.id,
+      { kind: 'receive', connection: world.actions.idOf(data), isOpener: false, bytes: data.length },
+      [],
+    );
+    return datagram;
   }
 
   /**
@@ -78,16 +88,22 @@ export class DatagramSocket extends Channel {
     if (peer === undefined) return new Errno('EHOSTUNREACH');
     if (this.#local === null) this.bind({ address: this.#family === 'IPv4' ? '0.0.0.0' : '::', port: 0 });
     const from = { address: stack.sourceFor(to.address), port: this.#local!.port };
-    schedule(() =>
-      stack.transmit(peer, {
+    schedule(() => {
+      const arrivalNs = stack.transmit(peer, {
         digest: hashBytes(data, 0, data.length),
         bytes: HEADER_BYTES + data.length,
         notBeforeNs: 0,
         ports: [from.port, to.port],
         describe: () => ({ kind: 'udp', port: to.port, bytes: data.length }),
         arrive: () => peer.udp.find(to)?.receive(data, from),
-      }),
-    );
+      });
+      const { actions } = stack.world;
+      if (actions === null) return;
+      const flow = { connection: actions.idOf(data), isOpener: true };
+      actions.onSend(data);
+      actions.add(stack.machine.id, { kind: 'datagram', ...flow, peer: peer.machine.id, data });
+      if (arrivalNs === LOST) actions.add(stack.machine.id, { kind: 'packet-lost', ...flow }, []);
+    });
     return data.length;
   }
 

@@ -51,6 +51,7 @@ export class NetworkStack {
     this.world = world;
     this.machine = machine;
     this.address = addressOf(machine);
+    world.actions?.add(machine.id, { kind: 'address', address: this.address }, []);
     this.random = world.noise(`tcp ${machine.label}`);
     this.listeners = new PortTable(this.address);
     this.udp = new PortTable(this.address);

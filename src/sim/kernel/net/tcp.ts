@@ -3,6 +3,7 @@
  * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the
  * lost segment. Flow control is by credit, which the receiver returns as its program reads.
  */
+import type { Flow } from '../../../core/program-action.ts';
 import { hashBytes, hashString } from '../../../core/random.ts';
 import type { SimEvent } from '../../event-queue.ts';
 import { LOST } from '../../network.ts';
@@ -141,6 +142,12 @@ export class Endpoint {
         : { address: stack.sourceFor(remote.address), port: localPort || stack.listeners.ephemeralPort() };
     const endpoint = new Endpoint(stack, peerStack, local, remote);
     endpoint.isActiveOpen = true;
+    stack.world.actions?.add(stack.machine.id, {
+      kind: 'connect',
+      ...endpoint.#flow,
+      peer: peerStack.machine.id,
+      port: remote.port,
+    });
     endpoint.#sendControl('SYN');
     return endpoint;
   }
@@ -171,6 +178,12 @@ export class Endpoint {
     return this.#peerStack.machine;
   }
 
+  /** For the action log, which must be recording. */
+  get #flow(): Flow {
+    const opener = this.isActiveOpen ? this : this.#peer!;
+    return { connection: this.#stack.world.actions!.idOf(opener), isOpener: this.isActiveOpen };
+  }
+
   // ---- calls of its socket ----------------------------------------------------------------------
 
   get readableBytes(): number {
@@ -195,6 +208,9 @@ export class Endpoint {
 
   read(bytesMax: number): Uint8Array {
     const data = this.#received.take(Math.min(bytesMax, this.#received.length));
+    const { actions } = this.#stack.world;
+    actions?.onReceive(this.#peer!);
+    actions?.add(this.machine.id, { kind: 'receive', ...this.#flow, bytes: data.length }, []);
     this.#creditOwed += data.length;
     if (this.#creditOwed >= BUFFER_BYTES / 2) this.#flush();
     return data;
@@ -204,6 +220,13 @@ export class Endpoint {
   write(data: Uint8Array): number {
     const count = Math.min(data.length, this.roomBytes);
     this.lastUsedNs = this.#stack.world.nowNs;
+    const { actions } = this.#stack.world;
+    actions?.onSend(this);
+    actions?.add(this.machine.id, {
+      kind: 'send',
+      ...this.#flow,
+      data: new Uint8Array(data.subarray(0, count)),
+    });
     this.#unsent.push(count === data.length ? data : data.subarray(0, count));
     this.#flush();
     return count;
@@ -243,10 +266,20 @@ export class Endpoint {
   }
 
   #release(): void {
+    this.#recordClose();
     this.#isClosed = true;
     this.onChange = null;
     this.#received.clear();
     this.setKeepAlive(0);
+  }
+
+  #recordClose(error?: ErrnoCode): void {
+    if (this.#isClosed || this.error !== null || this.machine.process === null) return;
+    this.#stack.world.actions?.add(
+      this.machine.id,
+      { kind: 'close', ...this.#flow, ...(error && { error }) },
+      [],
+    );
   }
 
   #forgetIfDone(): void {
@@ -378,6 +411,7 @@ export class Endpoint {
   #onLost(type: SegmentType): void {
     const { firstMs, retries } = this.isEstablished ? DATA_BACKOFF : HANDSHAKE_BACKOFF;
     const waitMs = Math.min(firstMs * (1 << this.#losses), BACKOFF_MS_MAX);
+    this.#stack.world.actions?.add(this.machine.id, { kind: 'packet-lost', ...this.#flow }, []);
     this.#segmentBytes = SEGMENT_BYTES_MIN;
     this.#stack.backingOff.add(this);
     this.#retransmission = this.#stack.after(waitMs, () => {
@@ -413,6 +447,7 @@ export class Endpoint {
   }
 
   #fail(error: ErrnoCode): void {
+    this.#recordClose(error);
     this.error ??= error;
     this.#control = null;
     this.#unsent.clear();

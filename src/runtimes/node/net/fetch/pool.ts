@@ -53,10 +53,13 @@ export class HttpConnection implements ConnectionListener {
   #exchange: Exchange | null = null;
   #parser: ResponseParser | null = null;
   #isSending = false;
+  readonly #sendFirst: () => void;
   #timeoutError: UndiciErrorName = 'ConnectTimeoutError';
 
   constructor(network: ProgramNetwork, url: URL, idle: Set<HttpConnection>) {
     this.#idle = idle;
+    const sendFirst = () => this.#send(this.#exchange!);
+    this.#sendFirst = network.host.callStacks?.bind(sendFirst) ?? sendFirst;
     this.#connection = new Connection(network, this);
     this.#timer = new IdleTimer(network.host, () => this.onError(undiciError(this.#timeoutError)));
     this.#expect('ConnectTimeoutError');
@@ -92,7 +95,7 @@ export class HttpConnection implements ConnectionListener {
   onConnect(): void {
     this.#isConnected = true;
     this.#connection.setReading(true);
-    this.#send(this.#exchange!);
+    this.#sendFirst();
   }
 
   onData(data: Buffer): void {

@@ -1,0 +1,75 @@
+/** The step viewer of the shrunk run: the list, and the details of each step. */
+import type { Cause } from '../../../src/index.ts';
+import { scriptData } from '../compose.ts';
+import { clip, countText, plural } from '../format.ts';
+
+type RunSteps = NonNullable<Cause['steps']>;
+type Step = RunSteps['steps'][number];
+
+const SUMMARY_LENGTH_MAX = 200;
+const DIRECTED: readonly string[] = ['operation', 'result', 'message'];
+const LABELS: Readonly<Record<string, string>> = {
+  operation: 'Request',
+  message: 'Body',
+  receipt: 'Body',
+  log: 'Line',
+  fault: 'Details',
+};
+
+export function stepsView({ steps, frames, addresses, omitted }: RunSteps) {
+  if (steps.length === 0) return null;
+  const routineCount = steps.filter(({ isRoutine }) => isRoutine).length;
+  return {
+    rows: steps.map(rowOf),
+    routineCount: routineCount === 0 ? null : countText(routineCount),
+    omitted: omitted === 0 ? null : plural(omitted, 'earlier step'),
+    addresses: addresses.map(({ node, address }) => `${node} is ${address}`).join(', '),
+    data: scriptData({ details: steps.map((step) => detailsOf(step, frames.length)), frames }),
+  };
+}
+
+function rowOf(step: Step) {
+  const { kind, atMs, title, body, response, notes = [], repeats } = step;
+  const isOperation = kind === 'operation' || kind === 'result';
+  const data = isOperation ? '' : [body, response && `⇒ ${response}`].filter(Boolean).join(' ');
+  return {
+    kind,
+    at: secondsText(atMs),
+    who: whoOf(step),
+    title: clip(title, SUMMARY_LENGTH_MAX),
+    data: clip(data, SUMMARY_LENGTH_MAX),
+    note: notes.join('; '),
+    repeats: repeats === undefined ? null : `×${countText(repeats.count + 1)}`,
+    isRoutine: step.isRoutine === true,
+    isWitness: step.isWitness === true,
+  };
+}
+
+function detailsOf(step: Step, frameCount: number) {
+  const { kind, atMs, title, body, response, receivedMs, repeats, notes = [], stack = [], site = 0 } = step;
+  const again = repeats && `${plural(repeats.count, 'more time')}, until ${secondsText(repeats.untilMs)}`;
+  const fields = [
+    ['Time', secondsText(atMs, 6)],
+    ['Received', typeof receivedMs === 'number' ? secondsText(receivedMs, 6) : undefined],
+    [LABELS[kind] ?? 'Data', body, 'code'],
+    ['Response', response, 'code'],
+    ['Repeated', again],
+    ['Last as', repeats?.last, 'code'],
+  ];
+  return {
+    heading: `${whoOf(step)}: ${title || 'sends'}`,
+    notes,
+    fields: fields.filter(([, text]) => text !== undefined),
+    stack: stack.filter((index) => index < frameCount),
+    site,
+  };
+}
+
+function whoOf({ kind, lanes }: Step): string {
+  if (kind === 'fault') return lanes.length === 0 ? 'fault' : `fault on ${lanes.join(', ')}`;
+  return lanes.join(DIRECTED.includes(kind) ? ' → ' : ' ');
+}
+
+function secondsText(ms: number, digits = 3): string {
+  return `${(ms / 1000).toFixed(digits)} s`;
+}

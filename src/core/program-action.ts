@@ -1,0 +1,72 @@
+/** What the programs of a simulated run did, as its kernel saw it. Only `explain` has this recorded. */
+import type { NodeId } from './node.ts';
+import type { NodeHappening } from './node-event.ts';
+import type { StackFrame } from './stack.ts';
+
+/** Innermost frame first. */
+export type CallStack = readonly StackFrame[];
+
+/** One direction of a connection, or a single datagram. */
+export interface Flow {
+  readonly connection: number;
+  /** This end has opened the connection. */
+  readonly isOpener: boolean;
+}
+
+export interface FileCall {
+  readonly kind: 'file';
+  /** The system call, such as `write` or `fsync`. */
+  readonly call: string;
+  readonly error?: string;
+  /** Relative to the node's data directory, if inside it. */
+  readonly paths: readonly string[];
+  /** Identifies a regular file across renames. */
+  readonly file?: number;
+  readonly offset?: number;
+  readonly data?: Uint8Array;
+  /** The size after a truncation. */
+  readonly bytes?: number;
+  /** The number of changes of the file so far, and how many of those are durable. */
+  readonly changes?: number;
+  readonly durableChanges?: number;
+}
+
+/** How a power failure has changed what a path holds. */
+export interface FileLoss {
+  readonly path: string;
+  /** The file that had this name; undefined if there was none. */
+  readonly file: number | undefined;
+  /** The name is gone, or refers to another file. */
+  readonly isNameLost: boolean;
+  readonly before: Uint8Array | null;
+  readonly after: Uint8Array | null;
+}
+
+export type ActionDetail =
+  /** The next entry of the history. */
+  | { readonly kind: 'history' }
+  /** The node's IP address. */
+  | { readonly kind: 'address'; readonly address: string }
+  | { readonly kind: 'lifecycle'; readonly what: NodeHappening }
+  | { readonly kind: 'log'; readonly text: string }
+  | FileCall
+  /** A crash point has ended the node before this call. */
+  | { readonly kind: 'interrupted'; readonly call: string; readonly path: string }
+  | { readonly kind: 'power-loss'; readonly losses: readonly FileLoss[] }
+  | (Flow & { readonly kind: 'connect'; readonly peer: NodeId; readonly port: number })
+  | (Flow & { readonly kind: 'send'; readonly data: Uint8Array })
+  | (Flow & { readonly kind: 'datagram'; readonly peer: NodeId; readonly data: Uint8Array })
+  /** The program has read this much of what the other end sent. */
+  | (Flow & { readonly kind: 'receive'; readonly bytes: number })
+  | (Flow & { readonly kind: 'packet-lost' })
+  /** Without an error, the end's own program has closed it. */
+  | (Flow & { readonly kind: 'close'; readonly error?: string });
+
+export type ProgramAction = ActionDetail & {
+  readonly node: NodeId;
+  readonly timeNs: number;
+  /** Empty if no program code made the call. */
+  readonly stack: CallStack;
+  /** The history index of the invocation that led to it, without a timer of a node in between. */
+  readonly operation: number | undefined;
+};

@@ -1,0 +1,112 @@
+/** Replays a simulated run with everything recorded, and makes its timelines. */
+import { setImmediate } from 'node:timers/promises';
+import type { Catalog } from '../../catalog.ts';
+import type { LogLine } from '../../core/cluster.ts';
+import type { NodeEvent } from '../../core/node-event.ts';
+import type { ProgramAction } from '../../core/program-action.ts';
+import type { Reproduction } from '../../core/reproduction.ts';
+import type { SentMessage } from '../../core/sent-message.ts';
+import { STATE_INVARIANTS } from '../../core/state-invariant.ts';
+import { type Anomaly, mergeVerdicts } from '../../core/verdict/verdict.ts';
+import { changed } from '../../rca/change.ts';
+import type { Explanation } from '../../rca/explain.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
+import { diagramOf } from '../../rca/lamport-diagram.ts';
+import type { RecordedReplay } from '../../rca/recorded-replay.ts';
+import { diagramOfSteps } from '../../rca/steps/diagram.ts';
+import { stepsOf } from '../../rca/steps/steps.ts';
+import { anomaliesLike } from '../../run/trial.ts';
+import { type RunOutcome, run } from '../../run.ts';
+import { passingRunDiagramOf } from '../../text/explain/nearest-passing-run.ts';
+import type { Cause } from '../../views/report.ts';
+import type { Shrinking } from '../../views/shrinking.ts';
+import type { RunSteps } from '../../views/steps.ts';
+import { sourceLocator } from './source-frames.ts';
+
+export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'results' | 'trace'> {
+  /** Empty unless they were asked for. */
+  readonly actions: readonly ProgramAction[];
+  /** That of the reproduction's failure; undefined if the run passes. */
+  readonly anomaly: Anomaly | undefined;
+}
+
+/** Replays it, and records its messages, logs and node events. */
+export async function observe(
+  { scenario, plan, failure }: Reproduction,
+  catalog: Catalog,
+  { hasActions = false } = {},
+): Promise<ObservedReplay> {
+  // A replay blocks this process; between two, the progress line and signals get their turn.
+  await setImmediate();
+  const messages: SentMessage[] = [];
+  const lines: LogLine[] = [];
+  const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };
+  const onSend = (sent: SentMessage) => messages.push(sent);
+  const events: NodeEvent[] = [];
+  const onNodeEvent = (event: NodeEvent) => events.push(event);
+  const actions: ProgramAction[] = [];
+  const { history, faults, results, trace } = await run({
+    scenario,
+    plan,
+    catalog,
+    recorder,
+    onSend,
+    onNodeEvent,
+    ...(hasActions && { onAction: (action: ProgramAction) => actions.push(action) }),
+  });
+  const [anomaly] = anomaliesLike(failure, results);
+  const witness = anomaly?.ops ?? [];
+  // An invariant may report the bug in every run, even one in which clients see nothing wrong.
+  const relevant = results.filter(
+    ({ checker }) => checker !== STATE_INVARIANTS || checker === failure.checker,
+  );
+  const valid = mergeVerdicts(relevant.map((each) => each.valid));
+  return { messages, lines, events, history, faults, witness, valid, results, trace, actions, anomaly };
+}
+
+/** Programs on `Env` and Maelstrom nodes exchange messages without the kernel. */
+export function isOnKernel({ actions }: ObservedReplay): boolean {
+  return actions.some(({ kind }) => kind === 'connect' || kind === 'datagram');
+}
+
+export function stepsOfReplay(replay: ObservedReplay, nodes: readonly string[]): RunSteps {
+  const { actions, history, witness, anomaly } = replay;
+  const clientEntries = Array.from({ length: history.length }, (_, i) => i).filter((i) =>
+    history.isClient(i),
+  );
+  const isDated = anomaly !== undefined && (anomaly.atNs !== undefined || witness.length > 0);
+  const lastNs = clientEntries.length === 0 ? 0 : history.timeNsAt(clientEntries.at(-1)!);
+  const untilNs = isDated ? Math.max(anomaly.atNs ?? 0, lastNs) : undefined;
+  return stepsOf({ actions, history, nodes, witness, untilNs, locate: sourceLocator() });
+}
+
+export async function timelinesOf(
+  { smallest, pairs }: Shrinking,
+  replay: ObservedReplay,
+  explanation: Explanation,
+  catalog: Catalog,
+): Promise<Pick<Cause, 'story' | 'twin' | 'steps'>> {
+  const nodes = nodesOfScenario(smallest.scenario);
+  if (!isOnKernel(replay))
+    return {
+      story: diagramOf(replay, nodes, explanation.decisive),
+      twin: passingRunDiagramOf(explanation, nodes),
+    };
+  const steps = stepsOfReplay(replay, nodes);
+  const story = diagramOfSteps(steps.steps, nodes, replay.faults);
+  if (explanation.nearestPassing === null) return { story, twin: null, steps };
+  const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {
+    hasActions: true,
+  });
+  const untilMs = steps.steps.findLast(({ isRoutine }) => !isRoutine)?.atMs ?? 0;
+  const lastMs = Math.max(
+    untilMs,
+    ...(passing.history.length === 0 ? [] : [passing.history.timeNsAt(passing.history.length - 1) / 1e6]),
+  );
+  const shown = stepsOfReplay(passing, nodes).steps.filter(({ atMs }) => atMs <= lastMs);
+  return {
+    story,
+    twin: passingRunDiagramOf(explanation, nodes, diagramOfSteps(shown, nodes, passing.faults)),
+    steps,
+  };
+}

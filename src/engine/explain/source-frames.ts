@@ -1,0 +1,36 @@
+/** Finds the source of the frames of a simulated program, through the source maps of the user's build. */
+import { readFileSync } from 'node:fs';
+import type { StackFrame } from '../../core/stack.ts';
+import { displayPath } from '../../text/format.ts';
+import type { SourceFrame } from '../../views/steps.ts';
+
+const CONTEXT_LINES = 6;
+/** A bundle may be a single line. */
+const LINE_LENGTH_MAX = 200;
+
+export function sourceLocator(): (frame: StackFrame) => SourceFrame {
+  const files = new Map<string, readonly string[]>();
+  return ({ file, line, name }) => {
+    if (!files.has(file)) files.set(file, linesOf(file));
+    const firstLine = Math.max(1, line - CONTEXT_LINES);
+    const lines = files
+      .get(file)!
+      .slice(firstLine - 1, line + CONTEXT_LINES)
+      .map((text) => text.slice(0, LINE_LENGTH_MAX));
+    return {
+      file: displayPath(file),
+      line,
+      name,
+      ...(lines.length > 0 && { excerpt: { firstLine, lines } }),
+    };
+  };
+}
+
+/** A program may have written the file to its simulated disk, and a source map may name a missing one. */
+function linesOf(file: string): readonly string[] {
+  try {
+    return readFileSync(file, 'utf8').split(/\r?\n/);
+  } catch {
+    return [];
+  }
+}

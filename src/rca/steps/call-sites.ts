@@ -1,0 +1,30 @@
+/**
+ * Chooses the frame that stands for a step. A line from which steps of many shapes come is in a shared
+ * helper, such as a function that makes every request; its caller says more.
+ */
+import type { StackFrame } from '../../core/stack.ts';
+import type { Draft } from './draft.ts';
+import { shapeOf } from './repeats.ts';
+
+/** Enough for a message's type or first key, and short of most values. */
+const SHAPE_LENGTH = 20;
+
+/** Returns the position in a step's stack. */
+export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
+  const keyOf = ({ kind }: Draft, { file, line }: StackFrame) => `${kind} ${file}:${line}`;
+  const shapes = new Map<string, Set<string>>();
+  // A failed connection comes from the line of the message that it was for.
+  for (const step of steps.filter(({ title }) => !title.startsWith('connect '))) {
+    const title = shapeOf(step.title.split(/[?,]/)[0]!);
+    const shape = `${title} ${shapeOf(step.body ?? '').slice(0, SHAPE_LENGTH)}`;
+    for (const frame of step.stack) {
+      const key = keyOf(step, frame);
+      shapes.set(key, (shapes.get(key) ?? new Set()).add(shape));
+    }
+  }
+  return (step) => {
+    const counts = step.stack.map((frame) => shapes.get(keyOf(step, frame))?.size ?? 1);
+    const position = counts.includes(1) ? counts.indexOf(1) : counts.findIndex((count) => count < counts[0]!);
+    return Math.max(0, position);
+  };
+}

@@ -1,0 +1,29 @@
+/** A step while the list is being built. */
+import type { CallStack } from '../../core/program-action.ts';
+import type { Step } from '../../views/steps.ts';
+
+export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes'> {
+  /** The index of its action, which orders simultaneous steps. */
+  readonly order: number;
+  readonly stack: CallStack;
+  readonly notes: readonly string[];
+  /** The history index of the invocation that led to it. */
+  readonly operation?: number | undefined;
+  /** Of a request whose response may have a step of its own. */
+  readonly laterResponse?: string;
+  /** Of a timely response, which is routine if its request is. */
+  readonly requestOrder?: number;
+}
+
+/** A time within the run, as the console has it. */
+export function at(timeNs: number): string {
+  return `${(timeNs / 1e9).toFixed(3)} s`;
+}
+
+export function byteCount(count: number): string {
+  return `${count} ${count === 1 ? 'byte' : 'bytes'}`;
+}
+
+export function textOf({ title, body, response }: Pick<Step, 'title' | 'body' | 'response'>): string {
+  return [title, body, response && `⇒ ${response}`].filter(Boolean).join(' ');
+}

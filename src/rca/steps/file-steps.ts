@@ -1,0 +1,139 @@
+/** The steps of file operations, with the fate of each write, and what power failures have lost. */
+import type { FileCall, FileLoss, ProgramAction } from '../../core/program-action.ts';
+import { at, byteCount, type Draft } from './draft.ts';
+import type { Moment } from './messages.ts';
+import { concatenated, payloadText } from './payload.ts';
+
+type Call = Extract<ProgramAction, { kind: 'file' }> & Moment;
+
+export interface FileWrite extends Moment {
+  readonly node: string;
+  readonly path: string;
+  /** When a sync has covered it. */
+  synced?: Moment;
+  /** The power failure that has lost some of it. */
+  lost?: Moment;
+}
+
+export interface FileSteps {
+  readonly steps: readonly Draft[];
+  readonly writes: readonly FileWrite[];
+}
+
+/** A longer title would hide the write among the calls around it. */
+const CALLS_MAX = 6;
+
+export function fileSteps(actions: readonly ProgramAction[]): FileSteps {
+  const writes = new Map<number, FileWrite>();
+  const steps: Draft[] = [];
+  const groups: Call[][] = [];
+  /** Of each node: the calls since it last did anything else, and its writes that are not durable. */
+  const open = new Map<string, Call[]>();
+  const unsynced = new Map<string, Call[]>();
+  actions.forEach((action, order) => {
+    const { node, timeNs } = action;
+    const pending = unsynced.get(node) ?? [];
+    if (action.kind === 'power-loss') {
+      for (const call of pending)
+        if (action.losses.some((loss) => isLost(call, loss)))
+          writes.get(call.order)!.lost = { order, timeNs };
+      unsynced.delete(node);
+      const step = { kind: 'loss', order, atMs: timeNs / 1e6, lanes: [node], stack: [], notes: [] } as const;
+      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss) });
+    }
+    if (action.kind !== 'file') {
+      if (action.kind !== 'receive' && action.kind !== 'close') open.delete(node);
+      return;
+    }
+    const call = { ...action, order };
+    if (call.call === 'write' && call.error === undefined) {
+      writes.set(order, { order, timeNs, node, path: call.paths[0]! });
+      pending.push(call);
+    }
+    const isCovered = ({ file, changes }: Call) => file === call.file && changes! <= call.durableChanges!;
+    if (call.call.endsWith('sync') || call.changes === call.durableChanges) {
+      for (const each of pending.filter(isCovered)) writes.get(each.order)!.synced = { order, timeNs };
+      unsynced.set(
+        node,
+        pending.filter((each) => !isCovered(each)),
+      );
+    } else unsynced.set(node, pending);
+    const group = open.get(node);
+    if (group !== undefined && continues(group, call)) group.push(call);
+    else {
+      open.set(node, [call]);
+      groups.push(open.get(node)!);
+    }
+  });
+  return { steps: [...steps, ...groups.map((group) => stepOf(group, writes))], writes: [...writes.values()] };
+}
+
+/** A step has one read or write, which may take many calls, and the simultaneous calls after it. */
+function continues(group: readonly Call[], call: Call): boolean {
+  const last = group.at(-1)!;
+  if (call.data === undefined)
+    return call.timeNs === last.timeNs && group.filter(({ data }) => !data).length < CALLS_MAX;
+  if (call.call !== last.call || call.file !== last.file) return false;
+  return (
+    call.call === 'read' || (call.timeNs === last.timeNs && call.offset === last.offset! + last.data!.length)
+  );
+}
+
+function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>): Draft {
+  const { order, timeNs, node, stack, operation, call, paths } = group[0]!;
+  const transfers = group.filter(({ data }) => data !== undefined);
+  const data = concatenated(transfers.map((each) => each.data!));
+  const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, paths[0]));
+  const size = call === 'read' ? ` (${byteCount(data.length)})` : '';
+  const write = writes.get(transfers.at(-1)?.order ?? -1);
+  return {
+    kind: 'file',
+    order,
+    atMs: timeNs / 1e6,
+    lanes: [node],
+    title: [callText(group[0]!) + size, ...titles].join(', '),
+    body: payloadText(data, call === 'read' ? 'end' : 'start'),
+    notes: write === undefined ? [] : fateOf(write, group.at(-1)!.order),
+    stack,
+    operation,
+  };
+}
+
+function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
+  const on = paths.length === 1 && paths[0] === known ? '' : ` ${paths.map(pathText).join(' to ')}`;
+  return `${call}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
+}
+
+function pathText(path: string): string {
+  return path === '.' ? 'the data directory' : path;
+}
+
+function fateOf({ synced, lost }: FileWrite, lastOrder: number): string[] {
+  if (lost !== undefined) return [`not synced, lost in the power failure at ${at(lost.timeNs)}`];
+  if (synced === undefined) return ['not synced'];
+  return synced.order <= lastOrder ? [] : [`not synced until ${at(synced.timeNs)}`];
+}
+
+function isLost({ file, offset, data }: Call, loss: FileLoss): boolean {
+  if (loss.file !== file) return false;
+  const end = offset! + data!.length;
+  const [before, after] = [loss.before!.subarray(offset, end), loss.after?.subarray(offset, end)];
+  return loss.isNameLost || before.some((byte, i) => byte !== after?.[i]);
+}
+
+function lossText({ path, isNameLost, before, after }: FileLoss): Pick<Draft, 'title' | 'body'> {
+  const cause = 'its directory was not synced';
+  if (after === null) return { title: `loses the file ${path}: ${cause}`, body: payloadText(before!) };
+  if (before === null) return { title: `has the file ${path} again: ${cause}`, body: payloadText(after) };
+  if (isNameLost) return { title: `has an older ${path} again: ${cause}`, body: payloadText(after) };
+  const differing = before.findIndex((byte, i) => byte !== after[i]);
+  if (differing === after.length) {
+    const count = `${byteCount(before.length - differing)} of ${path} (${differing} remain)`;
+    return { title: `loses the last ${count}`, body: payloadText(before.subarray(differing)) };
+  }
+  const from = differing < 0 ? before.length : differing;
+  return {
+    title: `has older content in ${path} from byte ${from} on`,
+    body: payloadText(after.subarray(from)),
+  };
+}

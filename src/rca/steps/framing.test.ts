@@ -1,0 +1,84 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { Framer } from './framing.ts';
+
+const bytesOf = (data) => (typeof data === 'string' ? new TextEncoder().encode(data) : Uint8Array.from(data));
+
+/** Each write is `[milliseconds, data]`. */
+function framed(writes, requests = []) {
+  const framer = new Framer(writes.map(([ms, data]) => ({ timeNs: ms * 1e6, data: bytesOf(data) })));
+  return framer.frames(requests).map(({ title, body }) => `${title} ${body}`.trim());
+}
+
+it('finds pipelined requests, however they were written', () => {
+  const text =
+    'POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\nCookie: s\r\n\r\n{}' +
+    'PUT /b?c HTTP/1.1\r\nIf-Match: 3\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n';
+  for (let cut = 1; cut < text.length; cut++)
+    expect(
+      framed([
+        [0, text.slice(0, cut)],
+        [1, text.slice(cut)],
+      ]),
+    ).toEqual(['POST /a {}', 'PUT /b?c abc [if-match: 3]']);
+});
+
+it('skips an interim response, and expects no body for HEAD', () => {
+  const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n';
+  const requests = [{ title: 'HEAD /' }, { title: 'GET /' }];
+  expect(framed([[0, `HTTP/1.1 100 Continue\r\n\r\n${ok}${ok}hi`]], requests)).toEqual(['200', '200 hi']);
+});
+
+it('makes a message of each server-sent event', () => {
+  const head = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
+  expect(
+    framed([
+      [0, head],
+      [100, '9\r\ndata: 1\n\n\r\n'],
+      [200, '9\r\ndata: 2\n\n\r\n'],
+    ]),
+  ).toEqual(['200', 'data: 1', 'data: 2']);
+});
+
+it('shows other protocols as text, as words or in hexadecimal', () => {
+  expect(framed([[0, '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\n7\r\n*1\r\n$4\r\nEXEC\r\n']])).toEqual([
+    'SET k 7 ⏎ EXEC',
+  ]);
+  expect(
+    framed([
+      [0, [0, 0, 0, 8]],
+      [0, '{"seq":1}'],
+      [1, [0, 1, 255]],
+    ]),
+  ).toEqual(['·{"seq":1}', '0x0001ff']);
+  expect(
+    framed([
+      [0, 'a\n'],
+      [0, 'b\n'],
+    ]),
+  ).toEqual(['a', 'b']);
+});
+
+it('accounts for every byte of any stream', () => {
+  const pieces = [
+    'GET / HTTP/1.1\r\n',
+    'HTTP/1.1 101 x\r\n',
+    'Upgrade: websocket\r\n',
+    'Content-Length: 5\r\n',
+    'Transfer-Encoding: chunked\r\n',
+    '\r\n',
+    'ffff\r\n',
+    '0\r\n',
+    '-1\r\n',
+  ];
+  const write = fc.oneof(fc.constantFrom(...pieces).map(bytesOf), fc.uint8Array({ minLength: 1 }));
+  const property = fc.property(fc.array(write, { size: 'medium' }), (all) => {
+    let offset = 0;
+    for (const { start, end } of new Framer(all.map((data, i) => ({ timeNs: i * 15e6, data }))).frames()) {
+      expect([start, end > start]).toEqual([offset, true]);
+      offset = end;
+    }
+    expect(offset).toBe(all.reduce((sum, { length }) => sum + length, 0));
+  });
+  fc.assert(property, { seed: 1, numRuns: 100 });
+});

@@ -1,0 +1,152 @@
+/** The steps of the history: faults, and client operations with the requests that carried them. */
+import { type History, NONE } from '../../core/history/history.ts';
+import { invocationText } from '../lamport-diagram.ts';
+import type { Draft } from './draft.ts';
+import type { FileWrite } from './file-steps.ts';
+import { fateOf, isLate, messageText } from './message-steps.ts';
+import type { Message } from './messages.ts';
+
+export interface HistoryInput {
+  readonly history: History;
+  /** The index of the action of each entry. */
+  readonly orders: readonly number[];
+  readonly nodes: readonly string[];
+  /** The invocations of the anomaly. */
+  readonly witness: ReadonlySet<number>;
+  readonly messages: readonly Message[];
+  readonly writes: readonly FileWrite[];
+}
+
+export class HistorySteps {
+  /** The messages that are part of an operation's steps. */
+  readonly absorbed = new Set<Message>();
+  readonly #input: HistoryInput;
+  /** What each operation's client has sent. */
+  readonly #requests = new Map<number, Message[]>();
+
+  constructor(input: HistoryInput) {
+    this.#input = input;
+    for (const message of input.messages) {
+      const { operation, from } = message;
+      if (operation !== undefined && !input.nodes.includes(from))
+        this.#requests.set(operation, [...(this.#requests.get(operation) ?? []), message]);
+    }
+  }
+
+  steps(): Draft[] {
+    const { history } = this.#input;
+    return Array.from({ length: history.length }, (_, i) => i)
+      .filter((i) => history.typeAt(i) === 'invoke')
+      .flatMap((i) => (history.isClient(i) ? this.#operation(i) : [this.#fault(i)]));
+  }
+
+  #at(index: number): Pick<Draft, 'order' | 'atMs' | 'stack' | 'notes'> {
+    const { history, orders } = this.#input;
+    return { order: orders[index]!, atMs: history.timeNsAt(index) / 1e6, stack: [], notes: [] };
+  }
+
+  #fault(index: number): Draft {
+    const { history } = this.#input;
+    const {
+      nodes = [],
+      links,
+      trigger: _,
+      ...rest
+    } = (history.valueAt(index) ?? {}) as Record<string, unknown>;
+    const fields = Object.entries(rest).filter(([name, value]) => name !== 'shape' || value !== 'given');
+    const between = Array.isArray(links) ? linksText(links) : '';
+    const body = [
+      between && `on ${between}`,
+      ...fields.map(([name, value]) => `${name}: ${JSON.stringify(value)}`),
+    ];
+    const lanes = between === '' && Array.isArray(nodes) ? nodes.map(String) : [];
+    return {
+      kind: 'fault',
+      ...this.#at(index),
+      lanes,
+      title: history.fAt(index),
+      body: body.filter(Boolean).join('; '),
+    };
+  }
+
+  #operation(index: number): Draft[] {
+    const { history, witness } = this.#input;
+    const completion = history.pairOf(index);
+    const requests = this.#requests.get(index) ?? [];
+    const node =
+      requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
+    const lanes = [`client ${history.processAt(index)}`, ...(node === undefined ? [] : [node])];
+    const title = invocationText({
+      f: history.fAt(index),
+      key: history.keyAt(index),
+      value: history.valueAt(index),
+    });
+    const common = { operation: index, ...(witness.has(index) && { isWitness: true as const }) };
+    const only = requests.length === 1 ? requests[0] : undefined;
+    if (only !== undefined) this.absorbed.add(only);
+    const request = only && { body: messageText(only), notes: fateOf(only), stack: only.stack };
+    const invoked: Draft = { kind: 'operation', ...this.#at(index), ...common, lanes, title, ...request };
+    if (completion === NONE) return [invoked];
+    const [type, value, error] = [
+      history.typeAt(completion),
+      history.valueAt(completion),
+      history.errorAt(completion),
+    ];
+    const [argument, returned] = [history.valueAt(index), value].map((each) => JSON.stringify(each ?? null));
+    const isNews = returned === 'null' ? type === 'ok' && argument === 'null' : returned !== argument;
+    const outcome = [type === 'info' ? 'info (outcome unknown)' : type, isNews && returned, error];
+    const response =
+      only?.response?.received === undefined || isLate(only.response) ? undefined : only.response;
+    if (response !== undefined) this.absorbed.add(response);
+    const last = requests.at(-1);
+    const result: Draft = {
+      kind: 'result',
+      ...this.#at(completion),
+      ...common,
+      lanes: type === 'info' && response === undefined ? [lanes[0]!] : lanes.toReversed(),
+      title: `${title}: ${outcome.filter(Boolean).join(' ')}`,
+      ...(response && { response: messageText(response), stack: response.stack }),
+      notes: witness.has(index) && last !== undefined && type !== 'info' ? this.#omissions(last, index) : [],
+    };
+    return [invoked, result];
+  }
+
+  /** What the node had not done when it responded. A list of steps does not show that by itself. */
+  #omissions(request: Message, operation: number): string[] {
+    const { messages, writes, nodes } = this.#input;
+    const { to: node, from: client, received } = request;
+    const isReply = (each: Message) =>
+      each.from === node && each.to === client && each.operation === operation && each.order > request.order;
+    const response = request.response ?? messages.find(isReply);
+    if (received === undefined || response === undefined) return [];
+    const isMeanwhile = (order = -1) => order > received.order && order < response.order;
+    const isFromPeer = (each: Message) =>
+      each.to === node && each.from !== client && isMeanwhile(each.received?.order);
+    const unsynced = writes.filter(
+      (write) =>
+        write.node === node &&
+        isMeanwhile(write.order) &&
+        (write.synced?.order ?? response.order) >= response.order,
+    );
+    const paths = [...new Set(unsynced.map(({ path }) => path))];
+    return [
+      ...(nodes.length > 1 && !messages.some(isFromPeer)
+        ? [`${node} received nothing from other nodes between this request and its response`]
+        : []),
+      ...(paths.length > 0 ? [`${node} responded before its write to ${paths.join(', ')} was synced`] : []),
+    ];
+  }
+}
+
+/** `n1 ↔ n2, n1 → n3 (one way)` */
+function linksText(links: readonly unknown[]): string {
+  const pairs = links.map((link) => [link].flat().map(String));
+  const indexOf = (from = '', to = '') => pairs.findIndex((pair) => pair[0] === from && pair[1] === to);
+  return pairs
+    .flatMap(([from, to], i) => {
+      const reverse = indexOf(to, from);
+      if (reverse < 0) return `${from} → ${to} (one way)`;
+      return reverse < i ? [] : `${from} ↔ ${to}`;
+    })
+    .join(', ');
+}

@@ -1,0 +1,147 @@
+/** The messages that programs have sent, and what became of each. Handshakes and segments do not appear. */
+import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
+import { type Frame, Framer } from './framing.ts';
+import { payloadText } from './payload.ts';
+
+/** Longer than any usual latency of a healthy simulated network. */
+export const LATE_NS = 50e6;
+
+export interface Moment {
+  /** The index of the action. */
+  readonly order: number;
+  readonly timeNs: number;
+}
+
+/** How one end of a connection was closed. */
+export interface Closing extends Moment {
+  readonly error?: string | undefined;
+}
+
+export interface Message extends Pick<Frame, 'title' | 'body'>, Moment {
+  /** `connect` is a connection that carried no data. */
+  readonly role: Frame['role'] | 'connect';
+  readonly from: string;
+  readonly to: string;
+  readonly stack: CallStack;
+  readonly operation: number | undefined;
+  /** When the recipient's program had read all of it. */
+  readonly received: Moment | undefined;
+  /** The network has dropped a packet while it was in flight. */
+  readonly wasDropped: boolean;
+  /** The run ended too soon after it for a receipt or a response to be expected. */
+  isCutOff?: boolean;
+  /** The sender's end of the connection. */
+  readonly closing: Closing | undefined;
+  /** Of an HTTP request, and of its response. */
+  response?: Message;
+  request?: Message;
+}
+
+type Numbered<K> = Extract<ProgramAction, { kind: K }> & Moment;
+
+/** One end of a connection. */
+interface End {
+  readonly writes: Numbered<'send'>[];
+  /** With the total that it has read so far. */
+  readonly reads: (Moment & { readonly total: number })[];
+  readonly drops: Moment[];
+  closing?: Closing;
+}
+
+interface Connection {
+  readonly first: Numbered<'connect' | 'datagram'>;
+  readonly opener: End;
+  readonly acceptor: End;
+}
+
+/** In the order in which they were sent. */
+export function messagesOf(actions: readonly ProgramAction[]): Message[] {
+  const connections = new Map<number, Connection>();
+  const newEnd = (): End => ({ writes: [], reads: [], drops: [] });
+  const endOf = ({ connection, isOpener }: Flow) =>
+    connections.get(connection)![isOpener ? 'opener' : 'acceptor'];
+  actions.forEach((each, order) => {
+    const action = { ...each, order };
+    if (action.kind === 'connect' || action.kind === 'datagram')
+      connections.set(action.connection, { first: action, opener: newEnd(), acceptor: newEnd() });
+    else if (action.kind === 'send') endOf(action).writes.push(action);
+    else if (action.kind === 'packet-lost') endOf(action).drops.push(action);
+    else if (action.kind === 'close') endOf(action).closing = action;
+    else if (action.kind === 'receive') {
+      const { reads } = endOf(action);
+      reads.push({ order, timeNs: action.timeNs, total: (reads.at(-1)?.total ?? 0) + action.bytes });
+    }
+  });
+  const messages = [...connections.values()].flatMap(messagesOn).sort((a, b) => a.order - b.order);
+  for (const message of messages) message.isCutOff = actions.at(-1)!.timeNs - message.timeNs < LATE_NS;
+  return messages;
+}
+
+function messagesOn({ first, opener, acceptor }: Connection): Message[] {
+  const { node, peer, order, timeNs, stack, operation } = first;
+  const wasDropped = opener.drops.length + acceptor.drops.length > 0;
+  const single = {
+    from: node,
+    to: peer,
+    order,
+    timeNs,
+    stack,
+    operation,
+    wasDropped,
+    closing: opener.closing,
+  };
+  if (first.kind === 'datagram')
+    return [
+      { ...single, role: 'data', title: 'UDP', body: payloadText(first.data), received: acceptor.reads[0] },
+    ];
+  if (opener.writes.length + acceptor.writes.length === 0) {
+    const title = first.port > 0 ? `connect to port ${first.port}` : 'connect to a Unix socket';
+    const hasFailed = wasDropped || opener.closing?.error !== undefined;
+    return hasFailed ? [{ ...single, role: 'connect', title, body: '', received: undefined }] : [];
+  }
+  const out = sentBy(opener, acceptor, node, peer);
+  const requests = out.filter(({ role }) => role === 'request');
+  const back = sentBy(acceptor, opener, peer, node, requests);
+  back
+    .filter(({ role }) => role === 'response')
+    .slice(0, requests.length)
+    .forEach((response, i) => {
+      response.request = requests[i]!;
+      requests[i]!.response = response;
+    });
+  return [...out, ...back];
+}
+
+function sentBy(
+  own: End,
+  other: End,
+  from: string,
+  to: string,
+  requests: readonly Frame[] = [],
+): (Message & Frame)[] {
+  const framer = new Framer(own.writes);
+  let read = 0;
+  return framer.frames(requests).map((frame) => {
+    const { order, timeNs, stack, operation } = own.writes[framer.writeAt(frame.start)]!;
+    while (read < other.reads.length && other.reads[read]!.total < frame.end) read++;
+    const received = other.reads[read];
+    // It may also wait behind an earlier packet that is being retransmitted.
+    const previous = other.reads[read - 1]?.order ?? -1;
+    const untilOrder = received?.order ?? Number.POSITIVE_INFINITY;
+    const wasDropped = own.drops.some(
+      (drop) => drop.order > Math.min(order, previous) && drop.order < untilOrder,
+    );
+    return {
+      ...frame,
+      from,
+      to,
+      order,
+      timeNs,
+      stack,
+      operation,
+      received,
+      wasDropped,
+      closing: own.closing,
+    };
+  });
+}

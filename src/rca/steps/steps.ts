@@ -1,0 +1,130 @@
+/** Turns the actions of a simulated run into the steps that `explain` shows. */
+import { type History, NONE } from '../../core/history/history.ts';
+import type { NodeHappening } from '../../core/node-event.ts';
+import type { ProgramAction } from '../../core/program-action.ts';
+import type { StackFrame } from '../../core/stack.ts';
+import type { RunSteps, SourceFrame, Step } from '../../views/steps.ts';
+import { endingText, readableAssertions } from '../lamport-diagram.ts';
+import { siteChooser } from './call-sites.ts';
+import type { Draft } from './draft.ts';
+import { fileSteps } from './file-steps.ts';
+import { HistorySteps } from './history-steps.ts';
+import { messageSteps } from './message-steps.ts';
+import { messagesOf } from './messages.ts';
+import { withRepeatsFolded } from './repeats.ts';
+
+export interface StepsInput {
+  readonly actions: readonly ProgramAction[];
+  readonly history: History;
+  readonly nodes: readonly string[];
+  /** History indices of the anomaly. */
+  readonly witness: readonly number[];
+  /** When the anomaly is complete; undefined if that is unknown. */
+  readonly untilNs: number | undefined;
+  /** Finds the user's source of a frame. */
+  readonly locate: (frame: StackFrame) => SourceFrame;
+}
+
+const STEPS_MAX = 2000;
+const LOG_LENGTH_MAX = 1000;
+/** A node may replicate a write only after it has responded. */
+const AFTERMATH_MS = 20;
+const STARTUP_MS = 20;
+
+export function stepsOf(input: StepsInput): RunSteps {
+  const { actions, history, nodes } = input;
+  const invocationOf = (index: number) =>
+    history.typeAt(index) === 'invoke' ? index : history.pairOf(index);
+  const witness = new Set(input.witness.map(invocationOf));
+  const orders = actions.flatMap(({ kind }, order) => (kind === 'history' ? [order] : []));
+  const messages = messagesOf(actions);
+  const files = fileSteps(actions);
+  const operations = new HistorySteps({ history, orders, nodes, witness, messages, writes: files.writes });
+  const others = inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]);
+  const sent = messageSteps(messages, others, operations.absorbed);
+  const isRoutine = routineTest(input, orders[0] ?? actions.length);
+  const drafts = inOrder([...others, ...sent]).map((step): Draft => {
+    const { operation } = step;
+    const named = (lane: string) =>
+      lane === 'client' && operation !== undefined ? `client ${history.processAt(operation)}` : lane;
+    return { ...step, lanes: step.lanes.map(named), ...(isRoutine(step) && { isRoutine: true }) };
+  });
+  const isPartOfOperation = ({ operation, atMs }: Draft) => {
+    const completion = operation === undefined ? NONE : history.pairOf(operation);
+    return completion !== NONE && atMs <= history.timeNsAt(completion) / 1e6 + AFTERMATH_MS;
+  };
+  const addresses = actions.flatMap((each) =>
+    each.kind === 'address' && nodes.includes(each.node) ? [{ node: each.node, address: each.address }] : [],
+  );
+  return { ...finished(withRepeatsFolded(drafts, isPartOfOperation), input.locate), addresses };
+}
+
+function inOrder(steps: readonly Draft[]): Draft[] {
+  return steps.toSorted((a, b) => a.order - b.order);
+}
+
+/** The first start, the harness's own probes, and what follows the anomaly. */
+function routineTest(
+  { nodes, untilNs = Number.POSITIVE_INFINITY }: StepsInput,
+  firstEntryOrder: number,
+): (step: Draft) => boolean {
+  return ({ kind, order, atMs, lanes, title, operation, notes }) => {
+    if (atMs > untilNs / 1e6) return true;
+    const isStartup = order < firstEntryOrder && atMs < STARTUP_MS;
+    if (kind === 'start' || kind === 'file') return isStartup && !notes.some((note) => note.includes('lost'));
+    if (isStartup && title.startsWith('connect ')) return true;
+    const isWithHarness =
+      lanes.some((lane) => !nodes.includes(lane)) || notes[0]?.startsWith('client ') === true;
+    return (kind === 'message' || kind === 'receipt') && isWithHarness && operation === undefined;
+  };
+}
+
+function processSteps(action: ProgramAction, order: number): Draft[] {
+  const { node, timeNs, stack, operation } = action;
+  const step = { order, atMs: timeNs / 1e6, lanes: [node], notes: [], stack, operation };
+  switch (action.kind) {
+    case 'log':
+      return readableAssertions({ node, timeNs, text: action.text })
+        .filter(({ text }) => !text.includes('"name":"client-error"'))
+        .map(({ text }) => ({ ...step, kind: 'log', title: 'log', body: text.slice(0, LOG_LENGTH_MAX) }));
+    case 'interrupted':
+      return [
+        { ...step, kind: 'file', title: `${action.call} ${action.path}`, notes: ['the crash prevents it'] },
+      ];
+    case 'lifecycle':
+      return [{ ...step, ...lifecycleOf(action.what) }];
+    default:
+      return [];
+  }
+}
+
+function lifecycleOf(what: NodeHappening): Pick<Draft, 'kind' | 'title'> {
+  if (what.kind === 'killed') return { kind: 'stop', title: endingText(what.ending) };
+  return what.kind === 'started' ? { kind: 'start', title: 'starts' } : { kind: 'stop', title: 'exits' };
+}
+
+function finished(drafts: readonly Draft[], locate: StepsInput['locate']): Omit<RunSteps, 'addresses'> {
+  const siteOf = siteChooser(drafts);
+  // The anomaly is at the end.
+  const notable = drafts.filter(({ isRoutine }) => !isRoutine).slice(-STEPS_MAX);
+  const routine = drafts
+    .filter(({ isRoutine }) => isRoutine)
+    .toReversed()
+    .slice(0, STEPS_MAX - notable.length);
+  const kept = new Set([...notable, ...routine]);
+  const frames: SourceFrame[] = [];
+  const indices = new Map<string, number>();
+  const indexOf = (frame: StackFrame): number => {
+    const key = `${frame.file}:${frame.line}:${frame.column}`;
+    if (!indices.has(key)) indices.set(key, frames.push(locate(frame)) - 1);
+    return indices.get(key)!;
+  };
+  const steps = drafts
+    .filter((draft) => kept.has(draft))
+    .map((draft): Step => {
+      const { order, operation, laterResponse, requestOrder, stack, notes, body, ...step } = draft;
+      const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
+      return { ...step, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };
+    });
+  return { steps, frames, omitted: drafts.length - steps.length };
+}

@@ -1,0 +1,78 @@
+/** The steps that `explain` shows of Node programs: what they say, and to which lines they point. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { load, resolveScenario } from '../contract/compiled.ts';
+import { catalog, lostWrite, observe } from './gateway-store.ts';
+
+const { pluginsOf } = load('./engine/shrink.js');
+const { runStepLines } = load('./text/explain/steps.js');
+
+const { reproduction, replay, run } = await lostWrite();
+const shown = () => run.steps.filter(({ isRoutine }) => !isRoutine);
+const stepWith = (text) => shown().find(({ title, body }) => `${title} ${body}`.includes(text));
+
+/** The source line to which a step points, read from the file. */
+function lineOf({ stack, site }) {
+  const { file, line, excerpt } = run.frames[stack[site]];
+  const text = readFileSync(file, 'utf8').split('\n')[line - 1];
+  expect(excerpt.lines[line - excerpt.firstLine]).toBe(text);
+  return text;
+}
+
+it('are recorded without changing the run', async () => {
+  const plain = await observe(reproduction, catalog);
+  expect(plain.actions).toEqual([]);
+  expect(replay.trace.hash).toBe(plain.trace.hash);
+  expect(replay.valid).toBe(false);
+});
+
+it('show an operation with its node, request and response, but no credentials', () => {
+  const [invoked, result] = shown().filter(({ title }) => title.startsWith('write key 0'));
+  expect(invoked).toMatchObject({
+    lanes: ['client 0', 'gateway-1'],
+    body: 'PUT /keys/0 {"value":7}',
+    isWitness: true,
+  });
+  expect(result).toMatchObject({ lanes: ['gateway-1', 'client 0'], response: '201 {}' });
+  expect(lineOf(invoked)).toContain("method: 'PUT'");
+  expect(lineOf(result)).toContain('response.status(201)');
+  expect(JSON.stringify(run.steps)).not.toContain('hunter2');
+});
+
+it("point to the TypeScript line of a shared helper's caller", () => {
+  expect(lineOf(stepWith('{"put":"0","value":7}'))).toContain('ask({ put: key');
+  expect(lineOf(stepWith('{"get":"0"}'))).toContain('ask({ get: key');
+});
+
+it('decode WebSocket frames, and show log lines', () => {
+  expect(stepWith('WebSocket key 0 changed').lanes).toEqual(['store-1', 'gateway-1']);
+  expect(lineOf(stepWith('WebSocket key 0 changed'))).toContain('announcements.send');
+  expect(lineOf(stepWith('log announced: key 0 changed'))).toContain('console.log');
+});
+
+it('show asynchronous file operations, and what the power failure lost', () => {
+  expect(lineOf(stepWith('write values.tmp {"0":7}'))).toContain('file.writeFile');
+  expect(lineOf(stepWith('rename values.tmp to values.json'))).toContain('fs.rename');
+  expect(shown().filter(({ kind }) => kind === 'loss')).toContainEqual(
+    expect.objectContaining({
+      title: 'loses the file values.json: its directory was not synced',
+      body: '{"0":7}',
+    }),
+  );
+});
+
+it('fold numbered heartbeats, and show no handshake', () => {
+  expect(stepWith('UDP alive 1').repeats).toMatchObject({ count: 6, last: 'UDP alive 7' });
+  expect(runStepLines(run).join('\n')).not.toMatch(/SYN|tcp |alive 5/);
+});
+
+it('tell a power failure from a graceful stop', () => {
+  const stops = shown().filter(({ kind }) => kind === 'stop');
+  expect(stops.map(({ title }) => title)).toEqual(['loses power', 'stops with exit code 0']);
+});
+
+it('are of all nodes: a target with roles is not shrunk to fewer', async () => {
+  expect(await pluginsOf(reproduction, catalog)).toMatchObject({ hasFixedNodes: true });
+  const scenario = await resolveScenario({ target: 'raft' }, catalog);
+  expect(await pluginsOf({ scenario }, catalog)).toMatchObject({ hasFixedNodes: false });
+});
