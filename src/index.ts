@@ -370,7 +370,11 @@ export {
   bisectableOf,
   type CellChange,
   type CellOutcome,
+  cellsWithOwnRun,
+  failureLabel,
   type GoneFailure,
+  greenText,
+  isNews,
   matrixOf,
   type ShrunkFailure,
   SUITE_VERSION,
@@ -381,4 +385,6 @@ export {
   type SuiteOutcome,
   type SuiteTotals,
   type SuiteTrouble,
+  trackedIn,
 } from './views/suite.ts';
+export { historyText, type NightStatus, type SuiteHistory } from './views/suite-history.ts';

@@ -30,7 +30,9 @@ spec:
                 exec faultline merge "$shards"/*/ --runs "$OUT" --out "$OUT/suites/$(date -u +%Y%m%dT%H%M%SZ)-$NIGHT"
               fi
               i=$((JOB_COMPLETION_INDEX + 1))
-              shard() { faultline suite "$SUITE" --night "$NIGHT" --shard "$i/4" --out "$shards/$i" --resume; }
+              shard() {
+                faultline suite "$SUITE" --night "$NIGHT" --shard "$i/4" --runs "$OUT" --out "$shards/$i" --resume
+              }
               # Exit codes up to 2 are verdicts. After any other, the seeds without a result get a second
               # attempt; the merge reports what is still missing.
               shard || [ $? -le 2 ] || shard

@@ -43,7 +43,7 @@ export async function bisectNewFailures(
 ): Promise<object[]> {
   const { terminal, interrupt } = session;
   const bisections: object[] = [];
-  for (const failure of outcome.failures.filter(({ isNew }) => isNew)) {
+  for (const failure of outcome.failures.filter(({ isNew, acknowledged }) => isNew && !acknowledged)) {
     if (interrupt.interrupted) break;
     const bisectable = bisectableOf(failure);
     terminal.print(['', `Bisecting ${titleOf(failure)}`]);

@@ -7,7 +7,7 @@ const OUTCOME_OPTIONS = {
   out: { takes: 'DIR', doc: 'Output directory (default: a new one in runs/suites)' },
   previous: {
     takes: 'DIR',
-    doc: 'Outcome to compare with (default: the latest of the suite in runs/suites)',
+    doc: 'Suite directory whose history to continue (default: the latest in runs/suites)',
   },
   ...RESULTS_OPTION,
   ...RUNS_OPTION,

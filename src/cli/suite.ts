@@ -10,6 +10,8 @@ import { suite as runSuite } from '../engine/suite.ts';
 import { type Case, incompleteCase } from '../text/results/case.ts';
 import { suiteLines } from '../text/suite/console.ts';
 import { suiteMarkdown } from '../text/suite/markdown.ts';
+import { statusText } from '../text/suite/summary.ts';
+import type { SuiteFailure } from '../views/suite.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { jobsOf, runsDirOf } from './inputs.ts';
@@ -78,22 +80,30 @@ function present(finished: FinishedSuite, { terminal }: Session): CommandOutcome
 
 function casesOf({ outcome, dir }: FinishedSuite): Case[] {
   const { name, valid: verdict, cells, failures, troubles } = outcome;
-  const cases = cells.map(({ row, column, valid, reason, reproduce = null, ownMs, failure: id }): Case => {
-    // Cells that fail in the same way share one stored run, which shows the seed of only one of them.
-    const { report = null } = failures.find((each) => each.id === id && each.reproduce === reproduce) ?? {};
-    return {
-      subject: row,
-      name: column,
-      valid,
-      reasons: reason === null ? [] : [reason],
-      durationMs: ownMs,
-      reproduce,
-      run: report === null ? null : path.dirname(path.join(dir, report)),
-      report: report === null ? null : path.join(dir, report),
-    };
+  const filesOf = (report: string | null = null) => ({
+    run: report === null ? null : path.dirname(path.join(dir, report)),
+    report: report === null ? null : path.join(dir, report),
   });
+  /** An acknowledged failure is a skipped test. */
+  const failed = (reason: string, failure: SuiteFailure) => ({
+    ...(failure.acknowledged ? { valid: 'unknown' as const, isSkipped: true } : { valid: false }),
+    reasons: [reason, statusText(failure, outcome), ...(failure.bisect ? [`bisect: ${failure.bisect}`] : [])],
+  });
+  const ofCells = cells.map(({ row, column, valid, reason, reproduce = null, ownMs, ...cell }): Case => {
+    const failure = failures.find(({ id }) => id === cell.failure);
+    const result = failure ? failed(reason!, failure) : { valid, reasons: reason === null ? [] : [reason] };
+    return { subject: row, name: column, ...result, durationMs: ownMs, reproduce, ...filesOf(cell.report) };
+  });
+  // A failure that only its retry found, or that shares its cells with a newer one.
+  const others = failures
+    .filter(({ id }) => !cells.some(({ failure }) => failure === id))
+    .map((failure): Case => {
+      const { subject, id, reason, reproduce, report } = failure;
+      return { subject, name: id, ...failed(reason, failure), durationMs: 0, reproduce, ...filesOf(report) };
+    });
+  const cases = [...ofCells, ...others];
   // A missing shard belongs to no cell.
-  if (cases.some(({ valid }) => valid === verdict)) return cases;
+  if (verdict !== 'unknown' || cells.some(({ valid }) => valid === verdict)) return cases;
   const reasons = troubles.map(({ where, sentence }) => `${where}: ${sentence}`);
   return [...cases, incompleteCase(`suite ${name}`, 'all cells', reasons)];
 }

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import { isSameFailure, type Reproduction, type VariantOutcome } from '../core/reproduction.ts';
 import { type Runner, type Sample, Sampler } from '../rca/bisect/sampler.ts';
-import { bisect as search, shortHash } from '../rca/bisect.ts';
+import { type BisectInput, bisect as search, shortHash } from '../rca/bisect.ts';
 import { familiesOf } from '../rca/variants.ts';
 import { isWithin } from '../store/contained-file.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -39,43 +39,22 @@ export interface BisectRequest extends ShrinkRequest {
 }
 
 export async function bisect(request: BisectRequest, context: Context): Promise<Bisected> {
-  const { stored, build } = request;
+  const { stored } = request;
   const original = reproductionOf(stored, request.anomaly);
   if (!(await isDeterministic(stored, context))) {
     const why = `${displayPath(stored.dir)} ran on ${stored.scenario.on}, and bisect needs hundreds of simulated reruns`;
     throw new BadInputError('not-simulated', `${why}; find the failure with --on sim first`);
   }
-  const repository = await Repository.at(process.cwd());
-  const layout = layoutOf(request, repository.root);
-  const scratch = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultline-bisect-')));
-  const worktree = new Worktree({ repository, scratch, build, ...layout });
-  const cleanUp = () => worktree.remove().finally(() => rmSync(scratch, { recursive: true, force: true }));
-  const unregister = context.onForcedExit(cleanUp);
   const startMs = performance.now();
-  try {
+  return withRevisions(request, context, async ({ repository, scratch, samplingOf }) => {
     const { good, bad } = await endpointsOf(request, repository, scratch);
     const count = (await repository.candidates(bad, [good])).length;
     context.observer.note(`bisecting ${plural(count, 'commit')}, ${shortHash(good)}..${shortHash(bad)}`);
-    const [shrunk, whole] = [await shrunkOf(request, original, context), original].map((run) =>
-      relocated(run, repository.root, worktree.root),
-    ) as [Reproduction, Reproduction];
-    const engine = layout.isFaultline ? path.join(worktree.root, 'dist/src') : OWN_ENGINE;
-    const job = { failure: original.failure, cwd: worktree.cwd, engine };
     const bisection = await search({
       good,
       bad,
       graph: repository,
-      sampler: new Sampler(
-        familiesOf(shrunk, whole),
-        [shrunk, whole].map(({ scenario, plan }) => ({ scenario, plan })),
-      ),
-      async sample(revision, measure) {
-        await worktree.checkOut(revision);
-        const reason = await worktree.build(context.signal);
-        const sample: Sample =
-          reason === null ? await withRunner(job, request, context, measure) : { verdict: 'skip', reason };
-        return context.signal.aborted ? null : sample;
-      },
+      ...samplingOf(await shrunkOf(request, original, context), original),
       onStep: async (step) =>
         context.observer.note(stepLine(step, await repository.info(step.revision.commit))),
     });
@@ -89,6 +68,48 @@ export async function bisect(request: BisectRequest, context: Context): Promise<
       untestedCount: bisection.untested.length,
       wallMs: performance.now() - startMs,
     };
+  });
+}
+
+export interface Revisions {
+  readonly repository: Repository;
+  readonly scratch: string;
+  /** Tests revisions with variants of these two runs. */
+  samplingOf(shrunk: Reproduction, original: Reproduction): Pick<BisectInput, 'sampler' | 'sample'>;
+}
+
+/** Provides a temporary worktree of the repository in the working directory. */
+export async function withRevisions<T>(
+  request: Omit<BisectRequest, 'good'>,
+  context: Context,
+  use: (revisions: Revisions) => Promise<T>,
+): Promise<T> {
+  const repository = await Repository.at(process.cwd());
+  const layout = layoutOf(request, repository.root);
+  const scratch = realpathSync(mkdtempSync(path.join(tmpdir(), 'faultline-bisect-')));
+  const worktree = new Worktree({ repository, scratch, build: request.build, ...layout });
+  const cleanUp = () => worktree.remove().finally(() => rmSync(scratch, { recursive: true, force: true }));
+  const unregister = context.onForcedExit(cleanUp);
+  const samplingOf: Revisions['samplingOf'] = (...runs) => {
+    const [shrunk, whole] = runs.map((run) => relocated(run, repository.root, worktree.root)) as typeof runs;
+    const engine = layout.isFaultline ? path.join(worktree.root, 'dist/src') : OWN_ENGINE;
+    const job = { failure: whole.failure, cwd: worktree.cwd, engine };
+    return {
+      sampler: new Sampler(
+        familiesOf(shrunk, whole),
+        [shrunk, whole].map(({ scenario, plan }) => ({ scenario, plan })),
+      ),
+      async sample(revision, measure) {
+        await worktree.checkOut(revision);
+        const reason = await worktree.build(context.signal);
+        const sample: Sample =
+          reason === null ? await withRunner(job, request, context, measure) : { verdict: 'skip', reason };
+        return context.signal.aborted ? null : sample;
+      },
+    };
+  };
+  try {
+    return await use({ repository, scratch, samplingOf });
   } finally {
     unregister();
     await cleanUp();
@@ -99,7 +120,7 @@ export async function bisect(request: BisectRequest, context: Context): Promise<
 const UNTESTED_MAX = 20;
 
 /** Where the run's files are in the repository. */
-function layoutOf({ stored, keep = [] }: BisectRequest, root: string) {
+function layoutOf({ stored, keep = [] }: Pick<BisectRequest, 'stored' | 'keep'>, root: string) {
   const fromRoot = (name: string) => path.relative(root, realpathSync(name));
   const isInside = (name: string) => existsSync(name) && isWithin(root, realpathSync(name));
   const wrong = keep.find((name) => !isInside(name) || fromRoot(name) === '');
@@ -187,7 +208,7 @@ function relocated(run: Reproduction, from: string, to: string): Reproduction {
 /** Each revision gets new workers, because a process cannot unload modules. */
 async function withRunner(
   job: Omit<RevisionJob, 'variant'>,
-  { jobs, budgetMs }: BisectRequest,
+  { jobs, budgetMs }: ShrinkRequest,
   { signal }: Context,
   measure: (run: Runner) => Promise<Sample>,
 ): Promise<Sample> {

@@ -5,13 +5,11 @@ import { copyFiles } from '../store/contained-file.ts';
 import { displayPath } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
-import { createSuite, previousOutcome, type SuiteDirectories } from './suite/directory.ts';
-import { kindsOf } from './suite/failure-kind.ts';
+import { createSuite, openBaseline, type SuiteDirectories } from './suite/directory.ts';
 import { type FinishedSuite, finish } from './suite/finish.ts';
-import { invalidOf } from './suite/outcome.ts';
 import { differenceOf } from './suite/resume.ts';
 import { shardText } from './suite/shard.ts';
-import { type FailureRecord, hasEnded, SUITE_FILES, SuiteStore } from './suite/suite-store.ts';
+import { hasEnded, SUITE_FILES, SuiteStore } from './suite/suite-store.ts';
 
 export interface MergeRequest extends SuiteDirectories {
   /** Directories of the shards; at least one. */
@@ -26,9 +24,10 @@ export async function merge(request: MergeRequest, context: Context): Promise<Fi
   const store = createSuite(head, request, 'name another');
   try {
     for (const shard of shards) copyShard(store, shard);
-    for (const failure of failuresOf(store, shards)) store.addFailure(failure);
-    const previous = previousOutcome(request, store);
-    return await finish({ store, previous, errors, interrupted: false }, context);
+    store.addTriage(...shards.map(({ triage }) => triage));
+    const previous = openBaseline(request, store, shards);
+    const records = shards.flatMap((shard) => shard.records);
+    return await finish({ store, previous, records, errors, interrupted: false }, context);
   } finally {
     for (const each of [store, ...shards]) each.close();
   }
@@ -37,15 +36,6 @@ export async function merge(request: MergeRequest, context: Context): Promise<Fi
 function copyShard(store: SuiteStore, shard: SuiteStore): void {
   store.addAll(shard.lines);
   if (existsSync(shard.runsDir)) copyFiles(shard.runsDir, store.dir, SUITE_FILES.runs);
-}
-
-/** Several shards may have investigated the same kind of failure; the earliest seed counts. */
-function failuresOf({ head, lines }: SuiteStore, shards: readonly SuiteStore[]): FailureRecord[] {
-  return kindsOf(invalidOf(head.cells, lines)).flatMap(({ id, first }) => {
-    const records = shards.flatMap(({ failures }) => failures.get(id) ?? []);
-    const best = records.find(({ reproduce }) => reproduce === first.reproduce) ?? records[0];
-    return best === undefined ? [] : [best];
-  });
 }
 
 function checkBelongTogether(shards: readonly SuiteStore[]): void {

@@ -1,16 +1,19 @@
 /**
- * Runs a suite: a matrix of targets, workloads and faults, in parallel, within a time budget. Failures are
- * shrunk and compared with the previous run of the suite.
+ * Runs a suite: a matrix of targets, workloads and faults, in parallel, within a time budget. The failures of
+ * earlier nights are retried first, and new ones are shrunk and added to the history.
  */
 import { FaultlineError } from '../core/errors.ts';
 import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
-import { type OpenRequest, openSuite, previousOutcome } from './suite/directory.ts';
+import { type OpenRequest, openBaseline, openSuite } from './suite/directory.ts';
 import { type Exploration, explore } from './suite/explore.ts';
 import { isInvalid } from './suite/failure-kind.ts';
 import { type FinishedSuite, finish } from './suite/finish.ts';
 import { investigate } from './suite/investigate.ts';
+import { KnownFailures } from './suite/known.ts';
+import { measureOrigins } from './suite/origin.ts';
+import { retryFailures } from './suite/retry.ts';
 import { shardText } from './suite/shard.ts';
 import type { SuiteStore } from './suite/suite-store.ts';
 
@@ -24,19 +27,27 @@ export interface SuiteRequest extends OpenRequest, Pick<Exploration, 'runSeeds'>
 export async function suite(request: SuiteRequest, context: Context): Promise<FinishedSuite> {
   const { store, cells } = await openSuite(request, context.catalog);
   try {
-    const previous = previousOutcome(request, store);
+    const previous = openBaseline(request, store);
+    const tracked = previous?.history.failures ?? [];
+    // Known failures are recognized by shrinking.
+    const known =
+      request.shrinkS === 0 ? new KnownFailures([], []) : new KnownFailures(request.acknowledged, tracked);
+    const work = { ...request, cells, store, previous, known };
     context.observer.note(announcement(store, request.jobs));
     const errors: SuiteError[] = [];
     try {
-      await explore({ ...request, cells, store }, context);
-      await investigate({ ...request, cells, store, previous }, context);
+      await retryFailures(work, context);
+      await explore(work, context);
+      await investigate(work, context);
+      await measureOrigins(work, context);
     } catch (thrown) {
       // A full disk must not hide a failure that was found.
-      if (!(thrown instanceof FaultlineError && store.lines.some(isInvalid))) throw thrown;
+      const hasFailure = store.lines.some(isInvalid) || store.triage.findings.length > 0;
+      if (!(thrown instanceof FaultlineError && hasFailure)) throw thrown;
       errors.push({ where: 'the suite', sentence: thrown.message, reproduce: null });
     }
     const interrupted = context.signal.aborted || errors.length > 0;
-    return await finish({ store, previous, errors, interrupted }, context);
+    return await finish({ store, previous, records: store.records, errors, interrupted }, context);
   } finally {
     store.close();
   }

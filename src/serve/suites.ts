@@ -18,7 +18,14 @@ const OUTCOME = v.object({
   startedAt: v.string(),
   valid: verdict,
   failures: v.array(
-    v.object({ subject: v.string(), type: v.string(), reason: v.string(), isNew: v.boolean() }),
+    v.object({
+      subject: v.string(),
+      type: v.string(),
+      reason: v.string(),
+      isNew: v.boolean(),
+      isRelapse: v.exactOptional(v.boolean()),
+      acknowledged: v.exactOptional(v.nullable(v.string())),
+    }),
   ),
 });
 

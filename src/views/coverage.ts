@@ -23,6 +23,8 @@ export interface FaultCoverage {
 }
 
 export interface SeedCoverage extends FaultCoverage {
+  /** The checkers that gave a result. */
+  readonly checkers?: readonly string[];
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];
 }

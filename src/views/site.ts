@@ -94,7 +94,10 @@ export interface RunFile {
 export interface SuiteSummary extends Pick<SuiteOutcome, 'name' | 'startedAt' | 'valid'> {
   /** Its directory in `runs/suites`. */
   readonly directory: string;
-  readonly failures: readonly Pick<SuiteFailure, 'subject' | 'type' | 'reason' | 'isNew'>[];
+  readonly failures: readonly Pick<
+    SuiteFailure,
+    'subject' | 'type' | 'reason' | 'isNew' | 'isRelapse' | 'acknowledged'
+  >[];
 }
 
 /** One page of the site. */

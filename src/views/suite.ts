@@ -4,7 +4,9 @@
  */
 
 import type { Verdict } from '../core/verdict/verdict.ts';
+import type { NemesisCoverage, NemesisPair, UnreachedSite } from './coverage.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
+import type { FailureNeeds, SuiteHistory, TrackedFailure } from './suite-history.ts';
 
 /** The version of the results of a suite. Raised by any change that could break a reader of the JSON. */
 export const SUITE_VERSION = 1;
@@ -31,12 +33,18 @@ export interface CellOutcome extends SuiteCell {
   readonly valid: Verdict;
   /** Why it is not valid. */
   readonly reason: string | null;
-  /** Seeds that were run, up to the first that is invalid. */
+  /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
   /** Total length of those runs; virtual time in the simulator. */
   readonly ownMs: number;
   /** The `id` of the failure that ended it. */
   readonly failure: string | null;
+  /** Path of the report of the run behind `reason`, relative to the suite directory. */
+  readonly report?: string | null;
+  /** It has a failure that it did not have before. */
+  readonly isNew?: boolean;
+  /** All of its failures are acknowledged, so it does not fail the suite. */
+  readonly isAcknowledged?: boolean;
   /** Medians over its seeds, for the previous suite runs and this one. */
   readonly trend: readonly Metrics[];
 }
@@ -73,7 +81,7 @@ export interface ShrunkFailure {
   readonly report: string | null;
 }
 
-/** A distinct failure: a checker and an anomaly type, for one target and workload. */
+/** A distinct failure: an anomaly type of one target and workload, and what its shrunk run needs. */
 export interface SuiteFailure {
   /** Stable across suite runs, and usable as a file name. */
   readonly id: string;
@@ -84,28 +92,80 @@ export interface SuiteFailure {
   readonly reason: string;
   /** The command that reproduces the first run with this failure. */
   readonly reproduce: string;
-  /** The `id` of each cell that it ended. */
+  /** The `id` of each cell in which a seed found it. Empty if only its retry did. */
   readonly cells: readonly string[];
   /** Path of its report, relative to the suite directory; null if it was not rerun. */
   readonly report: string | null;
   /** Null if it was not shrunk; `note` says why. */
   readonly shrunk: ShrunkFailure | null;
   readonly note: string | null;
-  /** The first of the consecutive suite runs in which it occurred. */
+  /** The suite run in which it was last new. */
   readonly since: string;
+  /** It was never seen before, or has relapsed. */
   readonly isNew: boolean;
-  /** The commit of the last run in which one of its cells was valid, if known; `bisect` starts there. */
+  /** The commit of the latest earlier suite run on which its variants pass, if known. */
   readonly lastGreen?: string | null;
+  /** Without `lastGreen`: a commit at which its cell was valid, but which could not be tested for it. */
+  readonly lastPassed?: string | null;
+  /** Why there is no `lastGreen`. */
+  readonly greenNote?: string | null;
+  /** The command that finds the commit which introduced it. */
+  readonly bisect?: string | null;
+  /** The same in every suite. A suite file acknowledges the failure by it. */
+  readonly signature?: string;
+  /** Null if it was not shrunk completely. */
+  readonly needs?: FailureNeeds | null;
+  readonly isRelapse?: boolean;
+  /** Those of `cells` that did not have it before. */
+  readonly newCells?: readonly string[];
+  /** The reason that the suite file gives for accepting it. */
+  readonly acknowledged?: string | null;
 }
 
 /** The arguments of `bisect` for a failure; the run is relative to the suite directory. */
 export function bisectableOf({
-  lastGreen = null,
+  lastGreen,
+  lastPassed,
   report,
   shrunk,
 }: SuiteFailure): { run: string; good: string } | null {
-  if (lastGreen === null || report === null || shrunk === null) return null;
-  return { run: report.slice(0, report.lastIndexOf('/')), good: lastGreen };
+  const good = lastGreen ?? lastPassed ?? null;
+  if (good === null || report === null || shrunk === null) return null;
+  // The shrunk run has only the faults of this failure, so another one of the same type cannot mislead.
+  const page = shrunk.report ?? report;
+  return { run: page.slice(0, page.lastIndexOf('/')), good };
+}
+
+/** It needs attention: it is new, or has turned another cell red. */
+export function isNews({ isNew, newCells = [], acknowledged = null }: SuiteFailure): boolean {
+  return acknowledged === null && (isNew || newCells.length > 0);
+}
+
+/** `new`, `relapsed`, `acknowledged`, `since mon` */
+export function failureLabel(failure: SuiteFailure): string {
+  const { isNew, isRelapse, since, acknowledged = null } = failure;
+  if (acknowledged !== null) return isRelapse ? 'relapsed, acknowledged' : 'acknowledged';
+  if (isNew) return isRelapse ? 'relapsed' : 'new';
+  return isNews(failure) ? `new in a cell, open since ${since}` : `since ${since}`;
+}
+
+/** What is known about the commit at which to start a bisection. */
+export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): string | null {
+  if (lastGreen) return `The last green commit is ${lastGreen}: variants of the failure pass there.`;
+  const why = greenNote ? `: ${greenNote}` : '';
+  if (lastPassed) return `Its cell was valid at ${lastPassed}, which was not tested for this failure${why}.`;
+  return greenNote ? `No green commit is known${why}.` : null;
+}
+
+/** The cells that are not valid, unless a failure already shows their run. */
+export function cellsWithOwnRun({ cells, failures }: SuiteOutcome): CellOutcome[] {
+  const isShown = (cell: CellOutcome) =>
+    failures.some(({ id, reproduce }) => id === cell.failure && reproduce === cell.reproduce);
+  return cells.filter((cell) => cell.valid !== true && !isShown(cell));
+}
+
+export function trackedIn({ history }: SuiteOutcome, id: string): TrackedFailure | undefined {
+  return history?.failures.find((each) => each.id === id);
 }
 
 /** An error that kept a seed or shard from running. It says nothing about the system. */
@@ -118,13 +178,33 @@ export interface SuiteError {
   readonly isShard?: true;
 }
 
-/** A failure of the previous suite run that did not recur. */
+/** A failure that was open, and did not recur. */
 export interface GoneFailure {
   readonly id: string;
   readonly subject: string;
   readonly reason: string;
-  /** False if nothing ran that could have shown it. */
+  /** Its variants pass, so it is fixed. Otherwise it stays open. */
   readonly wasTested: boolean;
+  /** The result of that experiment, or why there is none. */
+  readonly evidence?: string;
+}
+
+/** What the seeds of one target and workload covered. */
+export interface SuiteCoverage {
+  readonly subject: string;
+  readonly nemeses: readonly NemesisCoverage[];
+  /** Pairs of nemeses that were never active at the same time. */
+  readonly missedPairs: readonly NemesisPair[];
+  readonly isMostlyDown: boolean;
+}
+
+/** The functions or the `catch` blocks of the simulated Node programs. */
+export interface SuiteCodeCoverage {
+  readonly kind: 'function' | 'catch';
+  readonly total: number;
+  readonly reached: number;
+  /** The first of the others. */
+  readonly neverRan: readonly UnreachedSite[];
 }
 
 /** The content of `outcome.json`. Paths are relative to the suite directory. */
@@ -152,6 +232,12 @@ export interface SuiteOutcome {
   /** Regressions first. */
   readonly changes: readonly CellChange[];
   readonly totals: SuiteTotals;
+  readonly coverage?: {
+    readonly faults: readonly SuiteCoverage[];
+    readonly code: readonly SuiteCodeCoverage[];
+  };
+  /** Includes this suite run. */
+  readonly history?: SuiteHistory;
 }
 
 /** Sums over all seeds. */

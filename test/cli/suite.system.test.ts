@@ -34,7 +34,7 @@ async function outcomeOf(user: User, words: string) {
 function essence({ valid, cells, failures, totals }: SuiteOutcome) {
   return {
     valid,
-    cells,
+    cells: cells.map(({ report, ...cell }) => ({ ...cell, hasRun: report !== null })),
     totals,
     failures: failures.map(({ id, reason, reproduce }) => [id, reason, reproduce]),
   };

@@ -31,6 +31,16 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
     'tests: [{ targets: raft, seeds: 1 }, { targets: raft, seeds: 2 }]',
     /is there already; give/,
   ],
+  [
+    'an id in place of a signature',
+    'tests: [{ targets: raft }]\nacknowledged: [{ failure: raft-register, reason: later }]',
+    /line 2: "raft-register" is not the signature of a shrunk failure/,
+  ],
+  [
+    'an acknowledgement without shrinking',
+    'shrink: 0\ntests: [{ targets: raft }]\nacknowledged: [{ failure: a-123456, reason: later }]',
+    /line 3: .* remove "shrink: 0"/,
+  ],
   ['a lost file', 'regressions: [gone.json]', /line 1: .*gone\.json/],
   [
     'chance',

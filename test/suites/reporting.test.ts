@@ -53,6 +53,8 @@ describe('every output of a suite', () => {
     const [{ id, reason, reproduce, report }] = outcome.failures;
     expect([exitCode, existsSync(path.join(user.dir, 'o', report))]).toEqual([1, true]);
     expect(reason).toContain('the index is corrupt');
+    if (target === SERVER_TARGET)
+      expect(outcome.coverage.code).toMatchObject([{ kind: 'function', reached: 1 }]);
     for (const text of [...texts, plain(user.read(`o/failures/${id}.md`))])
       for (const part of ['the index is corrupt', reproduce, report]) expect(text).toContain(part);
   });
@@ -62,10 +64,11 @@ describe('every output of a suite', () => {
     const user = new InProcessUser({ 'no.mjs': REFUSING, 't.mjs': register(), 's.yaml': tests });
     const { exitCode, texts, outcome } = await outputsOf(user);
     expect([exitCode, ...outcome.cells.map(({ valid }) => valid)]).toEqual([2, 'unknown', 'unknown']);
-    for (const { reason, reproduce, row } of outcome.cells) {
+    for (const { reason, reproduce, row, report } of outcome.cells) {
       expect(reproduce).toContain(`faultline test ${row.split(' ')[0]} `);
+      expect(existsSync(path.join(user.dir, 'o', report))).toBe(true);
       for (const text of texts)
-        for (const part of [reproduce, reason.split('"')[0]]) expect(text).toContain(part);
+        for (const part of [reproduce, report, reason.split('"')[0]]) expect(text).toContain(part);
     }
   });
 

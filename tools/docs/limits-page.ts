@@ -171,10 +171,42 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   ],
   'Suites, shrinking and reports': [
     [
-      'Kinds of failure that a suite reruns and shrinks',
-      'src/engine/suite FAILURES_MAX',
+      'Cells whose failing run a suite stores, and as many unknown ones',
+      'src/engine/suite CELL_RUNS_MAX',
       '',
-      'the rest is only listed',
+      'the rest has only a command',
+    ],
+    [
+      'New failures that a suite shrinks',
+      'src/engine/suite FAILURES_SHRUNK_MAX',
+      '',
+      'the rest is only stored',
+    ],
+    [
+      'Failures whose variants and last green commit a suite measures',
+      'src/engine/suite MEASURED_MAX',
+      '',
+      'the variants are measured in a later night',
+    ],
+    [
+      'Seeds with a known failure in one cell',
+      'src/engine/suite KNOWN_SEEDS_MAX',
+      '',
+      'the cell stops, with a warning',
+    ],
+    ['Nights in the history of a suite', 'src/engine/suite NIGHTS_MAX', '', 'the oldest is forgotten'],
+    ['Failures in it', 'src/engine/suite TRACKED_MAX', '', 'fixed and old ones are forgotten first'],
+    [
+      'Characters in the plan of such a failure',
+      'src/engine/suite PLAN_CHARS_MAX',
+      '',
+      'its scenario is retried with other seeds',
+    ],
+    [
+      'Checkers and assertions in it',
+      'src/engine/suite PROPERTIES_MAX',
+      '',
+      'passing ones are omitted first',
     ],
     [
       'Time for `shrink` or `explain` by default (`--budget`)',

@@ -35,7 +35,6 @@ runs:
   using: composite
   steps:
     - uses: actions/cache/restore@v6
-      if: inputs.shard == ''
       with:
         path: faultline-previous
         key: faultline-${{ inputs.history }}-${{ github.run_id }}-${{ github.run_attempt }}

@@ -22,8 +22,9 @@ if [ -n "${SHARD:-}" ]; then
   argv+=(--shard "$SHARD" --results "$scratch/result.json")
 else
   argv+=(--results "$scratch/result.json,$out/junit.xml,github")
-  if [ -f "$previous/outcome.json" ]; then argv+=(--previous "$previous"); fi
 fi
+# The shards need the history too, because they retry its failures.
+if [ -f "$previous/outcome.json" ]; then argv+=(--previous "$previous"); fi
 
 "${argv[@]}" --out "$out"
 code=$?

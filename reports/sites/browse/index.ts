@@ -33,6 +33,8 @@ const FILES = {
     `${TEMPLATES}/progress.hbs`,
     `${TEMPLATES}/comparison.hbs`,
     `${TEMPLATES}/suite.hbs`,
+    `${TEMPLATES}/suite-cell.hbs`,
+    `${TEMPLATES}/nights.hbs`,
     `${TEMPLATES}/trouble.hbs`,
     'templates/command.hbs',
   ],

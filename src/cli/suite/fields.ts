@@ -46,6 +46,14 @@ export type TestFields = v.InferInput<typeof TEST>;
 
 const REGRESSION = 'the path of a shrunk run, or a command "faultline test …"';
 
+const ACKNOWLEDGEMENT = strictFields(
+  {
+    failure: v.pipe(text, v.description('The signature of the failure, as the suite prints it')),
+    reason: v.pipe(text, v.description('Why it is accepted for now, such as a link to its issue')),
+  },
+  { expected: 'a map, as in "- { failure: SIGNATURE, reason: TEXT }"' },
+);
+
 export const SUITE_SCHEMA = strictFields(
   {
     name: field(text, 'Name of the suite (default: the file name)'),
@@ -54,10 +62,14 @@ export const SUITE_SCHEMA = strictFields(
       integerFrom(0),
       'Most seconds to spend shrinking a failure (default: 60); 0: do not shrink',
     ),
-    'fail-fast': field(flag, 'Stop at the first failure (default: false)'),
+    'fail-fast': field(flag, 'Stop at the first failure that is not known (default: false)'),
     regressions: field(
       v.array(v.pipe(v.string(REGRESSION), v.minLength(1, REGRESSION))),
       'Run first: files of shrunk runs (* matches any name), and commands "faultline test …"',
+    ),
+    acknowledged: field(
+      v.array(ACKNOWLEDGEMENT),
+      'Known failures, which are reported but do not fail the suite',
     ),
     tests: field(v.array(TEST), 'What to run: each test is a matrix'),
   },

@@ -2,6 +2,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { BadInputError } from '../../core/errors.ts';
+import { isSignature } from '../../engine/suite/failure-kind.ts';
+import type { Acknowledgement } from '../../engine/suite/known.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { optionsAt } from '../config-file.ts';
@@ -18,6 +20,7 @@ export interface SuiteFile {
   readonly failFast: boolean;
   readonly regressions: readonly GivenRegression[];
   readonly tests: readonly GivenTest[];
+  readonly acknowledged: readonly Acknowledgement[];
   readonly warnings: readonly string[];
   /** An error about something on this line. */
   error(line: number, what: string): BadInputError;
@@ -53,7 +56,16 @@ const SEEDS = 100;
 export async function readSuite(file: string): Promise<SuiteFile> {
   const yaml = await readYaml({ file, option: 'FILE', code: 'bad-suite' });
   const fields = yaml.parse(SUITE_SCHEMA, { example: '"- { targets: all, seeds: 20 }"' });
-  const { regressions = [], tests = [], budget: budgetS = null } = fields;
+  const { regressions = [], tests = [], acknowledged = [], budget: budgetS = null } = fields;
+  for (const [i, { failure }] of acknowledged.entries()) {
+    const reject = (what: string) => yaml.error(yaml.lineOf(['acknowledged', i]), what);
+    if (fields.shrink === 0)
+      throw reject('an acknowledged failure is recognized by shrinking; remove "shrink: 0"');
+    if (!isSignature(failure))
+      throw reject(
+        `"${failure}" is not the signature of a shrunk failure; copy it from the output of the suite`,
+      );
+  }
   const entries = regressions.map((text, i) => {
     const line = yaml.lineOf(['regressions', i]);
     return { text, line, found: regressionsOf(yaml, { text, line }, path.dirname(file)) };
@@ -70,6 +82,7 @@ export async function readSuite(file: string): Promise<SuiteFile> {
     shrinkS: fields.shrink ?? SHRINK_S,
     failFast: fields['fail-fast'] === true,
     regressions: entries.flatMap(({ found, line }) => found.map((text) => ({ text, line }))),
+    acknowledged,
     warnings,
     tests: tests.map((test, i) => testOf(yaml, test, i, budgetS)),
     error: yaml.error,

@@ -123,6 +123,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     ...(assertions.length > 0 && { assertions }),
     coverage: {
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
+      checkers: results.map(({ checker }) => checker),
       ...(outcome.code && { code: outcome.code }),
     },
     verified: replayed?.same === true,

@@ -7,9 +7,11 @@ import { BadInputError } from '../../core/errors.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { safePart } from '../../store/run-name.ts';
 import { displayPath } from '../../text/format.ts';
-import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
+import { SUITE_VERSION } from '../../views/suite.ts';
 import { provenanceOf } from '../provenance.ts';
+import { type Baseline, baselineOf } from './baseline.ts';
 import { fingerprintOf } from './fingerprint.ts';
+import type { Acknowledgement } from './known.ts';
 import { checkResumable, type PlannedSuite, whyNotResumable } from './resume.ts';
 import type { Shard } from './shard.ts';
 import {
@@ -41,6 +43,7 @@ export interface OpenRequest extends SuiteDirectories {
   readonly night?: string | undefined;
   readonly resume: boolean;
   readonly warnings: readonly string[];
+  readonly acknowledged: readonly Acknowledgement[];
   /** Seconds for all seeds; null: until they are done. */
   readonly budgetS: number | null;
   cellsOf(night: string): Promise<Cell[]>;
@@ -52,15 +55,25 @@ export interface OpenSuite {
 }
 
 export async function openSuite(request: OpenRequest, catalog: Catalog): Promise<OpenSuite> {
-  const { name, shard, budgetS, warnings } = request;
+  const { name, shard, budgetS, warnings, acknowledged } = request;
   const provenance = await provenanceOf(new Date());
   const plan = async (night: string): Promise<PlannedSuite> => {
     const cells = await request.cellsOf(night);
-    const fingerprint = await fingerprintOf({ cells, budgetS }, catalog);
+    const fingerprint = await fingerprintOf({ cells, budgetS, acknowledged }, catalog);
     const plain = cells.map(({ work: _, ...cell }) => cell);
     return {
       cells,
-      head: { version: SUITE_VERSION, name, night, shard, cells: plain, provenance, fingerprint, warnings },
+      head: {
+        version: SUITE_VERSION,
+        name,
+        night,
+        shard,
+        cells: plain,
+        provenance,
+        fingerprint,
+        warnings,
+        acknowledged,
+      },
     };
   };
   const before = request.resume ? resumed(request) : null;
@@ -85,8 +98,10 @@ export function createSuite(head: SuiteHead, { runsDir, out }: SuiteDirectories,
   if (holdsSuite(dir))
     throw new BadInputError('folder-in-use', `${displayPath(dir)} holds a suite already; ${advice}`);
   // Results without their head would be adopted, and any other file overwritten.
-  const { results, failures, outcome, page } = SUITE_FILES;
-  const taken = [results, failures, outcome, page].find((each) => existsSync(path.join(dir, each)));
+  const { results, baseline, triage, failures, outcome, page } = SUITE_FILES;
+  const taken = [results, baseline, triage, failures, outcome, page].find((each) =>
+    existsSync(path.join(dir, each)),
+  );
   if (taken !== undefined)
     throw new BadInputError(
       'folder-in-use',
@@ -126,11 +141,29 @@ function isRunOf(
   return head.name === name && isSamePart && head.night === (night ?? head.night);
 }
 
-export function previousOutcome(
-  { previous, runsDir }: SuiteDirectories,
-  { dir, head }: SuiteStore,
-): SuiteOutcome | null {
-  if (previous !== undefined) return outcomeIn(previous);
+/** By default, the baseline that one of `started` has stored, or else the latest finished suite run. */
+export function openBaseline(
+  request: SuiteDirectories,
+  store: SuiteStore,
+  started: readonly SuiteStore[] = [store],
+): Baseline | null {
+  const baseline =
+    request.previous === undefined
+      ? (storedBaseline(started) ?? latestBaseline(request.runsDir, store))
+      : outcomeIn(request.previous);
+  if (baseline !== null) store.writeBaseline(baseline);
+  return baseline;
+}
+
+function storedBaseline(stores: readonly SuiteStore[]): Baseline | null {
+  for (const store of stores) {
+    const baseline = store.readBaseline();
+    if (baseline !== null) return baseline;
+  }
+  return null;
+}
+
+function latestBaseline(runsDir: string, { dir, head }: SuiteStore): Baseline | null {
   for (const directory of suiteDirectories(runsDir)) {
     if (path.resolve(directory) === path.resolve(dir) || !hasEnded(directory)) continue;
     const other = readHead(directory);
@@ -139,9 +172,9 @@ export function previousOutcome(
   return null;
 }
 
-function outcomeIn(directory: string): SuiteOutcome {
+function outcomeIn(directory: string): Baseline {
   const outcome = readOutcome(directory);
-  if (outcome !== null) return outcome;
+  if (outcome !== null) return baselineOf(outcome, directory);
   const message = `--previous: ${displayPath(directory)} holds no finished suite`;
   throw new BadInputError('no-such-suite', message);
 }

@@ -5,8 +5,11 @@
  */
 import type { Context, SeedTracker } from '../context.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
+import { resultsIn } from './cell-outcome.ts';
 import { CellSearches } from './cell-searches.ts';
-import { isInvalid } from './failure-kind.ts';
+import { CodeSites } from './coverage.ts';
+import { isInvalid, symptomOfLine } from './failure-kind.ts';
+import { KNOWN_SEEDS_MAX, type KnownFailures } from './known.ts';
 import { hasEnded, type SuiteStore } from './suite-store.ts';
 import {
   type Cell,
@@ -27,6 +30,7 @@ export interface Exploration {
   readonly store: SuiteStore;
   readonly jobs: number;
   readonly failFast: boolean;
+  readonly known: KnownFailures;
   /** Null: until all seeds are done. */
   readonly budgetS: number | null;
   /** Replaces the seed loop, to spend a budget on another clock. */
@@ -84,9 +88,12 @@ class Explorer {
   readonly #cells: ReadonlyMap<string, Cell>;
   readonly #searches: CellSearches;
   readonly #done = new Set<string>();
-  /** The cells that have a result, and those that have an invalid one. */
+  /** The cells that have a result, and those that a failure has ended. */
   readonly #started = new Set<string>();
   readonly #failed = new Set<string>();
+  readonly #invalidCounts = new Map<string, number>();
+  readonly #sites: CodeSites;
+  #hasUnknownFailure = false;
 
   constructor(
     request: Exploration,
@@ -98,6 +105,7 @@ class Explorer {
     this.#tracker = tracker;
     this.#context = context;
     this.#cells = new Map(request.cells.map((cell) => [cell.id, cell]));
+    this.#sites = new CodeSites(resultsIn(request.store.lines));
     for (const line of request.store.lines) this.#learn(line);
   }
 
@@ -131,13 +139,14 @@ class Explorer {
   async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
     const { store, failFast, runSeeds: run = runSeeds } = this.#request;
     const { signal } = this.#context;
-    const mustStop = () => signal.aborted || (failFast && this.#failed.size > 0);
+    const mustStop = () => signal.aborted || (failFast && this.#hasUnknownFailure);
     if (mustStop()) return;
     const onOutcome = (outcome: SeedOutcome, { unit, spec }: UnitJob) => {
       const line = lineOf(unit, spec, outcome);
       // A seed that the user cut short is left to `--resume`.
       if (signal.aborted && (isError(line) || line.valid === 'unknown')) return true;
-      store.add(line);
+      const sites = this.#sites.newsIn(('result' in outcome && outcome.result.coverage?.code) || []);
+      store.add(sites.length === 0 ? line : { ...line, sites });
       this.#searches.learn(unit, spec, outcome);
       this.#learn(line);
       return mustStop();
@@ -149,7 +158,13 @@ class Explorer {
   #learn(line: UnitLine): void {
     this.#done.add(keyOf(line.cell, line.place));
     this.#started.add(line.cell);
-    if (isInvalid(line)) this.#failed.add(line.cell);
+    if (!isInvalid(line)) return;
+    const count = (this.#invalidCounts.get(line.cell) ?? 0) + 1;
+    this.#invalidCounts.set(line.cell, count);
+    // A real run is not shrunk, so nothing would tell a known failure from another one.
+    const mayBeKnown = line.run === undefined && this.#request.known.mayInclude(symptomOfLine(line));
+    this.#hasUnknownFailure ||= !mayBeKnown;
+    if (!mayBeKnown || count >= KNOWN_SEEDS_MAX) this.#failed.add(line.cell);
   }
 }
 

@@ -10,11 +10,12 @@ import type { Catalog } from '../../catalog.ts';
 import { filesIn } from '../../core/compose-files.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { modulesOf } from '../../store/scenario-modules.ts';
+import type { Acknowledgement } from './known.ts';
 import { holdsSuite } from './suite-store.ts';
 import { type Cell, inputOf } from './unit.ts';
 
 export interface Fingerprint {
-  /** The options of every cell, and the budget. */
+  /** The options of every cell, the budget, and the acknowledged failures. */
   readonly tests: string;
   readonly code: string;
 }
@@ -28,8 +29,14 @@ const SOURCES = [
 const DIRECTORIES_MAX = 5000;
 const DIGEST_CHARS = 16;
 
+interface Tests {
+  readonly cells: readonly Cell[];
+  readonly budgetS: number | null;
+  readonly acknowledged: readonly Acknowledgement[];
+}
+
 export async function fingerprintOf(
-  { cells, budgetS }: { readonly cells: readonly Cell[]; readonly budgetS: number | null },
+  { cells, budgetS, acknowledged }: Tests,
   catalog: Catalog,
 ): Promise<Fingerprint> {
   const files = new Set<string>();
@@ -39,7 +46,7 @@ export async function fingerprintOf(
   }
   const projects = new Set([...files].map(projectOf));
   return {
-    tests: digest(JSON.stringify([budgetS, cells.map(({ work }) => work)])),
+    tests: digest(JSON.stringify([budgetS, cells.map(({ work }) => work), ...acknowledged])),
     code: digest([[...files].map(fileDigest), await Promise.all([...projects].map(projectDigest))].join()),
   };
 }

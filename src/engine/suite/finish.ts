@@ -2,20 +2,15 @@
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { REPRODUCTION_FORMAT } from '../../store/run-formats.ts';
-import { readStored } from '../../store/stored-json.ts';
+import { readStored, storedText } from '../../store/stored-json.ts';
 import { issueText } from '../../text/suite/markdown.ts';
-import type { SuiteError, SuiteOutcome } from '../../views/suite.ts';
+import type { SuiteOutcome } from '../../views/suite.ts';
 import type { Context } from '../context.ts';
-import { outcomeOf } from './outcome.ts';
+import { type Circumstances, outcomeOf } from './outcome.ts';
 import { SUITE_FILES, type SuiteStore } from './suite-store.ts';
 
-export interface FinishRequest {
+export interface FinishRequest extends Circumstances {
   readonly store: SuiteStore;
-  readonly previous: SuiteOutcome | null;
-  /** Errors that belong to no single seed. */
-  readonly errors: readonly SuiteError[];
-  /** Work remains, and the suite can be resumed. */
-  readonly interrupted: boolean;
 }
 
 export interface FinishedSuite {
@@ -26,9 +21,8 @@ export interface FinishedSuite {
 }
 
 export async function finish(request: FinishRequest, context: Context): Promise<FinishedSuite> {
-  const { store, previous, errors, interrupted } = request;
-  const { head, lines, failures: records, dir } = store;
-  const outcome = outcomeOf({ head, lines, records, previous, errors, interrupted });
+  const { dir } = request.store;
+  const outcome = outcomeOf(request.store, request);
   try {
     return { outcome, dir, page: await write(outcome, request, context) };
   } catch (thrown) {
@@ -44,12 +38,14 @@ async function write(
   { catalog }: Context,
 ): Promise<string> {
   store.recordLineCount();
+  store.addTriage();
   const { plugin } = await catalog.find('site', 'browse');
   const location = { root: '', isStatic: true, runsDir: SUITE_FILES.runs };
   const page = store.write(SUITE_FILES.page, await plugin.render({ kind: 'suite', outcome }, location));
   for (const failure of outcome.failures) {
     const { id, shrunk } = failure;
     const reproduction = shrunk === null ? null : readStored(store.dir, shrunk.file, REPRODUCTION_FORMAT);
+    store.write(path.join(SUITE_FILES.failures, `${id}.json`), storedText('suite', failure));
     store.write(path.join(SUITE_FILES.failures, `${id}.md`), issueText(failure, outcome, reproduction));
   }
   if (!interrupted) store.write(SUITE_FILES.outcome, `${JSON.stringify(outcome, null, 2)}\n`);

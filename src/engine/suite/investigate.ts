@@ -1,94 +1,118 @@
-/** After all seeds have run, reruns each kind of failure with recording, and shrinks it. */
-import path from 'node:path';
-import { FaultlineError } from '../../core/errors.ts';
-import { FILES } from '../../store/run-directory.ts';
-import { readRun } from '../../store/stored-run.ts';
-import { historyLines } from '../../text/history-lines.ts';
-import { sizeOf, sizeText } from '../../text/shrink.ts';
-import type { RecordedRun } from '../../views/seed.ts';
-import { anomaliesOf } from '../../views/seed.ts';
-import type { SuiteOutcome } from '../../views/suite.ts';
+/** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
 import type { Context } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
-import { shrinkAndRecord } from '../shrink.ts';
-import { type FailureKind, kindsOf } from './failure-kind.ts';
-import { invalidOf } from './outcome.ts';
-import type { FailureRecord, SuiteStore } from './suite-store.ts';
-import type { Cell } from './unit.ts';
+import { cellVerdicts, countedOf } from './cell-outcome.ts';
+import { type InvalidLine, isInvalid, symptomOfLine } from './failure-kind.ts';
+import { bareFinding, reportOf, shrunkFinding, storeSighting, type Workbench } from './finding.ts';
+import type { KnownFailures } from './known.ts';
+import { attribute, type Lead } from './needs.ts';
+import type { Finding } from './triage.ts';
+import { type Cell, isError, type UnitLine, type UnitResult } from './unit.ts';
 
-/** If everything is broken, more would not be read. */
-const FAILURES_MAX = 10;
+/** If everything is broken, more would not be read. Known failures do not count. */
+const FAILURES_SHRUNK_MAX = 10;
+const CELL_RUNS_MAX = 100;
 
-export interface Investigation {
+export interface Investigation extends Workbench {
   readonly cells: readonly Cell[];
-  readonly store: SuiteStore;
-  readonly previous: SuiteOutcome | null;
-  readonly jobs: number;
-  /** Seconds for shrinking one failure. */
-  readonly shrinkS: number;
+  readonly known: KnownFailures;
 }
 
-/** Records every failure that has no record yet, new ones first. */
+/** Continues where an earlier attempt stopped. */
 export async function investigate(request: Investigation, context: Context): Promise<void> {
-  const { store, previous } = request;
-  const known = new Set(previous?.failures.map(({ id }) => id));
-  const kinds = kindsOf(invalidOf(store.head.cells, store.lines)).toSorted(
-    (a, b) => Number(known.has(a.id)) - Number(known.has(b.id)),
-  );
-  for (const kind of kinds.slice(0, FAILURES_MAX)) {
-    if (context.signal.aborted) return;
-    if (!store.failures.has(kind.id)) store.addFailure(await recordOf(kind, request, context));
+  const { store, known } = request;
+  const investigator = new Investigator(request, context);
+  const nextSeeds = () =>
+    countedOf(store)
+      .flatMap(({ lines }) => lines.slice(-1).filter(isInvalid))
+      .filter(({ cell, place }) => !store.triage.examined.some((e) => e.cell === cell && e.place === place));
+  const mayBeKnown = (line: InvalidLine) => Number(known.mayInclude(symptomOfLine(line)));
+  // Each round takes one seed of every cell that has had only known failures so far.
+  for (let seeds = nextSeeds(); seeds.length > 0; seeds = nextSeeds()) {
+    for (const line of seeds.toSorted((a, b) => mayBeKnown(a) - mayBeKnown(b))) {
+      if (context.signal.aborted) return;
+      await investigator.examine(line);
+    }
   }
+  await investigator.storeUnknownRuns();
 }
 
-async function recordOf(kind: FailureKind, request: Investigation, context: Context): Promise<FailureRecord> {
-  const { store, cells } = request;
-  const { id, subject, checker, type, first } = kind;
-  const { reasons, reproduce, scenario } = first;
-  const summary = { id, subject, checker, type, reason: reasons[0] ?? '', reproduce };
-  if (first.run !== undefined) {
-    const report = relativeTo(store, path.join(store.runsDir, first.run, FILES.report));
-    const note = 'a real run is shrunk by reruns, which a suite does not do; run "faultline explain" on it';
-    return { ...summary, report, shrunk: null, note };
-  }
-  const { work } = cells.find((cell) => cell.id === first.cell)!;
-  const plan = 'scenario' in work ? work.plan : undefined;
-  const run = await recordedRun(
-    { scenario, ...(plan && { plan }), runsDir: store.runsDir, report: true },
-    context,
-  );
-  const report = run.report === null ? null : relativeTo(store, run.report);
-  return { ...summary, report, ...(await shrunkOf(run, request, context)) };
-}
+class Investigator {
+  readonly #request: Investigation;
+  readonly #context: Context;
 
-/** A failure that cannot be shrunk is still a failure; the note says why. */
-async function shrunkOf(
-  failing: RecordedRun,
-  { store, jobs, shrinkS }: Investigation,
-  context: Context,
-): Promise<Pick<FailureRecord, 'shrunk' | 'note'>> {
-  if (shrinkS === 0) return { shrunk: null, note: null };
-  try {
-    const request = { stored: readRun(failing.dir), budgetMs: shrinkS * 1000, jobs };
-    const { shrinking, run } = await shrinkAndRecord(
-      request,
-      { runsDir: store.runsDir, report: true },
-      context,
-    );
-    const { smallest, file, pairs, isMinimal } = shrinking;
-    const shrunk = {
-      size: sizeText(sizeOf(smallest, pairs)),
-      steps: historyLines(readRun(run.dir).history, anomaliesOf(run.result.results)[0]?.ops ?? []),
-      file: relativeTo(store, file),
-      report: run.report === null ? null : relativeTo(store, run.report),
-    };
-    return { shrunk, note: isMinimal ? null : 'the budget ran out before shrinking was complete' };
-  } catch (thrown) {
-    if (thrown instanceof FaultlineError) return { shrunk: null, note: thrown.message };
-    throw thrown;
+  constructor(request: Investigation, context: Context) {
+    this.#request = request;
+    this.#context = context;
   }
-}
 
-function relativeTo(store: SuiteStore, file: string): string {
-  return path.relative(store.dir, file).split(path.sep).join('/');
+  /** Attributes the seed to the known failures of its cell, and shrinks what they do not account for. */
+  async examine(line: InvalidLine): Promise<void> {
+    const { store, known } = this.#request;
+    const { cell, place } = line;
+    const earlier = store.triage.findings.filter((each) => each.cell === cell && each.place !== null);
+    const findings: Finding[] = [];
+    const signatures = new Set<string>();
+    const whole = this.#leadOf(line);
+    let isKnown = true;
+    while (isKnown) {
+      const all = [...earlier, ...findings].filter((each) => known.includes(each));
+      const isStrict = all.every((each) => known.isAcknowledged(each));
+      const { cause, rest } =
+        all.length === 0
+          ? { cause: undefined, rest: whole }
+          : await attribute(whole, { known: all, isStrict }, this.#context);
+      if (cause !== undefined) signatures.add(cause.signature);
+      // A seed that was just shrunk to a known failure need not be shrunk again in the same way.
+      if (rest === undefined || (rest === whole && findings.length > 0)) break;
+      const finding = await this.#find(line, rest, rest === whole);
+      signatures.add(finding.signature);
+      if (all.some(({ signature }) => signature === finding.signature)) break;
+      findings.push(finding);
+      isKnown = known.includes(finding);
+    }
+    // An interrupted experiment proves nothing, so the seed is left to `--resume`.
+    if (this.#context.signal.aborted) return;
+    store.addTriage({ findings, examined: [{ cell, place, signatures: [...signatures], isKnown }] });
+  }
+
+  async #find(line: InvalidLine, lead: Lead, isWhole: boolean): Promise<Finding> {
+    const { store, known, shrinkS } = this.#request;
+    const { cell, place, reproduce } = line;
+    const symptom = lead.symptom ?? symptomOfLine(line);
+    const unexpected = store.triage.findings.filter((each) => !known.includes(each));
+    const mayBeKnown = known.mayInclude(symptom);
+    if (line.run !== undefined || (!mayBeKnown && unexpected.length >= CELL_RUNS_MAX))
+      return bareFinding(line);
+    const replayedHash = isWhole && line.verified ? line.traceHash : null;
+    const stored = await storeSighting({ lead, symptom, cell, place, replayedHash }, store, this.#context);
+    if (shrinkS > 0 && !mayBeKnown && unexpected.length >= FAILURES_SHRUNK_MAX)
+      return { ...stored.finding, reproduce, note: `only ${FAILURES_SHRUNK_MAX} new failures are shrunk` };
+    const finding = await shrunkFinding(stored, this.#request, this.#context);
+    // The command of the seed would lead with the known failure.
+    const file = isWhole ? undefined : finding.shrunk?.file;
+    return { ...finding, reproduce, ...(file !== undefined && { file }) };
+  }
+
+  async storeUnknownRuns(): Promise<void> {
+    const { store } = this.#request;
+    const witnesses = cellVerdicts(store, false)
+      .flatMap(({ valid, witness }) => (valid === 'unknown' && witness && !isError(witness) ? witness : []))
+      .filter(({ run }) => run === undefined);
+    for (const line of witnesses.slice(0, CELL_RUNS_MAX)) {
+      const { reproduce } = line;
+      if (this.#context.signal.aborted) return;
+      if (store.triage.unknownRuns.some((each) => each.reproduce === reproduce)) continue;
+      const request = { ...this.#leadOf(line), runsDir: store.runsDir, report: true };
+      const run = await recordedRun(request, this.#context);
+      if (!this.#context.signal.aborted)
+        store.addTriage({ unknownRuns: [{ reproduce, report: reportOf(run, store) }] });
+    }
+  }
+
+  #leadOf({ cell, scenario }: UnitLine & UnitResult): Lead {
+    const { work } = this.#request.cells.find(({ id }) => id === cell)!;
+    const plan = 'scenario' in work ? work.plan : undefined;
+    return { scenario, ...(plan && { plan }) };
+  }
 }

@@ -1,71 +1,84 @@
 /**
  * Computes the outcome of a suite from its results. It is a pure function, so a suite that ran in one piece,
- * was resumed, or was merged from shards has the same outcome. In each cell, only the seeds up to the first
- * invalid one count.
+ * was resumed, or was merged from shards has the same outcome.
  */
 
-import { mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
+import path from 'node:path';
+import { quoted } from '../../core/escaping/shell-word.ts';
+import { mergeVerdicts } from '../../core/verdict/verdict.ts';
+import { FILES } from '../../store/run-directory.ts';
+import { displayPath } from '../../text/format.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {
+  bisectableOf,
   type CellChange,
   type CellOutcome,
-  type GoneFailure,
+  isNews,
   SUITE_VERSION,
-  type SuiteCell,
   type SuiteError,
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
-import { type SeedSet, verdictOf } from '../verdict.ts';
-import { failureIdOf, isInvalid, kindsOf } from './failure-kind.ts';
-import type { FailureRecord, SuiteHead } from './suite-store.ts';
-import { isError, plannedSeeds, type UnitError, type UnitLine, type UnitResult } from './unit.ts';
+import type { TrackedFailure } from '../../views/suite-history.ts';
+import { type Baseline, isCleanCommit } from './baseline.ts';
+import { type CellVerdict, cellVerdicts, resultsIn, type StoredResults } from './cell-outcome.ts';
+import { coverageOf } from './coverage.ts';
+import {
+  afterAbsence,
+  afterOccurrence,
+  bounded,
+  isOpen,
+  NIGHTS_MAX,
+  type Occurrence,
+  occurrencesOf,
+  type Tonight,
+} from './failure-history.ts';
+import { isInvalid } from './failure-kind.ts';
+import { bareFinding } from './finding.ts';
+import { acknowledgementOf, KNOWN_SEEDS_MAX } from './known.ts';
+import { propertiesOf } from './properties.ts';
+import type { FailureRecord } from './suite-store.ts';
+import type { Finding } from './triage.ts';
+import { isError, keyOf, type UnitError, type UnitLine } from './unit.ts';
 
-export interface SuiteResults {
-  readonly head: SuiteHead;
-  readonly lines: readonly UnitLine[];
-  /** Failures that were investigated. */
-  readonly records: ReadonlyMap<string, FailureRecord>;
-  /** What it is compared with. */
-  readonly previous: SuiteOutcome | null;
+export interface SuiteResults extends StoredResults {
+  /** Commands name the files in it. */
+  readonly dir: string;
+}
+
+export interface Circumstances {
+  readonly previous: Baseline | null;
+  /** The failures that an earlier version has investigated. */
+  readonly records: readonly FailureRecord[];
   /** Errors that belong to no single seed. */
   readonly errors: readonly SuiteError[];
+  /** Work remains, and the suite can be resumed. */
   readonly interrupted: boolean;
 }
 
-interface Counted {
-  readonly cell: SuiteCell;
-  readonly lines: readonly UnitLine[];
-}
-
-export function outcomeOf({
-  head,
-  lines,
-  records,
-  previous,
-  errors,
-  interrupted,
-}: SuiteResults): SuiteOutcome {
-  const counted = countedOf(head.cells, lines);
-  const all = counted.flatMap((each) => each.lines);
-  const results = all.filter((line): line is UnitLine & UnitResult => !isError(line));
-  const kinds = kindsOf(all.filter(isInvalid));
-  const failures = kinds.map(({ first, cells, ...kind }): SuiteFailure => {
-    const before = previous?.failures.find(({ id }) => id === kind.id);
-    const { reasons, reproduce } = first;
-    const bare = { reason: reasons[0] ?? '', reproduce, report: null, shrunk: null, note: null };
-    const record = records.get(kind.id) ?? { ...kind, ...bare };
-    const lastGreen =
-      before === undefined ? greenCommitOf(previous, cells, head) : (before.lastGreen ?? null);
-    return { ...record, cells, since: before?.since ?? head.night, isNew: before === undefined, lastGreen };
-  });
-  const planned = plannedSeeds(head.cells, head.shard);
-  const scope = { interrupted, campaign: results, isPartial: head.shard !== null };
-  const cells = counted.map((each) =>
-    cellOutcome(each, previous, { ...scope, planned: planned.get(each.cell.id) ?? null }),
-  );
+export function outcomeOf(stored: SuiteResults, circumstances: Circumstances): SuiteOutcome {
+  const { previous, records, errors, interrupted } = circumstances;
+  const { head } = stored;
+  const verdicts = cellVerdicts(stored, interrupted);
+  const all = verdicts.flatMap((each) => each.lines);
+  const results = resultsIn(all);
+  const findings = findingsOf(stored, all, records);
+  const occurrences = occurrencesOf(findings, previous?.history.failures ?? []);
+  // Another suite, such as the nightly one for a pull request, only tells which failures are known.
+  const own = previous?.name === head.name ? previous.history : { nights: [], failures: [], properties: [] };
+  const tonight = tonightOf(stored, { verdicts, findings, previous, earlierNights: own.nights.length });
+  const tracked = occurrences.map((each) => afterOccurrence(each, tonight));
+  const absent = own.failures
+    .filter((each) => !occurrences.some(({ before }) => before === each))
+    .map((each) => afterAbsence(each, tonight));
+  const failures = occurrences.map((each, i) => failureOf(each, tracked[i]!, stored));
+  const cells = verdicts.map((each) => cellOutcome(each, { stored, occurrences, failures, previous }));
+  const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]);
+  const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
+  const rank = (each: SuiteFailure) =>
+    each.acknowledged !== null ? 3 : each.isNew ? 0 : isNews(each) ? 1 : 2;
   return {
     version: SUITE_VERSION,
     name: head.name,
@@ -73,84 +86,178 @@ export function outcomeOf({
     shard: head.shard,
     git: head.provenance.git,
     startedAt: head.provenance.startedAt,
-    valid: suiteVerdict(cells, errors),
+    valid: mergeVerdicts([
+      ...verdicts.map(({ valid }) => valid),
+      failures.every(({ acknowledged }) => acknowledged !== null),
+      errors.length > 0 ? 'unknown' : true,
+    ]),
     cells,
-    failures: failures.toSorted((a, b) => Number(b.isNew) - Number(a.isNew)),
+    failures: failures.toSorted((a, b) => rank(a) - rank(b)),
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
-    warnings: head.warnings ?? [],
+    warnings: warningsOf(stored, verdicts, remembered),
     previous: previous?.night ?? null,
-    gone: previous?.name === head.name ? goneOf(previous, { failures, cells }) : [],
+    gone: absent.flatMap(({ gone }) => gone ?? []),
     changes: changesOf(cells),
     totals: { seeds: all.length, operations: counts.ok + counts.fail + counts.info, faults, ownMs },
+    coverage: coverageOf(results, resultsIn(stored.lines)),
+    history: {
+      nights: [...own.nights, tonight.night].slice(-NIGHTS_MAX),
+      failures: remembered,
+      properties: propertiesOf(own.properties, { results, retried, extend: tonight.extend }),
+    },
   };
 }
 
-/** Null unless these cells passed at another commit, which had no uncommitted changes. */
-function greenCommitOf(
-  previous: SuiteOutcome | null,
-  cells: readonly string[],
-  head: SuiteHead,
-): string | null {
-  const commit = previous?.git ?? '';
-  const wasGreen = previous?.cells.some(({ id, valid }) => valid === true && cells.includes(id));
-  return wasGreen && /^[0-9a-f]+$/.test(commit) && commit !== head.provenance.git ? commit : null;
-}
-
-function suiteVerdict(cells: readonly CellOutcome[], errors: readonly SuiteError[]): Verdict {
-  return mergeVerdicts([...cells.map(({ valid }) => valid), errors.length > 0 ? 'unknown' : true]);
-}
-
-/** The results of each cell in seed order, up to the first invalid one. */
-function countedOf(cells: readonly SuiteCell[], lines: readonly UnitLine[]): Counted[] {
-  const byCell = new Map<string, UnitLine[]>(cells.map(({ id }) => [id, []]));
-  for (const line of lines) byCell.get(line.cell)?.push(line);
-  return cells.map((cell) => {
-    const own = byCell.get(cell.id)!.toSorted((a, b) => a.place - b.place);
-    const end = own.findIndex(isInvalid);
-    return { cell, lines: end < 0 ? own : own.slice(0, end + 1) };
+/** Those of the seeds that count, in their order, and then those of the retries. */
+function findingsOf(
+  { triage }: SuiteResults,
+  lines: readonly UnitLine[],
+  records: readonly FailureRecord[],
+): Finding[] {
+  const examined = new Set(triage.examined.map(({ cell, place }) => keyOf(cell, place)));
+  const ofSeeds = lines.filter(isInvalid).flatMap((line) => {
+    if (examined.has(keyOf(line.cell, line.place)))
+      return triage.findings.filter(({ cell, place }) => cell === line.cell && place === line.place);
+    const bare = bareFinding(line);
+    const { report, shrunk, note } = records.find(({ reproduce }) => reproduce === line.reproduce) ?? bare;
+    return { ...bare, report, shrunk, note };
   });
+  return [...ofSeeds, ...triage.findings.filter(({ place }) => place === null)];
 }
 
-/** The first invalid run of each cell that has one. */
-export function invalidOf(cells: readonly SuiteCell[], lines: readonly UnitLine[]) {
-  return countedOf(cells, lines).flatMap((each) => each.lines.filter(isInvalid));
+function tonightOf(
+  { head, triage }: SuiteResults,
+  night: { verdicts: CellVerdict[]; findings: Finding[]; previous: Baseline | null; earlierNights: number },
+): Tonight {
+  const { verdicts, findings, previous, earlierNights } = night;
+  const { git, startedAt } = head.provenance;
+  const shown = new Map(
+    findings.map(({ cell, place, signature }) => [keyOf(cell, place ?? -1), [signature]]),
+  );
+  for (const { cell, place, signatures } of triage.examined) shown.set(keyOf(cell, place), [...signatures]);
+  return {
+    night: { night: head.night, git, startedAt },
+    retries: triage.retries,
+    origins: triage.origins,
+    cells: new Set(head.cells.map(({ id }) => id)),
+    seedsOf(cells, signatures) {
+      const seeds = verdicts.flatMap(({ cell, lines }) => (cells.includes(cell.id) ? resultsIn(lines) : []));
+      const has = ({ cell, place }: UnitLine) =>
+        shown.get(keyOf(cell, place))?.some((s) => signatures.includes(s));
+      return { failing: seeds.filter(has).length, runs: seeds.length };
+    },
+    passedAt(cells) {
+      const wasValid = previous?.cells.some(({ id, valid }) => valid === true && cells.includes(id));
+      const commit = previous?.git ?? null;
+      return wasValid && isCleanCommit(commit) && commit !== git ? commit : null;
+    },
+    extend(statuses, status) {
+      const before = Array.from({ length: earlierNights }, (_, i) => statuses.at(i - earlierNights) ?? null);
+      return [...before, status].slice(-NIGHTS_MAX);
+    },
+  };
+}
+
+function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
+  const { findings, before } = occurrence;
+  const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
+  const { reason, report, shrunk, note } = findings[0]!;
+  const cells = [...new Set(findings.flatMap(({ cell, place }) => (place === null ? [] : cell)))];
+  const reasons = findings.map((each) => acknowledgementOf(each, stored.head.acknowledged));
+  const origin = stored.triage.origins.find((each) => each.signature === signature);
+  const failure = {
+    ...{ id, signature, subject, checker, type, needs, reason },
+    ...{ reproduce: commandOf(findings[0]!, stored), cells, report, shrunk, note, since },
+    isNew: !isOpen(before),
+    isRelapse: before !== undefined && before.fixedIn !== null,
+    newCells: cells.filter((cell) => !isOpen(before) || !before.cells.includes(cell)),
+    acknowledged: reasons.includes(null) ? null : reasons[0]!,
+    ...{ lastGreen, lastPassed, greenNote: origin?.note ?? null },
+  };
+  const from = bisectableOf(failure);
+  const bisect = from && `npx faultline bisect ${pathIn(stored, from.run)} --good ${quoted(from.good)}`;
+  return { ...failure, bisect };
+}
+
+function commandOf({ file, reproduce }: Finding, stored: SuiteResults): string {
+  return file === undefined ? reproduce : `npx faultline test ${pathIn(stored, file)}`;
+}
+
+function pathIn({ dir }: SuiteResults, name: string): string {
+  return quoted(displayPath(path.join(dir, name)));
 }
 
 function cellOutcome(
-  { cell, lines }: Counted,
-  previous: SuiteOutcome | null,
-  { campaign, ...set }: Required<Pick<SeedSet, 'planned' | 'interrupted' | 'campaign' | 'isPartial'>>,
+  { cell, lines, valid, reason, witness }: CellVerdict,
+  night: {
+    stored: SuiteResults;
+    occurrences: Occurrence[];
+    failures: SuiteFailure[];
+    previous: Baseline | null;
+  },
 ): CellOutcome {
-  const results = lines.filter((line): line is UnitLine & UnitResult => !isError(line));
-  const invalid = results.find(isInvalid);
-  const before = previous?.cells.find(({ id }) => id === cell.id);
-  const errors = lines.filter(isError).map(({ trouble }) => trouble);
-  // A regression replays one stored run, which cannot be expected to meet every assertion.
-  const scope = cell.isRegression ? {} : { campaign };
-  const drawsFaults = cell.drawsFaults === true;
-  const { valid, reasons, skippedSeeds } = verdictOf({ results, errors, drawsFaults, ...set, ...scope });
-  // The seed behind the first reason. If only the seeds together lack something, any of them shows it.
-  const witness =
-    invalid ??
-    lines.find(isError) ??
-    results.find((each) => each.valid === 'unknown' && !skippedSeeds.includes(each.seed)) ??
-    results[0];
+  const { stored, occurrences, failures, previous } = night;
+  const { id, row, column, isRegression, seeds } = cell;
+  const own = failures.flatMap((failure, i) => {
+    const finding = occurrences[i]!.findings.find((each) => each.cell === id && each.place !== null);
+    return finding === undefined ? [] : [{ failure, finding, isNew: failure.newCells!.includes(id) }];
+  });
+  const rank = ({ failure, isNew }: (typeof own)[number]) =>
+    failure.acknowledged !== null ? 2 : isNew ? 0 : 1;
+  // What leaves the cell unknown matters more than an acknowledged failure.
+  const [lead] = valid === 'unknown' ? [] : own.toSorted((a, b) => rank(a) - rank(b));
+  const results = resultsIn(lines);
+  const before = previous?.cells.find((each) => each.id === id);
+  const evidence = lead
+    ? {
+        valid: false,
+        reason: lead.finding.reason,
+        reproduce: commandOf(lead.finding, stored),
+        report: lead.finding.report,
+      }
+    : valid === true
+      ? { valid, reason, reproduce: null, report: null }
+      : {
+          valid,
+          reason,
+          reproduce: witness?.reproduce ?? cell.reproduce ?? null,
+          report: unknownReport(witness, stored),
+        };
   return {
-    id: cell.id,
-    row: cell.row,
-    column: cell.column,
-    isRegression: cell.isRegression,
-    seeds: cell.seeds,
-    valid,
-    reason: reasons[0] ?? null,
-    reproduce: valid === true ? null : (witness?.reproduce ?? cell.reproduce ?? null),
+    ...{ id, row, column, isRegression, seeds },
+    ...evidence,
+    isNew: lead?.isNew ?? false,
+    isAcknowledged: lead !== undefined && valid === true,
     ran: lines.length,
     ownMs: results.reduce((sum, { durationMs }) => sum + durationMs, 0),
-    failure: invalid === undefined ? null : failureIdOf(invalid),
-    trend: cell.isRegression
-      ? []
-      : trendWith(before?.trend ?? [], medians(results.map(({ figures }) => figures))),
+    failure: lead?.failure.id ?? null,
+    trend: isRegression ? [] : trendWith(before?.trend ?? [], medians(results.map(({ figures }) => figures))),
   };
+}
+
+function unknownReport(witness: UnitLine | undefined, { triage }: SuiteResults): string | null {
+  if (witness === undefined || isError(witness)) return null;
+  if (witness.run !== undefined) return `runs/${witness.run}/${FILES.report}`;
+  return triage.unknownRuns.find(({ reproduce }) => reproduce === witness.reproduce)?.report ?? null;
+}
+
+function warningsOf(
+  { head }: SuiteResults,
+  verdicts: readonly CellVerdict[],
+  tracked: readonly TrackedFailure[],
+): string[] {
+  const stale = tracked.filter(
+    (each) => each.fixedIn !== null && acknowledgementOf(each, head.acknowledged) !== null,
+  );
+  return [
+    ...(head.warnings ?? []),
+    ...stale.map(
+      ({ signature }) => `${signature} is fixed; remove it from "acknowledged", so that a relapse fails`,
+    ),
+    ...verdicts
+      .filter(({ isCutShort }) => isCutShort)
+      .map(({ cell }) => `${cell.id} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),
+  ];
 }
 
 function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteError {
@@ -162,21 +269,4 @@ function changesOf(cells: readonly CellOutcome[]): CellChange[] {
     changesIn(trend).map((change) => ({ ...change, cell: id })),
   );
   return changes.toSorted((a, b) => Number(b.isWorse) - Number(a.isWorse));
-}
-
-/** A failure is known to be gone only if one of its cells is valid now. */
-function goneOf(
-  previous: SuiteOutcome | null,
-  { failures, cells }: Pick<SuiteOutcome, 'failures' | 'cells'>,
-): GoneFailure[] {
-  const now = new Set(failures.map(({ id }) => id));
-  const tested = new Set(cells.filter(({ valid }) => valid === true).map(({ id }) => id));
-  return (previous?.failures ?? [])
-    .filter(({ id }) => !now.has(id))
-    .map(({ id, subject, reason, cells: before }) => ({
-      id,
-      subject,
-      reason,
-      wasTested: before.some((cell) => tested.has(cell)),
-    }));
 }

@@ -3,11 +3,20 @@
 import * as v from 'valibot';
 import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
-import { causes, provenance, SCENARIO_FORMAT, verdict } from '../../store/run-formats.ts';
+import {
+  causes,
+  PLAN_FORMAT,
+  provenance,
+  REPRODUCTION_FORMAT,
+  SCENARIO_FORMAT,
+  verdict,
+} from '../../store/run-formats.ts';
 import type { StoredFormat } from '../../store/stored-json.ts';
 import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
 import { SAMPLED_STRATEGIES } from '../search/strategies.ts';
+import type { Baseline } from './baseline.ts';
 import type { FailureRecord, SuiteHead } from './suite-store.ts';
+import type { Triage } from './triage.ts';
 import type { UnitLine } from './unit.ts';
 
 const string = v.string();
@@ -48,6 +57,39 @@ const failure = {
   note: v.nullable(string),
 };
 
+const frequency = v.object({ failing: count, runs: count });
+const night = v.object({ night: string, git: v.nullable(string), startedAt: string });
+const statuses = v.array(v.nullable(v.picklist(['passed', 'failed', 'unknown'], 'a status')));
+const needs = v.nullable(v.object({ faults: strings, concurrency: v.boolean() }));
+const assertions = v.optional(
+  v.array(v.object({ kind: string, message: string, trueCount: count, falseCount: count, nodes: strings })),
+);
+const failingRun = v.object({
+  ...(REPRODUCTION_FORMAT.schema as v.ObjectSchema<v.ObjectEntries, undefined>).entries,
+  plan: v.optional(PLAN_FORMAT.schema),
+});
+
+const history = v.object({
+  nights: v.array(night),
+  failures: v.array(
+    v.object({
+      ...{
+        id: fileName,
+        signature: fileName,
+        subject: string,
+        checker: string,
+        type: string,
+        reason: string,
+      },
+      ...{ firstSeen: night, lastSeen: night, since: string, fixedIn: v.nullable(night), relapses: count },
+      ...{ nights: frequency, seeds: frequency, statuses },
+      ...{ lastGreen: v.nullable(string), lastPassed: v.nullable(string) },
+      ...{ needs, cells: strings, run: v.nullable(failingRun) },
+    }),
+  ),
+  properties: v.array(v.object({ subject: string, kind: string, name: string, statuses })),
+});
+
 const errorLine = v.object({
   cell: string,
   place: count,
@@ -74,6 +116,19 @@ const resultLine = v.pipe(
     wallMs: number,
     figures: metrics,
     run: v.optional(fileName),
+    assertions,
+    checkers: v.optional(strings),
+    faultCoverage: v.optional(
+      v.object({
+        nemeses: v.array(v.object({ name: string, faults: count, ok: count })),
+        pairs: v.array(strings),
+        underFaultsMs: number,
+        downMs: number,
+      }),
+    ),
+    sites: v.optional(
+      v.array(v.object({ file: string, line: count, kind: string, name: string, ran: v.boolean() })),
+    ),
   }),
   v.check(
     ({ valid, anomalies }) => valid !== false || anomalies.length > 0,
@@ -99,6 +154,7 @@ export const HEAD_FORMAT = suiteFormat<SuiteHead>(
     provenance,
     fingerprint: v.optional(v.object({ tests: string, code: string })),
     warnings: v.optional(strings),
+    acknowledged: v.optional(v.array(v.object({ failure: string, reason: string }))),
     lineCount: v.optional(count),
     lacksShards: v.optional(v.boolean()),
   }),
@@ -111,11 +167,54 @@ export const LINE_FORMAT = suiteFormat<UnitLine>(
 
 export const FAILURE_FORMAT = suiteFormat<FailureRecord>(v.object(failure));
 
+export const TRIAGE_FORMAT = suiteFormat<Triage>(
+  v.object({
+    findings: v.array(
+      v.object({
+        ...failure,
+        ...{ signature: fileName, needs, cell: string, place: v.nullable(count) },
+        ...{ file: v.optional(relativePath), run: v.nullable(failingRun), kinds: strings, assertions },
+      }),
+    ),
+    examined: v.array(v.object({ cell: string, place: count, signatures: strings, isKnown: v.boolean() })),
+    retries: v.array(
+      v.object({
+        signature: string,
+        status: v.picklist(['fails', 'fixed', 'inconclusive'], 'a status'),
+        evidence: string,
+      }),
+    ),
+    origins: v.array(
+      v.object({
+        signature: string,
+        run: failingRun,
+        lastGreen: v.nullable(string),
+        note: v.nullable(string),
+        isUntested: v.boolean(),
+      }),
+    ),
+    unknownRuns: v.array(v.object({ reproduce: string, report: v.nullable(relativePath) })),
+  }),
+);
+
+export const BASELINE_FORMAT = suiteFormat<Baseline>(
+  v.object({
+    name: string,
+    night: string,
+    git: v.nullable(string),
+    cells: v.array(v.object({ id: string, valid: verdict, trend: v.optional(v.array(metrics)) })),
+    history,
+  }),
+);
+
 /** The fields that a later suite run is compared with. */
 export const OUTCOME_FORMAT = suiteFormat<SuiteOutcome>(
   v.object({
     name: string,
     night: string,
+    git: v.nullish(string),
+    startedAt: v.optional(string),
+    history: v.optional(history),
     cells: v.array(
       v.object({ ...cell, valid: verdict, ran: v.optional(count), trend: v.optional(v.array(metrics)) }),
     ),

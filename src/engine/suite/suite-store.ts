@@ -13,14 +13,26 @@ import { guarded, isMissing } from '../../store/file-errors.ts';
 import { parseStored, readStored, storedText } from '../../store/stored-json.ts';
 import { displayPath, plural } from '../../text/format.ts';
 import type { SUITE_VERSION, SuiteCell, SuiteFailure, SuiteOutcome } from '../../views/suite.ts';
+import type { Baseline } from './baseline.ts';
 import type { Fingerprint } from './fingerprint.ts';
+import type { Acknowledgement } from './known.ts';
 import type { Shard } from './shard.ts';
-import { FAILURE_FORMAT, HEAD_FORMAT, LINE_FORMAT, OUTCOME_FORMAT } from './suite-formats.ts';
+import {
+  BASELINE_FORMAT,
+  FAILURE_FORMAT,
+  HEAD_FORMAT,
+  LINE_FORMAT,
+  OUTCOME_FORMAT,
+  TRIAGE_FORMAT,
+} from './suite-formats.ts';
+import { mergeTriage, type Triage } from './triage.ts';
 import { isError, keyOf, type UnitLine } from './unit.ts';
 
 export const SUITE_FILES = {
   head: 'suite.json',
   results: 'results.jsonl',
+  baseline: 'previous.json',
+  triage: 'triage.json',
   failures: 'failures',
   runs: 'runs',
   outcome: 'outcome.json',
@@ -38,6 +50,7 @@ export interface SuiteHead {
   readonly provenance: Provenance;
   /** As in `SuiteOutcome`. */
   readonly warnings?: readonly string[];
+  readonly acknowledged?: readonly Acknowledgement[];
   /** Suites of earlier versions have none. */
   readonly fingerprint?: Fingerprint;
   /** `results.jsonl` has at least this many lines. Set after each that is not valid, and at the end. */
@@ -52,7 +65,9 @@ export type FailureRecord = Omit<SuiteFailure, 'cells' | 'since' | 'isNew'>;
 export class SuiteStore {
   readonly dir: string;
   readonly head: SuiteHead;
-  readonly failures: Map<string, FailureRecord>;
+  /** The files in `failures/`. Earlier versions have these in place of a triage. */
+  readonly records: readonly FailureRecord[];
+  #triage: Triage | null;
   /** By seed. The result of a seed that was run again replaces its error. */
   readonly #lines = new Map<string, UnitLine>();
   /** Opened by the first write, so that reading a suite changes nothing in it. */
@@ -80,7 +95,12 @@ export class SuiteStore {
     const lines = linesOf(whole, path.join(dir, SUITE_FILES.results));
     for (const line of lines) this.#keep(line);
     this.#storedCount = lines.length;
-    this.failures = new Map(readFailures(dir).map((each) => [each.id, each]));
+    this.records = readFailures(dir);
+    this.#triage = readStored(dir, SUITE_FILES.triage, TRIAGE_FORMAT);
+  }
+
+  get triage(): Triage {
+    return this.#triage ?? mergeTriage([]);
   }
 
   get lines(): UnitLine[] {
@@ -104,12 +124,15 @@ export class SuiteStore {
     for (const line of this.lines) byCell.get(line.cell)?.push(line);
     const hasFailed = (lines: readonly UnitLine[]) =>
       lines.some((line) => !isError(line) && line.valid === false);
-    const cut = readOutcome(this.dir)?.cells.find(({ id, ran, valid }) => {
+    const outcome = readOutcome(this.dir);
+    const cut = outcome?.cells.find(({ id, ran, valid }) => {
       const lines = byCell.get(id) ?? [];
       return lines.length < ran || (valid === false && !hasFailed(lines));
     });
     if (cut !== undefined) return `its ${SUITE_FILES.results} lacks results of ${cut.id}`;
-    const [failure] = this.failures.keys();
+    if (this.#triage !== null) return null;
+    if (outcome?.history !== undefined) return `its ${SUITE_FILES.triage} is missing`;
+    const failure = this.records[0]?.id;
     if (failure === undefined || hasFailed(this.lines)) return null;
     return `its ${SUITE_FILES.results} lacks the result of the failure ${failure}`;
   }
@@ -150,9 +173,18 @@ export class SuiteStore {
     this.write(SUITE_FILES.head, storedText('suite', { ...this.head, lineCount: this.#storedCount }));
   }
 
-  addFailure(failure: FailureRecord): void {
-    this.failures.set(failure.id, failure);
-    this.write(path.join(SUITE_FILES.failures, `${failure.id}.json`), storedText('suite', failure));
+  addTriage(...parts: readonly Partial<Triage>[]): void {
+    this.#triage = mergeTriage([this.triage, ...parts]);
+    this.write(SUITE_FILES.triage, storedText('suite', this.#triage));
+  }
+
+  /** The baseline that the suite started with, which `--resume` and `merge` use by default. */
+  readBaseline(): Baseline | null {
+    return readStored(this.dir, SUITE_FILES.baseline, BASELINE_FORMAT);
+  }
+
+  writeBaseline(baseline: Baseline): void {
+    this.write(SUITE_FILES.baseline, storedText('suite', baseline));
   }
 
   /** Writes a file atomically and returns its path. */

@@ -8,6 +8,8 @@ import { messageOf } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
+import { isPluginName, modulesOf } from '../../store/scenario-modules.ts';
+import type { FaultCoverage, SeedCoverage } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { SuiteCell } from '../../views/suite.ts';
 import { branchOf } from '../search/search.ts';
@@ -32,6 +34,11 @@ export function inputOf({ work }: Cell): ScenarioInput | Scenario {
   return 'input' in work ? work.input : work.scenario;
 }
 
+/** The user's modules that a run of it loads. */
+export function modulesRunBy(input: ScenarioInput | Scenario): string[] {
+  return [...modulesOf(input), ...(input.extraCheckers ?? []).filter((name) => !isPluginName(name))];
+}
+
 export interface Unit {
   /** The `id` of its cell. */
   readonly cell: string;
@@ -48,7 +55,19 @@ export type UnitResult = Omit<SeedResult, 'anomalies'> & {
   readonly wallMs: number;
   /** Name of its run directory, if it was stored as it ran. */
   readonly run?: string;
+  readonly checkers?: readonly string[];
+  readonly faultCoverage?: FaultCoverage;
+  readonly sites?: readonly CodeSite[];
 };
+
+/** A function or a `catch` block of a simulated Node program. */
+export interface CodeSite {
+  readonly file: string;
+  readonly line: number;
+  readonly kind: 'function' | 'catch';
+  readonly name: string;
+  readonly ran: boolean;
+}
 
 /** Why a seed could not be run. */
 export interface UnitError {
@@ -80,7 +99,7 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
       ...originOf(spec),
     };
   const { wallMs, run } = outcome;
-  const { coverage: _, ...result } = outcome.result;
+  const { coverage, ...result } = outcome.result;
   const kinds = result.anomalies.map(({ checker, type }) => JSON.stringify({ checker, type }));
   return {
     cell,
@@ -89,8 +108,13 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
     reasons: result.reasons.slice(0, REASONS_MAX),
     anomalies: [...new Set(kinds)].map((kind) => JSON.parse(kind)),
     wallMs: Math.round(wallMs),
+    ...(coverage && storedCoverage(coverage)),
     ...(run && { run: path.basename(run.dir) }),
   };
+}
+
+function storedCoverage({ code: _, checkers = [], ...faultCoverage }: SeedCoverage) {
+  return { checkers, ...(faultCoverage.nemeses.length > 0 && { faultCoverage }) };
 }
 
 function originOf(spec: SeedSpec): Pick<UnitError, 'choice' | 'branch'> {

@@ -2,8 +2,10 @@
 import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import {
-  bisectableOf,
   type CellOutcome,
+  cellsWithOwnRun,
+  failureLabel,
+  greenText,
   matrixOf,
   type SuiteFailure,
   type SuiteOutcome,
@@ -12,9 +14,10 @@ import { displayPath, labelled, plural, verdictWord } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
 import { titleOf } from './markdown.ts';
-import { changeText, headlineOf, sumOf } from './summary.ts';
+import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
 
 const ERRORS_MAX = 5;
+const UNDECIDED = 'not known to be fixed';
 
 interface StoredSuite {
   readonly outcome: SuiteOutcome;
@@ -24,38 +27,50 @@ interface StoredSuite {
 
 export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter): string[] {
   const { valid, cells, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
+  const ownRuns = cellsWithOwnRun(outcome);
+  const cellLines = (cell: CellOutcome) => [
+    `  ${mark(cell.valid, paint)} ${cell.id}${cell.isNew ? ' (new)' : ''}: ${cell.reason}`,
+    ...(cell.reproduce ? [labelled('    reproduce', cell.reproduce)] : []),
+    ...(cell.report ? [labelled('    report', pathIn(dir, cell.report))] : []),
+  ];
   return [
     `${paint.verdict(verdictWord(valid), valid)}  ${headlineOf(outcome)}`,
     sumOf(outcome),
     ...warnings.map((warning) => `  warning: ${warning}`),
-    ...failures.flatMap((failure) => failureLines(failure, dir, paint)),
-    ...gone.map(
-      ({ subject, reason, wasTested }) =>
-        `  gone${wasTested ? '' : ', or not tested'}: ${subject}: ${reason}`,
-    ),
+    ...failures.flatMap((failure) => [
+      ...failureLines(failure, { outcome, dir, page }, paint),
+      ...ownRuns.filter((cell) => cell.failure === failure.id).flatMap(cellLines),
+    ]),
+    ...(gone.length === 0 ? [] : ['']),
+    ...gone.flatMap(({ subject, reason, wasTested, evidence = '' }) => [
+      `${mark(wasTested || 'unknown', paint)} ${wasTested ? 'fixed' : UNDECIDED}: ${subject}: ${reason}`,
+      `  ${evidence}`,
+    ]),
     ...errors.slice(0, ERRORS_MAX).map(({ where, sentence }) => `  could not be run: ${where}: ${sentence}`),
     ...(errors.length > ERRORS_MAX ? [`  … and ${plural(errors.length - ERRORS_MAX, 'more run')}`] : []),
     ...changes.map((change) => `  metric changed: ${changeText(change)}`),
-    ...cells
-      .filter((cell) => cell.valid === 'unknown')
-      .flatMap(({ id, reason, reproduce }) => [
-        `  ${mark('unknown', paint)} ${id}: ${reason}`,
-        ...(reproduce ? [labelled('    reproduce', reproduce)] : []),
-      ]),
+    ...ownRuns.filter((cell) => cell.valid === 'unknown').flatMap(cellLines),
     '',
     ...matrixLines(cells, paint),
     ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
   ];
 }
 
-function failureLines(failure: SuiteFailure, dir: string, paint: Painter): string[] {
-  const { reason, reproduce, shrunk, report, isNew, since, note } = failure;
-  const bisectable = bisectableOf(failure);
-  const pathOf = (name: string) => quoted(displayPath(path.join(dir, name)));
+function pathIn(dir: string, name: string): string {
+  return quoted(displayPath(path.join(dir, name)));
+}
+
+function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, paint: Painter): string[] {
+  const { reason, reproduce, shrunk, report, note, cells, bisect, acknowledged, signature, needs } = failure;
+  const pathOf = (name: string) => pathIn(dir, name);
+  const optional = (label: string, text: string | null | undefined) => (text ? [labelled(label, text)] : []);
   return [
     '',
-    `${mark(false, paint)} ${titleOf(failure)} (${isNew ? 'new' : `since ${since}`})`,
+    `${mark(false, paint)} ${titleOf(failure)} (${failureLabel(failure)})`,
     `  ${reason}`,
+    ...optional('  accepted', acknowledged),
+    labelled('  history', historyOf(failure, outcome)),
+    labelled('  found in', cells.join('; ') || 'the retry of an earlier run'),
     labelled('  reproduce', reproduce),
     ...(shrunk === null
       ? []
@@ -64,16 +79,11 @@ function failureLines(failure: SuiteFailure, dir: string, paint: Painter): strin
           ...shrunk.steps.map((step) => labelled('', step)),
           labelled('  as a file', `npx faultline test ${pathOf(shrunk.file)}`),
         ]),
-    ...(note === null ? [] : [labelled('  note', note)]),
-    ...(report === null ? [] : [labelled('  report', pathOf(report))]),
-    ...(bisectable === null
-      ? []
-      : [
-          labelled(
-            '  bisect',
-            `npx faultline bisect ${pathOf(bisectable.run)} --good ${quoted(bisectable.good)}`,
-          ),
-        ]),
+    ...optional('  note', note),
+    ...optional('  report', report && pathOf(report)),
+    ...optional('  bisect', bisect),
+    ...optional(bisect ? '' : '  bisect', greenText(failure)),
+    ...optional('  signature', needs && signature),
   ];
 }
 

@@ -1,42 +1,56 @@
 /** A suite as Markdown: the summary of a CI job, with new failures first, and an issue text per failure. */
 import type { Reproduction } from '../../core/reproduction.ts';
-import { type CellOutcome, matrixOf, type SuiteFailure, type SuiteOutcome } from '../../views/suite.ts';
+import {
+  type CellOutcome,
+  cellsWithOwnRun,
+  greenText,
+  isNews,
+  matrixOf,
+  type SuiteFailure,
+  type SuiteOutcome,
+} from '../../views/suite.ts';
+import type { SuiteHistory } from '../../views/suite-history.ts';
 import { verdictWord } from '../format.ts';
 import { markOf } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
-import { changeText, headlineOf, sumOf } from './summary.ts';
+import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
 
 /** A longer reproduction is not embedded. */
 const FILE_CHARS_MAX = 30_000;
 const ERRORS_MAX = 10;
 /** GitHub drops a job summary of more than 1 MiB. */
-const UNKNOWN_MAX = 300;
+const LISTED_MAX = 100;
+const NIGHTS_SHOWN = 14;
+const STATUS_MARKS = { passed: '✅', failed: '❌', unknown: '❔', none: '➖' } as const;
 const CHANGES_MAX = 20;
 
 export function suiteMarkdown(outcome: SuiteOutcome): string {
-  const { failures, gone, troubles, changes, valid, warnings = [] } = outcome;
-  const old = failures.filter(({ isNew }) => !isNew);
+  const { failures, gone, troubles, changes, valid, history, warnings = [] } = outcome;
+  const ownRuns = cellsWithOwnRun(outcome);
+  const goneLines = (isFixed: boolean) =>
+    gone
+      .filter(({ wasTested }) => wasTested === isFixed)
+      .map(({ subject, reason, evidence }) => `${subject}: ${reason} (${evidence})`);
   const parts = [
     `### ${markOf({ valid })} ${verdictWord(valid)}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...section('Warnings', warnings),
-    ...failures.filter(({ isNew }) => isNew).flatMap((failure) => ['#### New failure', ...details(failure)]),
-    ...section(
-      'Still failing',
-      old.map((each) => `${titleOf(each)}, since ${each.since}: ${each.reproduce} (${each.reason})`),
+    ...listed(failures, (failure) => [`#### ${headingOf(failure)}`, ...details(failure, outcome)]),
+    ...cellSection(
+      'Other invalid cells',
+      ownRuns.filter((cell) => cell.valid === false),
     ),
-    ...section(
-      'Gone',
-      gone.map(
-        ({ subject, reason, wasTested }) =>
-          `${subject}: ${reason}${wasTested ? '' : ' (not tested this time)'}`,
-      ),
-    ),
+    ...section('Fixed', goneLines(true)),
+    ...section('Not seen, and not known to be fixed', goneLines(false)),
     ...section(
       'Could not be run',
       troubles.slice(0, ERRORS_MAX).map(({ where, sentence }) => `${where}: ${sentence}`),
     ),
-    ...unknownCells(outcome),
+    ...cellSection(
+      'Unknown',
+      ownRuns.filter((cell) => cell.valid === 'unknown'),
+    ),
+    ...(history === undefined ? [] : propertyTable(history)),
     ...section('Changed metrics', changes.slice(0, CHANGES_MAX).map(changeText)),
     matrixTable(outcome.cells),
   ];
@@ -47,35 +61,72 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`#### ${title}`, lines.map((line) => `- ${inert(line)}`).join('\n')];
 }
 
-function unknownCells({ cells }: SuiteOutcome): string[] {
-  const unknown = cells.filter(({ valid }) => valid === 'unknown');
-  if (unknown.length === 0) return [];
-  const listed = unknown
-    .slice(0, UNKNOWN_MAX)
-    .flatMap(({ id, reason, reproduce }) => [
-      `**${inert(id)}**: ${inert(reason ?? '')}`,
-      ...(reproduce ? [fenced(reproduce)] : []),
-    ]);
-  const more = unknown.length - UNKNOWN_MAX;
-  return ['#### Unknown', ...listed, ...(more > 0 ? [`The page of the suite has ${more} more.`] : [])];
+function listed<T>(items: readonly T[], partsOf: (item: T) => string[]): string[] {
+  const more = items.length - LISTED_MAX;
+  return [
+    ...items.slice(0, LISTED_MAX).flatMap(partsOf),
+    ...(more > 0 ? [`The page of the suite has ${more} more.`] : []),
+  ];
 }
 
-function storedRun({ report }: SuiteFailure): string[] {
-  return report === null ? [] : [`Its report is ${inert(report)} in the directory of the suite.`];
+function cellSection(title: string, cells: readonly CellOutcome[]): string[] {
+  const parts = listed(cells, (cell) => [
+    `**${inert(cell.id)}**${cell.isNew ? ' (new)' : ''}: ${inert(cell.reason ?? '')}`,
+    ...(cell.reproduce ? [fenced(cell.reproduce)] : []),
+    ...storedRun(cell),
+  ]);
+  return parts.length === 0 ? [] : [`#### ${title}`, ...parts];
+}
+
+/** Only those that have not always passed; the page has all. */
+function propertyTable({ nights, properties }: SuiteHistory): string[] {
+  const rows = properties
+    .map((each) => ({ ...each, statuses: each.statuses.slice(-NIGHTS_SHOWN) }))
+    .filter(({ statuses }) => statuses.some((status) => status === 'failed' || status === 'unknown'))
+    .slice(0, LISTED_MAX)
+    .map(({ subject, kind, name, statuses }) => {
+      const marks = statuses.map((status) => STATUS_MARKS[status ?? 'none']).join('');
+      return `| ${inert(subject)} | ${inert(`${kind} ${name}`)} | ${marks} |`;
+    });
+  const head = `| | Property | Since ${inert(nights.slice(-NIGHTS_SHOWN)[0]!.night)} |\n| --- | --- | --- |`;
+  return rows.length === 0 ? [] : ['#### Properties that have not always held', [head, ...rows].join('\n')];
+}
+
+function storedRun({ report }: { readonly report?: string | null }): string[] {
+  return report ? [`Its report is ${inert(report)} in the directory of the suite.`] : [];
+}
+
+function headingOf(failure: SuiteFailure): string {
+  if (failure.acknowledged) return 'Acknowledged failure';
+  if (failure.isNew) return failure.isRelapse ? 'Relapse' : 'New failure';
+  return isNews(failure) ? 'Known failure in a new cell' : 'Still failing';
+}
+
+function bisection(failure: SuiteFailure): string[] {
+  const text = greenText(failure);
+  return [...(text === null ? [] : [inert(text)]), ...(failure.bisect ? [fenced(failure.bisect)] : [])];
+}
+
+function signatureLine({ signature, needs }: SuiteFailure): string[] {
+  return needs && signature ? [`Signature: ${inert(signature)}`] : [];
 }
 
 export function titleOf({ subject, checker, type }: SuiteFailure): string {
   return `${subject}: ${checker} finds ${type}`;
 }
 
-function details(failure: SuiteFailure): string[] {
-  const { reason, reproduce, shrunk } = failure;
+function details(failure: SuiteFailure, outcome: SuiteOutcome): string[] {
+  const { reason, reproduce, shrunk, acknowledged, cells } = failure;
   return [
     `**${inert(titleOf(failure))}**`,
     inert(reason),
+    ...(acknowledged ? [`Accepted: ${inert(acknowledged)}`] : []),
+    inert(`${historyOf(failure, outcome)} Now in: ${cells.join('; ') || 'the retry of an earlier run'}`),
     fenced(reproduce),
     ...storedRun(failure),
-    ...(shrunk === null
+    ...bisection(failure),
+    ...signatureLine(failure),
+    ...(shrunk === null || !isNews(failure)
       ? []
       : [
           `Smallest run that fails like this: ${inert(shrunk.size)}`,
@@ -108,19 +159,21 @@ function cellText(cell: CellOutcome): string {
 /** The text of an issue; its first line is the title. */
 export function issueText(
   failure: SuiteFailure,
-  { night, git }: SuiteOutcome,
+  outcome: SuiteOutcome,
   reproduction: Reproduction | null,
 ): string {
+  const { git } = outcome;
   const where = git === null ? '' : `, at commit ${inert(git)}`;
   const parts = [
     `# ${inert(titleOf(failure))}`,
     inert(failure.reason),
-    `First seen in the night ${inert(failure.since)}, last in ${inert(night)}. To reproduce it${where}:`,
+    `${inert(historyOf(failure, outcome))} To reproduce it${where}:`,
     fenced(failure.reproduce),
     ...storedRun(failure),
     ...smallest(failure, reproduction),
-    ...(failure.lastGreen ? [`The last green commit is ${inert(failure.lastGreen)}.`] : []),
-    `Seen under: ${inert(failure.cells.join('; '))}`,
+    ...bisection(failure),
+    ...(failure.cells.length === 0 ? [] : [`Seen under: ${inert(failure.cells.join('; '))}`]),
+    ...signatureLine(failure),
   ];
   return `${parts.join('\n\n')}\n`;
 }

@@ -1,5 +1,12 @@
 /** Phrases about a suite that the console and Markdown share. */
-import type { CellChange, SuiteOutcome } from '../../views/suite.ts';
+import {
+  type CellChange,
+  failureLabel,
+  type SuiteFailure,
+  type SuiteOutcome,
+  trackedIn,
+} from '../../views/suite.ts';
+import { historyText } from '../../views/suite-history.ts';
 import { duration, plural, verdictWord } from '../format.ts';
 
 export function headlineOf({ name, night, shard }: SuiteOutcome): string {
@@ -14,12 +21,27 @@ export function changeText({ cell, name, from, to, isWorse }: CellChange): strin
 
 /** `24 cells (22 valid, 2 invalid), 480 seeds, 36,000 operations, 1,200 faults in 2 min 40 s …` */
 export function sumOf({ cells, totals }: SuiteOutcome): string {
-  const counts = ([true, false, 'unknown'] as const)
-    .map((verdict) => [cells.filter(({ valid }) => valid === verdict).length, verdict] as const)
+  const words = cells.map((cell) =>
+    cell.isAcknowledged ? 'acknowledged' : verdictWord(cell.valid).toLowerCase(),
+  );
+  const counts = ['valid', 'invalid', 'unknown', 'acknowledged']
+    .map((word) => [words.filter((each) => each === word).length, word] as const)
     .filter(([count]) => count > 0)
-    .map(([count, verdict]) => `${count} ${verdictWord(verdict).toLowerCase()}`);
+    .map((pair) => pair.join(' '));
   const { seeds, operations, faults, ownMs } = totals;
   const sums = [plural(seeds, 'seed'), plural(operations, 'operation'), plural(faults, 'fault')];
   const own = `in ${duration(ownMs)} of run time`;
   return `${plural(cells.length, 'cell')} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
+}
+
+/** `Needs power. First seen in mon, …` */
+export function historyOf({ id }: SuiteFailure, outcome: SuiteOutcome): string {
+  const tracked = trackedIn(outcome, id);
+  return tracked === undefined ? '' : historyText(tracked);
+}
+
+/** `acknowledged (a fix is planned). Needs power. …` */
+export function statusText(failure: SuiteFailure, outcome: SuiteOutcome): string {
+  const why = failure.acknowledged ? ` (${failure.acknowledged})` : '';
+  return `${failureLabel(failure)}${why}. ${historyOf(failure, outcome)}`;
 }

@@ -1,11 +1,17 @@
-/** The page of a suite: failures, new ones first, each with its reproduce command; then the matrix. */
+/** The page of a suite, for triage: what is new, what is known, every property, and then the coverage. */
 import {
   type CellChange,
   type CellOutcome,
+  cellsWithOwnRun,
+  failureLabel,
+  greenText,
+  historyText,
+  isNews,
   METRICS,
   matrixOf,
   type SuiteFailure,
   type SuiteOutcome,
+  trackedIn,
 } from '../../../../src/index.ts';
 import {
   capitalised,
@@ -16,23 +22,32 @@ import {
   verdictLabel,
 } from '../../../html/index.ts';
 import { countsText, dateText } from './labels.ts';
+import { coverageView, nightsView, propertiesView } from './suite-nights.ts';
 
 /** Size of a sparkline; must match the template. */
 const SPARK = { width: 100, height: 18 } as const;
 
+const ACKNOWLEDGED = { name: 'unknown', sign: '✗', word: 'acknowledged' } as const;
+
 export function suiteView(outcome: SuiteOutcome) {
   const { name, night, git, startedAt, valid, cells, failures, gone, troubles, previous, totals } = outcome;
-  const ids = new Map(failures.map(({ id, report }) => [id, report]));
   const { columns, rows } = matrixOf(cells);
   const cellView = (cell: CellOutcome) => ({
-    status: verdictLabel(cell.valid),
+    ...cell,
+    status: cell.isAcknowledged ? ACKNOWLEDGED : verdictLabel(cell.valid),
     ran: countText(cell.ran),
-    reason: cell.reason,
-    reproduce: cell.reproduce ?? null,
-    row: cell.row,
-    column: cell.column,
-    href: cell.failure === null ? null : (ids.get(cell.failure) ?? null),
+    href: cell.report ?? failures.find(({ id }) => id === cell.failure)?.report ?? null,
   });
+  const ownRuns = cellsWithOwnRun(outcome).map((cell, i) => ({
+    ...cellView(cell),
+    commandId: `cell-${i + 1}`,
+    command: cell.reproduce ? commandPieces(cell.reproduce) : null,
+  }));
+  const cards = failures.map((failure, i) => ({
+    ...failureView(failure, i, outcome),
+    otherCells: ownRuns.filter((cell) => cell.failure === failure.id),
+  }));
+  const goneViews = gone.map((each) => ({ ...each, ...pastOf(each.id, outcome) }));
   return {
     title: `Suite ${name}`,
     status: verdictLabel(valid),
@@ -46,14 +61,16 @@ export function suiteView(outcome: SuiteOutcome) {
     date: dateText(startedAt),
     previous,
     counts: countsOf(cells),
-    failures: failures.map(failureView),
-    gone,
+    failures: cards,
+    gone: goneViews,
+    properties: propertiesView(outcome.history),
+    coverage: coverageView(outcome.coverage),
     changes: outcome.changes.map((change) => changeView(change, outcome)),
     troubles,
     columns,
     rows: rows.map((row) => ({ name: row.name, cells: row.cells.map((cell) => cell && cellView(cell)) })),
     regressions: cells.filter(({ isRegression }) => isRegression).map(cellView),
-    unknownCells: cells.filter((cell) => cell.valid === 'unknown').map(cellView),
+    unknownCells: ownRuns.filter((cell) => cell.valid === 'unknown'),
     figures: [
       { name: 'seeds', value: countText(totals.seeds) },
       { name: 'operations', value: countText(totals.operations) },
@@ -63,14 +80,27 @@ export function suiteView(outcome: SuiteOutcome) {
   };
 }
 
-function headlineOf({ failures, troubles, cells, valid }: SuiteOutcome): string {
-  const fresh = failures.filter(({ isNew }) => isNew).length;
-  const old = failures.length - fresh;
-  const parts = [
-    ...(fresh === 0 ? [] : [plural(fresh, 'new failure')]),
-    ...(old === 0 ? [] : [`${plural(old, 'failure')} seen before`]),
-    ...(troubles.length === 0 ? [] : [`${plural(troubles.length, 'run')} could not be executed`]),
-  ];
+function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): string {
+  const open = failures.filter(({ acknowledged }) => !acknowledged);
+  const known = open.filter(({ isNew }) => !isNew);
+  const counts = [
+    [open.filter(({ isNew, isRelapse }) => isNew && !isRelapse).length, 'new failure', ''],
+    [open.filter(({ isRelapse }) => isRelapse).length, 'relapse', ''],
+    [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'cell', ' turned red'],
+    [known.length, 'failure', ' seen before'],
+    [failures.length - open.length, 'failure', ' acknowledged'],
+    [gone.filter(({ wasTested }) => wasTested).length, 'failure', ' fixed'],
+    [gone.filter(({ wasTested }) => !wasTested).length, 'failure', ' not known to be fixed'],
+    [troubles.length, 'run', ' could not be executed'],
+    [
+      failures.length === 0 && gone.length === 0
+        ? 0
+        : cells.filter((cell) => cell.valid === 'unknown').length,
+      'cell',
+      ' unknown',
+    ],
+  ] as const;
+  const parts = counts.flatMap(([count, noun, rest]) => (count === 0 ? [] : plural(count, noun) + rest));
   if (parts.length > 0) return capitalised(parts.join(', '));
   return valid === true
     ? `No failure in ${plural(cells.length, 'cell')}`
@@ -100,14 +130,26 @@ function changeView({ cell, name, from, to, isWorse }: CellChange, { cells }: Su
   };
 }
 
-function failureView(failure: SuiteFailure, i: number) {
-  const { reproduce, isNew, since, shrunk } = failure;
+function pastOf(id: string, outcome: SuiteOutcome) {
+  const tracked = trackedIn(outcome, id);
+  return tracked && { history: historyText(tracked), nights: nightsView(tracked.statuses, outcome.history!) };
+}
+
+function failureView(failure: SuiteFailure, i: number, outcome: SuiteOutcome) {
+  const { id, reproduce, shrunk, bisect, acknowledged, needs, signature, cells } = failure;
   return {
     ...failure,
+    ...pastOf(id, outcome),
     number: i + 1,
-    age: isNew ? 'new' : `since ${since}`,
+    age: failureLabel(failure),
+    tone: acknowledged ? 'unknown' : 'invalid',
+    isNews: isNews(failure),
+    foundIn: cells.join('; ') || 'the retry of an earlier run',
     command: commandPieces(reproduce),
-    text: `failures/${failure.id}.md`,
+    bisect: bisect ? { id: `bisect-${i + 1}`, command: commandPieces(bisect) } : null,
+    green: greenText(failure),
+    signature: needs ? signature : null,
+    text: `failures/${id}.md`,
     shrunk: shrunk === null ? null : { ...shrunk, steps: shrunk.steps.join('\n') },
   };
 }

@@ -1,0 +1,148 @@
+/** Relates the findings of one night to the failures of the earlier ones. */
+import type { GoneFailure } from '../../views/suite.ts';
+import type { Frequency, NightStatus, SuiteNight, TrackedFailure } from '../../views/suite-history.ts';
+import { type Identified, kindOf, sameAmong } from './failure-kind.ts';
+import type { Finding, Origin, Retry } from './triage.ts';
+
+export const NIGHTS_MAX = 30;
+const TRACKED_MAX = 200;
+
+/** One failure, with the runs that show it in this night. */
+export interface Occurrence extends Omit<Identified, 'cell'> {
+  /** The first is the one to show. */
+  readonly findings: Finding[];
+  /** Its cells so far, in this night and before. */
+  readonly cells: string[];
+  readonly before: TrackedFailure | undefined;
+}
+
+/** The first failure of a kind keeps the short id, and others are named by their signatures. */
+export function occurrencesOf(
+  findings: readonly Finding[],
+  tracked: readonly TrackedFailure[],
+): Occurrence[] {
+  const occurrences: Occurrence[] = [];
+  const taken = new Set(tracked.map(({ id }) => id));
+  const rank = ({ needs, place }: Finding) => 2 * Number(needs === null) + Number(place === null);
+  for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
+    const unclaimed = tracked.filter((each) => !occurrences.some(({ before }) => before === each));
+    const before = sameAmong(unclaimed, finding);
+    // Without shrunk runs, cells that start to fail in the same night and the same way count as one failure.
+    const isFellow = (each: Occurrence) =>
+      [each, { before, needs: finding.needs }].every(
+        (one) => one.before === undefined && one.needs === null,
+      ) && kindOf(each) === kindOf(finding);
+    const same = sameAmong(occurrences, finding) ?? occurrences.find(isFellow);
+    if (same !== undefined) {
+      same.findings.push(finding);
+      if (!same.cells.includes(finding.cell)) same.cells.push(finding.cell);
+      continue;
+    }
+    const { subject, checker, type, reason } = finding;
+    const { signature, needs } = finding.needs === null ? (before ?? finding) : finding;
+    const id = before?.id ?? (taken.has(finding.id) ? signature : finding.id);
+    const cells = [...new Set([...(isOpen(before) ? before.cells : []), finding.cell])];
+    taken.add(id);
+    occurrences.push({
+      id,
+      subject,
+      checker,
+      type,
+      reason,
+      signature,
+      needs,
+      findings: [finding],
+      cells,
+      before,
+    });
+  }
+  return occurrences;
+}
+
+export function isOpen(failure: TrackedFailure | undefined): failure is TrackedFailure & { fixedIn: null } {
+  return failure?.fixedIn === null;
+}
+
+export interface Tonight {
+  readonly night: SuiteNight;
+  readonly retries: readonly Retry[];
+  readonly origins: readonly Origin[];
+  /** The ids of the suite's cells. */
+  readonly cells: ReadonlySet<string>;
+  /** Of the seeds of these cells, those that have one of these failures. */
+  seedsOf(cells: readonly string[], signatures: readonly string[]): Frequency;
+  /** The commit of the previous night, if one of these cells was valid there. */
+  passedAt(cells: readonly string[]): string | null;
+  /** Appends a status to those of the earlier nights. */
+  extend(statuses: readonly NightStatus[], status: NightStatus): NightStatus[];
+}
+
+const NEVER: Frequency = { failing: 0, runs: 0 };
+
+function sum(a: Frequency, b: Frequency): Frequency {
+  return { failing: a.failing + b.failing, runs: a.runs + b.runs };
+}
+
+export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): TrackedFailure {
+  const { findings, before, ...identity } = occurrence;
+  const { night } = tonight;
+  const open = isOpen(before) ? before : undefined;
+  const signatures = findings.map(({ signature }) => signature);
+  const origin = tonight.origins.find(({ signature }) => signatures.includes(signature));
+  const retry = tonight.retries.find(({ signature }) => signature === before?.signature);
+  const isFound = findings.some(({ place }) => place !== null);
+  // The run that was measured stays as long as it shows the failure, unless there is a smaller one now.
+  const isOutdated =
+    (retry?.status ?? 'fails') !== 'fails' || (open?.needs === null && identity.needs !== null);
+  const kept = isOutdated ? null : open?.run;
+  const isUntested = origin?.isUntested ?? true;
+  return {
+    ...identity,
+    firstSeen: before?.firstSeen ?? night,
+    lastSeen: night,
+    since: open?.since ?? night.night,
+    fixedIn: null,
+    relapses: (before?.relapses ?? 0) + Number(before !== undefined && open === undefined),
+    nights: sum(before?.nights ?? NEVER, { failing: Number(isFound), runs: 1 }),
+    seeds: sum(before?.seeds ?? NEVER, tonight.seedsOf(identity.cells, signatures)),
+    lastGreen: open ? open.lastGreen : (origin?.lastGreen ?? null),
+    lastPassed: open ? open.lastPassed : isUntested ? tonight.passedAt(identity.cells) : null,
+    statuses: tonight.extend(before?.statuses ?? [], 'failed'),
+    run: origin?.run ?? kept ?? findings[0]!.run ?? before?.run ?? null,
+  };
+}
+
+/** A failure that no run showed in this night. `next` is null once it is forgotten. */
+export function afterAbsence(
+  before: TrackedFailure,
+  tonight: Tonight,
+): { readonly next: TrackedFailure | null; readonly gone: GoneFailure | null } {
+  const { id, subject, reason, signature, cells, run } = before;
+  const retry = tonight.retries.find((each) => each.signature === signature);
+  const wasTested = retry?.status === 'fixed';
+  const statuses = tonight.extend(
+    before.statuses,
+    retry === undefined ? null : wasTested ? 'passed' : 'unknown',
+  );
+  const hasCell = cells.some((cell) => tonight.cells.has(cell));
+  const isKept = hasCell && statuses.includes('failed');
+  if (before.fixedIn !== null) return { next: isKept ? { ...before, statuses } : null, gone: null };
+  const why = run === null ? 'it has no simulated run to retry' : 'it was not retried';
+  const evidence = retry?.evidence ?? (hasCell ? why : 'the suite no longer has its cells');
+  const change = wasTested
+    ? { fixedIn: tonight.night }
+    : {
+        nights: sum(before.nights, { failing: 0, runs: 1 }),
+        seeds: sum(before.seeds, tonight.seedsOf(cells, [])),
+      };
+  const next = isKept || wasTested ? { ...before, ...change, statuses } : null;
+  return { next, gone: { id, subject, reason, wasTested, evidence } };
+}
+
+/** Keeps the open failures first, and then those that were seen last. */
+export function bounded(failures: readonly TrackedFailure[]): TrackedFailure[] {
+  const age = ({ lastSeen }: TrackedFailure) => -Date.parse(lastSeen.startedAt) || 0;
+  return failures
+    .toSorted((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || age(a) - age(b))
+    .slice(0, TRACKED_MAX);
+}

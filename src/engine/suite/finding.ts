@@ -1,0 +1,154 @@
+/** Makes a finding of a failing run: stores the run, shrinks it, and determines what it needs. */
+import path from 'node:path';
+import { FaultlineError } from '../../core/errors.ts';
+import type { Reproduction } from '../../core/reproduction.ts';
+import { FILES } from '../../store/run-directory.ts';
+import { readRun } from '../../store/stored-run.ts';
+import { historyLines } from '../../text/history-lines.ts';
+import { sizeOf, sizeText } from '../../text/shrink.ts';
+import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
+import type { ShrunkFailure } from '../../views/suite.ts';
+import type { StoredFailingRun } from '../../views/suite-history.ts';
+import type { Context } from '../context.ts';
+import { recordedRun } from '../recorded-run.ts';
+import { pluginsOf, shrinkAndRecord } from '../shrink.ts';
+import {
+  type InvalidLine,
+  kindOf,
+  type Symptom,
+  signatureOf,
+  symptomOfLine,
+  symptomsOf,
+} from './failure-kind.ts';
+import { type Lead, needsOf } from './needs.ts';
+import type { SuiteStore } from './suite-store.ts';
+import type { Finding } from './triage.ts';
+
+/** The history keeps a longer plan only as its scenario. */
+const PLAN_CHARS_MAX = 50_000;
+
+export interface Workbench {
+  readonly store: SuiteStore;
+  readonly jobs: number;
+  /** Seconds for shrinking one failure. */
+  readonly shrinkS: number;
+}
+
+/** All that the result of a seed tells by itself. */
+export function bareFinding(line: InvalidLine): Finding {
+  const { cell, place, reproduce, scenario, run } = line;
+  const symptom = symptomOfLine(line);
+  const { checker, type } = symptom;
+  const bare = { ...symptom, cell, place, reproduce, needs: null, shrunk: null, kinds: [] };
+  const signature = signatureOf(symptom, null, cell);
+  if (run === undefined)
+    return { ...bare, signature, report: null, note: null, run: { scenario, failure: { checker, type } } };
+  const note = 'a real run is shrunk by reruns, which a suite does not do; run "faultline explain" on it';
+  return { ...bare, signature, report: `runs/${run}/${FILES.report}`, note, run: null };
+}
+
+export interface Sighting extends Pick<Finding, 'cell' | 'place'> {
+  readonly lead: Lead;
+  /** In case the run does not fail when it is stored. */
+  readonly symptom: Symptom;
+  /** The trace hash, if the run is known to replay. */
+  readonly replayedHash?: string | null;
+}
+
+export interface Stored {
+  readonly finding: Finding;
+  readonly recorded: RecordedRun;
+}
+
+/** The finding is not shrunk. */
+export async function storeSighting(
+  sighting: Sighting,
+  store: SuiteStore,
+  context: Context,
+): Promise<Stored> {
+  const { lead, cell, place, replayedHash = null } = sighting;
+  const recorded = await recordedRun(
+    { ...lead, runsDir: store.runsDir, report: true, replayedHash },
+    context,
+  );
+  const symptoms = symptomsOf(lead.scenario, recorded.seed.anomalies);
+  const symptom = symptoms.find((each) => kindOf(each) === kindOf(sighting.symptom)) ?? sighting.symptom;
+  const { checker, type } = symptom;
+  const finding = {
+    ...symptom,
+    cell,
+    place,
+    signature: signatureOf(symptom, null, cell),
+    needs: null,
+    reproduce: recorded.result.reproduce,
+    report: reportOf(recorded, store),
+    shrunk: null,
+    note: null,
+    run: keptRun({ ...lead, failure: { checker, type } }),
+    kinds: [],
+    assertions: recorded.seed.assertions?.filter(({ status }) => status === 'failed') ?? [],
+  };
+  return { finding, recorded };
+}
+
+/** A failure that cannot be shrunk is still a failure; the note says why. */
+export async function shrunkFinding(
+  { finding, recorded }: Stored,
+  { store, jobs, shrinkS }: Workbench,
+  context: Context,
+): Promise<Finding> {
+  if (shrinkS === 0) return finding;
+  try {
+    const isFirst = anomaliesOf(recorded.result.results)[0]?.type === finding.type;
+    const anomaly = isFirst ? undefined : finding.type;
+    const request = { stored: readRun(recorded.dir), anomaly, budgetMs: shrinkS * 1000, jobs };
+    const { shrinking, run } = await shrinkAndRecord(
+      request,
+      { runsDir: store.runsDir, report: true },
+      context,
+    );
+    const { smallest, file, isMinimal } = shrinking;
+    const needs = isMinimal ? await needsOf(smallest, readRun(run.dir).history, context) : null;
+    return {
+      ...finding,
+      signature: signatureOf(finding, needs, finding.cell),
+      needs,
+      shrunk: await shrunkView({ smallest, run, file }, store, context),
+      note: isMinimal ? null : 'the budget ran out before shrinking was complete',
+      run: keptRun(smallest),
+      kinds: [...new Set(symptomsOf(smallest.scenario, anomaliesOf(run.result.results)).map(kindOf))],
+    };
+  } catch (thrown) {
+    if (thrown instanceof FaultlineError) return { ...finding, note: thrown.message };
+    throw thrown;
+  }
+}
+
+export async function shrunkView(
+  {
+    smallest,
+    run,
+    file,
+  }: { readonly smallest: Reproduction; readonly run: RecordedRun; readonly file: string },
+  store: SuiteStore,
+  { catalog }: Context,
+): Promise<ShrunkFailure> {
+  return {
+    size: sizeText(sizeOf(smallest, (await pluginsOf(smallest, catalog)).pairs)),
+    steps: historyLines(readRun(run.dir).history, anomaliesOf(run.result.results)[0]?.ops ?? []),
+    file: relativeTo(store, file),
+    report: reportOf(run, store),
+  };
+}
+
+function keptRun({ scenario: { file: _, ...scenario }, plan, failure }: StoredFailingRun): StoredFailingRun {
+  return { scenario, failure, ...(plan && JSON.stringify(plan).length <= PLAN_CHARS_MAX && { plan }) };
+}
+
+export function reportOf({ report }: RecordedRun, store: SuiteStore): string | null {
+  return report === null ? null : relativeTo(store, report);
+}
+
+export function relativeTo(store: SuiteStore, file: string): string {
+  return path.relative(store.dir, file).split(path.sep).join('/');
+}

@@ -1,0 +1,46 @@
+/** The failures that a suite expects. A cell continues after them, so that they cannot hide another one. */
+import type { TrackedFailure } from '../../views/suite-history.ts';
+import { type Identified, kindOf, mayCause, type Symptom } from './failure-kind.ts';
+
+/** Each such seed costs a few more runs, and sometimes a shrink. The cell stops after this many. */
+export const KNOWN_SEEDS_MAX = 20;
+
+/** An entry of `acknowledged` in a suite file. */
+export interface Acknowledgement {
+  readonly failure: string;
+  readonly reason: string;
+}
+
+/** Only a shrunk failure can be acknowledged: nothing tells any other from a second bug. */
+export function acknowledgementOf(
+  { signature, needs }: Pick<Identified, 'signature' | 'needs'>,
+  acknowledged: readonly Acknowledgement[] = [],
+): string | null {
+  return needs === null ? null : (acknowledged.find(({ failure }) => failure === signature)?.reason ?? null);
+}
+
+export class KnownFailures {
+  readonly #acknowledged: readonly Acknowledgement[];
+  readonly #open: readonly TrackedFailure[];
+
+  constructor(acknowledged: readonly Acknowledgement[], tracked: readonly TrackedFailure[]) {
+    this.#acknowledged = acknowledged;
+    this.#open = tracked.filter(({ fixedIn, needs }) => fixedIn === null && needs !== null);
+  }
+
+  /** Before shrinking, only the symptom is known. */
+  mayInclude(symptom: Symptom): boolean {
+    return (
+      this.#acknowledged.some(({ failure }) => mayCause(failure, symptom)) ||
+      this.#open.some((each) => kindOf(each) === kindOf(symptom))
+    );
+  }
+
+  includes(found: Identified): boolean {
+    return this.isAcknowledged(found) || this.#open.some(({ signature }) => signature === found.signature);
+  }
+
+  isAcknowledged(found: Identified): boolean {
+    return acknowledgementOf(found, this.#acknowledged) !== null;
+  }
+}

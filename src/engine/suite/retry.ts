@@ -1,0 +1,138 @@
+/**
+ * Before any new seed, each failure of the history gets the fix experiment: an open one to see whether it is
+ * fixed, and a fixed one to see whether it is back.
+ */
+import path from 'node:path';
+import { FaultlineError } from '../../core/errors.ts';
+import { isSimulated, type Scenario } from '../../core/scenario.ts';
+import { reproductionText } from '../../store/reproduction-file.ts';
+import { displayPath } from '../../text/format.ts';
+import { anomaliesOf } from '../../views/seed.ts';
+import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
+import type { Context } from '../context.ts';
+import { checkFix, type FixCheck } from '../fix-check.ts';
+import { swarm } from '../seeds/swarm.ts';
+import type { Baseline } from './baseline.ts';
+import { isOpen } from './failure-history.ts';
+import { kindOf, sameAmong, symptomsOf } from './failure-kind.ts';
+import { shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
+import { isOf } from './shard.ts';
+import { SUITE_FILES } from './suite-store.ts';
+import type { Finding, Retry } from './triage.ts';
+import { type Cell, inputOf, modulesRunBy } from './unit.ts';
+
+export interface Retrying extends Workbench {
+  readonly cells: readonly Cell[];
+  readonly previous: Baseline | null;
+}
+
+/** The shards divide the failures among them. */
+export async function retryFailures(request: Retrying, context: Context): Promise<void> {
+  const { store, previous, cells } = request;
+  if (previous?.name !== store.head.name) return;
+  for (const [index, failure] of previous.history.failures.entries()) {
+    const { signature, run } = failure;
+    const isDone = store.triage.retries.some((each) => each.signature === signature);
+    const cell = run && cellFor(run.scenario, failure.cells, cells);
+    if (context.signal.aborted) return;
+    if (isDone || !cell || !isOf(store.head.shard, 0, index)) continue;
+    context.observer.note(`retrying ${signature}`);
+    const known = { ...run, scenario: await asConfigured(run.scenario, cell, context) };
+    const { findings, ...retry } = await retried({ failure, known, cell: cell.id }, request, context);
+    if (!context.signal.aborted) store.addTriage({ findings, retries: [{ signature, ...retry }] });
+  }
+}
+
+/** A stored scenario is data. It may run only in the simulator, and only the code that its cell names. */
+export function cellFor(
+  scenario: Scenario,
+  ids: readonly string[],
+  cells: readonly Cell[],
+): Cell | undefined {
+  return cells.find((cell) => {
+    if (!ids.includes(cell.id) || !isSimulated(scenario)) return false;
+    const input = inputOf(cell);
+    const named = modulesRunBy(input);
+    return input.target === scenario.target && modulesRunBy(scenario).every((name) => named.includes(name));
+  });
+}
+
+/** A failure may be fixed by a change of the suite file, to a setting or to what is checked. */
+async function asConfigured(scenario: Scenario, { work }: Cell, { catalog }: Context): Promise<Scenario> {
+  if (!('input' in work)) return scenario;
+  const now = await swarm(work.input, scenario.seed, catalog);
+  const settings = Object.entries(now.settings).map(([name, setting]) => {
+    const stored = scenario.settings[name];
+    return [name, stored?.by === 'seed' && setting.by !== 'user' ? stored : setting];
+  });
+  const { checkerOptions: _, invariants: __, ...rest } = scenario;
+  const { checkerOptions, invariants, consistencyModels } = now;
+  return {
+    ...rest,
+    settings: Object.fromEntries(settings),
+    consistencyModels,
+    ...(checkerOptions && { checkerOptions }),
+    ...(invariants === false && { invariants }),
+  };
+}
+
+interface Attempt {
+  readonly failure: TrackedFailure;
+  readonly known: StoredFailingRun;
+  readonly cell: string;
+}
+
+async function retried(
+  attempt: Attempt,
+  request: Retrying,
+  context: Context,
+): Promise<Omit<Retry, 'signature'> & { readonly findings: Finding[] }> {
+  const { failure, known } = attempt;
+  try {
+    const check = await checkFix({ known }, context);
+    if (check.valid !== false) return { status: check.status, evidence: check.message, findings: [] };
+    const finding = await findingOf(check, attempt, request, context);
+    const findings = [finding];
+    if (sameAmong([failure], finding)) return { status: 'fails', evidence: check.message, findings };
+    // Variants with a load of their own can meet any bug. Those of the shrunk plan alone are more specific.
+    const retimed = known.baseline?.variants.retimed;
+    const baseline = retimed && { ...known.baseline!, variants: { retimed } };
+    const narrow = baseline && (await checkFix({ known: { ...known, baseline } }, context));
+    if (narrow?.status === 'fixed') return { status: 'fixed', evidence: narrow.message, findings };
+    return { status: 'inconclusive', evidence: `its retry ran into ${finding.signature}`, findings };
+  } catch (thrown) {
+    if (!(thrown instanceof FaultlineError)) throw thrown;
+    return { status: 'inconclusive', evidence: `it could not be retried: ${thrown.message}`, findings: [] };
+  }
+}
+
+/** Only the unchanged run of an open failure is known to be that failure; any other is shrunk to find out. */
+async function findingOf(
+  { shown, outcome, now }: FixCheck,
+  { failure, known, cell }: Attempt,
+  request: Retrying,
+  context: Context,
+): Promise<Finding> {
+  const { store } = request;
+  const symptoms = symptomsOf(shown.scenario, anomaliesOf(outcome.results));
+  const own = symptoms.find((each) => kindOf(each) === kindOf(failure));
+  const symptom = own ?? symptoms[0]!;
+  const [{ plan }, { checker, type }] = [shown, symptom];
+  const isExact = own !== undefined && now.runs === 0;
+  const smallest = plan && {
+    version: 1 as const,
+    ...(isExact && known),
+    ...shown,
+    plan,
+    failure: { checker, type },
+  };
+  const name = path.posix.join(SUITE_FILES.runs, `${failure.signature}.json`);
+  const file = smallest && store.write(name, reproductionText(smallest));
+  const lead = { ...shown, scenario: { ...shown.scenario, ...(file && { file: displayPath(file) }) } };
+  const stored = await storeSighting({ lead, symptom, cell, place: null }, store, context);
+  const { signature, needs } = failure;
+  if (!(isExact && isOpen(failure) && needs !== null))
+    return { ...(await shrunkFinding(stored, request, context)), ...(file && { file: name }) };
+  const shrunk = file ? await shrunkView({ smallest, run: stored.recorded, file }, store, context) : null;
+  return { ...stored.finding, signature, needs, shrunk, ...(file && { file: name }) };
+}

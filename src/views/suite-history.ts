@@ -1,0 +1,101 @@
+/** What a suite remembers from night to night. It is part of `outcome.json`, and refers to no other file. */
+import type { Plan } from '../core/plan.ts';
+import type { Reproduction } from '../core/reproduction.ts';
+
+/** One run of a suite. */
+export interface SuiteNight {
+  readonly night: string;
+  readonly git: string | null;
+  readonly startedAt: string;
+}
+
+/** `unknown`: it was tested without a result, or an assertion was never met. Null: it was not tested. */
+export type NightStatus = 'passed' | 'failed' | 'unknown' | null;
+
+/** What the shrunk run of a failure cannot do without. */
+export interface FailureNeeds {
+  /** Names of nemeses, in alphabetical order. */
+  readonly faults: readonly string[];
+  /** It has no faults, and passes if its operations do not overlap. */
+  readonly concurrency: boolean;
+}
+
+export interface Frequency {
+  readonly failing: number;
+  readonly runs: number;
+}
+
+/** A simulated run that shows a failure. It has no plan if it was not shrunk, or the plan is too long. */
+export type StoredFailingRun = Omit<Reproduction, 'version' | 'plan'> & { readonly plan?: Plan };
+
+export interface TrackedFailure {
+  readonly id: string;
+  readonly signature: string;
+  readonly subject: string;
+  readonly checker: string;
+  readonly type: string;
+  readonly reason: string;
+  /** Null if it was never shrunk completely. */
+  readonly needs: FailureNeeds | null;
+  /** The cells in which it has occurred since it was last new. */
+  readonly cells: readonly string[];
+  readonly firstSeen: SuiteNight;
+  readonly lastSeen: SuiteNight;
+  /** The night in which it was last new, or relapsed. */
+  readonly since: string;
+  /** Null while it is open. */
+  readonly fixedIn: SuiteNight | null;
+  readonly relapses: number;
+  /** Of the nights in which it was open, those in which a seed of a cell found it. */
+  readonly nights: Frequency;
+  /** The same for the seeds of its cells. */
+  readonly seeds: Frequency;
+  readonly lastGreen: string | null;
+  readonly lastPassed: string | null;
+  /** One for each of the history's nights. */
+  readonly statuses: readonly NightStatus[];
+  /** Null for a failure of a real deployment, which cannot be retried. */
+  readonly run: StoredFailingRun | null;
+}
+
+/** A checker of a target and workload, or an assertion of a target. */
+export interface TrackedProperty {
+  readonly subject: string;
+  /** `checker`, or the kind of the assertion. */
+  readonly kind: string;
+  readonly name: string;
+  /** In the latest night. */
+  readonly seeds: Frequency;
+  /** One for each of the history's nights. */
+  readonly statuses: readonly NightStatus[];
+}
+
+export interface SuiteHistory {
+  /** Oldest first; the last one is that of the outcome. */
+  readonly nights: readonly SuiteNight[];
+  readonly failures: readonly TrackedFailure[];
+  readonly properties: readonly TrackedProperty[];
+}
+
+/** `power`, `kill and partition`, `concurrent operations`, `no faults` */
+export function needsText({ faults, concurrency }: FailureNeeds): string {
+  if (faults.length > 0) return faults.join(' and ');
+  return concurrency ? 'concurrent operations' : 'no faults';
+}
+
+/** `Needs power. First seen in mon, last in wed. Found by the search in 2 of 3 nights (2 of 41 seeds).` */
+export function historyText(failure: TrackedFailure): string {
+  const { needs, firstSeen, lastSeen, nights, seeds, relapses } = failure;
+  const last = lastSeen.startedAt === firstSeen.startedAt ? '' : `, last in ${lastSeen.night}`;
+  const share = seeds.runs === 0 ? '' : ` (${shareText(seeds, 'seed')})`;
+  return [
+    ...(needs === null ? [] : [`Needs ${needsText(needs)}.`]),
+    `First seen in ${firstSeen.night}${last}.`,
+    `Found by the search in ${shareText(nights, 'night')}${share}.`,
+    ...(relapses === 0 ? [] : [`Relapsed ${relapses === 1 ? 'once' : `${relapses} times`}.`]),
+  ].join(' ');
+}
+
+function shareText({ failing, runs }: Frequency, noun: string): string {
+  return `${failing} of ${runs} ${noun}${runs === 1 ? '' : 's'}`;
+}
