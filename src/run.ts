@@ -79,6 +79,8 @@ export interface RunRequest {
   readonly onNodeEvent?: (event: NodeEvent) => void;
   /** Called for what programs do through the simulated kernel. It slows the run down. */
   readonly onAction?: (action: ProgramAction) => void;
+  /** Called once, before the nodes are ready. */
+  onCluster?(cluster: Cluster): void;
   /** Called once when the workload starts. */
   onBegin?(progress: Progress): void;
 }
@@ -122,6 +124,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     request.recorder?.log(line);
   };
   const cluster = await startCluster(request, parts, onLog, userErrors);
+  request.onCluster?.(cluster);
   const stage = { request, parts, cluster, history, activity, userErrors };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());

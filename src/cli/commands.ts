@@ -12,7 +12,7 @@ import {
 import { HOST_OPTIONS } from './host-options.ts';
 import { maelstrom } from './maelstrom/command.ts';
 import type { OptionSpecs } from './option.ts';
-import { bisect, explain, keep, shrink } from './rca-commands.ts';
+import { bisect, debug, explain, keep, shrink } from './rca-commands.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.ts';
 import { merge, suite } from './suite-commands.ts';
 
@@ -362,6 +362,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   replay,
   shrink,
   explain,
+  debug,
   keep,
   bisect,
   check,

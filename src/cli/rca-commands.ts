@@ -1,4 +1,4 @@
-/** `shrink`, `explain`, `keep` and `bisect` as --help shows them. */
+/** `shrink`, `explain`, `debug`, `keep` and `bisect` as --help shows them. */
 import type { CommandSpec } from './command.ts';
 import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUNS_OPTION } from './common-options.ts';
 import type { OptionSpecs } from './option.ts';
@@ -49,6 +49,35 @@ A real run is explained in the simulator if its failure occurs there too; otherw
 with and without its faults, and the logs are compared.
 ${EXIT_CODES}`,
   load: async () => (await import('./explain.ts')).explain,
+};
+
+export const debug: CommandSpec = {
+  name: 'debug',
+  positionals: { run: 'Directory or name of a simulated run, "latest", or a shrunk.json' },
+  summary: 'Stop a simulated run in your debugger, or write out its disks',
+  groups: {
+    'Debug:': {
+      op: { takes: 'N', doc: 'Stop at this index of the history (default: at the first violation)' },
+      at: { takes: 'S', doc: 'Stop at this virtual time, in seconds' },
+      node: { takes: 'NODE', doc: 'Stop only on this node; write only its disk' },
+      port: { takes: 'N', doc: 'Port of the inspector on 127.0.0.1 (default: 9229; 0 picks one)' },
+      disk: { takes: 'DIR', doc: 'Start no debugger, but write the disks into this new directory' },
+      ...MODULE_OPTION,
+      ...RUNS_OPTION,
+    },
+    'General:': GENERAL_OPTIONS,
+  },
+  epilogue: `Examples:
+  faultline debug runs/latest/shrunk.json
+      wait for VS Code or Chrome, and stop in your code at the first violation
+  faultline debug latest --op 166 --node n1
+      stop where n1 starts to handle that operation
+  faultline debug latest --at 2.5 --disk disks
+      the files of every node at 2.5 s, in disks/n1 and so on
+
+Virtual time stands still while the run is paused.
+${EXIT_CODES}`,
+  load: async () => (await import('./debug.ts')).debug,
 };
 
 export const keep: CommandSpec = {

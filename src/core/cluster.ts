@@ -9,6 +9,7 @@ import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { TriggerSource } from './faults/trigger.ts';
 import type { NewOp } from './history/history.ts';
+import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
@@ -383,6 +384,8 @@ export interface Cluster {
   readonly recovery?: Recovery | undefined;
   /** The event trace, if the deployment is deterministic. */
   readonly trace?: TraceView;
+  /** Set if the deployment is deterministic. */
+  readonly inspection?: Inspection;
   /** Checkers of what only the cluster has observed, such as its traffic. */
   readonly checkers?: readonly Checker[];
   /** The nodes that exited unexpectedly. */

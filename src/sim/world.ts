@@ -127,6 +127,11 @@ export class SimWorld {
     return this.#event?.process.machine.id ?? null;
   }
 
+  /** What is sent or scheduled from now until the next turn has this cause. */
+  setCause(cause: number): void {
+    this.#turn = cause;
+  }
+
   /** Draws that depend on nothing but this label and the time. */
   noise(label: string): Random {
     return new TimeKeyedRandom(this.#noise, label, () => this.nowNs);

@@ -149,6 +149,7 @@ export function nextStepLines({ dir, result, report, replayed }: RecordedRun): s
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     ...(result.valid === true ? [] : [labelled('replay', `npx faultline replay ${path}`)]),
     ...(canExplain ? [labelled('explain', `npx faultline explain ${path}`)] : []),
+    ...(canExplain ? [labelled('debug', `npx faultline debug ${path}`)] : []),
     ...(canExplain ? [labelled('keep', `npx faultline keep ${path}`)] : []),
     labelled('reproduce', result.reproduce),
   ];

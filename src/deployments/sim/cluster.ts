@@ -5,11 +5,13 @@ import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from 
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
+import type { Inspection } from '../../core/inspection.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
+import { snapshotOf } from '../../sim/disk-snapshot.ts';
 import { KIND } from '../../sim/trace.ts';
 import { SimTriggers } from '../../sim/triggers.ts';
 import { SimWorld } from '../../sim/world.ts';
@@ -83,6 +85,14 @@ export class SimCluster implements Cluster {
 
   get trace(): TraceView {
     return this.world.trace;
+  }
+
+  get inspection(): Inspection {
+    return {
+      diskOf: (node) => snapshotOf(this.world.machine(node).storage!.root),
+      setCause: (cause) => this.world.setCause(cause),
+      unwatched: (work) => this.time.unwatched(work),
+    };
   }
 
   get invariants(): CheckResult | undefined {

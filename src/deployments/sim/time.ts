@@ -23,6 +23,7 @@ export class SimTime implements Time {
   readonly #guard: SliceGuard;
   readonly #held = new Set<Promise<unknown>>();
   #steps = 0;
+  #isUnwatched = false;
 
   constructor(world: SimWorld, guard: SliceGuard) {
     this.#world = world;
@@ -43,13 +44,23 @@ export class SimTime implements Time {
     promise.then(release, release);
   }
 
+  /** `work` counts as progress, however long it takes. */
+  unwatched(work: () => void): void {
+    this.#isUnwatched = true;
+    try {
+      work();
+    } finally {
+      this.#isUnwatched = false;
+    }
+  }
+
   /** Rejects with a `HangError` if virtual time stands still for too long. */
   async runUntil(done: () => boolean): Promise<void> {
     let watchdog: Watchdog | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
         watchdog = new Watchdog({
-          steps: () => this.#steps,
+          steps: () => (this.#isUnwatched ? ++this.#steps : this.#steps),
           nowNs: () => this.nowNs(),
           actor: () => this.#world.actor,
           onTerminate: () => this.#guard.disarm(),

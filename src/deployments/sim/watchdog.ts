@@ -96,7 +96,7 @@ export class Watchdog {
 
   /** The event loop is blocked, and this runs on top of the blocked code. */
   #onStall(isRegular: boolean): void {
-    if (active !== this) return;
+    if (active !== this || isDebugged()) return;
     const isOverdue = isRegular && this.#isOverdue();
     const bytes = this.#heap.exhaustedBytes(this.#watched.steps());
     // Between two microtasks there is no stack, so the last one that was seen is retained.

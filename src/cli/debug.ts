@@ -1,0 +1,100 @@
+/** `faultline debug`: stops a simulated run in a debugger, or writes out its disks. */
+import { BadInputError } from '../core/errors.ts';
+import type { DiskEntry } from '../core/inspection.ts';
+import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
+import { secondsOf } from '../engine/debug/moment.ts';
+import { DebuggedRun, type DebugRequest } from '../engine/debug.ts';
+import { planOfStored } from '../engine/stored-run.ts';
+import { checkEmpty, writeDisk } from '../store/disk-export.ts';
+import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
+import { authorizeModules } from '../store/scenario-modules.ts';
+import { displayPath, labelled, plural, verdictWord } from '../text/format.ts';
+import type { Command, CommandOutcome } from './command.ts';
+import { contextOf } from './context.ts';
+import { storedRun, withModules } from './inputs.ts';
+import type { Options } from './option.ts';
+import type { Terminal } from './terminal.ts';
+
+const DEFAULT_PORT = 9229;
+
+export const debug: Command = async (options, session) => {
+  const { terminal } = session;
+  const [op, atS, dir] = [options.whole('op', 0), options.number('at'), options.text('disk')];
+  const port = options.whole('port', 0, 65_535) ?? DEFAULT_PORT;
+  if (op !== undefined && atS !== undefined)
+    throw new BadInputError('bad-option', 'give --op or --at, not both');
+  if (atS !== undefined && atS < 0) throw new BadInputError('bad-option', `--at must not be negative`);
+  if (dir !== undefined && options.has('port'))
+    throw new BadInputError('bad-option', '--disk starts no debugger; omit --port');
+  if (dir !== undefined) checkEmpty(dir);
+  const { traceHash, ...subject } = subjectOf(options, terminal);
+  const atNs = atS === undefined ? undefined : Math.round(atS * 1e9);
+  const debugged = await DebuggedRun.of(
+    { ...subject, op, atNs, node: options.text('node') },
+    contextOf(session),
+  );
+  if (traceHash !== null && traceHash !== debugged.outcome.trace?.hash)
+    terminal.note('the replay differs from the stored run, and so may its op numbers and times');
+  const { description, timeNs } = debugged.moment;
+  terminal.print([labelled('moment', description)]);
+  const outcome = await (dir === undefined
+    ? attach(debugged, port, terminal)
+    : writeDisks(debugged, dir, terminal));
+  return { ...outcome, json: { moment: { description, timeNs }, ...outcome.json } };
+};
+
+function subjectOf(
+  options: Options,
+  terminal: Terminal,
+): Pick<DebugRequest, 'scenario' | 'plan'> & { readonly traceHash: string | null } {
+  const file = options.text('run');
+  if (!isReproductionFile(file)) {
+    const stored = withModules(storedRun(options, 'debug'), options, terminal);
+    return {
+      scenario: stored.scenario,
+      plan: planOfStored(stored),
+      traceHash: stored.result?.traceHash ?? null,
+    };
+  }
+  const { scenario: stored, plan } = readReproduction(file);
+  const { scenario, notes } = authorizeModules(stored, { origin: file, given: options.list('module') ?? [] });
+  for (const note of notes) terminal.note(note);
+  return { scenario, plan, traceHash: null };
+}
+
+async function attach(debugged: DebuggedRun, port: number, terminal: Terminal): Promise<CommandOutcome> {
+  const found = await debugged.findStop();
+  const stop =
+    found === undefined ? null : { node: found.turn.on, timeNs: found.turn.timeNs, ...found.source };
+  const where =
+    stop === null
+      ? 'faultline itself, because none of your code runs on a node for this moment'
+      : `${displayPath(stop.file)}:${stop.line}, on ${stop.node} at ${secondsOf(stop.timeNs)}`;
+  terminal.print([labelled('stops in', where)]);
+  terminal.note('attach VS Code to the port below, or open chrome://inspect');
+  await terminal.drained();
+  const { valid, trace } = await debugged.attach(found, port);
+  const sameTrace = trace?.hash === debugged.outcome.trace?.hash;
+  const note = sameTrace ? 'as without the debugger' : 'but the debugger has changed the run';
+  terminal.print([labelled('replay', `${verdictWord(valid)}, ${note}`)]);
+  return { exitCode: exitCodeOf(valid), json: { stop, valid, sameTrace } };
+}
+
+async function writeDisks(debugged: DebuggedRun, dir: string, terminal: Terminal): Promise<CommandOutcome> {
+  const disks = [...(await debugged.disks())].map(([node, entries]) => {
+    const directory = writeDisk(dir, node, entries);
+    const nameOf = ({ path }: DiskEntry) => path.join('/');
+    const files = entries.filter((each) => each.type === 'file');
+    const unsynced = files.filter(({ isUnsynced }) => isUnsynced).map(nameOf);
+    const links = entries.flatMap((each) =>
+      each.type === 'symlink' ? `${nameOf(each)} -> ${each.target}` : [],
+    );
+    terminal.print([
+      labelled(node, `${plural(files.length, 'file')} in ${displayPath(directory)}`),
+      ...unsynced.map((name) => labelled('', `not synced: ${name}`)),
+      ...links.map((link) => labelled('', `symbolic link, not written: ${link}`)),
+    ]);
+    return { node, directory, files: files.map(nameOf), unsynced, links };
+  });
+  return { exitCode: EXIT.valid, json: { disks } };
+}

@@ -1,0 +1,149 @@
+/**
+ * Stops a simulated run at a moment, to copy its disks or to hand it to a debugger. A replay is cheap and
+ * exact, so earlier ones find the moment and the statement, and bad input is rejected before anyone attaches.
+ */
+import inspector from 'node:inspector';
+import { BadInputError } from '../core/errors.ts';
+import type { DiskEntry, Inspection } from '../core/inspection.ts';
+import type { NodeId } from '../core/node.ts';
+import type { Plan } from '../core/plan.ts';
+import type { Scenario } from '../core/scenario.ts';
+import type { Turn } from '../core/turn.ts';
+import { assemble } from '../run/assemble.ts';
+import { type RunOutcome, run } from '../run.ts';
+import { compileForStepping } from '../runtimes/node/loader/compile.ts';
+import type { Context } from './context.ts';
+import { Breakpoints, type Statement } from './debug/breakpoints.ts';
+import { hooksFor, type Moment, type MomentListener, type MomentQuery, momentOf } from './debug/moment.ts';
+
+/** Whoever can connect to an inspector can run any code. */
+const LOOPBACK = '127.0.0.1';
+
+export interface DebugRequest extends MomentQuery {
+  readonly scenario: Scenario;
+  readonly plan: Plan;
+  /** Default: all. */
+  readonly node?: NodeId | undefined;
+}
+
+/** The first statement of the user's code that belongs to the moment. */
+export interface Stop extends Statement {
+  readonly turn: Turn;
+}
+
+export class DebuggedRun {
+  readonly moment: Moment;
+  /** Of the first replay. */
+  readonly outcome: RunOutcome;
+  readonly #request: DebugRequest;
+  readonly #nodes: readonly NodeId[];
+  readonly #context: Context;
+
+  static async of(request: DebugRequest, context: Context): Promise<DebuggedRun> {
+    const { scenario, plan, node } = request;
+    const { deployment, nodes } = await assemble(scenario, context.catalog);
+    if (deployment.deterministic !== true) {
+      const message = `only a simulated run can be stopped, and this one ran on ${scenario.on}; test it with --on sim`;
+      throw new BadInputError('bad-option', message);
+    }
+    if (node !== undefined && !nodes.includes(node))
+      throw new BadInputError('bad-option', `the run has no node "${node}", only ${nodes.join(', ')}`);
+    // An inspector that Node's flags have opened would pause the earlier replays, and hide their hangs.
+    if (inspector.url() !== undefined) inspector.close();
+    compileForStepping();
+    const outcome = await run({ scenario, plan, catalog: context.catalog });
+    return new DebuggedRun(request, node === undefined ? nodes : [node], outcome, context);
+  }
+
+  private constructor(
+    request: DebugRequest,
+    nodes: readonly NodeId[],
+    outcome: RunOutcome,
+    context: Context,
+  ) {
+    this.moment = momentOf(request, outcome);
+    this.outcome = outcome;
+    this.#request = request;
+    this.#nodes = nodes;
+    this.#context = context;
+  }
+
+  async disks(): Promise<ReadonlyMap<NodeId, readonly DiskEntry[]>> {
+    const disks = new Map<NodeId, readonly DiskEntry[]>();
+    const done = new AbortController();
+    const onMoment: MomentListener['onMoment'] = (inspection) => {
+      for (const node of this.#nodes) disks.set(node, inspection.diskOf(node));
+      done.abort();
+    };
+    await this.#replay({ onMoment, onTurn() {} }, done.signal);
+    return disks;
+  }
+
+  /** Undefined if none of the user's code runs for the moment. */
+  async findStop(): Promise<Stop | undefined> {
+    let stop: Stop | undefined;
+    let current: Turn | null = null;
+    let isSet = false;
+    let inspection: Inspection;
+    const done = new AbortController();
+    const breakpoints = new Breakpoints();
+    const onReach = (statement: Statement): void => {
+      if (current === null) return;
+      stop ??= { ...statement, turn: current };
+      breakpoints.setActive(false);
+    };
+    const onTurn = (turn: Turn | null): void => {
+      if (stop !== undefined) done.abort();
+      const wasActive = current !== null;
+      current = stop === undefined && turn !== null && this.#nodes.includes(turn.on) ? turn : null;
+      if (current !== null && !isSet) {
+        inspection.unwatched(() => breakpoints.watch(breakpoints.userStatements(), onReach));
+        isSet = true;
+      }
+      if (wasActive !== (current !== null)) breakpoints.setActive(current !== null);
+    };
+    const onMoment = (given: Inspection): void => {
+      inspection = given;
+    };
+    await this.#replay({ onMoment, onTurn }, done.signal).finally(() => breakpoints.close());
+    return stop;
+  }
+
+  /** Waits for a debugger, and replays to the end with a pause at `stop`, or else at the moment itself. */
+  async attach(stop: Stop | undefined, port: number): Promise<RunOutcome> {
+    // In one call: the request to start would be lost if it arrived before the wait.
+    inspector.open(port, LOOPBACK, true);
+    if (inspector.url() === undefined)
+      throw new BadInputError('bad-option', `cannot listen on ${LOOPBACK}:${port}; choose another --port`);
+    const breakpoints = new Breakpoints();
+    try {
+      return await this.#replay({
+        onMoment: () => stop === undefined && pauseAt(this.moment),
+        onTurn: (turn) =>
+          stop !== undefined && turn?.number === stop.turn.number && breakpoints.pauseAt(stop),
+      });
+    } finally {
+      breakpoints.close();
+      inspector.close();
+    }
+  }
+
+  async #replay(listener: MomentListener, signal?: AbortSignal): Promise<RunOutcome> {
+    const { scenario, plan } = this.#request;
+    const { finish, ...hooks } = hooksFor(this.moment, listener);
+    const outcome = await run({
+      scenario,
+      plan,
+      catalog: this.#context.catalog,
+      ...hooks,
+      ...(signal && { signal }),
+    });
+    finish();
+    return outcome;
+  }
+}
+
+function pauseAt(_moment: Moment): void {
+  // biome-ignore lint/suspicious/noDebugger: none of your code runs now; set a breakpoint and resume
+  debugger;
+}
