@@ -147,7 +147,10 @@ class Explainer {
     const [noun] = nouns;
     const when = this.#laterSetter(needs) === undefined ? 'after it' : 'in between';
     if (nouns.size === 1 && unable.length === 0) return `no ${noun} came ${when}`;
-    return `nothing could lead to ${this.#state(needs)} ${when}`;
+    const none = `nothing could lead to ${this.#state(needs)} ${when}`;
+    if (unable.length === 0) return none;
+    const needed = (call: Call) => this.#state(this.#semantics.needsOf(call.cls));
+    return `${none}: ${abridged(unable.map((call) => `${this.#whose(call)} needed ${needed(call)}`))}`;
   }
 
   /** A call that sets the state, but began only after the last call had completed. */
@@ -219,11 +222,11 @@ class Explainer {
     if (others.length === 0) return `${this.#claim()}, which no linearization explains${before}`;
     const left = calls.length - 1 - others.length;
     const more = left > 0 ? [`${counted(left, 'earlier operation')}`] : [];
-    return (
-      `${this.#claim()}, which no linearization explains together with ` +
-      listed([...more, ...others.map((call) => this.#whose(call))]) +
-      before
+    const names = others.map((call) => this.#whose(call));
+    const distinct = names.map((name, i) =>
+      names.indexOf(name) === names.lastIndexOf(name) ? name : `${name} at ${this.#ended(others[i]!)}`,
     );
+    return `${this.#claim()}, which no linearization explains together with ${listed([...more, ...distinct])}${before}`;
   }
 
   steps(shape: Shape): string[] {
@@ -340,12 +343,17 @@ class Explainer {
       return { op: call.call, says: this.#whose(call), state: this.#state(reached) };
     });
     const fate = shape.kind === 'returned' ? this.#outcomeOf(shape.away.at(-1)!).fate : undefined;
+    const source = this.#source();
+    const ruledOut = shape.kind === 'returned' ? shape.unable.length + shape.setters.length : 0;
     return {
       model: this.#semantics.model.name,
       shape: shape.kind,
       /** The outcome of the value that should have been observed. */
       ...(fate === undefined ? {} : { fate }),
       last: last.call,
+      /** The latest call outside the witness that sets the state that `last` needs. */
+      ...(source === undefined ? {} : { source: { op: source.call, state: this.#state(this.#semantics.setsOf(source.cls)) } }),
+      ...(ruledOut > 0 && { ruledOut }),
       minimal,
       /** Number of operations in the witness; a large witness is not listed in full. */
       size: calls.length,
@@ -359,6 +367,16 @@ class Explainer {
       /** Mutators that were free to take effect at any time, or never. */
       optional: optional.slice(-LISTED_MAX).map((call) => call.call),
     };
+  }
+
+  #source(): Call | undefined {
+    const { last, calls } = this.#witness;
+    const needs = this.#semantics.needsOf(last.cls);
+    if (needs === ILLEGAL) return undefined;
+    const source = this.#input.part.calls.findLast(
+      ({ call, cls }) => call < last.ret && call !== last.call && this.#semantics.setsOf(cls) === needs,
+    );
+    return calls.some(({ call }) => call === source?.call) ? undefined : source;
   }
 
   #whyNot(call: Call): string {

@@ -22,6 +22,7 @@ import { explain } from './explain.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';
 import { registerVariant } from './register-variants.ts';
 import { Semantics } from './semantics.ts';
+import { bySimplicity, hasShape, withoutFailures } from './simplest.ts';
 import { suggestedModel } from './suggestion.ts';
 import { witnessOf } from './witness.ts';
 
@@ -143,9 +144,14 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
     const options = { semantics, calls: culprits, last: last!, stepsMax: stepsLeft };
     const witness = witnessOf({ ...options, fast: procedure !== SEARCH });
     stepsLeft -= witness.steps;
-    return explain({ history, model, part, witness });
+    const anomaly = explain({ history, model, part, witness });
+    if (hasShape(anomaly)) return anomaly;
+    const other = withoutFailures(history, part, stepsLeft);
+    stepsLeft -= other.steps;
+    const simpler = other.found && explain({ history, model, ...other.found });
+    return simpler !== undefined && bySimplicity(simpler, anomaly) < 0 ? simpler : anomaly;
   });
-  return { ...verdictOf({ keys, parts, steps }), anomalies };
+  return { ...verdictOf({ keys, parts, steps }), anomalies: anomalies.sort(bySimplicity) };
 }
 
 function unknown(summary: string): CheckResult {

@@ -22,6 +22,8 @@ const POLL_NS = 100e6;
 
 type HookList<A, B, C> = readonly ((a: A, b: B, c: C) => void)[];
 
+const MESSAGE_CHARS_MAX = 400;
+
 /** What differs between kinds of targets. */
 export interface InvariantOptions {
   readonly invariants: StateInvariants<unknown>;
@@ -196,8 +198,17 @@ export class InvariantChecker implements WorldObserver {
       message: `${invariant} violated at ${(atNs / 1e9).toFixed(3)} s${where}: ${message}`,
       ops: [],
       atNs,
-      detail: { nodes: involved, turn: eventCount },
+      detail: { nodes: involved, turn: eventCount, ...this.#received() },
     });
+  }
+
+  /** The message that the current turn handles, for the report. */
+  #received(): { received?: object } {
+    const { actor: node, delivery } = this.#world;
+    if (delivery === null) return {};
+    const plain = (_: string, value: unknown) => (typeof value === 'bigint' ? String(value) : value);
+    const message = JSON.stringify(delivery.message, plain)?.slice(0, MESSAGE_CHARS_MAX);
+    return { received: { node, from: delivery.from, message } };
   }
 
   /** The monitors' state cannot be trusted after an exception. It must not look like a crash of the node. */

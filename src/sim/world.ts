@@ -127,6 +127,13 @@ export class SimWorld {
     return this.#event?.process.machine.id ?? null;
   }
 
+  /** The message that is being handled. A packet does not count: its handler is the kernel. */
+  get delivery(): { readonly from: NodeId; readonly message: unknown } | null {
+    const { from = null, payload } = this.#event ?? {};
+    const isPacket = typeof (payload as Partial<Packet> | undefined)?.describe === 'function';
+    return from === null || isPacket ? null : { from, message: payload };
+  }
+
   /** What is sent or scheduled from now until the next turn has this cause. */
   setCause(cause: number): void {
     this.#turn = cause;

@@ -46,11 +46,27 @@ const view: AnomalyView = {
     return {
       headline,
       pictures: reads.length === 0 ? [] : isCounter ? [counts(object)] : contents(object),
+      related: latestRemove(object),
       summaries: new Map(anomaly.ops.map((op) => [op, summaryOf(history, op)])),
     };
   },
 };
 export default view;
+
+/** No remove can justify a lost element, so none is in the witness. Yet one is usually what lost it. */
+function latestRemove({ anomaly, history, updates, reads }: Replicated): Map<number, string> {
+  const { element } = (anomaly.detail ?? {}) as { element?: unknown };
+  const read = reads.at(-1);
+  if (element === undefined || read === undefined) return new Map();
+  const remove = updates.findLast(
+    (op) =>
+      op < history.pairOf(read.op) &&
+      history.fAt(op) === 'remove' &&
+      history.outcomeOf(op) !== 'fail' &&
+      isSame(history.valueAt(op), element),
+  );
+  return new Map(remove === undefined ? [] : [[remove, `the latest remove of ${valueText(element)}`]]);
+}
 
 function isRead(history: History, op: number): boolean {
   return history.fAt(op) === 'read' && history.outcomeOf(op) === 'ok';
@@ -98,10 +114,11 @@ function contents({ anomaly, history, updates, reads }: Replicated): Picture[] {
   const rows = [...byText.values()].slice(0, VALUES_MAX).map((value) => {
     const own = updates.filter((op) => isSame(history.valueAt(op), value));
     const inWitness = own.filter((op) => anomaly.ops.includes(op));
+    const latest = own.filter((op) => op < history.pairOf(reads.at(-1)!.op)).reverse();
     const tone = named === undefined || isSame(value, named) ? 'wrong' : 'plain';
     return [
       cell(valueText(value)),
-      cell(opReferences(history, [...new Set([...inWitness, ...own])])),
+      cell(opReferences(history, [...new Set([...inWitness, ...latest, ...own])])),
       // The last read is the one that contradicts what came before.
       ...reads.map((read) =>
         cell(has(read, value) ? 'present' : 'absent', read === reads.at(-1) ? tone : 'plain'),

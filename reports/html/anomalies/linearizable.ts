@@ -18,6 +18,8 @@ interface Detail {
   /** A caveat about the order. */
   readonly note?: string;
   readonly next: readonly { readonly op: number; readonly why: string }[];
+  /** The operation outside the witness that sets what `last` needs. */
+  readonly source?: { readonly op: number; readonly state: string };
   /** Whether the newer value was seen again later. */
   readonly fate?: 'lost' | 'hidden';
 }
@@ -39,6 +41,7 @@ const view: AnomalyView = {
     return {
       headline: headlineOf(detail, history),
       pictures: [furthestOrder(detail, history), ...deadEnds(detail, history)],
+      ...(detail.source && { related: new Map([[detail.source.op, `the source of ${detail.source.state}`]]) }),
     };
   },
 };

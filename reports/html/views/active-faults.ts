@@ -6,11 +6,12 @@ import { nearest, overlaps, type Window } from './window.ts';
 
 const LISTED_MAX = 4;
 
-/** Those nearest to the focus of the window, and a count of the rest. */
+/** Those that began nearest to the focus, and a count of the rest. Some faults last for the whole run. */
 export function faultsDuring(faults: readonly FaultRecord[], window: Window): string[] {
   const spans = faults.map((fault) => ({ fault, fromMs: fault.atMs, untilMs: fault.untilMs ?? Infinity }));
   const active = spans.filter((span) => overlaps(span, window));
-  const listed = nearest(active, window, LISTED_MAX).map(({ fault }) => faultText(fault));
+  const beginnings = active.map((span) => ({ ...span, untilMs: span.fromMs }));
+  const listed = nearest(beginnings, window, LISTED_MAX).map(({ fault }) => faultText(fault));
   return active.length > LISTED_MAX ? [...listed, plural(active.length - LISTED_MAX, 'other fault')] : listed;
 }
 

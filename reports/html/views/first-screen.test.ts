@@ -59,6 +59,12 @@ describe('active faults', () => {
     expect(lastFaultBefore(kills.slice(2), window)).toBeNull();
   });
 
+  it('that began long before give way to those that began nearby', () => {
+    const lasting = [1, 2, 3, 4].map((i) => fault('membership', `n${i}`, i, null));
+    const texts = faultsDuring([...lasting, kills[2]], { fromMs: 2600, untilMs: 3100, focusMs: 2600 });
+    expect(texts).toContain('kill of n3 from 3.000 s, healed at 3.500 s');
+  });
+
   it('are limited to those nearest to the anomaly when many', () => {
     const all = [...kills, fault('partition', 'n1', 4200, 5000), fault('pause', 'n1', 8000, null)];
     const kinds = (focusMs: number) =>
@@ -101,6 +107,11 @@ describe('node states', () => {
       'n1, n2: down from 5.000 s to 5.900 s',
       '1 more on the timeline',
     ]);
+  });
+
+  it('date two leaders from their true start, also before the witness', () => {
+    const spans = [leader('n2', 4, 3000, 5500), leader('n3', 5, 4200, 9000)];
+    expect(nodeStatesOf(spans, window).twoLeaders).toMatch(/^Two leaders from 4.200 s/);
   });
 
   it('name a stale leader', () => {

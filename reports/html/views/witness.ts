@@ -20,11 +20,14 @@ import type { Picture } from '../picture.ts';
 import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodesText } from './bands.ts';
 import { type NodeEnd, nodeEndOf } from './node-end.ts';
+import { type NodeTrail, trailsOf } from './node-trails.ts';
 import { type Window, windowOf } from './window.ts';
 
 interface WitnessRow {
-  /** From 1; the timeline marks the operation with the same number. */
+  /** From 1; the timeline marks the operation with the same number. 0 for a related operation. */
   readonly number: number;
+  /** Why a related operation is shown. */
+  readonly role: string | null;
   readonly index: number;
   readonly process: string;
   /** The node that served it, if known. */
@@ -67,6 +70,8 @@ export interface Witness {
   /** The argument starts collapsed, because it is long or a picture shows the same. */
   readonly foldsArgument: boolean;
   readonly rows: readonly WitnessRow[];
+  /** `rows`, and the related operations among them. */
+  readonly table: readonly WitnessRow[];
   readonly hiddenRowCount: number;
   /** Faults that were active in the window. */
   readonly faults: readonly string[];
@@ -74,6 +79,10 @@ export interface Witness {
   readonly earlierFault: string | null;
   /** For a node exit: what happened to the node before. */
   readonly nodeEnd: NodeEnd | null;
+  /** For any other dated anomaly without operations. */
+  readonly trails: readonly NodeTrail[];
+  /** There is nothing to show but the message. */
+  readonly isBare: boolean;
   /** When it happened; null if that is unknown. */
   readonly window: Window | null;
   /** `from 1.000 s to 2.500 s`, or `at 1.000 s` */
@@ -98,14 +107,17 @@ export function witnessOf(
   anomaly: Anomaly,
   { history, faults, logs, check, explain }: WitnessSource,
 ): Witness {
-  const { headline, pictures, summaries } = explain({ anomaly, check, history });
-  const invocations = invocationsOf(anomaly, history);
+  const { headline, pictures, summaries, related = new Map() } = explain({ anomaly, check, history });
+  const invocations = invocationsOf(anomaly.ops, history);
   // The contradiction is usually complete with the last operation, so the omission is in the middle.
   const shown = invocations.toSpliced(ROWS_MAX / 2, Math.max(0, invocations.length - ROWS_MAX));
-  const rows = rowsOf(shown, { anomaly, history, summaries });
+  const others = invocationsOf([...related.keys()], history).filter((op) => !invocations.includes(op));
+  const table = rowsOf(shown, others, { anomaly, history, summaries, related });
+  const rows = table.filter(({ role }) => role === null);
   const nodes = [...new Set(invocations.flatMap((op) => history.nodeOf(op) ?? []))].map(plainText).sort();
   const { count, isLowerBound } = anomalyCount(check, anomaly.type);
   const nodeEnd = nodeEndOf(anomaly, { faults, logs });
+  const trails = nodeEnd === null ? trailsOf(anomaly, logs) : [];
   const window = windowOf(anomaly, invocations, history);
   const active = window === null || nodeEnd !== null ? [] : faultsDuring(faults, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
@@ -125,19 +137,22 @@ export function witnessOf(
     steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
     foldsArgument: pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
     rows,
+    table,
     hiddenRowCount: invocations.length - shown.length,
     faults: active,
     earlierFault:
       window === null || nodeEnd !== null || active.length > 0 ? null : lastFaultBefore(faults, window),
     nodeEnd,
+    trails,
+    isBare: table.length + pictures.length + steps.length + trails.length === 0 && !nodeEnd?.lines,
     window,
     period: window === null ? null : periodText(window.fromMs, window.untilMs),
   };
 }
 
 /** The invocations of an anomaly in time order, whichever event of an operation it names. */
-function invocationsOf(anomaly: Anomaly, history: History): number[] {
-  const invocations = anomaly.ops
+function invocationsOf(ops: readonly number[], history: History): number[] {
+  const invocations = ops
     .filter((index) => index >= 0 && index < history.length)
     .map((index) => (history.typeAt(index) === 'invoke' ? index : history.pairOf(index)));
   return [...new Set(invocations)].filter((index) => index !== NONE).sort((a, b) => a - b);
@@ -147,12 +162,15 @@ interface RowSource {
   readonly anomaly: Anomaly;
   readonly history: History;
   readonly summaries: ReadonlyMap<number, string> | undefined;
+  readonly related: ReadonlyMap<number, string>;
 }
 
-function rowsOf(invocations: readonly number[], { anomaly, history, summaries }: RowSource): WitnessRow[] {
+function rowsOf(own: readonly number[], others: readonly number[], source: RowSource): WitnessRow[] {
+  const { anomaly, history, summaries, related } = source;
+  const invocations = [...own, ...others].sort((a, b) => a - b);
   const labels = labelsOf(anomaly);
   const positions = spacing(invocations, history);
-  return invocations.map((index, i) => {
+  return invocations.map((index) => {
     const pair = history.pairOf(index);
     const outcome = history.outcomeOf(index);
     const key = history.keyAt(index);
@@ -161,7 +179,8 @@ function rowsOf(invocations: readonly number[], { anomaly, history, summaries }:
     const end = open || pair === NONE ? 100 : positions.get(pair)!;
     const lastedMs = pair === NONE ? null : (history.timeNsAt(pair) - history.timeNsAt(index)) / NS_PER_MS;
     return {
-      number: i + 1,
+      number: own.indexOf(index) + 1,
+      role: own.includes(index) ? null : (related.get(index) ?? 'related'),
       index,
       process: String(history.processAt(index)),
       node: history.nodeOf(index) === undefined ? null : plainText(history.nodeOf(index)),

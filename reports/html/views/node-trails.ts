@@ -1,0 +1,41 @@
+/** An anomaly inside the system, such as a violated invariant, has no operations; the logs stand in. */
+import type { Anomaly, LogLine } from '../../../src/index.ts';
+import { logText, NS_PER_MS, plainText } from '../format.ts';
+
+const NODES_MAX = 3;
+const LINES_MAX = 6;
+
+/** What one node did last. */
+export interface NodeTrail {
+  readonly node: string;
+  /** The message that it was handling. */
+  readonly received: { readonly from: string; readonly message: string } | null;
+  readonly lines: string;
+}
+
+interface Detail {
+  readonly node?: unknown;
+  readonly nodes?: unknown;
+  readonly atMs?: number;
+  readonly timeMs?: number;
+  readonly received?: { readonly node?: unknown; readonly from?: unknown; readonly message?: unknown };
+}
+
+/** For the nodes that the anomaly names, or else for those that logged last before it. */
+export function trailsOf({ ops, atNs, detail }: Anomaly, logs: readonly LogLine[]): NodeTrail[] {
+  const { node, nodes, atMs, timeMs, received } = (detail ?? {}) as Detail;
+  const untilNs = atNs ?? (atMs ?? timeMs ?? Number.NaN) * NS_PER_MS;
+  if (ops.length > 0 || Number.isNaN(untilNs)) return [];
+  const before = logs.filter((line) => line.timeNs <= untilNs);
+  const named = [received?.node, node, nodes].flat().filter((each) => typeof each === 'string');
+  const shown = new Set(named.length > 0 ? named : before.map((line) => line.node).reverse());
+  return [...shown]
+    .slice(0, NODES_MAX)
+    .map((id) => ({
+      node: plainText(id),
+      received:
+        received?.node === id ? { from: String(received.from), message: String(received.message) } : null,
+      lines: logText(before.filter((line) => line.node === id).slice(-LINES_MAX)),
+    }))
+    .filter((trail) => trail.received !== null || trail.lines !== '');
+}
