@@ -51,6 +51,9 @@ jobs:
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A new failure is tried on earlier commits.
+          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 24

@@ -1,9 +1,10 @@
-/** Run with `npx vitest run`. See node_modules/faultline/docs/guides/vitest.md. */
+/** Run with `npx --no-install vitest run`. See node_modules/faultline/docs/guides/vitest.md. */
 import { run } from 'faultline/vitest';
 import { expect, it } from 'vitest';
 
 const target = new URL('./target.ts', import.meta.url);
-const scenario = { target, nemeses: ['kill'], nemesisIntervalS: 2, timeLimitS: 6, recoveryS: 5 };
+// For a system that the simulator cannot run, use `on: 'local'`.
+const scenario = { target, on: 'sim', nemeses: ['kill'], nemesisIntervalS: 2, timeLimitS: 6, recoveryS: 5 };
 
 it('never ships and refunds the same order, even if it crashes', async () => {
   expect(await run(scenario)).toBeValid();

@@ -4,6 +4,7 @@ on:
   pull_request:
   schedule:
     - cron: '17 3 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,21 +12,19 @@ permissions:
 jobs:
   chaos:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A new failure is tried on earlier commits.
+          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 22
           cache: npm
       - run: npm ci
-      # The exit code is the verdict: 0 valid, 1 invalid, 2 unknown.
-      - run: >-
-          npx faultline test ./chaos/target.ts --nemesis kill,pause --nemesis-interval 2 --time-limit 20
-          --test-count 3 --results junit.xml,github
-      - uses: actions/upload-artifact@v7
-        if: failure()
+      # Uploads the page and the reports, and keeps the history of failures in the cache, also after a red night.
+      - uses: ./node_modules/faultline/.github/actions/suite
         with:
-          name: faultline-runs
-          path: runs/
-          if-no-files-found: ignore
+          suite: chaos/suite.yaml
+          remember: ${{ github.event_name != 'pull_request' }}

@@ -343,7 +343,7 @@ const init: CommandSpec = {
   name: 'init',
   isOptional: true,
   positionals: { directory: 'Where the files go (default: chaos)' },
-  summary: 'Create a target, a workload, a vitest test and a CI job to start from',
+  summary: 'Create a target, a workload, a vitest test, a suite and a nightly CI job',
   groups: { 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:
   faultline init

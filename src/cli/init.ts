@@ -8,7 +8,7 @@ import { DEFAULT_DIRECTORY, scaffold } from '../engine/scaffold.ts';
 import type { Command } from './command.ts';
 
 const TEMPLATES = path.join(ROOT, 'examples', 'starter');
-const FIRST_RUN = '--nemesis kill --nemesis-interval 2 --time-limit 10 --recovery 5';
+const FIRST_RUN = '--on sim --nemesis kill --nemesis-interval 2 --time-limit 10 --recovery 5';
 
 export const init: Command = async (options, { terminal }) => {
   const { target, created, skipped } = scaffold(options.text('directory') ?? DEFAULT_DIRECTORY, TEMPLATES);
@@ -17,10 +17,11 @@ export const init: Command = async (options, { terminal }) => {
     ...created.map((file) => `created  ${file}`),
     ...skipped.map((file) => `skipped  ${file} (already exists)`),
     '',
-    'Start the sample server, kill it under load, and check the history:',
+    'Run the sample server in the simulator, kill it under load, and check the history:',
     `  ${next}`,
     '',
     'Add --set storage=memory to see a bug being caught. Then put your own system into target.ts.',
+    'The simulator runs Node.js programs, and replays every failure. For any other system, use --on local.',
     'The test file needs vitest: npm install --save-dev vitest. Results go to runs/; add it to .gitignore.',
   ];
   for (const line of lines) terminal.out(line);

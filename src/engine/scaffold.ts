@@ -30,13 +30,16 @@ export function scaffold(directory: string, templateDirectory: string): Scaffold
     [inside('workload.ts')]: 'workload.ts',
     [inside('server/server.mjs')]: 'server/server.mjs',
     [inside('chaos.test.ts')]: 'vitest-test.ts',
+    [inside('suite.yaml')]: 'suite.yaml',
     '.github/workflows/faultline.yml': 'workflow.yml',
   };
   const created: string[] = [];
   const skipped: string[] = [];
   for (const [file, template] of Object.entries(templates)) {
-    const text = readFileSync(path.join(templateDirectory, template), 'utf8');
-    (create(file, text.replace(`./${DEFAULT_DIRECTORY}/target.ts`, target)) ? created : skipped).push(file);
+    const text = readFileSync(path.join(templateDirectory, template), 'utf8')
+      .replace(`./${DEFAULT_DIRECTORY}/target.ts`, target)
+      .replace(`suite: ${DEFAULT_DIRECTORY}/suite.yaml`, `suite: ./${inside('suite.yaml')}`);
+    (create(file, text) ? created : skipped).push(file);
   }
   return { target, created, skipped };
 }

@@ -2,12 +2,13 @@
  * The package as a user gets it: packed, installed into an empty project outside the checkout, and run there.
  * Dependencies come from npm's cache, or else from the configured registry.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const INSTALLED_BYTES_MAX = 70e6;
@@ -102,8 +103,7 @@ it('installs at most 70 MB of files, and no optional peer', () => {
 it("runs the README's main command, and writes its report", async () => {
   const [, args] = /npx faultline (test .*)/.exec(read('README.md'))!;
   const { exitCode, stdout, stderr } = await inProject('npx', [
-    '--no',
-    '--',
+    '--no-install',
     'faultline',
     ...args!.split(' '),
     '--json',
@@ -113,6 +113,38 @@ it("runs the README's main command, and writes its report", async () => {
   expect(valid).toBe(true);
   expect(readFileSync(report, 'utf8')).toContain('<svg');
 });
+
+it('runs the workflow of init with the installed action, and keeps the history of a red night', async () => {
+  const own = (file: string) => path.join(project, file);
+  await inProject('npx', ['--no-install', 'faultline', 'init']);
+  const workflow = parse(readFileSync(own('.github/workflows/faultline.yml'), 'utf8'));
+  const { uses, with: given } = workflow.jobs.chaos.steps.at(-1);
+  const { inputs } = parse(readFileSync(own(`${uses}/action.yml`), 'utf8'));
+  expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given)));
+  const suite = readFileSync(own(given.suite), 'utf8')
+    .replace('budget: 120', 'shrink: 0')
+    .replace(/nemeses: .*/, 'nemeses: kill\n    seeds: 2\n    time-limit: 3\n    nemesis-interval: 0.5');
+  writeFileSync(own(given.suite), `${suite}    rate: 50\n    recovery: 1\n    set: { storage: memory }\n`);
+  const step = async (settings: object) => {
+    rmSync(own('faultline-night'), { recursive: true, force: true });
+    const env = { COMMAND: inputs.command.default, GITHUB_OUTPUT: 'output', GITHUB_STEP_SUMMARY: 'summary.md' };
+    const { all } = await inProject('bash', [`${uses}/run.sh`], { env: { ...env, ...settings }, all: true });
+    return { all, output: readFileSync(own('output'), 'utf8').trim().split('\n').slice(-2).join(' ') };
+  };
+  const first = await step({ SUITE: given.suite, NIGHT: 'monday' });
+  expect(first.output, first.all).toBe('code=1 verdict=invalid');
+
+  const shard = await step({ SUITE: given.suite, NIGHT: 'tuesday', SHARD: '1/2' });
+  expect(shard.output, shard.all).toMatch(/^code=0 /);
+  renameSync(own('faultline-night'), own('shards'));
+  const merged = await step({ SHARDS: 'shards' });
+  expect(merged.output, merged.all).toBe('code=1 verdict=invalid');
+  expect(merged.all).toContain('since monday');
+
+  rmSync(own('node_modules/faultline/dist/src/cli/main.js'));
+  onTestFinished(() => cpSync(path.join(ROOT, 'dist/src/cli/main.js'), path.join(installed, 'dist/src/cli/main.js')));
+  expect((await step({ SUITE: given.suite, NIGHT: 'wednesday' })).output).toBe('code=255 verdict=failed');
+}, 600_000);
 
 it('finds the bug of a shipped example through faultline/testing', async () => {
   const script = `

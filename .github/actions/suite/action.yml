@@ -16,10 +16,10 @@ inputs:
     description: Suite run id, from which the seeds are derived; the same for all shards
     default: ${{ github.sha }}-${{ github.run_id }}
   history:
-    description: Name of the series of runs to compare with
+    description: Name of the series of runs whose history of failures this one continues
     default: nightly
   remember:
-    description: Whether this run becomes the baseline of the next one
+    description: Whether the next run continues the history of this one
     default: 'true'
   artifact:
     description: Name of the artifact
@@ -34,11 +34,13 @@ outputs:
 runs:
   using: composite
   steps:
+    # Shards need the history too, because they retry its failures. The colon ends the name: without it,
+    # "nightly" would also restore "nightly-docker".
     - uses: actions/cache/restore@v6
       with:
         path: faultline-previous
-        key: faultline-${{ inputs.history }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: faultline-${{ inputs.history }}-
+        key: faultline-${{ inputs.history }}:${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: 'faultline-${{ inputs.history }}:'
     - id: run
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/run.sh"
@@ -53,11 +55,12 @@ runs:
         name: ${{ inputs.artifact }}
         path: faultline-night/
         if-no-files-found: ignore
+    # Whatever the verdict: only the last step fails.
     - uses: actions/cache/save@v6
-      if: inputs.shard == '' && inputs.remember == 'true' && steps.run.outputs.verdict != 'failed'
+      if: inputs.shard == '' && inputs.remember == 'true' && hashFiles('faultline-previous/outcome.json') != ''
       with:
         path: faultline-previous
-        key: faultline-${{ inputs.history }}-${{ github.run_id }}-${{ github.run_attempt }}
+        key: faultline-${{ inputs.history }}:${{ github.run_id }}-${{ github.run_attempt }}
     - shell: bash
       run: exit "$CODE"
       env:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The main step of action.yml; it also runs outside GitHub. Reads SUITE, SHARD, SHARDS, NIGHT and COMMAND from the
-# environment, and writes the results to faultline-night and the next run's baseline to faultline-previous. It always
+# environment, and writes the results to faultline-night and the history to faultline-previous. It always
 # succeeds, so that the results are uploaded; the last step of the action exits with the output `code`.
 set -uo pipefail
 
@@ -38,7 +38,7 @@ case $code in
 esac
 # The merge job reports the failures of all shards.
 if [ -n "${SHARD:-}" ] && [ "$verdict" != failed ]; then code=0; fi
-if [ -f "$out/outcome.json" ]; then
+if [ -z "${SHARD:-}" ] && [ -f "$out/outcome.json" ]; then
   mkdir -p "$previous"
   cp "$out/outcome.json" "$previous/"
 fi
