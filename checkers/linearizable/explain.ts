@@ -352,7 +352,9 @@ class Explainer {
       ...(fate === undefined ? {} : { fate }),
       last: last.call,
       /** The latest call outside the witness that sets the state that `last` needs. */
-      ...(source === undefined ? {} : { source: { op: source.call, state: this.#state(this.#semantics.setsOf(source.cls)) } }),
+      ...(source === undefined
+        ? {}
+        : { source: { op: source.call, state: this.#state(this.#semantics.setsOf(source.cls)) } }),
       ...(ruledOut > 0 && { ruledOut }),
       minimal,
       /** Number of operations in the witness; a large witness is not listed in full. */

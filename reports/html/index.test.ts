@@ -76,7 +76,9 @@ describe('the page of an invalid run', () => {
 
   it('suggests the next command for a stored run, and collapses everything but the anomaly', async () => {
     const text = await html.render({ ...sampleRun({ valid: false }), dir: 'runs/my run' });
-    expect(text.replaceAll(/<[^>]*>/g, '')).toContain('npx faultline explain &#x27;runs/my run&#x27;');
+    expect(text.replaceAll(/<[^>]*>/g, '')).toContain(
+      'npx --no-install faultline explain &#x27;runs/my run&#x27;',
+    );
     expect(text).toMatch(/<details class="card section" id="timeline">/);
     expect(text).not.toMatch(/<details class="card section"[^>]* open/);
   });

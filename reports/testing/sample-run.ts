@@ -262,7 +262,9 @@ function resultOf(options: Resolved, { history, faults, anomalies }: Findings): 
     ],
     durationMs: options.seconds * 1000,
     wallMs: 812,
-    reproduce: `npx faultline test raft --bug stale-read --nemesis partition,kill --time-limit 20 --seed 7${poison}`,
+    reproduce:
+      'npx --no-install faultline test raft --bug stale-read --nemesis partition,kill ' +
+      `--time-limit 20 --seed 7${poison}`,
     provenance: {
       faultline: '0.1.0',
       node: 'v20.19.0',

@@ -197,7 +197,7 @@ function checkCase(subject: LoadedHistory, { valid, reasons }: CheckVerdict, rep
 }
 
 function commandOf(files: readonly string[], options: Options): string {
-  const argv = ['npx', 'faultline', 'check', ...files.map((file) => quoted(file))];
+  const argv = ['npx', '--no-install', 'faultline', 'check', ...files.map((file) => quoted(file))];
   for (const name of [
     'format',
     'fields',

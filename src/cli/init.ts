@@ -12,7 +12,7 @@ const FIRST_RUN = '--on sim --nemesis kill --nemesis-interval 2 --time-limit 10 
 
 export const init: Command = async (options, { terminal }) => {
   const { target, created, skipped } = scaffold(options.text('directory') ?? DEFAULT_DIRECTORY, TEMPLATES);
-  const next = `npx faultline test ${target} ${FIRST_RUN}`;
+  const next = `npx --no-install faultline test ${target} ${FIRST_RUN}`;
   const lines = [
     ...created.map((file) => `created  ${file}`),
     ...skipped.map((file) => `skipped  ${file} (already exists)`),

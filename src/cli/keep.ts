@@ -36,7 +36,7 @@ export const keep: Command = async (options, session) => {
     testFile === null
       ? labelled('in a suite', `regressions: [${JSON.stringify(shown)}]`)
       : labelled('vitest test', quoted(displayPath(testFile))),
-    labelled('check a fix', `npx faultline test ${quoted(shown)}`),
+    labelled('check a fix', `npx --no-install faultline test ${quoted(shown)}`),
   ]);
   return {
     exitCode: isConclusive ? EXIT.valid : EXIT.unknown,

@@ -65,7 +65,7 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
   const cause = {
     summary: summaryLine(shrinking),
     firstViolation: firstViolationOf(replay.results),
-    reproduce: `npx faultline test ${quoted(displayPath(shrinking.file))}`,
+    reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
     findings: findingsOf(explanation),
     ...(replay.anomaly && { anomaly: replay.anomaly.message }),
     ...(await timelinesOf(shrinking, replay, explanation, catalog)),

@@ -140,7 +140,7 @@ async function notReproduced(
     traceHash === result!.traceHash
       ? `though its trace is the same: a checker has changed${what}`
       : `because faultline or the code under test has changed since${what}`;
-  const again = `npx faultline soak ${quoted(scenario.target)} --workload ${scenario.workload}`;
+  const again = `npx --no-install faultline soak ${quoted(scenario.target)} --workload ${scenario.workload}`;
   const message = `${displayPath(dir)} does not fail any more, ${why}; to search for the failure again: ${again}`;
   return new BadInputError('does-not-fail', message);
 }

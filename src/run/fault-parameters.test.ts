@@ -40,7 +40,9 @@ describe('--nemesis-option', () => {
     expect(new Set(valuesOf(user, 'bump-clock').map(({ offsetMs }) => offsetMs))).toEqual(
       new Set([-300_000]),
     );
-    const again = await user.runJson(`${run.reproduce.replace('npx faultline ', '')} --no-report`);
+    const again = await user.runJson(
+      `${run.reproduce.replace('npx --no-install faultline ', '')} --no-report`,
+    );
     expect(again.traceHash).toBe(run.traceHash);
   });
 

@@ -9,8 +9,9 @@ import { DEFAULTS, defaultIntervalS } from './resolve.ts';
 
 /** A command line for a shell. */
 export function reproduceCommand(scenario: Scenario): string {
-  if (scenario.file !== undefined) return ['npx', 'faultline', 'test', quoted(scenario.file)].join(' ');
-  const words = ['npx', 'faultline', 'test', scenario.target];
+  if (scenario.file !== undefined)
+    return ['npx', '--no-install', 'faultline', 'test', quoted(scenario.file)].join(' ');
+  const words = ['npx', '--no-install', 'faultline', 'test', scenario.target];
   const option = (name: string, value: string | number, fallback?: string | number) => {
     if (value !== fallback && value !== '') words.push(`--${name}`, String(value));
   };

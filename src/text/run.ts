@@ -147,10 +147,10 @@ export function nextStepLines({ dir, result, report, replayed }: RecordedRun): s
     labelled('run', path),
     ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
-    ...(result.valid === true ? [] : [labelled('replay', `npx faultline replay ${path}`)]),
-    ...(canExplain ? [labelled('explain', `npx faultline explain ${path}`)] : []),
-    ...(canExplain ? [labelled('debug', `npx faultline debug ${path}`)] : []),
-    ...(canExplain ? [labelled('keep', `npx faultline keep ${path}`)] : []),
+    ...(result.valid === true ? [] : [labelled('replay', `npx --no-install faultline replay ${path}`)]),
+    ...(canExplain ? [labelled('explain', `npx --no-install faultline explain ${path}`)] : []),
+    ...(canExplain ? [labelled('debug', `npx --no-install faultline debug ${path}`)] : []),
+    ...(canExplain ? [labelled('keep', `npx --no-install faultline keep ${path}`)] : []),
     labelled('reproduce', result.reproduce),
   ];
 }

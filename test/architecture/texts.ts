@@ -8,6 +8,7 @@ import type { Project, Source, Violation } from './project.ts';
 /** One letter of each word is in brackets, so that this file does not match itself. */
 const HOME = /(?<![\w.$}-])\/(wor[k]|hom[e]|roo[t]|User[s])\//;
 const REGISTRY = /npm[j]s\.(org|com)|yarn[p]kg|npm[m]irror|py[p]i\.org|crates[.]io|proxy[.]golang/;
+const BARE_NPX = /np[x] faultline/;
 
 export function machineTexts(project: Project): Violation[] {
   return project.all.flatMap((source) => [
@@ -18,6 +19,14 @@ export function machineTexts(project: Project): Violation[] {
       'Use a relative path, or a temporary directory',
     ),
     ...lines(source, REGISTRY, 'names a package registry', 'Leave the choice to whoever installs'),
+    ...(source.path.startsWith('test/compat/fixtures/')
+      ? []
+      : lines(
+          source,
+          BARE_NPX,
+          'has a command that may download a package',
+          'Write npx --no-install faultline',
+        )),
     ...(source.path === 'package-lock.json'
       ? lines(source, /"resolved":/, 'fixes where a package comes from', 'Delete the line; .npmrc omits them')
       : []),

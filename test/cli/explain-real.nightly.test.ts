@@ -33,6 +33,8 @@ it('finds the fault that it needs, as a schedule that `test` replays', { timeout
   expect(user.read('runs/latest/report.html')).toContain('with only the kill fault on n1');
   expect(schedule.reproduce).toContain(`--schedule runs/${original}/schedule.yaml`);
 
-  const replayed = await user.runJson(`${schedule.reproduce.replace('npx faultline ', '')} --no-report`);
+  const replayed = await user.runJson(
+    `${schedule.reproduce.replace('npx --no-install faultline ', '')} --no-report`,
+  );
   expect(replayed.faults).toMatchObject([{ f: 'kill', nodes: ['n1'] }]);
 });

@@ -11,9 +11,15 @@ describe.concurrent('faultline init', () => {
     user.write('faults/workload.ts', 'mine');
     expect(await user.runJson('init faults')).toMatchObject({
       exitCode: 0,
-      created: ['faults/target.ts', 'faults/server/server.mjs', 'faults/chaos.test.ts', 'faults/suite.yaml', expect.any(String)],
+      created: [
+        'faults/target.ts',
+        'faults/server/server.mjs',
+        'faults/chaos.test.ts',
+        'faults/suite.yaml',
+        expect.any(String),
+      ],
       skipped: ['faults/workload.ts'],
-      next: expect.stringMatching(/^npx faultline test \.\/faults\/target\.ts --on sim /),
+      next: expect.stringMatching(/^npx --no-install faultline test \.\/faults\/target\.ts --on sim /),
     });
     expect(user.read('faults/workload.ts')).toBe('mine');
     const { steps } = parse(user.read('.github/workflows/faultline.yml')).jobs.chaos;

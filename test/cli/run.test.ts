@@ -21,7 +21,7 @@ describe.concurrent('a run under faults', () => {
     expect(stdout).toMatch(/✓ linearizable: \d+ keys/);
     expect(stdout).toMatch(/\noperations +ok [\d,]+, fail [\d,]+, info [\d,]+; [\d,]+ ops\/s\n/);
     expect(stdout).toMatch(/\nkill +\d+ faults took effect; .*on n\d.*; killed \d+/);
-    expect(stdout).toMatch(/\nreproduce +npx faultline test raft .*--seed 7$/);
+    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7$/);
     expect(stderr).toMatch(/^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults kill, seed 7/);
     expect(exitCode).toBe(0);
     const [name] = user.runs();
@@ -88,7 +88,7 @@ describe.concurrent('a faulty system', () => {
     expect(stdout).toMatch(/✗ linearizable: .*\n +nonlinearizable: key .*\n +1\. process \d/);
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(1);
-    const command = /\nreplay +npx faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
+    const command = /\nreplay +npx --no-install faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
     const again = await user.run(command!);
     expect(again.stdout).toMatch(/\nreplay +same trace hash [0-9a-f]{16}$/);
     expect(again.exitCode).toBe(1);

@@ -35,7 +35,7 @@ describe.concurrent('soak', () => {
     expect(stdout).toMatch(/\nreplayed +same trace hash/);
     expect(stdout).toMatch(/\nINVALID {2}soak of \.\/forgetful\.ts register: 1 seed of 50, 1 invalid\n/);
     expect(exitCode).toBe(1);
-    const command = /\nreplay +npx faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
+    const command = /\nreplay +npx --no-install faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
     expect(await user.run(command!)).toMatchObject({
       exitCode: 1,
       stdout: expect.stringMatching(/same trace hash/),
@@ -55,7 +55,7 @@ describe.concurrent('soak', () => {
     const user = new User({ 'deadly.ts': DEADLY });
     const { exitCode, stdout, stderr } = await user.run('soak ./deadly.ts --seeds 200 --jobs 1 -t 2');
     expect(stderr).toMatch(
-      /the worker that ran seed 0 died \(SIGKILL\); to run it alone: npx faultline test .* --seed 0$/,
+      /the worker that ran seed 0 died \(SIGKILL\); to run it alone: npx .* test .* --seed 0$/,
     );
     expect({ exitCode, stdout }).toEqual({ exitCode: 255, stdout: '' });
   });

@@ -64,9 +64,9 @@ describe.concurrent('a suite', TIMEOUT, () => {
     expect(stdout).toMatch(/\nraft register +✓ 3 +✓ 3\n/);
     expect(user.read('summary.md')).toMatch(/#### New failure\n\n\*\*\.\/forgetful\.ts register: /);
     expect(user.read('junit.xml')).toContain('tests="3" failures="1" errors="0"');
-    const again = /\n {2}reproduce +npx faultline (.+)\n/.exec(stdout)![1]!;
+    const again = /\n {2}reproduce +npx --no-install faultline (.+)\n/.exec(stdout)![1]!;
     expect(await user.run(`${again} --no-report`)).toMatchObject({ exitCode: 1 });
-    const smallest = /\n {2}as a file +npx faultline (.+)\n/.exec(stdout)![1]!;
+    const smallest = /\n {2}as a file +npx --no-install faultline (.+)\n/.exec(stdout)![1]!;
     expect(await user.run(`${smallest} --no-report`)).toMatchObject({ exitCode: 1 });
   });
 
@@ -121,11 +121,11 @@ describe.concurrent('a suite', TIMEOUT, () => {
     expect(cells.map(({ valid }) => valid)).toEqual(['unknown', true]);
     expect(troubles).toHaveLength(2);
     expect(troubles[0]!.sentence).toMatch(/the worker that ran seed \d+ died \(SIGKILL\)/);
-    expect(troubles[0]!.reproduce).toMatch(/^npx faultline test \.\/deadly\.ts /);
+    expect(troubles[0]!.reproduce).toMatch(/^npx --no-install faultline test \.\/deadly\.ts /);
   });
 
   it('runs known failures first, from files and commands', async () => {
-    const regressions = `regressions: [ "shrunk/*.json", npx faultline test ./forgetful.ts --seed 5 -t 1 ]
+    const regressions = `regressions: [ "shrunk/*.json", faultline test ./forgetful.ts --seed 5 -t 1 ]
 fail-fast: true
 shrink: 1
 tests: [{ targets: raft, seeds: 1000 }]`;

@@ -60,7 +60,7 @@ describe.runIf(CAN_RUN)(title('the example stack'), { timeout: RUN_MS_MAX }, () 
 
 describe.runIf(CAN_RUN)(title('the commands of the guide'), () => {
   const guide = readFileSync(new URL('../../docs/guides/compose.md', import.meta.url), 'utf8');
-  const commands = [...guide.matchAll(/^npx faultline test (.+)$/gm)].map(([, words]) => words!);
+  const commands = [...guide.matchAll(/^npx --no-install faultline test (.+)$/gm)].map(([, words]) => words!);
 
   it.each(commands)('%s', async (words) => {
     const [file, ...flags] = words.split(' ');

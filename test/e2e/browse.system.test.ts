@@ -76,7 +76,9 @@ describe.runIf(hasBrowser())('in a browser', () => {
     expect(await alarm.boundingBox()).toMatchObject({ y: expect.toSatisfy((y: number) => y < 100) });
     expect(await alarm.textContent()).toMatch(/INVALID.*read/s);
     await alarm.getByRole('button', { name: 'Copy' }).click();
-    await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toMatch(/^npx faultline .*\S$/);
+    await expect
+      .poll(() => page.evaluate('navigator.clipboard.readText()'))
+      .toMatch(/^npx --no-install faultline .*\S$/);
     await keepPictures(page, 'runs');
     await alarm.getByRole('link', { name: 'Report', exact: true }).click();
     await page.waitForURL(/report\.html$/);

@@ -72,8 +72,8 @@ describe.each(table)('runs of %s', (target, mixes) => {
       const scenario = await scenarioOf(target, 'all', seed);
       const here = await run({ scenario, catalog });
       const words = reproduceCommand(scenario).split(' ');
-      expect(words.slice(0, 2)).toEqual(['npx', 'faultline']);
-      const { stdout, stderr } = await faultline([...words.slice(2), '--no-report', '--json']);
+      expect(words.slice(0, 3)).toEqual(['npx', '--no-install', 'faultline']);
+      const { stdout, stderr } = await faultline([...words.slice(3), '--no-report', '--json']);
       const there = JSON.parse(stdout || JSON.stringify(stderr)) as { traceHash: string; scenario: Scenario };
       expect(there.scenario).toEqual(scenario);
       expect(there.traceHash).toBe(hashOf(here));

@@ -16,7 +16,7 @@ const project = Project.read(ROOT);
 const commands = project.all
   .filter((source) => source.path.endsWith('.md'))
   .flatMap(({ path: page, text }) =>
-    [...text.matchAll(/^(?:.*&& )?npx faultline (.+)$/gm)].map(
+    [...text.matchAll(/^(?:.*&& )?npx --no-install faultline (.+)$/gm)].map(
       // A page may tell the reader to copy project files into a directory.
       ([, words]) =>
         [

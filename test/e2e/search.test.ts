@@ -194,7 +194,9 @@ it('a guided soak branches, does not depend on --jobs, and prints commands that 
   expect(seeds.map(({ seed }) => seed)).toEqual(Array.from({ length: 30 }, (_, i) => i));
   for (const option of ['--branch', '--trigger any']) {
     const { reproduce, traceHash } = seeds.find((each) => each.reproduce.includes(option))!;
-    expect(await user.runJson(`${reproduce.replace('npx faultline ', '')} --no-report`)).toMatchObject({
+    expect(
+      await user.runJson(`${reproduce.replace('npx --no-install faultline ', '')} --no-report`),
+    ).toMatchObject({
       traceHash,
     });
   }

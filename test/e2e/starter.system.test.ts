@@ -10,7 +10,7 @@ import { EXHAUSTIVE } from '../tiers.ts';
 async function scaffolded() {
   const user = new User();
   const { next } = await user.runJson('init');
-  return { user, command: String(next).replace('npx faultline ', '') };
+  return { user, command: String(next).replace('npx --no-install faultline ', '') };
 }
 
 describe.concurrent('the starter project', () => {

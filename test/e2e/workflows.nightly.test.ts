@@ -52,7 +52,7 @@ describe.concurrent('the step of the action', TIMEOUT, () => {
     rmSync(path.join(user.dir, 'faultline-night'), { recursive: true });
     await step(user, { SUITE: 'suite.yaml', NIGHT: 'two' });
     expect(user.read('summary.md')).toMatch(
-      /#### Still failing\n\n\*\*\.\/server\.ts register.*First seen in one, last in two.*npx faultline/s,
+      /#### Still failing\n\n\*\*\.\/server\.ts register.*First seen in one, last in two.* faultline /s,
     );
   });
 

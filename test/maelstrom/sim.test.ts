@@ -31,11 +31,11 @@ describe('in the simulator', { timeout: 120_000 }, () => {
     const { reproduce, traceHash } = await user.runJson(
       `maelstrom test ${SIM} -w broadcast --bin broadcast.mjs --latency 50 --no-report`,
     );
-    expect(await user.runJson(`${String(reproduce).replace('npx faultline', '')} --no-report`)).toMatchObject(
-      {
-        traceHash,
-      },
-    );
+    expect(
+      await user.runJson(`${String(reproduce).replace('npx --no-install faultline', '')} --no-report`),
+    ).toMatchObject({
+      traceHash,
+    });
     expect(user.read('store/latest/results.edn')).toMatch(
       /:msgs-per-op \d[\s\S]*:stable-latencies \{0 \d+,\s+0\.5 \d+/,
     );

@@ -32,7 +32,7 @@ it.each(SUBJECTS.flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed })
     if (seed === 0) await run({ scenario: { ...scenario, seed: 1000 }, catalog });
     const warm = await run({ scenario, catalog });
     expect([...warm.history].some((op) => op.type === 'ok')).toBe(true);
-    const words = reproduceCommand(scenario).split(' ').slice(2);
+    const words = reproduceCommand(scenario).split(' ').slice(3);
     const { stdout, stderr, exitCode } = await faultline([...words, '--no-report', '--json']);
     expect(stdout, `exit code ${exitCode}: ${stderr}`).not.toBe('');
     expect(JSON.parse(stdout).traceHash, stderr).toBe(warm.trace!.hash);

@@ -29,7 +29,7 @@ it.each(scaled(['connection-pool.ts'], ALL))(
     const user = new InProcessUser({});
     const found = await user.run(`soak ${DIRECTORY}/${name} --on sim --set bug=true --jobs 1 --no-report`);
     expect(found.exitCode, found.stdout + found.stderr).toBe(1);
-    const [, reproduce] = /^reproduce +npx faultline (.*)$/m.exec(found.stdout);
+    const [, reproduce] = /^reproduce +npx --no-install faultline (.*)$/m.exec(found.stdout);
     const fixed = await user.run(`${reproduce.replace('bug=true', 'bug=false')} --no-report`);
     expect(fixed.stdout, fixed.stderr).toContain('✓');
     expect(fixed.stdout).not.toContain('✗');

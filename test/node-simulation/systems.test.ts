@@ -25,7 +25,7 @@ describe.each(scaled([['consensus', 'local-reads']], ALL))('%s with the mistake 
     const soak = `soak ${DIRECTORY}/${system}.ts --on sim --set mistake=${mistake} --seeds 1000 -j 1`;
     const found = await user.run(`${soak} --no-report`);
     expect(found.exitCode, found.stdout + found.stderr).toBe(1);
-    const [, reproduce] = /^reproduce +npx faultline (.*)$/m.exec(found.stdout);
+    const [, reproduce] = /^reproduce +npx --no-install faultline (.*)$/m.exec(found.stdout);
     const fixed = await user.run(`${reproduce.replace(`mistake=${mistake}`, 'mistake=none')} --no-report`);
     expect(fixed.stdout, fixed.stderr).toMatch(/^VALID/);
   });

@@ -20,7 +20,7 @@ describe('the tutorial in the simulator', () => {
     expect(soaked.exitCode, soaked.stderr).toBe(1);
     const { traceHash } = JSON.parse(user.read('runs/latest/result.json'));
     // In a process of its own, where nothing is cached.
-    const reproduce = /^reproduce +npx faultline (.*)$/m.exec(soaked.stdout)![1]!;
+    const reproduce = /^reproduce +npx --no-install faultline (.*)$/m.exec(soaked.stdout)![1]!;
     expect(JSON.parse((await user.start(`${reproduce} --no-report --json`)).stdout)).toMatchObject({
       traceHash,
     });

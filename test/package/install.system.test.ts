@@ -2,7 +2,17 @@
  * The package as a user gets it: packed, installed into an empty project outside the checkout, and run there.
  * Dependencies come from npm's cache, or else from the configured registry.
  */
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -101,7 +111,7 @@ it('installs at most 70 MB of files, and no optional peer', () => {
 });
 
 it("runs the README's main command, and writes its report", async () => {
-  const [, args] = /npx faultline (test .*)/.exec(read('README.md'))!;
+  const [, args] = /npx --no-install faultline (test .*)/.exec(read('README.md'))!;
   const { exitCode, stdout, stderr } = await inProject('npx', [
     '--no-install',
     'faultline',
@@ -127,7 +137,11 @@ it('runs the workflow of init with the installed action, and keeps the history o
   writeFileSync(own(given.suite), `${suite}    rate: 50\n    recovery: 1\n    set: { storage: memory }\n`);
   const step = async (settings: object) => {
     rmSync(own('faultline-night'), { recursive: true, force: true });
-    const env = { COMMAND: inputs.command.default, GITHUB_OUTPUT: 'output', GITHUB_STEP_SUMMARY: 'summary.md' };
+    const env = {
+      COMMAND: inputs.command.default,
+      GITHUB_OUTPUT: 'output',
+      GITHUB_STEP_SUMMARY: 'summary.md',
+    };
     const { all } = await inProject('bash', [`${uses}/run.sh`], { env: { ...env, ...settings }, all: true });
     return { all, output: readFileSync(own('output'), 'utf8').trim().split('\n').slice(-2).join(' ') };
   };
@@ -142,7 +156,9 @@ it('runs the workflow of init with the installed action, and keeps the history o
   expect(merged.all).toContain('since monday');
 
   rmSync(own('node_modules/faultline/dist/src/cli/main.js'));
-  onTestFinished(() => cpSync(path.join(ROOT, 'dist/src/cli/main.js'), path.join(installed, 'dist/src/cli/main.js')));
+  onTestFinished(() =>
+    cpSync(path.join(ROOT, 'dist/src/cli/main.js'), path.join(installed, 'dist/src/cli/main.js')),
+  );
   expect((await step({ SUITE: given.suite, NIGHT: 'wednesday' })).output).toBe('code=255 verdict=failed');
 }, 600_000);
 

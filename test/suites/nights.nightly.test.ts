@@ -161,7 +161,7 @@ it('bisects the second bug to its commit, although the first is in all candidate
   timeout: TIMEOUT_MS,
 }, async () => {
   const { bisect } = byBug(nights[5].failures).amnesia;
-  const { firstBad } = await user.runJson(`${bisect.replace('npx faultline ', '')} -j 1`);
+  const { firstBad } = await user.runJson(`${bisect.replace('npx --no-install faultline ', '')} -j 1`);
   expect(firstBad.commit).toBe(nights[5].git);
 });
 

@@ -45,7 +45,9 @@ describe('errors outside faults', () => {
     expect(soaked.valid).toBe(false);
     expect(soaked.reasons[0]).toMatch(/without any fault, 1 operation .* HTTP 500: disk hiccup/);
     const { reproduce } = JSON.parse(user.read('runs/latest/result.json'));
-    expect((await user.run(`${reproduce.replace('npx faultline ', '')} --no-report`)).exitCode).toBe(1);
+    expect(
+      (await user.run(`${reproduce.replace('npx --no-install faultline ', '')} --no-report`)).exitCode,
+    ).toBe(1);
   });
 });
 

@@ -122,7 +122,7 @@ function removeOrphans(root) {
   }
 }
 
-/** npm links only the commands of dependencies, and `npx faultline` has to work in a fresh clone. */
+/** npm links only the commands of dependencies, and `npx` has to find this one in a fresh clone. */
 function linkCommand(root) {
   const command = path.join(root, 'dist/src/cli.js');
   if (!fs.existsSync(command)) return;

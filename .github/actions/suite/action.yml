@@ -26,7 +26,7 @@ inputs:
     default: faultline
   command:
     description: Command that runs faultline
-    default: npx faultline
+    default: npx --no-install faultline
 outputs:
   verdict:
     description: valid, invalid, unknown, or failed if faultline itself could not run

@@ -6,7 +6,7 @@ set -uo pipefail
 
 out=faultline-night
 previous=faultline-previous
-read -ra argv <<<"${COMMAND:-npx faultline}"
+read -ra argv <<<"${COMMAND:-npx --no-install faultline}"
 
 if [ -n "${SHARDS:-}" ] && [ -f "$SHARDS/suite.json" ]; then
   # A single artifact is downloaded without a directory of its own.

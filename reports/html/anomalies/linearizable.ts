@@ -41,7 +41,9 @@ const view: AnomalyView = {
     return {
       headline: headlineOf(detail, history),
       pictures: [furthestOrder(detail, history), ...deadEnds(detail, history)],
-      ...(detail.source && { related: new Map([[detail.source.op, `the source of ${detail.source.state}`]]) }),
+      ...(detail.source && {
+        related: new Map([[detail.source.op, `the source of ${detail.source.state}`]]),
+      }),
     };
   },
 };

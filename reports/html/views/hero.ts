@@ -86,7 +86,7 @@ function otherAnomalies(check: CheckResult, lead: Witness): string[] {
 /** For a stored run that failed and has not been explained yet. */
 function nextCommand({ result, dir, cause }: ReportInput) {
   if (result.valid !== false || dir === undefined || cause !== undefined) return null;
-  const command = commandPieces(`npx faultline explain ${quoted(dir)}`);
+  const command = commandPieces(`npx --no-install faultline explain ${quoted(dir)}`);
   return { purpose: 'shrink this run, and add the cause to this report.', command };
 }
 

@@ -72,7 +72,8 @@ function overlapOf(spans: readonly NodeSpan[], window: Window): string | null {
     for (const b of leaders.slice(i + 1)) {
       const fromMs = Math.max(a.fromMs, b.fromMs);
       const untilMs = Math.min(a.untilMs, b.untilMs, window.untilMs);
-      if (a.node === b.node || groupOf(a) !== groupOf(b) || Math.max(fromMs, window.fromMs) >= untilMs) continue;
+      if (a.node === b.node || groupOf(a) !== groupOf(b) || Math.max(fromMs, window.fromMs) >= untilMs)
+        continue;
       const both = [a, b].map((span) => `${span.node} (${termOf(span) || 'term unknown'})`).join(' and ');
       return `Two leaders from ${momentText(fromMs)}: ${both}`;
     }

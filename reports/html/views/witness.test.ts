@@ -21,7 +21,11 @@ function checked(ops) {
   const check = linearizable({ model: 'cas-register', failObserves: true }).check(history, contextOf());
   return { check, view: viewOf(check, history) };
 }
-const RACE = [op(0, 'write', 34, 0), op(1, 'cas', [34, 37], 10), op(2, 'cas', [34, 36], 11, { outcome: 'info' })];
+const RACE = [
+  op(0, 'write', 34, 0),
+  op(1, 'cas', [34, 37], 10),
+  op(2, 'cas', [34, 36], 11, { outcome: 'info' }),
+];
 
 it('shows the competing cas that a read has its value from', () => {
   const { view } = checked([...RACE, op(0, 'read', 36, 30)]);

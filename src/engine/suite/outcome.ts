@@ -175,12 +175,13 @@ function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: Suit
     ...{ lastGreen, lastPassed, greenNote: origin?.note ?? null },
   };
   const from = bisectableOf(failure);
-  const bisect = from && `npx faultline bisect ${pathIn(stored, from.run)} --good ${quoted(from.good)}`;
+  const bisect =
+    from && `npx --no-install faultline bisect ${pathIn(stored, from.run)} --good ${quoted(from.good)}`;
   return { ...failure, bisect };
 }
 
 function commandOf({ file, reproduce }: Finding, stored: SuiteResults): string {
-  return file === undefined ? reproduce : `npx faultline test ${pathIn(stored, file)}`;
+  return file === undefined ? reproduce : `npx --no-install faultline test ${pathIn(stored, file)}`;
 }
 
 function pathIn({ dir }: SuiteResults, name: string): string {

@@ -11,7 +11,7 @@ const GOOD: Case = {
   valid: true,
   reasons: [],
   durationMs: 30_000,
-  reproduce: 'npx faultline test raft --seed 1',
+  reproduce: 'npx --no-install faultline test raft --seed 1',
   run: null,
   report: null,
 };
@@ -36,7 +36,7 @@ const HOSTILE: Case = {
   reasons: [
     ']]></failure><script>alert(1)</script>\r\n::error::no\n# title `code` | [a](javascript:b) <img> 100%',
   ],
-  reproduce: "npx faultline test 'a```b'",
+  reproduce: "npx --no-install faultline test 'a```b'",
 };
 
 describe('JUnit XML', () => {
@@ -74,7 +74,7 @@ describe('Markdown', () => {
     expect(title).toBe('### ❌ INVALID: raft register on sim');
     expect(sum).toBe('3 runs: 1 invalid, 1 unknown, 1 valid');
     expect(story).toBe('❌ **seed 2**: stale read');
-    expect(command).toBe('```sh\nnpx faultline test raft --seed 1\n```');
+    expect(command).toBe('```sh\nnpx --no-install faultline test raft --seed 1\n```');
     expect(markdownOf([GOOD])).toBe('### ✅ VALID: raft register on sim\n\n1 run: 1 valid\n');
     expect(markdownOf(Array(25).fill(BAD))).toContain('and 15 more');
   });
@@ -82,7 +82,7 @@ describe('Markdown', () => {
   it('escapes every special character of a value', () => {
     const text = markdownOf([HOSTILE]);
     expect(text).not.toMatch(/<|(?<!\\)\[|^# |^::/m);
-    expect(text).toContain("````sh\nnpx faultline test 'a```b'\n````");
+    expect(text).toContain("````sh\nnpx --no-install faultline test 'a```b'\n````");
   });
 
   it('reveals hidden characters, neutralizes bidi controls, and truncates long values', () => {
@@ -100,7 +100,7 @@ describe('annotations', () => {
   it('are one line each, errors before warnings', () => {
     expect(annotationsOf([GOOD, UNKNOWN, BAD])).toEqual([
       '::error title=raft register on sim%2C seed 2 is invalid::stale read%0Aand more' +
-        '%0Areproduce: npx faultline test raft --seed 1%0Areport: runs/x/report.html',
+        '%0Areproduce: npx --no-install faultline test raft --seed 1%0Areport: runs/x/report.html',
       '::warning title=raft register on sim%2C seed 3 is unknown::no fault took effect',
     ]);
   });

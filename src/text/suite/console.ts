@@ -77,7 +77,7 @@ function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, pain
       : [
           labelled('  smallest', shrunk.size),
           ...shrunk.steps.map((step) => labelled('', step)),
-          labelled('  as a file', `npx faultline test ${pathOf(shrunk.file)}`),
+          labelled('  as a file', `npx --no-install faultline test ${pathOf(shrunk.file)}`),
         ]),
     ...optional('  note', note),
     ...optional('  report', report && pathOf(report)),

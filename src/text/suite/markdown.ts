@@ -187,7 +187,8 @@ function smallest({ shrunk, note }: SuiteFailure, reproduction: Reproduction | n
     fenced(shrunk.steps.join('\n'), 'text'),
     ...(isShort
       ? [
-          '<details><summary>As a file: save it as shrunk.json, then "npx faultline test shrunk.json"</summary>',
+          '<details><summary>As a file: save it as shrunk.json, then ' +
+            '"npx --no-install faultline test shrunk.json"</summary>',
           fenced(compact, 'json'),
           '</details>',
         ]
