@@ -132,4 +132,5 @@
   filter.addEventListener('input', applyFilters);
   routine?.addEventListener('change', applyFilters);
   select(visibleRows().find((row) => 'witness' in row.dataset) ?? visibleRows().at(-1));
+  if (selected !== null) list.scrollTop = selected.offsetTop - list.clientHeight / 2;
 })();

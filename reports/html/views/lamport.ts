@@ -49,12 +49,19 @@ function clientsOf(rows: readonly DiagramRow[]): string[] {
   return rows.filter(({ kind }) => kind === 'operation').flatMap(({ lanes }) => lanes);
 }
 
+/** As much as fits above a lane. */
+const NOUN_LENGTH_MAX = 6;
+
 function headsOf(lanes: readonly string[]) {
   return {
     width: LANE_WIDTH * lanes.length,
     names: lanes.map((lane, i) => {
-      const [noun, number] = lane.startsWith('client ') ? lane.split(' ') : ['', lane];
-      return { x: middleOf(i), noun, number };
+      const [, noun = '', number = lane] = /^(.+)[ -](\d+)$/.exec(lane) ?? [];
+      return {
+        x: middleOf(i),
+        noun: noun.length > NOUN_LENGTH_MAX ? `${noun.slice(0, NOUN_LENGTH_MAX - 1)}.` : noun,
+        number,
+      };
     }),
   };
 }

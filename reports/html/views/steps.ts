@@ -22,7 +22,7 @@ export function stepsView({ steps, frames, addresses, omitted }: RunSteps) {
   return {
     rows: steps.map(rowOf),
     routineCount: routineCount === 0 ? null : countText(routineCount),
-    omitted: omitted === 0 ? null : plural(omitted, 'earlier step'),
+    omitted: omitted === 0 ? null : plural(omitted, 'more step'),
     addresses: addresses.map(({ node, address }) => `${node} is ${address}`).join(', '),
     data: scriptData({ details: steps.map((step) => detailsOf(step, frames.length)), frames }),
   };

@@ -2,6 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../../catalog.ts';
 import type { LogLine } from '../../core/cluster.ts';
+import { NONE } from '../../core/history/history.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
@@ -70,14 +71,17 @@ export function isOnKernel({ actions }: ObservedReplay): boolean {
 }
 
 export function stepsOfReplay(replay: ObservedReplay, nodes: readonly string[]): RunSteps {
-  const { actions, history, witness, anomaly } = replay;
-  const clientEntries = Array.from({ length: history.length }, (_, i) => i).filter((i) =>
-    history.isClient(i),
-  );
-  const isDated = anomaly !== undefined && (anomaly.atNs !== undefined || witness.length > 0);
-  const lastNs = clientEntries.length === 0 ? 0 : history.timeNsAt(clientEntries.at(-1)!);
-  const untilNs = isDated ? Math.max(anomaly.atNs ?? 0, lastNs) : undefined;
-  return stepsOf({ actions, history, nodes, witness, untilNs, locate: sourceLocator() });
+  const { actions, history, witness } = replay;
+  return stepsOf({ actions, history, nodes, witness, untilNs: endNsOf(replay), locate: sourceLocator() });
+}
+
+/** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */
+function endNsOf({ history, witness, anomaly }: ObservedReplay): number | undefined {
+  if (anomaly === undefined || (anomaly.atNs === undefined && witness.length === 0)) return undefined;
+  const entries = witness.flatMap((index) => [index, history.pairOf(index)]);
+  const lastClient = Array.from({ length: history.length }, (_, i) => i).findLast((i) => history.isClient(i));
+  const indices = witness.length === 0 || entries.includes(NONE) ? [lastClient ?? NONE] : entries;
+  return indices.reduce((ns, i) => (i === NONE ? ns : Math.max(ns, history.timeNsAt(i))), anomaly.atNs ?? 0);
 }
 
 export async function timelinesOf(
@@ -98,12 +102,10 @@ export async function timelinesOf(
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {
     hasActions: true,
   });
-  const untilMs = steps.steps.findLast(({ isRoutine }) => !isRoutine)?.atMs ?? 0;
-  const lastMs = Math.max(
-    untilMs,
-    ...(passing.history.length === 0 ? [] : [passing.history.timeNsAt(passing.history.length - 1) / 1e6]),
+  const lastMs = steps.steps.findLast(({ isRoutine }) => !isRoutine)?.atMs ?? 0;
+  const shown = stepsOfReplay(passing, nodes).steps.filter(
+    ({ atMs, kind }) => atMs <= lastMs || kind === 'result',
   );
-  const shown = stepsOfReplay(passing, nodes).steps.filter(({ atMs }) => atMs <= lastMs);
   return {
     story,
     twin: passingRunDiagramOf(explanation, nodes, diagramOfSteps(shown, nodes, passing.faults)),

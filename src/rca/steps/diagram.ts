@@ -7,9 +7,11 @@ import type { Step } from '../../views/steps.ts';
 import { limitedDiagram } from '../lamport-diagram.ts';
 import { textOf } from './draft.ts';
 import { messageText } from './message-steps.ts';
-import { messagesOf } from './messages.ts';
+import { type Message, messagesOf } from './messages.ts';
 
-const TEXT_LENGTH_MAX = 110;
+/** The sender of the probes, which get no lane. */
+const HARNESS = 'client';
+const TEXT_LENGTH_MAX = 100;
 const ROW_KINDS: Readonly<Record<Step['kind'], DiagramRow['kind']>> = {
   operation: 'operation',
   result: 'result',
@@ -22,6 +24,8 @@ const ROW_KINDS: Readonly<Record<Step['kind'], DiagramRow['kind']>> = {
   file: 'sync',
   log: 'said',
 };
+/** A retransmission of an older message keeps the name that the kernel gave it. */
+const RECENT_MAX = 100;
 const CONTROL_PACKET = /^tcp (?!data)/;
 
 export function diagramOfSteps(
@@ -29,7 +33,7 @@ export function diagramOfSteps(
   nodes: readonly string[],
   faults: readonly FaultRecord[],
 ): LamportDiagram {
-  return limitedDiagram(steps.map(rowOf), nodes, faults);
+  return limitedDiagram(steps.filter(({ lanes }) => !lanes.includes(HARNESS)).map(rowOf), nodes, faults);
 }
 
 function rowOf(step: Step): DiagramRow {
@@ -50,32 +54,29 @@ function rowOf(step: Step): DiagramRow {
   };
 }
 
-/** The packets that carry data, each named after the latest message that its sender had written. */
+/** The packets that carry data, each named after its message. */
 export function dataPackets(
   packets: readonly SentMessage[],
   actions: readonly ProgramAction[],
 ): SentMessage[] {
   const messages = messagesOf(actions).filter(({ role }) => role !== 'connect');
+  let next = 0;
   return packets
     .filter(({ message }) => !CONTROL_PACKET.test(messageKind(message)))
     .map((packet) => {
-      const { from, to, sentNs, message } = packet;
-      const kind = messageKind(message);
-      // With several connections, or a retransmission, it may be an earlier one.
-      const candidates = messages.filter(
-        (each) =>
-          each.from === from &&
-          each.to === to &&
-          each.timeNs <= sentNs &&
-          (each.received?.timeNs ?? sentNs) >= sentNs,
-      );
-      const found =
-        candidates.findLast(({ timeNs }) => timeNs === sentNs) ??
-        (candidates.length === 1 ? candidates[0] : undefined);
-      const isSame =
-        found !== undefined && (!/^[A-Z]+ /.test(kind) || found.title.startsWith(kind.replace('HTTP ', '')));
-      return isSame ? { ...packet, message: { kind: clipped(messageText(found)) } } : packet;
+      while ((messages[next]?.timeNs ?? Number.POSITIVE_INFINITY) <= packet.sentNs) next++;
+      const message = carriedBy(packet, messages.slice(Math.max(0, next - RECENT_MAX), next));
+      return message === undefined ? packet : { ...packet, message: { kind: clipped(messageText(message)) } };
     });
+}
+
+/** Undefined if several messages were in flight, and the packet may be of any of them. */
+function carriedBy({ from, to, sentNs }: SentMessage, recent: readonly Message[]): Message | undefined {
+  const inFlight = recent.filter(
+    (each) => each.from === from && each.to === to && (each.received?.timeNs ?? sentNs) >= sentNs,
+  );
+  const fresh = inFlight.filter(({ timeNs }) => timeNs === sentNs);
+  return [fresh, inFlight].find(({ length }) => length === 1)?.[0];
 }
 
 function clipped(text: string): string {

@@ -51,7 +51,7 @@ export function fileSteps(actions: readonly ProgramAction[]): FileSteps {
       pending.push(call);
     }
     const isCovered = ({ file, changes }: Call) => file === call.file && changes! <= call.durableChanges!;
-    if (call.call.endsWith('sync') || call.changes === call.durableChanges) {
+    if (call.file !== undefined && (call.call.endsWith('sync') || call.changes === call.durableChanges)) {
       for (const each of pending.filter(isCovered)) writes.get(each.order)!.synced = { order, timeNs };
       unsynced.set(
         node,

@@ -49,3 +49,8 @@ it('folds a response with its request', () => {
   ];
   expect(folded([...exchange(0), ...exchange(2)])).toEqual(['ping ×2', 'pong ×1']);
 });
+
+it('folds a log line only if it is frequent', () => {
+  const lines = (count) => Array.from({ length: count }, (_, i) => [i, 'failover', { kind: 'log' }]);
+  expect([folded(lines(2)), folded(lines(9))]).toEqual([['failover ×1', 'failover ×1'], ['failover ×9']]);
+});

@@ -37,6 +37,8 @@ export function withRepeatsFolded(steps: readonly Draft[], isEssential: (step: D
   }
   const changed = new Map<Draft, Draft>();
   for (const members of series.values()) {
+    // A line that is logged twice, such as one about a failover, is two events.
+    if (members[0]!.kind !== 'message' && members.length < PERIODIC_MIN) continue;
     const counters = countersOf(members.filter((step) => !isEssential(step)));
     let first = members[0]!;
     for (const step of members.slice(1)) {

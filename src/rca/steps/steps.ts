@@ -26,6 +26,8 @@ export interface StepsInput {
 }
 
 const STEPS_MAX = 2000;
+/** Kept in addition, however early they are. */
+const WITNESS_MAX = 40;
 const LOG_LENGTH_MAX = 1000;
 /** A node may replicate a write only after it has responded. */
 const AFTERMATH_MS = 20;
@@ -111,7 +113,11 @@ function finished(drafts: readonly Draft[], locate: StepsInput['locate']): Omit<
     .filter(({ isRoutine }) => isRoutine)
     .toReversed()
     .slice(0, STEPS_MAX - notable.length);
-  const kept = new Set([...notable, ...routine]);
+  const kept = new Set([
+    ...notable,
+    ...routine,
+    ...drafts.filter(({ isWitness }) => isWitness).slice(0, WITNESS_MAX),
+  ]);
   const frames: SourceFrame[] = [];
   const indices = new Map<string, number>();
   const indexOf = (frame: StackFrame): number => {
