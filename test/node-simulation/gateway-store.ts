@@ -1,7 +1,7 @@
 /** A lost write in `fixtures/gateway-store`, replayed as `explain` does. */
 import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 
-export const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
+export const { observe, stepsOfReplay, timelinesOf } = load('./engine/explain/observed-replay.js');
 export const catalog = new Catalog();
 
 const fault = (s, f, node) => ({ thread: -1, timeNs: s * 1e9, f, value: { nodes: [node] } });

@@ -2,9 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { load, resolveScenario } from '../contract/compiled.ts';
-import { catalog, lostWrite, observe } from './gateway-store.ts';
+import { catalog, lostWrite, observe, timelinesOf } from './gateway-store.ts';
 
 const { pluginsOf } = load('./engine/shrink.js');
+const { dataPackets } = load('./rca/steps/diagram.js');
 const { runStepLines } = load('./text/explain/steps.js');
 
 const { reproduction, replay, run } = await lostWrite();
@@ -69,6 +70,23 @@ it('fold numbered heartbeats, and show no handshake', () => {
 it('tell a power failure from a graceful stop', () => {
   const stops = shown().filter(({ kind }) => kind === 'stop');
   expect(stops.map(({ title }) => title)).toEqual(['loses power', 'stops with exit code 0']);
+});
+
+it('name the packets of counterfactuals, and are the rows of both runs of the diagram', async () => {
+  const packets = dataPackets(replay.messages, replay.actions).map(({ message }) => message.kind);
+  expect(packets).toContain('{"put":"0","value":7}');
+  expect(packets.join()).not.toMatch(/SYN|FIN|RST/);
+  const change = { kind: 'durable', nodes: ['store-1'] };
+  const explanation = { decisive: [], nearestPassing: { change, divergesNs: 0.75e9, differences: [] } };
+  const { story, twin } = await timelinesOf(
+    { smallest: reproduction, pairs: [] },
+    replay,
+    explanation,
+    catalog,
+  );
+  const results = ({ rows }) => rows.filter(({ kind }) => kind === 'result').map(({ text }) => text);
+  expect(results(story)).toEqual(['write key 0 7: ok', 'read key 0: ok null']);
+  expect(results(twin)).toEqual(['read key 0: ok 7']);
 });
 
 it('are of all nodes: a target with roles is not shrunk to fewer', async () => {

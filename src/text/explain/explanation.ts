@@ -17,6 +17,8 @@ import { changeLines, changeText, faultAt, timingText } from './counterfactual.t
 import { runStepLines } from './steps.ts';
 
 const BAR_WIDTH = 20;
+/** A ratio of fewer reruns says nothing. */
+const SAMPLE_MIN = 10;
 
 /** What the failure needs, and when it was decided. */
 export function findingsOf(explanation: Explanation): string[] {
@@ -24,7 +26,7 @@ export function findingsOf(explanation: Explanation): string[] {
   const messages = `${plural(messagesTried, 'message')} between nodes`;
   const among = messagesTried === messageCount ? `of ${messages}` : `of the last ${messages}`;
   return [
-    ...(baseline.futures === 0 ? [] : [`With different latencies, ${of(baseline)}.`]),
+    ...(baseline.futures < SAMPLE_MIN ? [] : [`With different latencies, ${of(baseline)}.`]),
     ...counterfactualLines(counterfactuals, explanation.changeResults),
     ...(decided === null ? [] : [decisionLine(decided)]),
     ...(messagesTried === 0 ? [] : [decisiveText(decisive.length, among)]),
