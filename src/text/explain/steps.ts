@@ -91,11 +91,13 @@ function detailsOf({ notes = [], repeats }: Step): string[] {
   return [[...notes, again].join('; ')];
 }
 
-/** The step's own line and the next caller in another function: `store.js:34 append ← :120 update`. */
+/** The step's own line and a caller: `store.js:34 append ← :120 update`. */
 function sourceText({ stack = [], site = 0 }: Step, frames: readonly SourceFrame[]): string {
   const [own, ...outer] = stack.slice(site).map((index) => frames[index]!);
   if (own === undefined) return '';
-  const caller = outer.find(({ name }) => name !== '' && name !== own.name);
+  // A helper that this run uses only once is not recognized as one, and its caller is in another file.
+  const caller =
+    outer.find(({ file }) => file !== own.file) ?? outer.find(({ name }) => name !== '' && name !== own.name);
   const textOf = ({ line, name }: SourceFrame, file: string) => `${file}:${line} ${name}`.trim();
   const nameOf = ({ file }: SourceFrame) => shortName(file, frames);
   const called = textOf(own, nameOf(own));
