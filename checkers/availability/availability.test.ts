@@ -66,6 +66,23 @@ describe('availability', () => {
     expect(neverWorked.valid).toBe(true);
   });
 
+  it('is not violated by a few refusals where other functions are refused too, as by followers', () => {
+    const spread = (text, count, outcome): Line[] =>
+      Array.from({ length: count }, (_, i) => [5, text, 510 + i * 10, 515 + i * 10, outcome]);
+    const served: Line[] = [
+      [1, 'write 1', 0, 10],
+      [1, 'read 1', 600, 610],
+      [1, 'read 1', 2000, 2010],
+    ];
+    const verdict = (refusedWrites, refusedReads) =>
+      check([
+        ...served,
+        ...spread('write 1', refusedWrites, 'fail'),
+        ...spread('read 1', refusedReads, 'fail').map(([, ...rest]): Line => [6, ...rest]),
+      ]).valid;
+    expect([verdict(8, 2), verdict(8, 0), verdict(40, 2)]).toEqual([true, false, false]);
+  });
+
   it('counts a failed precondition as a response', () => {
     const refused = [550, 650, 750].map((fromMs): Line => [5, 'cas 1 2', fromMs, fromMs + 10, 'fail']);
     const result = check([

@@ -17,6 +17,9 @@ import {
 import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from '../lib/requests.ts';
 import { counted, msOf } from '../lib/wording.ts';
 
+/** A nightly soak checks about a million functions and recovery periods in a year. */
+const CHANCE_MAX = 1e-6;
+
 /** For each function, when it was first served. */
 export type FirstServed = ReadonlyMap<string, number>;
 
@@ -73,7 +76,7 @@ function unrecoveredFunctions(period: QuietPeriod, boundNs: number, served: Firs
     const early = requests.filter(
       (each) => each.f === f && each.invokedNs <= beginNs + EARLY_RATIO * boundNs,
     );
-    if (early.length < REQUESTS_MIN) return [];
+    if (early.length < REQUESTS_MIN || mayBeChance(f, period, boundNs)) return [];
     return {
       type: 'partly-unavailable',
       message:
@@ -83,6 +86,20 @@ function unrecoveredFunctions(period: QuietPeriod, boundNs: number, served: Firs
       detail: { healMs: msOf(beginNs), boundMs: msOf(observedNs), f, asked: early.length },
     };
   });
+}
+
+/**
+ * Followers refuse every request, so at a low rate all those of one function may happen to go to followers.
+ * The other functions show how likely a refusal is.
+ */
+function mayBeChance(f: string, { beginNs, requests }: QuietPeriod, boundNs: number): boolean {
+  const due = requests.filter((each) => each.invokedNs <= beginNs + boundNs);
+  const isRefused = ({ outcome, isServed }: Request) => outcome === 'fail' && !isServed;
+  const [own, others] = [due.filter((each) => each.f === f), due.filter((each) => each.f !== f)];
+  if (own.filter((each) => !isRefused(each)).length >= REQUESTS_MIN) return false;
+  const refusedRatio = others.filter(isRefused).length / others.length;
+  const refusals = own.filter(isRefused);
+  return refusals.length > 0 && refusals.reduce((chance) => chance * refusedRatio, 1) > CHANCE_MAX;
 }
 
 /** For each fault, the time from its heal to the first success of an operation invoked after it. */
