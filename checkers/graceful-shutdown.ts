@@ -152,7 +152,7 @@ function collectInFlight(
   });
 }
 
-/** A node that goes on accepting requests after the signal loses those that are in flight at the kill. */
+/** A node that continues to accept requests after the signal loses those that are in flight at the kill. */
 function cutOffByKill(
   history: History,
   stop: Stop,

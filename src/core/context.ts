@@ -18,7 +18,7 @@ export interface NodeView {
   readonly role: string;
   /** Set if `--nemesis-targets` names other nodes only: nemeses must not select this one. */
   readonly isSpared?: true;
-  /** Set for a server that has been told to start, and is not ready yet. */
+  /** Set for a server that is starting, and is not ready yet. */
   readonly isStarting?: true;
   /** In a run with upgrades: which of its versions it runs, from 0 for the oldest. */
   readonly version?: { readonly index: number; readonly count: number };
