@@ -36,6 +36,8 @@ const DATA_STEPS = {
   create: 'before a file or a directory is created (on Env, only if named)',
   write: 'before a write (on Env, only if named)',
 } satisfies Partial<Record<FileStep, string>>;
+/** Further draws for a program with file calls. Nearly all of those replace a file by a rename. */
+const FILE_CALL_STEPS: readonly string[] = [...Object.keys(DATA_STEPS), 'rename', 'rename', 'rename'];
 /** Most often right after the step, as between `open` with truncation and the first write. */
 const CALLS_LATER = [0, 0, 0, 1, 1, 1, 2, 2, 3, 4, 6] as const;
 const CRASHES = ['power', 'kill'] as const;
@@ -49,8 +51,8 @@ const STEPS: Readonly<Record<FileStep, string>> = {
 
 function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, random: Random): CrashPoint {
   const hasFileCalls = capabilities?.includes('disk.file-calls') === true;
-  const defaults = hasFileCalls ? { ...DEFAULT_STEPS, ...DATA_STEPS } : DEFAULT_STEPS;
-  const steps = selectorsFrom(targets, targets.some((target) => target in STEPS) ? STEPS : defaults);
+  const defaults = [...Object.keys(DEFAULT_STEPS), ...(hasFileCalls ? FILE_CALL_STEPS : [])];
+  const steps = targets.some((target) => target in STEPS) ? selectorsFrom(targets, STEPS) : defaults;
   const point = { before: random.pick(steps) as FileStep, occurrence: random.pick(OCCURRENCES) };
   if (!hasFileCalls) return point;
   // A sync matters only to a power failure, and the other steps reach the calls that follow it.

@@ -4,6 +4,7 @@
  * the load continues for the recovery period. Make-up faults (see `main-phase.ts`) and final reads follow.
  */
 
+import type { Context } from '../core/context.ts';
 import type { Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
 import { areTriggeredFaultsLong, type TriggerSource } from '../core/faults/trigger.ts';
 import type { Generator, GeneratorLike } from '../core/generator.ts';
@@ -26,6 +27,7 @@ import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Activity } from './adaptive/activity.ts';
 import { adaptiveFaults } from './adaptive/faults.ts';
+import { isDistortion } from './adaptive/kinds.ts';
 import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { optionsFor, parametersOf } from './fault-parameters.ts';
@@ -99,22 +101,26 @@ export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts
 }
 
 function loadOf(scenario: Scenario, load: GeneratorLike, activity: Activity | undefined): GeneratorLike {
-  const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, rest);
-  if (activity === undefined) return paceRest(load);
-  const endNs = scenario.timeLimitS * NS_PER_S;
-  return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load);
+  if (activity === undefined && scenario.recoveryRate === undefined) return paced(scenario, Infinity, load);
+  // The time limit counts from the first operation, which waits until the servers are ready.
+  return lazy(({ timeNs, random }) => {
+    const endNs = timeNs + scenario.timeLimitS * NS_PER_S;
+    const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest);
+    if (activity === undefined) return paceRest(load);
+    return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load, random);
+  });
 }
 
-function paced({ rate, recoveryRate, timeLimitS }: Scenario, load: GeneratorLike): GeneratorLike {
+function paced({ rate, recoveryRate }: Scenario, endNs: number, load: GeneratorLike): GeneratorLike {
   if (recoveryRate === undefined) return stagger(NS_PER_S / rate, load);
   const gapNs: Gap = (random, { timeNs }) =>
-    random.int((2 * NS_PER_S) / (timeNs < timeLimitS * NS_PER_S ? rate : recoveryRate));
+    random.int((2 * NS_PER_S) / (timeNs < endNs ? rate : recoveryRate));
   return spaced({ firstNs: 0, gapNs }, load);
 }
 
 /** Creates the generator only when its first operation is due. */
-function lazy(create: () => GeneratorLike): Generator {
-  const generator: Generator = { op: (context) => nextOp(create(), context), update: () => generator };
+function lazy(create: (context: Context) => GeneratorLike): Generator {
+  const generator: Generator = { op: (context) => nextOp(create(context), context), update: () => generator };
   return generator;
 }
 
@@ -159,7 +165,8 @@ function faultsOfRound(
   );
   const adaptive = activity === undefined ? [] : nemeses.filter((each) => each.triggered !== undefined);
   const regular = nemeses.filter(
-    (each) => !adaptive.includes(each) && !(areReplaced && triggerable.includes(each)),
+    (each) =>
+      (!adaptive.includes(each) || isDistortion(each)) && !(areReplaced && triggerable.includes(each)),
   );
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faults = regular.map((each, i) => {

@@ -128,17 +128,21 @@ function victimsOf({ node, peer }: Trigger, eligible: readonly NodeId[], random:
   return draw < 0.3 && peer !== null && eligible.includes(peer) ? [peer] : [node];
 }
 
+export function allLinksOf(node: NodeId, cluster: ClusterView): Link[] {
+  const others = cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
+  return [...others.map((to) => ({ from: node, to })), ...others.map((from) => ({ from, to: node }))];
+}
+
 /** All links of the node, those of one direction, or a single one. */
 export function linksAround(
   { node, peer }: Pick<Trigger, 'node' | 'peer'>,
   cluster: ClusterView,
   random: Random,
 ): Link[] {
-  const others = cluster.nodes.map(({ id }) => id).filter((id) => id !== node);
-  const outgoing = others.map((to) => ({ from: node, to }));
-  const incoming = others.map((from) => ({ from, to: node }));
-  const other = peer ?? random.pick(others);
-  const both = [...outgoing, ...incoming];
+  const both = allLinksOf(node, cluster);
+  const outgoing = both.filter(({ from }) => from === node);
+  const incoming = both.filter(({ to }) => to === node);
+  const other = peer ?? random.pick(outgoing.map(({ to }) => to));
   const single = [outgoing.filter(({ to }) => to === other), incoming.filter(({ from }) => from === other)];
   return random.pick([both, both, both, outgoing, incoming, ...single]);
 }

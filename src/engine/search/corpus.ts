@@ -23,10 +23,10 @@ const BRANCHES_MAX = 6;
 
 export class Corpus {
   readonly #entries = new Map<number, Entry>();
+  #hasPrefix = false;
 
   get canBranch(): boolean {
-    for (const { prefix } of this.#entries.values()) if (prefix !== null) return true;
-    return false;
+    return this.#hasPrefix;
   }
 
   add(scenario: Scenario, states: readonly ReachedState[]): void {
@@ -42,6 +42,7 @@ export class Corpus {
       const hasTime = atNs + REMAINING_NS_MIN <= timeLimitS * 1e9;
       // The earliest prefix is the cheapest to repeat, and leaves the most time.
       if (canBranch && hasTime && atNs < (entry.prefix?.atNs ?? Infinity)) entry.prefix = { scenario, atNs };
+      this.#hasPrefix ||= entry.prefix !== null;
     }
   }
 

@@ -40,6 +40,14 @@ const CORES: readonly (readonly Capability[])[] = [
   ['process.kill', 'disk.power-failure'],
 ];
 
+/** Each joins the core in one of this many adaptive seeds. The rest share one place. */
+const COMPANY_EVERY: Partial<Record<Capability, number>> = {
+  'net.shape': 2,
+  'clock.skew': 2,
+  'process.pause': 3,
+  'disk.crash-point': 3,
+};
+
 const STALLS = ['process.pause', 'net.partition'] as const satisfies readonly Capability[];
 
 /** By the first capability that it needs; any others are auxiliary. */
@@ -65,8 +73,13 @@ export function adaptiveNemeses(
   const needing = (capability: Capability) => possible.filter(({ needs }) => needs[0] === capability);
   const core = inTurn(CORES, turn, 'core').flatMap(needing);
   const others = possible.filter((each) => !CORES.flat().includes(each.needs[0]!));
-  const guests = others.length === 0 || isEarly ? [] : [inTurn(others, turn, 'guest')];
-  const chosen = [...core, ...guests];
+  const rest = others.filter((each) => lookUp(COMPANY_EVERY, each) === undefined);
+  const company = others.filter((each) => {
+    const turns = Array.from({ length: lookUp(COMPANY_EVERY, each) ?? 0 }, (_, i) => i === 0);
+    return turns.length > 0 && inTurn(turns, turn, each.name);
+  });
+  const guests = rest.length === 0 || isEarly ? [] : [inTurn(rest, turn, 'guest')];
+  const chosen = [...core, ...company, ...guests];
   return chosen.length > 0 ? chosen : mixNemeses(possible, random);
 }
 

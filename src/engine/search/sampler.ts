@@ -17,7 +17,7 @@ import { withGuidedDraws } from '../../target/resolve-settings.ts';
 import { ALL, type NemesisChoice, swarm } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
 import { adaptiveNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
-import { areOpen, type Choice } from './strategies.ts';
+import { areOpen, type Choice, LONG_PACES } from './strategies.ts';
 
 interface Load {
   readonly rate: number;
@@ -43,19 +43,19 @@ const TRIGGERED_RATIO = 0.5;
 const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
 
 /** Enough clients that some are free while others wait for an isolated node. */
-const ADAPTIVE_THREADS = ['4n', '4n', '6n'];
-const ADAPTIVE_RATES = [20, 30, 30, 60];
+const ADAPTIVE_THREADS = ['4n', '6n', '12n'];
+/** The interval is about the time in which systems fail over. The pace adapts if they need less. */
+const ADAPTIVE_PACES = [
+  { nemesisIntervalS: 1, rate: 20, timeLimitS: 40 },
+  { nemesisIntervalS: 1, rate: 30, timeLimitS: 30 },
+  { nemesisIntervalS: 1, rate: 30, timeLimitS: 30 },
+  { nemesisIntervalS: 1, rate: 80, timeLimitS: 15 },
+  { nemesisIntervalS: 2, rate: 20, timeLimitS: 40 },
+  { nemesisIntervalS: 4, rate: 10, timeLimitS: 60 },
+] as const;
 /** The first seeds are short, so that a bug which any run shows is reported at once. */
-const ADAPTIVE_TIME_LIMITS_S = { early: 10, later: 30 } as const;
-/** About the time in which systems fail over. The pace adapts if they need less. */
-const ADAPTIVE_INTERVALS_S = [1, 1, 1, 2];
+const EARLY_PACE = { nemesisIntervalS: 1, rate: 30, timeLimitS: 10 } as const;
 const ADAPTIVE_RECOVERY_RATE = 10;
-
-/** Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. */
-const LONG_PACES = {
-  long: { nemesisIntervalS: 8, timeLimitS: 40, rate: 5 },
-  'very-long': { nemesisIntervalS: 30, timeLimitS: 180, rate: 2 },
-} as const;
 
 export interface SeedRequest extends Choice {
   readonly seed: number;
@@ -126,21 +126,21 @@ function sample(request: SeedRequest, subject: Subject, random: Random): Sample 
 }
 
 function adaptiveDefaults(
-  { isEarly }: SeedRequest,
+  { isEarly, turn }: SeedRequest,
   subject: Subject,
   random: Random,
 ): Partial<ScenarioInput> {
   const { input, target, workload } = subject;
   const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
-  const rate = Math.min(random.pick(ADAPTIVE_RATES), rateMaxOf(subject));
+  const pace = isEarly ? EARLY_PACE : inTurn(ADAPTIVE_PACES, turn, 'pace');
+  const rate = Math.min(pace.rate, rateMaxOf(subject));
   return {
+    ...pace,
     pace: 'adaptive',
     nemesisTargets: [],
-    nemesisIntervalS: random.pick(ADAPTIVE_INTERVALS_S),
     opTimeoutS: Math.max(random.pick([1, 1, 3]), slowestOpS),
     concurrency: random.pick(ADAPTIVE_THREADS),
     rate,
-    timeLimitS: isEarly ? ADAPTIVE_TIME_LIMITS_S.early : ADAPTIVE_TIME_LIMITS_S.later,
     ...(input.rate === undefined && { recoveryRate: Math.min(rate, ADAPTIVE_RECOVERY_RATE) }),
   };
 }

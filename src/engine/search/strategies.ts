@@ -14,6 +14,12 @@ export interface Choice {
   readonly isEarly: boolean;
 }
 
+/** Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. */
+export const LONG_PACES = {
+  long: { nemesisIntervalS: 8, timeLimitS: 40, rate: 5 },
+  'very-long': { nemesisIntervalS: 30, timeLimitS: 180, rate: 2 },
+} as const;
+
 export type Shares = Readonly<Partial<Record<Strategy, number>>>;
 
 /** The cost of a seed relative to a timed one, until some have run. */
@@ -27,7 +33,7 @@ export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
 };
 
 /** Clients see a bug only if it damages their operations, which takes progress under a series of faults. */
-const EXTERNAL: Shares = { adaptive: 55, timed: 17, 'fault-free': 3, long: 7, 'very-long': 8, branch: 10 };
+const EXTERNAL: Shares = { adaptive: 70, timed: 10, 'fault-free': 2, long: 6, 'very-long': 6, branch: 6 };
 /**
  * An invariant sees a bug at once, so many faults serve it best. A program on `Env` can shorten its timeouts
  * with `sampled` settings, and needs no outage of minutes.

@@ -80,6 +80,7 @@ export async function runUnrecorded(
   const startMs = performance.now();
   const recorder = coverage ? new StateCoverage() : null;
   const result = await runSeed(spec, { ...options, ...(recorder && { recorder }) });
+  recorder?.addCode(result.coverage?.code ?? []);
   return { result, wallMs: performance.now() - startMs, ...(recorder && { states: recorder.states }) };
 }
 

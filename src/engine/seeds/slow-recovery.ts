@@ -10,14 +10,15 @@ import { isIdle } from '../../core/verdict/reason.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
+import { areOpen, LONG_PACES } from '../search/strategies.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
 const SILENT: readonly Capability[] = ['net.drop', 'disk.power-failure', 'disk.crash-point'];
 const SILENT_RECOVERY_S = 130;
 /** A fault lasts up to twice the interval, and exponential backoff can wait as long again after the heal. */
 const BACKOFF_RECOVERIES = [
-  { intervalS: 30, recoveryS: 130 },
-  { intervalS: 8, recoveryS: 30 },
+  { intervalS: LONG_PACES['very-long'].nemesisIntervalS, recoveryS: 130 },
+  { intervalS: LONG_PACES.long.nemesisIntervalS, recoveryS: 30 },
 ] as const;
 /** Keeps a long recovery period cheap. */
 const RECOVERY_RATE_MAX = 5;
@@ -30,7 +31,7 @@ export function isRecoveryOpen({
   rotates,
   schedule,
 }: ScenarioInput): boolean {
-  return [recoveryS, recoveryRate, quiet, rotates, schedule].every((given) => given === undefined);
+  return areOpen(recoveryS, recoveryRate, quiet, rotates, schedule);
 }
 
 async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
@@ -38,8 +39,9 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   const { plugin: deployment } = await catalog.find('deployment', scenario.on);
   if (!deployment.deterministic || scenario.nemeses.length === 0) return 0;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
-  if (isServer(target) && nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need))))
-    return SILENT_RECOVERY_S;
+  const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));
+  // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
+  if (isServer(target) && (isSilent || scenario.pace === 'adaptive')) return SILENT_RECOVERY_S;
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 

@@ -11,3 +11,9 @@ it('states are sequences of events, regardless of node names and values', () => 
   expect(seen(['n3', 'elected term=7'], ['n1', 'follows'])).toEqual(one);
   expect(seen(['n1', 'elected term=1'], ['n1', 'follows'])).not.toEqual(one);
 });
+
+it('statements that first ran in the same instant are one state', () => {
+  const states = new StateCoverage();
+  states.addCode([{ id: 1, firstRunNs: [0, 0, 5, -1, 5] }]);
+  expect(states.states.map(([, atNs]) => atNs)).toEqual([0, 5]);
+});

@@ -1,10 +1,11 @@
 /**
  * Approximates the states that a run reaches by short sequences of its events: two in a row on a node, and
- * three in the whole cluster. An event is a log line or a fault. Each outcome of an assertion is a state too.
- * Line coverage says where a program was; these say how it got there.
+ * three in the whole cluster. An event is a log line or a fault. Each outcome of an assertion is a state too,
+ * and each statement of a Node program, which may log nothing.
  */
 import { parseAssertionLine } from '../../core/assertion.ts';
 import type { LogLine } from '../../core/cluster.ts';
+import { type FileCoverage, NEVER } from '../../core/code-coverage.ts';
 import type { FaultValue } from '../../core/faults/nemesis.ts';
 import type { NewOp } from '../../core/history/history.ts';
 import { logEventName } from '../../core/log-event-name.ts';
@@ -47,6 +48,15 @@ export class StateCoverage implements Recorder {
     this.#see(hash3(this.#beforePrevious, this.#previous, event), timeNs);
     this.#beforePrevious = this.#previous;
     this.#previous = event;
+  }
+
+  /** What ran first in the same instant is one state, or a long function would count as many. */
+  addCode(files: readonly FileCoverage[]): void {
+    const byTime = new Map<number, number>();
+    for (const { id, firstRunNs } of files)
+      for (const [site, atNs] of firstRunNs.entries())
+        if (atNs !== NEVER) byTime.set(atNs, hash3(id, site, 2));
+    for (const [atNs, state] of byTime) this.#see(state, atNs);
   }
 
   #see(state: number, timeNs: number): void {

@@ -1,5 +1,6 @@
 /** What the clients have seen of the system so far, from the history of the run in progress and the logs. */
 import { isRejection } from '../../core/errors.ts';
+import type { Trigger } from '../../core/faults/trigger.ts';
 import type { History } from '../../core/history/history.ts';
 import { logEventName } from '../../core/log-event-name.ts';
 import type { LogLine } from '../../core/log-line.ts';
@@ -36,6 +37,8 @@ export class Activity {
   acknowledgedNs = -Infinity;
   /** How long that one took. */
   latencyNs = 0;
+  /** The latest line that its node had not logged for a while. */
+  rareLine: Trigger | null = null;
   /** Called when a log line makes operations due. */
   onEvent: () => void = () => {};
   readonly #history: History;
@@ -58,14 +61,14 @@ export class Activity {
   }
 
   onLog({ node, text, timeNs }: LogLine): void {
-    const endpoint = this.endpoints.find((each) => each.node === node);
-    if (endpoint === undefined) return;
-    const name = `${node} ${logEventName(text)}`;
+    const event = `log:${logEventName(text)}`;
+    const name = `${node} ${event}`;
     const previousNs = this.#loggedNs.get(name);
     if (previousNs === undefined && this.#loggedNs.size >= LOG_NAMES_MAX) return;
     this.#loggedNs.set(name, timeNs);
     if (timeNs - (previousNs ?? -Infinity) < ROUTINE_NS) return;
-    endpoint.eventNs = timeNs;
+    this.rareLine = { event, timeNs, node, peer: null };
+    for (const each of this.endpoints) if (each.node === node) each.eventNs = timeNs;
     this.onEvent();
   }
 

@@ -40,11 +40,33 @@ describe('on a Node server with a leader', () => {
     expect([adaptive.valid, await replays(adaptive)]).toEqual([true, true]);
   });
 
+  it('aims at elections, and combines faults in one instant', async () => {
+    const nemeses = ['partition', 'kill', 'clock'];
+    const { history } = await test({ ...input, nemeses, pace: 'adaptive', timeLimitS: 25, rate: 10 });
+    const faults = [...history].filter(({ process, type }) => process === 'nemesis' && type === 'invoke');
+    const following = (f) =>
+      faults.filter(
+        (op, i) => op.f === f && faults[i - 1]?.f === 'start-partition' && faults[i - 1].timeNs === op.timeNs,
+      );
+    expect(faults.map(({ value }) => value.trigger)).toContain('log:became-leader-in-term');
+    expect(following('bump-clock')).not.toEqual([]);
+  });
+
   it('keeps to the nodes that the user has named', async () => {
     const { faults } = await test({ ...input, nemeses: ['kill'], nemesisTargets: ['n2'], pace: 'adaptive' });
     expect(new Set(faults.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));
   });
 });
+
+it.each([{}, { pace: 'adaptive' }])(
+  'a server that starts slowly gets its whole load with %o',
+  async (pace) => {
+    const target = fileURLToPath(new URL('../../../test/fixtures/slow-start/target.ts', import.meta.url));
+    const short = { timeLimitS: 4, recoveryS: 1, recoveryRate: 1 };
+    const { counts } = await test({ target, nemeses: ['clock'], ...pace, ...short });
+    expect(counts.ok).toBeGreaterThan(60);
+  },
+);
 
 const { clients } = (await catalog.target('raft')).plugin;
 

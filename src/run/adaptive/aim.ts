@@ -1,60 +1,43 @@
-/** Chooses the next fault of an adaptive run: mostly one that hits the node on which the system depends. */
+/** Aims the faults of an adaptive run: mostly at the node on which the system depends. */
 import type { Context } from '../../core/context.ts';
 import type { Nemesis, NemesisOptions, TriggerAim } from '../../core/faults/nemesis.ts';
-import type { Trigger } from '../../core/faults/trigger.ts';
 import { eligibleNodes, majorityOf, someLeader } from '../../core/faults/victims.ts';
-import type { GeneratorLike } from '../../core/generator.ts';
+import type { Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
-import { firstFault } from '../scheduled-faults.ts';
-import { aimAt, linksAround } from '../triggered-faults.ts';
+import type { Random } from '../../core/random.ts';
+import { allLinksOf, linksAround } from '../triggered-faults.ts';
 import type { Activity } from './activity.ts';
 
-/** The nemesis chooses this share of its faults itself, which covers all of its shapes and sizes. */
-const OWN_RATIO = 0.15;
-/** The share of the other network faults that hit all links of a node, and so force a failover. */
+/** The share of the network faults that hit all links of a node, and so force a failover. */
 const ISOLATION_RATIO = 0.6;
 
-export interface Aiming {
-  readonly activity: Activity;
-  /** The share of the faults that hit the leader. */
-  readonly leaderRatio: number;
-  readonly trigger: Trigger | null;
+/** What the user has said of a nemesis's victims or size must not be overridden. */
+export function isAimedByUser({ parameters = {}, targets }: NemesisOptions): boolean {
+  return Object.keys(parameters).length > 0 || targets.length > 0;
 }
 
-export function aimedFault(
-  nemesis: Nemesis,
-  options: NemesisOptions,
-  aiming: Aiming,
-  context: Context,
-): GeneratorLike {
-  const { trigger } = aiming;
-  const { random, cluster } = context;
-  const inject = (aim: TriggerAim, more?: object): GeneratorLike => ({
-    f: nemesis.faults[0]!.begin,
-    value: { nodes: aim.nodes, ...nemesis.triggered!(aim, random), ...more },
-  });
-  const isGiven = Object.keys(options.parameters ?? {}).length > 0 || options.targets.length > 0;
-  if (isGiven) return firstFault(nemesis, options);
-  if (trigger !== null) return inject(aimAt(trigger, context), { trigger: trigger.event });
-  if (random.chance(OWN_RATIO)) return firstFault(nemesis, options);
-  const nodes = victimsOf(aiming, context);
+export function injection(nemesis: Nemesis, aim: TriggerAim, random: Random, more?: object): Invocation {
+  const value = { nodes: aim.nodes, ...nemesis.triggered!(aim, random), ...more };
+  return { f: nemesis.faults[0]!.begin, value };
+}
+
+/** `leaderRatio` is the share of the faults that hit the leader. */
+export function drawAim(activity: Activity, leaderRatio: number, context: Context): TriggerAim {
+  const { cluster, random } = context;
+  // Clients see a new leader sooner than a poll of the roles does.
+  const leader = activity.leader ?? someLeader(cluster, random);
+  const nodes = victimsOf(leader, random.chance(leaderRatio), context);
   const node = nodes[0]!;
-  if (!random.chance(ISOLATION_RATIO))
-    return inject({ nodes, node, links: linksAround({ node, peer: null }, cluster, random) });
-  const others = cluster.nodes.filter(({ id }) => id !== node);
-  const links = others.flatMap(({ id }) => [
-    { from: node, to: id },
-    { from: id, to: node },
-  ]);
-  return inject({ nodes, node, links });
+  const links = random.chance(ISOLATION_RATIO)
+    ? allLinksOf(node, cluster)
+    : linksAround({ node, peer: null }, cluster, random);
+  return { nodes, node, links };
 }
 
 /** The first is the one whose links a network fault cuts. */
-function victimsOf({ activity, leaderRatio }: Aiming, { cluster, random }: Context): NodeId[] {
+function victimsOf(leader: NodeId | undefined, isLeaderFirst: boolean, context: Context): NodeId[] {
+  const { cluster, random } = context;
   const eligible = random.shuffle(eligibleNodes(cluster));
-  // Clients see a new leader sooner than a poll of the roles does.
-  const leader = activity.leader ?? someLeader(cluster, random);
-  const isLeaderFirst = random.chance(leaderRatio);
   const rank = ({ id, state }: (typeof eligible)[number]): number =>
     state === 'down' ? 2 : Number((id === leader) !== isLeaderFirst);
   const count = random.pick([1, 1, 1, 1, 1, majorityOf(eligible.length), eligible.length]);
@@ -62,4 +45,16 @@ function victimsOf({ activity, leaderRatio }: Aiming, { cluster, random }: Conte
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, count)
     .map(({ id }) => id);
+}
+
+/** Restarts one or all of the other running nodes at once, so that they forget what they have not stored. */
+export function bounce(crash: Nemesis, spared: readonly NodeId[], context: Context): Invocation[] {
+  const { cluster, random } = context;
+  const others = eligibleNodes(cluster).filter(({ id, state }) => !spared.includes(id) && state === 'up');
+  const nodes = random
+    .shuffle(others.map(({ id }) => id))
+    .slice(0, random.pick([1, others.length]))
+    .sort();
+  const { begin, end } = crash.faults[0]!;
+  return nodes.length === 0 ? [] : [begin, end].map((f) => ({ f, value: { nodes } }));
 }

@@ -1,6 +1,7 @@
 /**
  * Spends the load where it can show something. The nodes that serve share the rate, the others are only
  * probed, and a node gets a burst of operations right after an event such as a change of its role.
+ * At an affordable rate, independent operations hardly ever overlap, so most runs send them in volleys.
  */
 import type { ClusterView, Context, ThreadId } from '../../core/context.ts';
 import type { GeneratorEvent, GeneratorLike } from '../../core/generator.ts';
@@ -8,14 +9,15 @@ import { Combinator, isStep, type NoStep, type Step, sooner } from '../../core/g
 import { lift } from '../../core/generators/lift.ts';
 import type { Random } from '../../core/random.ts';
 import type { Activity } from './activity.ts';
+import { DELAY_NS } from './wait.ts';
 
 /** A node that does not serve gets this share of the rate. */
 const PROBE_RATIO = 0.2;
 const BURST_SIZES = [1, 2, 3, 5] as const;
 /** The gaps within a burst are about as long as a message takes, so that its operations overlap. */
 const BURST_GAP_NS_MAX = 1e6;
-/** A replay starts all operations of an instant before its events, so a burst must start later. */
-const DELAY_NS = 1;
+/** The mean number of operations in a volley, over all nodes; 0 for none. */
+const VOLLEY_SIZES = [0, 4, 8] as const;
 
 export interface AdaptiveLoadOptions {
   readonly activity: Activity;
@@ -29,10 +31,14 @@ export interface AdaptiveLoadOptions {
 interface Config extends AdaptiveLoadOptions {
   /** For each endpoint, whether a thread is connected to it. */
   readonly keeps: readonly ((thread: ThreadId) => boolean)[];
+  /** The time between two volleys, or 1. */
+  readonly periodNs: number;
 }
 
 /** The pace of one endpoint. */
 interface Slot {
+  /** When its next operation would start without bursts and volleys, and when it does. */
+  readonly pacedNs: number;
   readonly dueNs: number;
   /** The event that its latest burst belongs to, and the operations that are left of that. */
   readonly eventNs: number;
@@ -85,11 +91,21 @@ class AdaptiveLoad extends Combinator {
 
   #after([op, next]: Step, index: number, { random }: Context): Step {
     if (next === null) return [op, null];
-    const { eventNs } = this.#config.activity.endpoints[index]!;
+    const { activity, periodNs } = this.#config;
+    const { eventNs, isServing } = activity.endpoints[index]!;
     const slot = this.#slots[index]!;
     const burst = (eventNs > slot.eventNs ? random.pick(BURST_SIZES) : slot.burst) - 1;
-    const dueNs = op.timeNs + random.int(burst > 0 ? BURST_GAP_NS_MAX : 2 * this.#meanGapNs(index));
-    return [op, new AdaptiveLoad(this.#config, next, this.#slots.with(index, { dueNs, eventNs, burst }))];
+    const gridNs = isServing ? periodNs : 1;
+    const fromNs = Math.min(op.timeNs, Math.max(slot.pacedNs, op.timeNs - gridNs));
+    const pacedNs = fromNs + random.int(2 * this.#meanGapNs(index));
+    // The operations of a volley start within about the time that one of them takes.
+    const spreadNs = Math.min(gridNs, Math.max(BURST_GAP_NS_MAX, activity.latencyNs));
+    const dueNs =
+      burst > 0
+        ? op.timeNs + random.int(BURST_GAP_NS_MAX)
+        : Math.max(op.timeNs, Math.ceil(pacedNs / gridNs) * gridNs) + random.int(spreadNs);
+    const slots = this.#slots.with(index, { pacedNs, dueNs, eventNs, burst });
+    return [op, new AdaptiveLoad(this.#config, next, slots)];
   }
 
   #meanGapNs(index: number): number {
@@ -155,10 +171,15 @@ class Narrowed implements Context {
   }
 }
 
-export function adaptiveLoad(options: AdaptiveLoadOptions, load: GeneratorLike): GeneratorLike {
+export function adaptiveLoad(
+  options: AdaptiveLoadOptions,
+  load: GeneratorLike,
+  random: Random,
+): GeneratorLike {
+  const periodNs = Math.max(1, Math.round(random.pick(VOLLEY_SIZES) * options.meanGapNs));
   const { endpoints } = options.activity;
   const keeps = endpoints.map((_, index) => (thread: ThreadId) => thread % endpoints.length === index);
-  const slots = endpoints.map(() => ({ dueNs: 0, eventNs: -Infinity, burst: 0 }));
+  const slots = endpoints.map(() => ({ pacedNs: 0, dueNs: 0, eventNs: -Infinity, burst: 0 }));
   const inner = lift(load);
-  return inner === null ? null : new AdaptiveLoad({ ...options, keeps }, inner, slots);
+  return inner === null ? null : new AdaptiveLoad({ ...options, keeps, periodNs }, inner, slots);
 }
