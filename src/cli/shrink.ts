@@ -1,5 +1,6 @@
 /** `faultline shrink`: finds the smallest run that fails like a stored one. */
 import path from 'node:path';
+import { quoted } from '../core/escaping/shell-word.ts';
 import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Recording } from '../engine/recorded-run.ts';
 import { writeReport } from '../engine/report.ts';
@@ -23,7 +24,11 @@ export const shrink: Command = async (options, session) => {
   const request = shrinkRequestOf(options, 'shrink', session.terminal);
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return shrinkReal(request, recordingOf(options), session);
-  const { shrinking, run } = await shrinkAndRecord(request, recordingOf(options), contextOf(session));
+  const { shrinking, run } = await shrinkAndRecord(
+    { ...request, withBaseline: true },
+    recordingOf(options),
+    contextOf(session),
+  );
   const { smallest, file } = shrinking;
   terminal.print([
     ...runLines(run, terminal.paint),
@@ -32,6 +37,7 @@ export const shrink: Command = async (options, session) => {
     ...stepLines(smallest),
     labelled('shrunk with', effortText(shrinking)),
     labelled('shrunk run', displayPath(file)),
+    labelled('keep', `npx faultline keep ${quoted(displayPath(file))}`),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),

@@ -5,7 +5,7 @@ import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Observer } from '../engine/context.ts';
 import { readShrunk } from '../engine/fix/known-failure.ts';
-import { tuneForSingleRun } from '../engine/pool/v8-flags.ts';
+import { tuneForSingleRun, tuneForSmallTasks } from '../engine/pool/v8-flags.ts';
 import { test as runTest, type TestRequest, testFix } from '../engine/test.ts';
 import { isReproductionFile } from '../store/reproduction-file.ts';
 import { labelled } from '../text/format.ts';
@@ -100,6 +100,7 @@ async function testFile(file: string, options: Options, session: Session): Promi
   const runStored = (run: RecordedRun): void => terminal.print(runLines(run, terminal.paint));
   if (options.flag('exact') || !isSimulated(scenario))
     return testSubject({ scenario, plan }, options, session, { runStored });
+  tuneForSmallTasks();
   const { run, ...check } = await testFix({ known, recording: recordingOf(options) }, contextOf(session));
   runStored(run);
   terminal.print([labelled('variants', check.message)]);

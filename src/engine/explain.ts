@@ -39,9 +39,9 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
   const { catalog } = context;
   const record = (reproduction: Reproduction) => observe(reproduction, catalog);
   const found = await withShrunk(
-    { ...request, share: SHRINK_SHARE },
+    { ...request, share: SHRINK_SHARE, withBaseline: true },
     context,
-    async (shrinking, { pool, budget, tracker }) => {
+    async (shrinking, { pool, budget, tracker, variants }) => {
       const { smallest: reproduction, pairs } = shrinking;
       tracker.phase('counterfactuals');
       const replay = await observe(reproduction, catalog, { hasActions: true });
@@ -57,7 +57,9 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
       });
       tracker.phase('patching the program');
       const blamePool = new BlamePool(request.jobs, () => pool.runs++);
-      const blame = await blamePool.blame(shrinking, budget, catalog).finally(() => blamePool.close());
+      const blame = await blamePool
+        .blame({ ...shrinking, variants }, budget, catalog)
+        .finally(() => blamePool.close());
       return { shrinking, replay, explanation, blame };
     },
   );

@@ -9,6 +9,7 @@ import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { shrink } from '../rca/shrink.ts';
+import type { Variant } from '../rca/variants.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -19,6 +20,7 @@ import { sizeOf, sizeText } from '../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context, ShrinkTracker } from './context.ts';
+import { FAILURES_MIN, totalOf } from './fix/baseline.ts';
 import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
@@ -26,6 +28,9 @@ import { versionChanges } from './replay-comparison.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
 import { TimeBudget } from './time-budget.ts';
+
+/** Of the time that is left after shrinking, if further steps follow. */
+const BASELINE_SHARE = 0.2;
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -35,6 +40,8 @@ export interface ShrinkRequest {
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
+  /** Also measure the baseline for the check of a fix, which cannot be done once the code is fixed. */
+  readonly withBaseline?: boolean;
 }
 
 /** Shrinks, and stores the result as a run of its own. */
@@ -53,11 +60,13 @@ export interface ShrinkSession {
   readonly pool: TrialPool;
   readonly budget: TimeBudget;
   readonly tracker: ShrinkTracker;
+  /** Those of the baseline. */
+  readonly variants: readonly Variant[];
 }
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, jobs, share = 1 }: ShrinkRequest,
+  { stored, anomaly, budgetMs, jobs, share = 1, withBaseline = false }: ShrinkRequest,
   { catalog, signal, observer }: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
@@ -84,9 +93,15 @@ export async function withShrunk<T>(
     const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
     const wallMs = performance.now() - startMs;
+    if (withBaseline) tracker.phase('variants');
+    const deadline = budget.part(share === 1 ? 1 : BASELINE_SHARE).signal();
+    const measured = withBaseline ? await pool.measure(smallest, deadline) : null;
+    const { baseline, variants = [] } = measured ?? {};
+    if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
+      writeContained(stored.dir, FILES.shrunk, reproductionText({ ...smallest, baseline }));
     return await next(
       { original, smallest, pairs, isMinimal, runs: pool.runs, wallMs, file },
-      { pool, budget, tracker },
+      { pool, budget, tracker, variants },
     );
   } finally {
     tracker.end();

@@ -25,26 +25,33 @@ function siteOf(name: string): ProbeSite {
   };
 }
 
+function responsesOf(name, { plan, load }) {
+  if (name === 'halt') return load ? 40 : plan ? 100 : 80;
+  return name === 'reject' && plan ? (load ? 85 : 94) : 100;
+}
+
 /**
  * A program with one patch per name. `fix` fixes the bug. `halt` and `disable` remove it with the responses,
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
  * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects results,
  * also in runs that pass, `client-drop` leaves results out, and `client-reshape` replaces a return value.
  */
-function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity } = {}) {
+function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity, variants = [] } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {
     const name = patch?.site.within.name ?? '';
     const draw = (hashString(`${run.scenario.seed} ${name}`) >>> 0) / 2 ** 32;
     const isExposed =
       run.plan === undefined
         ? run.scenario.nemeses.length > 0 && draw < failureRate
-        : run.plan.ops.length > 0 && name === '';
+        : run.load === undefined
+          ? run.plan.ops.length > 0 && name === ''
+          : draw < 0.3;
     const fails = isExposed && (name === '' || name.startsWith('shift'));
     return {
       fails,
       isClean: !fails,
       undecided: name === 'break-monitor' ? ['invariants'] : [],
-      responses: name === 'halt' && run.plan === undefined ? 80 : 100,
+      responses: responsesOf(name, run),
       steps: 1000,
       observed: {
         hash: Number(name === 'blind' || (name === 'client-fix' && run.scenario.nemeses.length > 0)),
@@ -68,7 +75,7 @@ function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infin
     }
     return true;
   };
-  return blame({ smallest: RUN, original: RUN, home: '/target/' }, probe);
+  return blame({ smallest: RUN, original: RUN, home: '/target/', variants }, probe);
 }
 
 const DECOYS = ['blind', 'halt', 'disable', 'shift1', 'shift2', 'shift3', 'shift4', 'shift5'];
@@ -82,6 +89,21 @@ describe('fault localization', () => {
       failing: 7,
       patches: { possible: 9, tried: 9, fixing: 9 },
     });
+  });
+
+  it('uses variants if seeds seldom fail, and then allows a fix to reject requests', async () => {
+    const variants = Array.from({ length: 60 }, (_, i) => ({
+      scenario: { ...RUN.scenario, seed: 100 + i },
+      plan: RUN.plan,
+      load: {},
+    }));
+    const names = [...DECOYS.filter((name) => name !== 'blind'), 'reject'];
+    const { suspects, sample, seeds } = await localize(names, { failureRate: 0.02, variants });
+    expect([suspects.map(({ site }) => site.text), sample, seeds.failing]).toEqual([
+      ['reject'],
+      'variants',
+      10,
+    ]);
   });
 
   it.each([

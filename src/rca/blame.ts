@@ -2,30 +2,37 @@
  * Fault localization by experiment. Single sites of the program are patched, as in predicate switching
  * (Zhang, Gupta and Gupta, ICSE 2006). Many patches fix one run, by shifting its timing or by disabling a
  * feature, so that alone is no evidence. A function is a suspect only if its patch also fixes independent
- * seeds that fail without it, with their responses and their coverage intact.
+ * runs that fail without it, with their responses and their coverage intact. Those runs are new seeds, or
+ * where these fail too seldom or cost too much, variants of the shrunk run.
  */
 import type { Reproduction } from '../core/reproduction.ts';
 import {
   type Baseline,
   type ConfirmedPatch,
   confirmAll,
-  isFixed,
+  fixesShrunk,
   patched,
+  type Sample,
   SUSPECTS_MAX,
 } from './blame/confirm.ts';
 import type { ApplicablePatch, Experiment, Outcome, Patch, Probe } from './blame/experiment.ts';
 import { forked } from './change.ts';
 import type { Tally } from './tally.ts';
+import { type Variant, withoutNemeses } from './variants.ts';
 
 export interface BlameCase {
   readonly smallest: Reproduction;
   readonly original: Reproduction;
   /** The target's directory, with a trailing separator. Its code is tried before that of libraries. */
   readonly home: string;
+  /** Variants of the shrunk run, of which some fail. */
+  readonly variants?: readonly Variant[];
+  /** A seed with faults takes such a program seconds. */
+  readonly isExternal?: boolean;
 }
 
 export interface Blame {
-  /** One patch for each suspect function. */
+  /** One patch for each suspect function, or with variants for each suspect line. */
   readonly suspects: readonly ConfirmedPatch[];
   /**
    * Why there are none. `no-time`: the budget ran out. `not-instrumented`: the run does not fail with
@@ -35,6 +42,8 @@ export interface Blame {
   readonly reason: 'no-time' | 'not-instrumented' | 'rare' | 'no-fix' | 'ambiguous' | null;
   /** The independent seeds, without a patch. */
   readonly seeds: Tally;
+  /** Whether they are new seeds or variants. */
+  readonly sample: Sample;
   /** Patches that would change the shrunk run, those that were tried, and those that fixed it. */
   readonly patches: { readonly possible: number; readonly tried: number; readonly fixing: number };
 }
@@ -48,6 +57,9 @@ const SEEDS = { first: 3_000_000, max: 30, failures: 7, timeLimitS: 10, recovery
 const RERUNS = { max: 16, failing: 3 };
 const PATCHES_MAX = 800;
 const CALM_S = 2;
+const CALM_RATE_MAX = 30;
+/** Variants resemble each other, so it takes a few more of them. */
+const VARIANT_FAILURES = 10;
 /** Of the time that is left when each step starts. */
 const SHARES = { seeds: 0.3, reruns: 0.1, patches: 0.5 };
 
@@ -55,8 +67,9 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
   const { smallest, home } = input;
   const patches = { possible: 0, tried: 0, fixing: 0 };
   let seeds: Baseline[] = [];
+  let sample: Sample = 'seeds';
   const result = (reason: Blame['reason'], suspects: readonly ConfirmedPatch[] = []): Blame => {
-    return { suspects, reason, seeds: { failing: failuresIn(seeds), runs: seeds.length }, patches };
+    return { suspects, reason, seeds: { failing: failuresIn(seeds), runs: seeds.length }, sample, patches };
   };
 
   const [shrunk] = await observe(probe, [smallest], { share: 1, detail: 'patches' });
@@ -66,22 +79,28 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
     seeds = await observe(probe, runs, { share: SHARES.seeds, until: isDecided });
     if (failuresIn(seeds) >= SEEDS.failures) break;
   }
-  if (failuresIn(seeds) < SEEDS.failures) return result(isDecided(seeds) ? 'rare' : 'no-time');
+  const variants = variantsOf(input);
+  if (failuresIn(seeds) < SEEDS.failures && variants.length > 0) {
+    sample = 'variants';
+    const until = (runs: readonly Outcome[]) => failuresIn(runs) >= VARIANT_FAILURES;
+    seeds = await observe(probe, variants, { share: SHARES.seeds, until });
+  }
+  const isAll = sample === 'seeds' ? isDecided(seeds) : seeds.length === variants.length;
+  if (failuresIn(seeds) < SEEDS.failures) return result(isAll ? 'rare' : 'no-time');
 
-  const copies = Array.from({ length: RERUNS.max }, (_, i) => forked(smallest, 0, i));
+  const copies = Array.from({ length: sample === 'seeds' ? RERUNS.max : 0 }, (_, i) =>
+    forked(smallest, 0, i),
+  );
   const idle = { ...smallest, plan: { ...smallest.plan, ops: [] } };
   const nearby = await observe(probe, [idle, ...copies], { share: SHARES.reruns });
-  const candidates = ranked(
-    shrunk,
-    nearby.filter(({ isClean }) => isClean),
-    home,
-  );
-  const reruns = nearby
-    .slice(1)
-    .filter(({ fails }) => fails)
-    .slice(0, RERUNS.failing);
+  const others = sample === 'seeds' ? nearby.slice(1) : seeds;
+  const passing = [...nearby.slice(0, 1), ...others].filter(({ isClean }) => isClean);
+  const candidates = ranked(shrunk, passing, home);
+  const failing = others.filter(({ fails }) => fails);
+  const cheapest = sample === 'seeds' ? failing : failing.toSorted((a, b) => a.steps - b.steps);
+  const reruns = cheapest.slice(0, RERUNS.failing);
   // A cheap run that shows what else a patch breaks, since a shrunk run exercises little.
-  const [calm] = await observe(probe, [withoutFaults(seeds[0]!.run, CALM_S)], { share: 1 });
+  const [calm] = await observe(probe, [calmRunOf(input.original, sample)], { share: 1 });
   if (calm === undefined) return result('no-time');
   patches.possible = candidates.length;
 
@@ -92,17 +111,18 @@ export async function blame(input: BlameCase, probe: Probe): Promise<Blame> {
     const own = candidates
       .filter((patch) => patch.isInClient === isInClient && (!isInClient || isCondition(patch)))
       .map(({ site, kind }): Patch => ({ site, kind }));
-    const { fixing, tried, isComplete } = await fixingPatches(probe, own.slice(0, PATCHES_MAX), shrunk);
+    const { fixing, tried, isComplete } = await fixingPatches(
+      probe,
+      own.slice(0, PATCHES_MAX),
+      shrunk,
+      sample,
+    );
     patches.tried += tried;
     patches.fixing += fixing.length;
-    const baselines = { reruns, calm, seeds, isInClient };
+    const baselines = { reruns, calm, seeds, sample, isInClient };
     const { confirmed, isDone } = await confirmAll(probe, withNegations(fixing, own), baselines);
     if (confirmed.length > SUSPECTS_MAX) return result('ambiguous');
-    if (confirmed.length > 0)
-      return result(
-        null,
-        confirmed.toSorted((a, b) => a.lostBranches - b.lostBranches),
-      );
+    if (confirmed.length > 0) return result(null, confirmed);
     if (!isComplete || !isDone) return result('no-time');
   }
   return result('no-fix');
@@ -112,7 +132,7 @@ function isCondition({ site: { kind } }: Patch): boolean {
   return kind === 'test' || kind === 'bound';
 }
 
-async function fixingPatches(probe: Probe, patches: readonly Patch[], shrunk: Baseline) {
+async function fixingPatches(probe: Probe, patches: readonly Patch[], shrunk: Baseline, sample: Sample) {
   const fixing: Patch[] = [];
   let tried = 0;
   const isComplete = await probe(
@@ -120,7 +140,7 @@ async function fixingPatches(probe: Probe, patches: readonly Patch[], shrunk: Ba
     SHARES.patches,
     (outcome, i) => {
       tried++;
-      if (isFixed(outcome, shrunk)) fixing.push(patches[i]!);
+      if (fixesShrunk(outcome, shrunk, sample)) fixing.push(patches[i]!);
       return false;
     },
   );
@@ -137,10 +157,10 @@ function withNegations(fixing: readonly Patch[], all: readonly Patch[]): Patch[]
 }
 
 /** A failure that needs no faults is first looked for without them, which takes a fraction of the time. */
-function seedSetsOf({ original, smallest }: BlameCase): Experiment['run'][][] {
+function seedSetsOf({ original, smallest, isExternal, variants = [] }: BlameCase): Experiment['run'][][] {
   const seeds = seedsOf(original);
   const { ops, endNs = 0 } = smallest.plan;
-  if (ops.some(({ thread }) => thread < 0)) return [seeds];
+  if (ops.some(({ thread }) => thread < 0)) return isExternal && variants.length > 0 ? [] : [seeds];
   const timeLimitS = Math.min(SEEDS.timeLimitS, Math.max(CALM_S, Math.ceil((2 * endNs) / 1e9)));
   return [seeds.map((run) => withoutFaults(run, timeLimitS)), seeds];
 }
@@ -162,9 +182,19 @@ function seedsOf({ version, scenario: original, failure }: Reproduction): Experi
   }));
 }
 
+function variantsOf({ smallest: { version, failure }, variants = [] }: BlameCase): Experiment['run'][] {
+  return variants.map((variant) => ({ version, failure, ...variant }));
+}
+
+/** Beside variants, more patches get this far, so the run is lighter. */
+function calmRunOf(original: Reproduction, sample: Sample): Experiment['run'] {
+  const run = withoutFaults(seedsOf(original)[0]!, CALM_S);
+  const rate = Math.min(run.scenario.rate, CALM_RATE_MAX);
+  return sample === 'seeds' ? run : { ...run, scenario: { ...run.scenario, rate } };
+}
+
 function withoutFaults(run: Experiment['run'], timeLimitS: number): Experiment['run'] {
-  const { schedule, quiet, rotates, triggers, ...scenario } = run.scenario;
-  return { ...run, scenario: { ...scenario, nemeses: [], nemesisTargets: [], timeLimitS } };
+  return { ...run, scenario: { ...withoutNemeses(run.scenario), timeLimitS } };
 }
 
 /**

@@ -5,7 +5,7 @@
 import { NEMESIS_THREAD } from '../core/context.ts';
 import type { Plan, PlannedLoad } from '../core/plan.ts';
 import { KeyedRandom } from '../core/random.ts';
-import type { Reproduction } from '../core/reproduction.ts';
+import type { FamilyName, Reproduction } from '../core/reproduction.ts';
 import type { Scenario } from '../core/scenario.ts';
 
 export interface Variant {
@@ -42,6 +42,18 @@ const LOAD_OPS = 80;
 const THREADS_PER_NODE = 4;
 const TIME_LIMIT_S = 10;
 
+export interface VariantId {
+  readonly family: FamilyName;
+  readonly index: number;
+}
+
+/** `lateNs` is added to all planned times. */
+export function variantOf(shrunk: Shrunk, { family, index }: VariantId, lateNs = 0): Variant {
+  if (family === 'reseeded') return reseeded(shortened(shrunk), index);
+  return family === 'loaded' ? loaded(shrunk, index, lateNs) : retimed(shrunk, index, lateNs);
+}
+
+/** Those of `bisect`, whose revisions may run on a faultline that knows no planned load. */
 export function familiesOf(shrunk: Reproduction, original: Reproduction): Family[] {
   return [
     { failuresWanted: 7, variant: (index) => retimed(shrunk, index) },
@@ -49,8 +61,8 @@ export function familiesOf(shrunk: Reproduction, original: Reproduction): Family
   ];
 }
 
-/** The plan with other randomness and pauses, in the same order. `lateNs` is added to all times. */
-export function retimed({ scenario, plan }: Shrunk, index: number, lateNs = 0): Variant & { plan: Plan } {
+/** The plan with other randomness and pauses, in the same order. */
+function retimed({ scenario, plan }: Shrunk, index: number, lateNs = 0): Variant & { plan: Plan } {
   const random = new KeyedRandom(index, 'variant');
   const inTurn = (list: readonly number[]): number => list[index % list.length]!;
   const [stretch, spread] = [inTurn(STRETCHES), inTurn(SPREADS)];
@@ -77,14 +89,14 @@ export function retimed({ scenario, plan }: Shrunk, index: number, lateNs = 0): 
  * The retimed faults, under a dense load on all nodes in place of the plan's few operations. It finds a
  * window that has moved, or that is now on another node.
  */
-export function loaded(shrunk: Shrunk, index: number, lateNs = 0): Variant {
+function loaded(shrunk: Shrunk, index: number, lateNs = 0): Variant {
   const { scenario, plan } = retimed(shrunk, index, lateNs);
   const firstNs = plan.ops.find(({ thread }) => thread !== NEMESIS_THREAD)?.timeNs ?? 0;
-  // Operations on one key at a time meet each other most often.
-  const isKeyed = plan.ops.some(({ key }) => key !== undefined);
+  // On few keys, operations meet each other most often.
+  const keyCount = new Set(plan.ops.flatMap(({ key }) => key ?? [])).size;
   const [beginNs, endNs] = [Math.max(lateNs, firstNs - LOAD_MARGIN_NS), plan.endNs! + LOAD_MARGIN_NS];
   return {
-    scenario: { ...withClientsOnAllNodes(scenario), ...(isKeyed && { keyCount: 1 }) },
+    scenario: { ...withClientsOnAllNodes(scenario), ...(keyCount > 0 && { keyCount }) },
     plan: { ...plan, ops: plan.ops.filter(({ thread }) => thread === NEMESIS_THREAD) },
     load: { beginNs, endNs, meanGapNs: (endNs - beginNs) / LOAD_OPS },
   };

@@ -1,6 +1,7 @@
 /** The results of seeds, as the engine reports them to the command line, the library and suites. */
 
 import type { AssertionSummary } from '../core/assertion.ts';
+import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
@@ -54,6 +55,9 @@ export interface SeedResult {
   readonly coverage?: SeedCoverage;
   /** It was run a second time, with the same trace hash. */
   readonly verified: boolean;
+  /** For a regression: what its variants did, and the plan of the one that failed. */
+  readonly variants?: string;
+  readonly plan?: Plan;
   readonly reproduce: string;
 }
 

@@ -45,6 +45,8 @@ export interface CellOutcome extends SuiteCell {
   readonly isNew?: boolean;
   /** All of its failures are acknowledged, so it does not fail the suite. */
   readonly isAcknowledged?: boolean;
+  /** For a regression: what its variants did. */
+  readonly variants?: string;
   /** Medians over its seeds, for the previous suite runs and this one. */
   readonly trend: readonly Metrics[];
 }

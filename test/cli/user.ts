@@ -2,7 +2,7 @@
  * A user at the command line: a temporary directory with their modules, in which the built CLI runs as a
  * separate process.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -44,7 +44,9 @@ export class User {
   }
 
   write(name: string, text: string | Uint8Array): void {
-    writeFileSync(path.join(this.dir, name), text);
+    const file = path.join(this.dir, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text);
   }
 
   read(...parts: readonly string[]): string {

@@ -10,14 +10,14 @@ import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { SUITE_CELLS_MAX } from '../../core/limits.ts';
 import { unknownName } from '../../core/nearest.ts';
 import { isSimulated, type Scenario, SIMULATOR } from '../../core/scenario.ts';
+import { readShrunk } from '../../engine/fix/known-failure.ts';
 import { areFaultsDrawn, swarm } from '../../engine/seeds/swarm.ts';
 import type { Cell } from '../../engine/suite/unit.ts';
 import { assemble } from '../../run/assemble.ts';
 import { checkDeployment } from '../../run/capabilities.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
-import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
-import { authorizeModules } from '../../store/scenario-modules.ts';
+import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { grouped } from '../../text/format.ts';
 import { soakInput } from '../bug-hints.ts';
 import { Options } from '../option.ts';
@@ -75,10 +75,8 @@ async function regression({ text }: GivenRegression, catalog: Catalog, notes: Se
 }
 
 function fromFile(file: string, notes: Set<string>) {
-  const { scenario, plan } = readReproduction(file);
-  const authorized = authorizeModules(scenario, { origin: file });
-  for (const note of authorized.notes) notes.add(note);
-  return { scenario: { ...authorized.scenario, file }, plan };
+  const { version: _, ...known } = readShrunk({ source: file, note: (note) => notes.add(note) });
+  return known;
 }
 
 async function fromCommand(command: string, catalog: Catalog): Promise<Scenario> {

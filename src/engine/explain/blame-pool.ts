@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
 import { BROKEN, type Outcome, type Probe } from '../../rca/blame/experiment.ts';
 import { type Blame, type BlameCase, blame } from '../../rca/blame.ts';
+import { traitsOf } from '../../target/kinds.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import type { TimeBudget } from '../time-budget.ts';
 import type { BlameJob } from './experiment-runner.ts';
@@ -32,8 +33,13 @@ export class BlamePool {
     });
   }
 
-  async blame(runs: Omit<BlameCase, 'home'>, budget: TimeBudget, catalog: Catalog): Promise<Blame> {
-    const home = sourceDirectoryOf((await catalog.target(runs.original.scenario.target)).file);
+  async blame(
+    runs: Omit<BlameCase, 'home' | 'isExternal'>,
+    budget: TimeBudget,
+    catalog: Catalog,
+  ): Promise<Blame> {
+    const { file, plugin } = await catalog.target(runs.original.scenario.target);
+    const [home, { isExternal }] = [sourceDirectoryOf(file), traitsOf(plugin)];
     const probe: Probe = async (experiments, share, onOutcome) => {
       let [count, isStopped] = [0, false];
       await this.#pool.run({
@@ -47,7 +53,7 @@ export class BlamePool {
       });
       return isStopped || count === experiments.length;
     };
-    return blame({ ...runs, home }, probe);
+    return blame({ ...runs, home, isExternal }, probe);
   }
 
   close(): void {

@@ -42,7 +42,7 @@ export class ExperimentRunner {
   }
 
   async #run(experiment: Experiment): Promise<Outcome> {
-    const { scenario, plan, failure } = experiment.run;
+    const { scenario, plan, load, failure } = experiment.run;
     const { detail } = experiment;
     const probes = this.#probes;
     const nodes = new Set(nodesOfScenario(scenario));
@@ -55,6 +55,7 @@ export class ExperimentRunner {
       wrapInvariants: (invariants) => withoutProbes(invariants, probes),
       soughtChecker: failure.checker,
       ...(plan && { plan }),
+      ...(load && { load }),
     });
     return {
       fails: anomaliesLike(failure, results).length > 0,

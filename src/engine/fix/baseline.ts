@@ -20,8 +20,8 @@ const PRIOR_COST: Readonly<Record<FamilyName, number>> = { retimed: 2000, loaded
 
 export interface Measurement {
   readonly baseline: Baseline;
-  /** The variants that fail. */
-  readonly failing: readonly Variant[];
+  /** Those that it counts, in the order in which they ran. */
+  readonly variants: readonly Variant[];
 }
 
 interface Sample {
@@ -44,19 +44,24 @@ export async function measureBaseline(
   const mayBeFixed = runner.exact.kind !== 'fails';
   if (mayBeFixed && known.baseline !== undefined) return null;
   const samples = runner.families.map((family): Sample => ({ family, tally: NO_RUNS, cost: 0 }));
-  const failing: Variant[] = [];
+  const ran: { readonly sample: Sample; readonly variant: Variant }[] = [];
+  const isFixed = (): boolean => mayBeFixed && productive(samples).length === 0;
   while (!isEnough(samples, isQuick)) {
-    if (mayBeFixed && failing.length === 0 && costOf(samples) >= CHECK_COST) break;
+    if (isFixed() && costOf(samples) >= CHECK_COST) break;
     const sample = samples.reduce((best, each) => (promiseOf(each) > promiseOf(best) ? each : best));
     const run = await runner.run(sample.family, sample.tally.runs, 0);
     if (run === null) break;
     sample.tally = withOutcome(sample.tally, run.kind === 'fails');
     sample.cost += run.cost;
-    if (run.kind === 'fails') failing.push(run.variant);
+    ran.push({ sample, variant: run.variant });
   }
-  if (mayBeFixed && failing.length === 0) return null;
-  const variants = Object.fromEntries(productive(samples).map(({ family, tally }) => [family, tally]));
-  return { baseline: { readyNs: runner.readyNs, variants }, failing };
+  if (isFixed()) return null;
+  const kept = productive(samples);
+  const tallies = Object.fromEntries(kept.map(({ family, tally }) => [family, tally]));
+  return {
+    baseline: { readyNs: runner.readyNs, variants: tallies },
+    variants: ran.filter(({ sample }) => kept.includes(sample)).map(({ variant }) => variant),
+  };
 }
 
 /**

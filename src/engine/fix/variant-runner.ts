@@ -4,7 +4,7 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { FamilyName, Reproduction, VariantOutcome } from '../../core/reproduction.ts';
 import type { Workload } from '../../core/workload.ts';
-import { loaded, reseeded, retimed, shortened, type Variant, withoutNemeses } from '../../rca/variants.ts';
+import { reseeded, shortened, type Variant, variantOf, withoutNemeses } from '../../rca/variants.ts';
 import { USER_CODE } from '../../run/user-errors.ts';
 import { variantOutcomeOf } from '../../run/variant-outcome.ts';
 import { type RunOutcome, run } from '../../run.ts';
@@ -115,11 +115,10 @@ export class VariantRunner {
   #variant(family: FamilyName, index: number, lateNs: number): Variant {
     const { scenario, plan } = this.#known;
     if (plan === undefined) return reseeded(scenario, index);
-    if (family === 'reseeded') return reseeded(shortened({ scenario, plan }), index);
-    if (family === 'loaded') return loaded({ scenario, plan }, index, lateNs);
-    const variant = retimed({ scenario, plan }, index, lateNs);
+    const variant = variantOf({ scenario, plan }, { family, index }, lateNs);
+    if (family !== 'retimed') return variant;
     // A correct system may fail a plan whose pauses are too short.
-    const isFair = this.#workload.isFair?.(variant.plan.ops, scenario.nodes, scenario.recoveryS) !== false;
+    const isFair = this.#workload.isFair?.(variant.plan!.ops, scenario.nodes, scenario.recoveryS) !== false;
     return isFair ? variant : { ...variant, plan };
   }
 

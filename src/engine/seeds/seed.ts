@@ -1,6 +1,7 @@
 /** Runs one seed without storing it, and summarizes a run as a seed. */
 import type { Catalog } from '../../catalog.ts';
 import type { Plan } from '../../core/plan.ts';
+import type { Baseline, Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
@@ -11,6 +12,8 @@ import { metricsOf } from '../../views/metrics.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
+import { searchVariants, verdictOfCheck } from '../fix/search.ts';
+import type { KnownFailure } from '../fix/variant-runner.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
 import { isRecoveryOpen, withCheapRecovery, withLongRecovery } from './slow-recovery.ts';
@@ -36,6 +39,9 @@ export type SeedSpec =
       readonly plan?: Plan;
       readonly seed?: number;
       readonly isRecoveryOpen?: boolean;
+      /** Set for a regression, which stands for its variants too. */
+      readonly failure?: Failure;
+      readonly baseline?: Baseline;
     };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {
@@ -55,6 +61,7 @@ export async function runSeed(
   spec: SeedSpec,
   options: { readonly catalog: Catalog } & Pick<RunRequest, 'signal' | 'recorder'>,
 ): Promise<SeedResult> {
+  if ('failure' in spec && spec.failure) return runRegression({ ...spec, failure: spec.failure }, options);
   const scenario = await scenarioOf(spec, options.catalog);
   const isSampled = 'input' in spec && spec.open !== 'default';
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
@@ -66,6 +73,33 @@ export async function runSeed(
     ? checkedRun({ ...request, scenario: extended })
     : checked(outcome, request));
   return { ...result, seed: spec.seed ?? scenario.seed };
+}
+
+/**
+ * The result is that of the first invalid variant, or else of the exact run, with the verdict of them all.
+ */
+async function runRegression(
+  known: KnownFailure,
+  {
+    catalog,
+    signal = new AbortController().signal,
+  }: { readonly catalog: Catalog } & Pick<RunRequest, 'signal'>,
+): Promise<SeedResult> {
+  const search = await searchVariants(known, { catalog, signal });
+  // Over all of its variants, no nemesis is idle and no function is only rejected.
+  const { isOnlyRejected: _, ...result } = await checked(search.outcome, {
+    ...search.shown,
+    catalog,
+    signal,
+  });
+  const { plan } = search.shown;
+  return {
+    ...result,
+    ...verdictOfCheck(search, result),
+    idleNemeses: [],
+    variants: search.message,
+    ...(plan !== known.plan && plan && { plan }),
+  };
 }
 
 /** Runs a seed, and with `coverage` collects the states that it reaches. */

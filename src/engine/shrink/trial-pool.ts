@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { Reproduction, Trial } from '../../core/reproduction.ts';
 import type { Failing, Trials } from '../../rca/trials.ts';
 import { TrialLog } from '../../store/trial-log.ts';
+import type { Measurement } from '../fix/baseline.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -16,6 +17,11 @@ export interface TrialJob {
   readonly reproduction: Reproduction;
   readonly index: number;
   readonly key: string;
+}
+
+/** Asks a worker for the baseline of a shrunk run. */
+export interface BaselineJob {
+  readonly shrunk: Reproduction;
 }
 
 export interface TrialPoolOptions {
@@ -100,6 +106,20 @@ export class TrialPool implements Trials {
     });
     const missing = trials.indexOf(undefined);
     return trials.slice(0, missing === -1 ? trials.length : missing).map((trial) => trial!);
+  }
+
+  /** Runs variants in a worker, because it is warm. At the deadline it returns what it has measured. */
+  async measure(shrunk: Reproduction, deadline: AbortSignal): Promise<Measurement | null> {
+    let measurement: Measurement | null = null;
+    await (this.#pool as unknown as WorkerPool<BaselineJob, Measurement | null>).run({
+      jobs: [{ shrunk }],
+      deadline,
+      inOrder(result) {
+        measurement = result;
+        return true;
+      },
+    });
+    return measurement;
   }
 
   close(): void {

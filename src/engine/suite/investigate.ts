@@ -110,9 +110,9 @@ class Investigator {
     }
   }
 
-  #leadOf({ cell, scenario }: UnitLine & UnitResult): Lead {
+  #leadOf({ cell, scenario, plan: variant }: UnitLine & UnitResult): Lead {
     const { work } = this.#request.cells.find(({ id }) => id === cell)!;
-    const plan = 'scenario' in work ? work.plan : undefined;
+    const plan = variant ?? ('scenario' in work ? work.plan : undefined);
     return { scenario, ...(plan && { plan }) };
   }
 }

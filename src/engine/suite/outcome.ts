@@ -229,6 +229,7 @@ function cellOutcome(
     ...evidence,
     isNew: lead?.isNew ?? false,
     isAcknowledged: lead !== undefined && valid === true,
+    ...(results[0]?.variants !== undefined && { variants: results[0].variants }),
     ran: lines.length,
     ownMs: results.reduce((sum, { durationMs }) => sum + durationMs, 0),
     failure: lead?.failure.id ?? null,

@@ -116,6 +116,8 @@ const resultLine = v.pipe(
     wallMs: number,
     figures: metrics,
     run: v.optional(fileName),
+    variants: v.optional(string),
+    plan: v.optional(PLAN_FORMAT.schema),
     assertions,
     checkers: v.optional(strings),
     faultCoverage: v.optional(

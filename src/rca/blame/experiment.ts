@@ -1,5 +1,6 @@
 /** The data of fault localization: instrumented sites, patches, and the runs that try them. */
 import type { Reproduction } from '../../core/reproduction.ts';
+import type { Variant } from '../variants.ts';
 
 /**
  * `step`: a call or an assignment. `test`: a condition. `loop`: a loop condition.
@@ -56,8 +57,7 @@ export interface ApplicablePatch extends Patch {
 }
 
 export interface Experiment {
-  /** Without a plan, the generators decide. */
-  readonly run: Omit<Reproduction, 'plan'> & Partial<Reproduction>;
+  readonly run: Omit<Reproduction, 'plan'> & Variant;
   readonly patch?: Patch;
   /** A patch can cause an infinite loop; after this many steps the run is `BROKEN`. */
   readonly stepsMax?: number;

@@ -39,7 +39,7 @@ export function instrumented(
   const sites: ProbeSite[] = [];
   const wrappings: Wrapping[] = [];
   const visit = (node: AnyNode, outer: Scope): void => {
-    if (isAssertion(node)) return;
+    if (isAssertion(node) || isCompiledExport(node)) return;
     let scope = nameScope(node, outer);
     // Helpers that a compiler has added, such as `__toESM`.
     if (scope.within === undefined && scope.name.startsWith('__')) return;
@@ -126,4 +126,11 @@ function childrenOf(node: AnyNode): AnyNode[] {
   return Object.values(node)
     .flat()
     .filter((value): value is AnyNode => typeof (value as AnyNode | null)?.type === 'string');
+}
+
+/** The getters that a module's exports are compiled to are not the user's code. */
+function isCompiledExport(node: AnyNode): boolean {
+  return (
+    node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === '__export'
+  );
 }

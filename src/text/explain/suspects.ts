@@ -7,6 +7,7 @@ import type { Suspect } from '../../views/report.ts';
 import { displayPath, grouped, plural } from '../format.ts';
 
 const LINES_MAX = 12;
+const RUN_NAMES: Readonly<Record<Blame['sample'], string>> = { seeds: 'new seed', variants: 'variant' };
 
 const EFFECTS: Readonly<Record<PatchKind, string>> = {
   skipped: 'skipped',
@@ -23,27 +24,33 @@ const EFFECTS: Readonly<Record<PatchKind, string>> = {
   'true-time': 'unaffected by clock faults',
 };
 
-export function suspectsOf({ suspects, seeds }: Blame): Suspect[] {
-  return suspects.map((patch) => {
-    const { name, file, line } = patch.site.within;
+export function suspectsOf(blame: Blame): Suspect[] {
+  return blame.suspects.map((patch) => {
+    const { name, file } = patch.site.within;
+    const { line } = blame.sample === 'seeds' ? patch.site.within : patch.site;
     return {
       name,
       place: `${displayPath(file)}:${line}`,
-      evidence: evidenceOf(patch, seeds),
+      evidence: evidenceOf(patch, blame),
       source: sourceAt(file, line),
     };
   });
 }
 
-function evidenceOf({ site, kind, responses }: ConfirmedPatch, seeds: Blame['seeds']): string {
-  const change = `With \`${site.text.replaceAll('`', "'")}\` in line ${site.line} ${EFFECTS[kind]}`;
-  const rates = `0/${seeds.runs} new seeds fail instead of ${seeds.failing}/${seeds.runs}`;
+function evidenceOf({ site, kind, responses }: ConfirmedPatch, { seeds, sample }: Blame): string {
+  const change = `With \`${asWritten(site.text)}\` in line ${site.line} ${EFFECTS[kind]}`;
+  const rates = `0/${seeds.runs} ${RUN_NAMES[sample]}s fail instead of ${seeds.failing}/${seeds.runs}`;
   const served = `${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch`;
   return `${change}, the shrunk run passes, and ${rates}. They get ${served}.`;
 }
 
+/** The loader of simulated Node programs compiles each use of an import to `import_module.name`. */
+function asWritten(code: string): string {
+  return code.replace(/\(0, import_\w+\.(\w+)\)|\bimport_\w+\./g, '$1').replaceAll('`', "'");
+}
+
 /** What was tried, and why there is no suspect if there is none. */
-export function basisOf({ reason, seeds, patches }: Blame): string {
+export function basisOf({ reason, seeds, sample, patches }: Blame): string {
   const none = 'No suspect was identified:';
   const tried = `${grouped(patches.tried)} of ${grouped(patches.possible)} single-site patches were tried`;
   switch (reason) {
@@ -54,11 +61,11 @@ export function basisOf({ reason, seeds, patches }: Blame): string {
     case 'not-instrumented':
       return `${none} the code of this target cannot be instrumented.`;
     case 'rare':
-      return `${none} ${seeds.failing} of ${plural(seeds.runs, 'new seed')} failed, too few to tell a fix from chance.`;
+      return `${none} ${seeds.failing} of ${plural(seeds.runs, RUN_NAMES[sample])} failed, too few to tell a fix from chance.`;
     case 'no-fix':
-      return `${none} ${tried}, and none was shown to fix new seeds without disabling something.`;
+      return `${none} ${tried}, and none was shown to fix ${RUN_NAMES[sample]}s without disabling something.`;
     case 'ambiguous':
-      return `${none} patches in more than three functions fix the failure.`;
+      return `${none} patches in more than three ${sample === 'seeds' ? 'functions' : 'lines'} fix the failure.`;
   }
 }
 

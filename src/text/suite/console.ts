@@ -107,6 +107,9 @@ function matrixLines(outcomes: readonly CellOutcome[], paint: Painter): string[]
     ...rows.map(({ name, cells }) => line(name, cells.map(cellText))),
     ...outcomes
       .filter(({ isRegression }) => isRegression)
-      .map(({ row, valid }) => `${mark(valid, paint)} regression ${row}`),
+      .map(
+        ({ row, valid, variants }) =>
+          `${mark(valid, paint)} regression ${row}${variants ? `: ${variants}` : ''}`,
+      ),
   ];
 }

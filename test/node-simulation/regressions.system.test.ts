@@ -1,0 +1,24 @@
+/** Regressions of the search benchmark's mistakes survive edits that shift the timing, and notice the fix. */
+import { describe, expect, it } from 'vitest';
+import { FIX, HARMLESS_EDITS, MISTAKES, writeProject } from '../../tools/bench/regressions/project.ts';
+import { User } from '../cli/user.ts';
+import { sample, scaled } from '../tiers.ts';
+
+async function checked(mistake, edit) {
+  const user = new User();
+  return user.runJson(`test ${writeProject(user.dir, mistake, edit)} --no-report`);
+}
+
+describe.each(scaled(['consensus-no-fsync'], MISTAKES))('%s', { timeout: 600_000 }, (mistake) => {
+  it.each(sample(Object.keys(HARMLESS_EDITS), 2))('still fails after %s', async (name) => {
+    expect(await checked(mistake, HARMLESS_EDITS[name])).toMatchObject({
+      exitCode: 1,
+      replayed: { same: true },
+      fix: { status: 'fails' },
+    });
+  });
+
+  it('passes after the fix', async () => {
+    expect(await checked(mistake, FIX)).toMatchObject({ exitCode: 0, fix: { status: 'fixed' } });
+  });
+});
