@@ -45,7 +45,7 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
     ...paragraphs(sections),
     labelled('shrunk with', effortText(shrinking)),
     labelled('report', quoted(displayPath(report))),
-    labelled('keep', `npx faultline keep ${quoted(displayPath(shrinking.file))}`),
+    labelled('keep', `npx --no-install faultline keep ${quoted(displayPath(shrinking.file))}`),
     labelled('reproduce', cause.reproduce),
   ]);
   return { exitCode: EXIT.invalid, json: { ...cause, report: path.resolve(report), ...sizeJson(shrinking) } };

@@ -9,7 +9,6 @@ import { EXIT } from '../core/verdict/verdict.ts';
 import { FAILURES_MIN } from '../engine/fix/baseline.ts';
 import { readShrunk } from '../engine/fix/known-failure.ts';
 import { checkDestination, keep as keepFailure } from '../engine/keep.ts';
-import { tuneForSmallTasks } from '../engine/pool/v8-flags.ts';
 import { failureOf, withShrunk } from '../engine/shrink.ts';
 import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -25,7 +24,6 @@ export const keep: Command = async (options, session) => {
   const out = options.text('out');
   checkDestination(out);
   const shrunk = await shrunkOf(options, session);
-  tuneForSmallTasks();
   terminal.note('measuring how many variants of the shrunk run fail');
   const request = { shrunk, file: out, vitest: options.flag('vitest') };
   const { file, testFile, variants, isConclusive } = await keepFailure(request, contextOf(session));

@@ -37,7 +37,7 @@ export const shrink: Command = async (options, session) => {
     ...stepLines(smallest),
     labelled('shrunk with', effortText(shrinking)),
     labelled('shrunk run', displayPath(file)),
-    labelled('keep', `npx faultline keep ${quoted(displayPath(file))}`),
+    labelled('keep', `npx --no-install faultline keep ${quoted(displayPath(file))}`),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),

@@ -12,7 +12,8 @@ import { isReproductionFile, readReproduction, reproductionText } from '../store
 import { portable } from '../store/scenario-modules.ts';
 import { displayPath } from '../text/format.ts';
 import type { Context } from './context.ts';
-import { FAILURES_MIN, measureBaseline, totalOf } from './fix/baseline.ts';
+import { FAILURES_MIN, totalOf } from './fix/baseline.ts';
+import { inWorker } from './fix/in-worker.ts';
 
 const DIRECTORY = 'regressions';
 
@@ -41,7 +42,7 @@ export function checkDestination(file: string | undefined): void {
 export async function keep(request: KeepRequest, context: Context): Promise<Kept> {
   const { shrunk, file = defaultFileOf(shrunk) } = request;
   // After the fix, the baseline that `shrink` measured is all that there is.
-  const baseline = (await measureBaseline(shrunk, context))?.baseline ?? shrunk.baseline;
+  const baseline = (await inWorker({ kind: 'baseline', known: shrunk }, context.signal)) ?? shrunk.baseline;
   if (context.signal.aborted) throw new BadInputError('no-time', 'interrupted; no regression was written');
   if (baseline === undefined)
     throw new BadInputError(

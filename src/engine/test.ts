@@ -2,12 +2,9 @@
 import { randomInt } from 'node:crypto';
 import { FaultlineError } from '../core/errors.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
-import type { FixSummary } from '../views/fix-check.ts';
 import type { RecordedRun, SeedsVerdict } from '../views/seed.ts';
 import type { Context } from './context.ts';
-import { searchVariants, verdictOfCheck } from './fix/search.ts';
-import type { KnownFailure } from './fix/variant-runner.ts';
-import { type Recording, recordedRun } from './recorded-run.ts';
+import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import type { SeedSpec } from './seeds/seed.ts';
 import { runSeeds, type SeedJob, seedRange } from './seeds/seed-loop.ts';
@@ -56,20 +53,6 @@ export async function test({ subject, recording }: TestRequest, context: Context
   const last = verdictOfLast();
   if (last.valid !== true) return { ...last, gaps: [], runs };
   return { ...verdictOf({ results, planned, interrupted: context.signal.aborted }), runs };
-}
-
-/**
- * Checks a fix, and stores the invalid run or else the exact one. The result that is returned with it has the
- * verdict of the whole check.
- */
-export async function testFix(
-  { known, recording }: { readonly known: KnownFailure; readonly recording: Recording },
-  context: Context,
-): Promise<FixSummary & { readonly run: RecordedRun }> {
-  const check = await searchVariants(known, context);
-  const run = await recordedRun({ ...check.shown, ...recording }, context);
-  await noteUncheckedInvariants(known.scenario, context);
-  return { ...check, run: { ...run, result: { ...run.result, ...verdictOfCheck(check, run.result) } } };
 }
 
 function seedsOf(input: ScenarioInput, count: number): Iterable<SeedJob> {

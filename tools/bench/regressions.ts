@@ -1,5 +1,5 @@
 /** Does a regression still fail after harmless edits, and what does it cost to see it pass after the fix? */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execaNode } from 'execa';
@@ -11,8 +11,20 @@ import { type Bench, cpuMs, type Row } from './main.ts';
 import { type Edit, FIX, HARMLESS_EDITS, MISTAKES, writeProject } from './regressions/project.ts';
 import { cached, summaryOf } from './shared/resumable.ts';
 
-const PRINT_CPU =
-  'data:text/javascript,process.on("exit",()=>{const u=process.cpuUsage();console.error(u.user+u.system)})';
+/**
+ * Each process of the command writes its CPU microseconds to a file; a worker, which is killed, as it
+ * responds.
+ */
+const LOG_CPU = `data:text/javascript,${encodeURIComponent(`
+  import { writeFileSync } from 'node:fs';
+  const log = () => {
+    const { user, system } = process.cpuUsage();
+    writeFileSync(process.pid + '.cpu', String(user + system));
+  };
+  const send = process.send?.bind(process);
+  if (send) process.send = (...all) => (log(), send(...all));
+  process.on('exit', log);
+`)}`;
 
 async function inProject<T>(mistake: string, edit: Edit, use: (file: string) => Promise<T>): Promise<T> {
   const dir = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
@@ -33,11 +45,16 @@ async function afterEdit(file: string): Promise<Pick<FixSummary, 'status' | 'now
 
 /** This check runs every variant, so it is the slowest, and is measured as a whole command. */
 async function afterFix(file: string): Promise<Pick<FixSummary, 'status' | 'before'> & { cpuS: number }> {
-  const options = { nodeOptions: [`--import=${PRINT_CPU}`], reject: false };
+  const options = { nodeOptions: [`--import=${LOG_CPU}`], ipc: false, reject: false };
   const command = path.join(PROJECT, 'dist/src/cli.js');
-  const { stdout, stderr } = await execaNode(command, ['test', file, '--json'], options);
+  const { stdout } = await execaNode(command, ['test', file, '--json'], options);
   const { status, before } = (JSON.parse(stdout) as { fix: FixSummary }).fix;
-  return { status, before, cpuS: Number(stderr.split('\n').at(-1)) / 1e6 };
+  const logs = readdirSync('.').filter((name) => name.endsWith('.cpu'));
+  return {
+    status,
+    before,
+    cpuS: logs.reduce((sum, name) => sum + Number(readFileSync(name, 'utf8')), 0) / 1e6,
+  };
 }
 
 async function rowOf(mistake: string): Promise<Row> {

@@ -1,0 +1,32 @@
+/** A worker process that checks a fix, or measures a baseline. */
+import type { FixSummary } from '../../views/fix-check.ts';
+import type { RecordedRun } from '../../views/seed.ts';
+import { quietContext } from '../context.ts';
+import { serveJobs } from '../pool/worker.ts';
+import { recordedRun } from '../recorded-run.ts';
+import { noteUncheckedInvariants } from '../unchecked-invariants.ts';
+import { measureBaseline } from './baseline.ts';
+import type { FixJob, FixResults } from './in-worker.ts';
+import { searchVariants, verdictOfCheck } from './search.ts';
+
+async function test({ known, recording }: FixJob<'test'>, signal: AbortSignal): Promise<FixResults['test']> {
+  const notes: string[] = [];
+  const context = quietContext(signal, (note) => notes.push(note));
+  const { shown, outcome: _, ...search } = await searchVariants(known, context);
+  const summary: FixSummary = search;
+  const { dir, result, report, replayed } = await recordedRun({ ...shown, ...recording }, context);
+  await noteUncheckedInvariants(known.scenario, context);
+  const run: RecordedRun = {
+    dir,
+    report,
+    replayed,
+    result: { ...result, ...verdictOfCheck(summary, result) },
+  };
+  return { summary, run, notes };
+}
+
+serveJobs(async (job: FixJob<'test'> | FixJob<'baseline'>, signal) =>
+  job.kind === 'test'
+    ? test(job, signal)
+    : ((await measureBaseline(job.known, quietContext(signal)))?.baseline ?? null),
+);
